@@ -1,12 +1,15 @@
-"""Body (cơ quan): an office that is not scored — UBND, Văn phòng, Thanh tra, a party committee.
+"""The aggregate for a body (cơ quan): an organisation that takes part but is not scored.
+
+Examples are the People's Committee (UBND), its office (Văn phòng), the inspectorate (Thanh tra) and
+a party committee. They get renamed and reorganised, while old records must stay as they were.
 
     BodyRegistered -> BodyRenamed* -> BodyDissolved
       BodyDivided, BodyInherited           parts given away or taken over; the body continues
       BodyBound -> BodyBindingEnded        to each council it serves, by date
 
 Names are dated, so a document of 2024 keeps the name of 2024. Dissolving is final, the code is
-never used again, and what an old body did is never relabelled with its successors. A body bound to
-a council acts only in that council's affairs; one bound to none, such as the City, acts wherever
+never reused, and a body's past actions are never attributed to its successors. A body bound to
+a council acts only in that council's affairs. A body bound to none, such as the City, acts wherever
 its kind allows.
 Stream: `body/<code>`.
 """
@@ -34,7 +37,7 @@ from ledger.rulebook.binding import Bindings, in_order, viet_days
 
 
 class BodyKind(StrEnum):
-    """What a body is for; a right to record on its behalf names the kinds that it covers."""
+    """The function of an organisation. A right to record on its behalf is granted by kind."""
 
     CITY = "CITY"
     DISTRICT = "DISTRICT"
@@ -49,7 +52,7 @@ class BodyKind(StrEnum):
 
     @property
     def viet(self) -> str:
-        """Return the name of the kind."""
+        """Return the Vietnamese name of this kind of organisation."""
         return _VIET[self]
 
 
@@ -76,7 +79,7 @@ BodyAbove = Annotated[
 
 
 class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ quan"):
-    """A body was registered; `under` is the body directly above it (trực thuộc)."""
+    """An organisation was registered; `under` is its parent organisation (trực thuộc)."""
 
     named_from = "from_day"
     identity = ()
@@ -92,7 +95,7 @@ class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ q
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         under = f", trực thuộc {self.under}" if self.under else ""
         return (
             f"Đăng ký cơ quan {self.name} ({self.kind.viet}{under}) "
@@ -101,7 +104,7 @@ class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ q
 
 
 class BodyRenamed(Renamed, topic="body.renamed.v1", called="đổi tên cơ quan"):
-    """The body was renamed, effective from a date."""
+    """The organisation was renamed, effective from a date."""
 
     identity = ()
     sets = ()
@@ -110,14 +113,14 @@ class BodyRenamed(Renamed, topic="body.renamed.v1", called="đổi tên cơ quan
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Đổi tên cơ quan {self.before} thành {self.name} từ ngày {viet_day(self.from_day)}"
 
 
 class BodyDissolved(
     Dissolved, topic="body.dissolved.v1", called="cơ quan giải thể, sáp nhập, chia tách"
 ):
-    """The body was dissolved."""
+    """The organisation was dissolved."""
 
     noun = "Cơ quan"
     identity = ()
@@ -128,7 +131,7 @@ class BodyDissolved(
 class BodyDivided(
     Divided, topic="body.divided.v1", called="cơ quan chuyển giao một phần, vẫn hoạt động"
 ):
-    """The body gave named parts to others and continues."""
+    """The organisation transferred some of its parts to others, and continues to exist."""
 
     noun = "Cơ quan"
     identity = ()
@@ -137,7 +140,7 @@ class BodyDivided(
 
 
 class BodyInherited(Inherited, topic="body.inherited.v1", called="cơ quan kế thừa"):
-    """The body took over from others."""
+    """The organisation became the successor of others."""
 
     noun = "Cơ quan"
     identity = ()
@@ -146,7 +149,7 @@ class BodyInherited(Inherited, topic="body.inherited.v1", called="cơ quan kế 
 
 
 class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội đồng"):
-    """The body serves a council (phục vụ Hội đồng).
+    """The organisation was assigned to serve a council (phục vụ Hội đồng).
 
     `to_day` is None while no last day is known.
     """
@@ -162,7 +165,7 @@ class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.name} phục vụ Hội đồng {self.council} {viet_days(self.from_day, self.to_day)}"
             f"{_resting_on(self.document)}"
@@ -170,7 +173,7 @@ class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội
 
 
 class BodyBindingEnded(Event, topic="body.binding-ended.v1", called="thôi phục vụ Hội đồng"):
-    """The body ceased to serve a council; `to_day` was its last day."""
+    """The organisation ceased to serve a council; `to_day` was its last day."""
 
     identity = ("council",)
     sets = ()
@@ -183,7 +186,7 @@ class BodyBindingEnded(Event, topic="body.binding-ended.v1", called="thôi phụ
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.name} thôi phục vụ Hội đồng {self.council} sau ngày {viet_day(self.to_day)}"
             f"{_resting_on(self.document)}"
@@ -192,7 +195,7 @@ class BodyBindingEnded(Event, topic="body.binding-ended.v1", called="thôi phụ
 
 @dataclass(frozen=True, kw_only=True)
 class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
-    """The body, its names and the councils it serves by date."""
+    """An organisation that is not scored, with its names and the councils it serves, by date."""
 
     noun = "cơ quan"
     dissolved = BodyDissolved
@@ -213,7 +216,11 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
         under: str | None = None,
         document: DocumentRef | None = None,
     ) -> BodyRegistered:
-        """Register the body under its code, which is never used again."""
+        """Register the organisation, with `under` as its parent organisation.
+
+        Raises Refused if its code was ever used or is reserved for the City, or if it would be its
+        own parent.
+        """
         faults = Faults()
         with faults.at():
             self._new(citys=kind is BodyKind.CITY)
@@ -228,7 +235,7 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
     def rename(
         self, name: str, *, from_day: date, document: DocumentRef | None = None
     ) -> BodyRenamed:
-        """Rename the body from a date on."""
+        """Rename the organisation from `from_day` on. Earlier dates keep the old name."""
         self._may_be_named(name, from_day)
         return BodyRenamed(before=self.names.last, name=name, from_day=from_day, document=document)
 
@@ -240,7 +247,11 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
         to_day: date | None = None,
         document: DocumentRef | None = None,
     ) -> BodyBound:
-        """Bind the body to a council that it serves; it may serve several."""
+        """Assign the organisation to serve a council for a period. It may serve several councils.
+
+        Raises Refused if it is unregistered or was dissolved before `from_day`, if the dates are
+        out of order, or if it already serves that council during the period.
+        """
         self._there()
         in_order(from_day, to_day, under=None)
         if self.to_day is not None and self.to_day < from_day:
@@ -266,7 +277,10 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
         reason: str | None = None,
         document: DocumentRef | None = None,
     ) -> BodyBindingEnded:
-        """End the body's binding to a council after its last day."""
+        """End the organisation's service to a council, with `to_day` as its last day.
+
+        Raises Refused unless that service covers `to_day` and would continue after it.
+        """
         self._there()
         if not self.councils.running(council, to_day):
             raise Refused(
@@ -283,7 +297,7 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
         )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the body after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case BodyRegistered() as e:
                 return replace(
@@ -302,4 +316,5 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
 
 
 def _resting_on(document: DocumentRef | None) -> str:
+    """Return the citation of a document for an event's description, or "" if there is none."""
     return f", theo {document.printed}" if document else ""

@@ -1,11 +1,12 @@
-"""Calendar feed (lịch nghĩa vụ): the secret addresses at which a calendar can be subscribed to.
+"""Secret URLs for subscribing to a cluster's calendar of obligations (lịch nghĩa vụ).
 
     CalendarAddressIssued -> CalendarAddressRevoked
 
-A calendar program sends no credentials, so the address itself is the secret. Those who ask for one
-choose the secret and keep it; the ledger gets only its SHA-256, so that nobody who reads the
-journal can subscribe. Revoking is final. An address shows no more than the person who took it may
-read, so it is closed while they hold no role. Stream: `calendar-feed/<season>/<cluster>`.
+A calendar program sends no credentials, so the URL (the "address") itself is the secret. The
+requester chooses the secret and stores it. The ledger gets only its SHA-256, so that nobody can
+subscribe by reading the journal. Revoking is final. A URL shows no more than its requester may
+read, so it does not work while that person holds no role.
+Stream: `calendar-feed/<season>/<cluster>`.
 """
 
 import hmac
@@ -19,7 +20,7 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Code, OneLine, Sha256
 
 SECRET_LENGTH = 32
-"""The fewest characters of a secret: 32 of base64url hold 192 bits."""
+"""The minimum length of a secret: 32 base64url characters hold 192 bits."""
 
 SecretHash = Annotated[
     Sha256,
@@ -39,7 +40,7 @@ AddressLabel = Annotated[
 class CalendarAddressIssued(
     Event, topic="calendar-feed.address-issued.v1", called="cấp địa chỉ lịch nghĩa vụ"
 ):
-    """A body or unit got a secret address; only the hash of the secret is kept."""
+    """An organisation or unit got a secret calendar URL; only the secret's hash is stored."""
 
     identity = ("secret_sha256",)
     sets = ()
@@ -50,7 +51,7 @@ class CalendarAddressIssued(
     label: AddressLabel | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         label = f" ({self.label})" if self.label else ""
         return f"Cấp địa chỉ lịch nghĩa vụ cho {self.issued_to}{label}"
 
@@ -58,7 +59,7 @@ class CalendarAddressIssued(
 class CalendarAddressRevoked(
     Event, topic="calendar-feed.address-revoked.v1", called="thu hồi địa chỉ lịch nghĩa vụ"
 ):
-    """A secret address was revoked."""
+    """A secret calendar URL was revoked."""
 
     identity = ("secret_sha256",)
     sets = ()
@@ -68,7 +69,7 @@ class CalendarAddressRevoked(
     issued_to: IssuedTo
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Thu hồi địa chỉ lịch nghĩa vụ đã cấp cho {self.issued_to}"
 
 
@@ -79,7 +80,12 @@ class CalendarFeed(
     key=("season", "cluster"),
     called="địa chỉ lịch nghĩa vụ của {1}, năm {0}",
 ):
-    """The addresses in use, by the hash of their secret, and all earlier ones."""
+    """The secret calendar URLs of one cluster and season.
+
+    Attributes:
+        in_use: The secret's hash and the recipient's code, for each URL that is not revoked.
+        known: The hashes of all secrets ever issued, to prevent their reuse.
+    """
 
     final = (
         "địa chỉ lịch nghĩa vụ không tuyên bố ghi nhầm, vì thu hồi là dứt khoát; hãy thu hồi địa "
@@ -89,37 +95,37 @@ class CalendarFeed(
     in_use: tuple[tuple[str, str], ...] = ()
     known: frozenset[str] = frozenset()
     takers: tuple[tuple[str, str], ...] = ()
-    """The person who took each address, by the hash of its secret."""
+    """The secret's hash and the person who requested it, for each URL."""
 
     def issue(
         self, secret_sha256: str, *, issued_to: str, label: str | None = None
     ) -> CalendarAddressIssued:
-        """Issue an address with a secret that was never used before."""
+        """Issue a secret calendar URL. Raises Refused if the secret was ever used for this feed."""
         if secret_sha256 in self.known:
             raise Refused("địa chỉ này đã cấp; hãy tạo mã bí mật khác", field="secret_sha256")
         return CalendarAddressIssued(secret_sha256=secret_sha256, issued_to=issued_to, label=label)
 
     def revoke(self, secret_sha256: str) -> CalendarAddressRevoked:
-        """Revoke an address."""
+        """Revoke a secret calendar URL for good. Raises Refused if no active URL has this hash."""
         issued_to = dict(self.in_use).get(secret_sha256)
         if issued_to is None:
             raise Refused("không có địa chỉ nào đang dùng với mã này", field="secret_sha256")
         return CalendarAddressRevoked(secret_sha256=secret_sha256, issued_to=issued_to)
 
     def opens(self, secret: str) -> bool:
-        """Tell whether a secret belongs to an address in use, in constant time."""
+        """Return whether a secret belongs to an active calendar URL, comparing in constant time."""
         given = sha256(secret.encode()).hexdigest()
         matches = [hmac.compare_digest(given, kept) for kept, _ in self.in_use]
         return any(matches)
 
     def taken_by(self, secret: str) -> str | None:
-        """Return the person who took the address with a secret; None if it is not in use."""
+        """Return who requested the calendar URL with this secret, or None if it is not active."""
         if not self.opens(secret):
             return None
         return dict(self.takers)[sha256(secret.encode()).hexdigest()]
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the feed after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case CalendarAddressIssued() as e:
                 row = (e.secret_sha256, e.issued_to)

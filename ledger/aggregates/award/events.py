@@ -1,6 +1,8 @@
-"""Events of a unit's award (khen thưởng), and the verdict that they rely on.
+"""Events of a unit's award (khen thưởng), and the eligibility verdict that they store.
 
-The order in which they can happen and the decisions are in `ledger.aggregates.award`.
+A cluster nominates a unit, the council or the district proposes it, and an authority decides.
+Points can change afterwards, so each of these events stores what the rules concluded at the time.
+The commands, and the order in which the events can happen, are in `ledger.aggregates.award`.
 """
 
 from typing import Annotated
@@ -43,11 +45,15 @@ LADDER: tuple[Level, ...] = tuple(AWARDS)
 
 
 class Verdict(Value):
-    """The verdict of the rules on the unit at the time of the act, for the requested level.
+    """A snapshot of a unit's eligibility for the requested award level, taken when a command ran.
 
-    `award` is what the unit could get, `merit` what it could get before any lowering. `points` is
-    the total of `layer`, `positions` are the events relied on, and `regulation` has the rules
-    applied.
+    Attributes:
+        headline: The overall conclusion, such as ELIGIBLE or DOWNGRADED.
+        award: The award that the unit could get.
+        merit: The award that the unit could get before any downgrade for a shortcoming.
+        points: The total of the scorecard's layer `layer`.
+        positions: The journal positions of the events that the verdict depends on.
+        regulation: The regulation whose rules were applied.
     """
 
     headline: Annotated[Headline, Called("Kết luận")]
@@ -60,7 +66,10 @@ class Verdict(Value):
     regulation: Annotated[Text | None, Called("Quy định")] = None
 
     def words(self, said: Wording = SHIPPED_WORDING, may: str = "được xét") -> str:
-        """Return the verdict in plain Vietnamese; `may` stands before the award."""
+        """Describe the verdict in plain Vietnamese.
+
+        `said` supplies the names of the awards. `may` is the phrase that introduces the award.
+        """
         award = f", {may} {said.award(self.award)}" if self.award else ""
         headline = (HEADLINES if said is SHIPPED_WORDING else ANY_HEADLINES)[self.headline]
         if self.headline == "ELIGIBLE" and self.award and said.above(self.requested, self.award):
@@ -69,34 +78,39 @@ class Verdict(Value):
         return f"{viet(self.points)} điểm, {headline}{award}"
 
     def differs(self, other: "Verdict") -> bool:
-        """Tell whether another verdict has another conclusion, award or total."""
+        """Return whether the two verdicts differ in headline, award or total points."""
         return self.conclusion != other.conclusion or self.points != other.points
 
     @property
     def conclusion(self) -> tuple[Headline, Level | None]:
-        """Return what it says apart from the points."""
+        """Return the headline and the award, to compare verdicts regardless of their points."""
         return self.headline, self.award
 
     @property
     def awards(self) -> tuple[Level | None, ...]:
-        """Return the awards that it names."""
+        """Return the verdict's award levels: requested, attainable, and before downgrade."""
         return self.requested, self.award, self.merit
 
 
 def above(level: Level, most: Level | None) -> bool:
-    """Tell whether a shipped award is higher than the best that a unit can get; None: not known."""
+    """Return whether the award `level` outranks `most`, the best award that a unit can get.
+
+    Uses the ranking of the shipped regulations. False if `most` is None, which means unknown.
+    """
     return SHIPPED_WORDING.above(level, most)
 
 
 def only_lowered(level: Level, verdict: Verdict, said: Wording = SHIPPED_WORDING) -> bool:
-    """Tell whether a unit deserves the level and a shortcoming lowers its award (B.III.1.2-3).
+    """Return whether a unit merits the award `level` but was downgraded for a shortcoming.
 
-    «Hạ một mức khen thưởng» lowers the award; it does not forbid the nomination.
+    Such a unit may still be nominated: «Hạ một mức khen thưởng» (B.III.1.2-3) only lowers the
+    award.
     """
     return verdict.headline == "DOWNGRADED" and not said.above(level, verdict.merit)
 
 
 def _against(act: "AwardNominated | AwardProposed | AwardDecided") -> str:
+    """Return the suffix for an event's description: the verdict, and any conflict with it."""
     verdict = act.verdict
     against = ", TRÁI với kết quả xét theo quy định" if act.against_rules else ""
     if verdict.headline == "PENDING" and not act.said.above(act.level, verdict.merit):
@@ -110,9 +124,10 @@ VerdictThen = Annotated[Verdict, Called("Kết quả xét điều kiện")]
 class AwardNominated(
     EventOnAwards, topic="award.nominated.v1", about="meeting.yearend", called="cụm, khối suy tôn"
 ):
-    """The cluster nominated the unit (suy tôn), at a meeting if its regulation has one.
+    """The cluster nominated the unit (suy tôn), at a meeting if its regulation requires one.
 
-    `beside`: for a title that is held beside an award, so that no earlier nomination is replaced.
+    `beside` is true for a title that a unit can hold in addition to an award. Such a nomination
+    does not replace the unit's nomination for another award.
     """
 
     settles = True
@@ -132,25 +147,28 @@ class AwardNominated(
 
     @property
     def own_title(self) -> Level | None:
-        """Return the title, if it is one; nominations for all other awards replace each other."""
+        """Return the award level if it is a separately held title, otherwise None.
+
+        All other nominations share the key None, so a later nomination replaces an earlier one.
+        """
         return self.level if self.beside else None
 
     @property
     def against_rules(self) -> bool:
-        """Tell whether the nomination broke the rules.
+        """Return whether the nomination contradicted the eligibility verdict.
 
-        Older events also have `contradicts` for nominations that were only lowered.
+        `contradicts` is not enough: older events also set it if the unit was merely downgraded.
         """
         return self.contradicts and not only_lowered(self.level, self.verdict, self.said)
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         own = " (đơn vị cụm trưởng, khối trưởng tự suy tôn)" if self.conflict else ""
         at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         return f"Cụm, khối suy tôn {self.said.award(self.level)}{at}{_against(self)}{own}"
 
     def happens_under(self) -> str | None:
-        """Return the clause: without a conference, that of nominating."""
+        """Return the clause that covers the year-end meeting, or nominating if none was held."""
         return super().happens_under() if self.meeting else clause_about("award.nominate")
 
 
@@ -160,7 +178,7 @@ class NominationEnded(
     about="dispute.council",
     called="thôi suy tôn",
 ):
-    """The council's decision on a disagreement ended a nomination; it is a part of that act."""
+    """The council's decision on a dispute ended a nomination, as part of the same command."""
 
     follows = (AwardNominated,)
     identity = ("level",)
@@ -171,7 +189,7 @@ class NominationEnded(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         award = self.said.award(self.level)
         return f"Hội đồng quyết định thôi suy tôn {award}, theo {self.document.printed}"
 
@@ -179,9 +197,10 @@ class NominationEnded(
 class AwardProposed(
     EventOnAwards, topic="award.proposed.v1", about="award.propose", called="đề nghị khen thưởng"
 ):
-    """The council or the district proposed the unit; `nominated` is the cluster's nomination.
+    """The council or the district proposed the unit for an award.
 
-    `submitted_by` is the standing body, if it took the council's step in its own name.
+    `nominated` is the level that the cluster had nominated. `submitted_by` is the council's
+    secretariat (the standing body), if it made the council's proposal in its own name.
     """
 
     identity = ("level", "proposed_by")
@@ -200,11 +219,11 @@ class AwardProposed(
 
     @property
     def against_rules(self) -> bool:
-        """Tell whether the proposal broke the rules (R-26)."""
+        """Return whether the proposal contradicted the eligibility verdict (R-26)."""
         return self.contradicts
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         asked = (
             f"cụm, khối suy tôn {self.said.award(self.nominated)}"
             if self.nominated
@@ -239,11 +258,11 @@ class AwardDecided(
 
     @property
     def against_rules(self) -> bool:
-        """Tell whether the decision broke the rules (R-26)."""
+        """Return whether the decision contradicted the eligibility verdict (R-26)."""
         return self.contradicts
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         verb = {"GRANTED": "tặng", "REFUSED": "không tặng", "DEFERRED": "chưa xét tặng"}
         who = self.said.body(self.authority)
         return (
@@ -260,8 +279,8 @@ class AwardReviewFlagged(
 ):
     """A later event changed the basis of a granted award, which stays granted until cancelled.
 
-    `decided` is the position of the grant, `because_of` of the later event; `before` is the
-    verdict the grant relied on, `after` the verdict now.
+    `decided` is the journal position of the grant, and `because_of` that of the later event.
+    `before` is the eligibility verdict that the grant relied on, and `after` the new verdict.
     """
 
     identity = ("level", "because_of")
@@ -278,7 +297,7 @@ class AwardReviewFlagged(
     contradicts: AgainstRules
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         if not self.after.differs(self.before):
             award = self.said.award(self.level)
             return f"Xem lại {award} vì {self.why()}. Kết quả xét nay đúng như khi tặng"
@@ -289,7 +308,10 @@ class AwardReviewFlagged(
         )
 
     def why(self) -> str:
-        """Return what changed, with the verdict then and now; a verdict does not give a place."""
+        """Explain in Vietnamese what changed, quoting the eligibility verdicts before and after.
+
+        The new verdict is worded conditionally, because eligibility does not secure an award slot.
+        """
         now = self.after.words(self.said, "nếu có suất thì xét")
         return (
             f"{CAUSES[self.cause]} tại sự kiện số {self.because_of}: khi quyết định "
@@ -303,9 +325,11 @@ class AwardReviewClosed(
     about="award.decide",
     called="đã xem xét lại, giữ nguyên khen thưởng",
 ):
-    """The award stays: its flags or lost place were looked into, or a `complaint`'s amendment.
+    """An award was reviewed and upheld.
 
-    `step` is what stays of an award that is not granted yet.
+    The review followed a flag (`AwardReviewFlagged`), the loss of an award slot, or an amendment
+    after the complaint `complaint`. If the award is not granted yet, `step` says whether its
+    nomination or its proposal was upheld.
     """
 
     follows = (AwardDecided,)
@@ -320,7 +344,7 @@ class AwardReviewClosed(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
         after = f" sau khiếu nại số {self.complaint}" if self.complaint else ""
         step = f"việc {STEPS[self.step]} " if self.step else ""
@@ -333,7 +357,7 @@ class AwardCancelled(
     about="award.standards",
     called="hủy bỏ quyết định khen thưởng",
 ):
-    """The authority that granted the award cancelled it, on a ground of the law (Đ.93)."""
+    """The authority that granted the award cancelled it, for a reason listed in the law (Đ.93)."""
 
     follows = (AwardDecided,)
     identity = ("level",)
@@ -348,7 +372,7 @@ class AwardCancelled(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         who = self.said.body(self.authority)
         return (
             f"{who} hủy quyết định tặng {self.said.award(self.level)} (sự "

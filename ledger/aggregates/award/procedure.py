@@ -1,7 +1,10 @@
-"""Procedure (trình tự): ballots, publication, standards and file on the way to a unit's award.
+"""The formal procedure (trình tự) before an award: ballots, publication, standards and dossier.
 
-This is part of the award's state. No step is required for a proposal or a decision: what is missing
-or against the law is recorded as it is, and shown as a contradiction by `ledger.rulebook.awarding`.
+The ledger must record what really happened, so no stage is required for a proposal or a decision.
+For example, an award granted without a ballot is accepted. `ledger.rulebook.awarding` reports
+missing or unlawful stages as contradictions.
+
+This is part of the award aggregate's state. "File" here means a unit's award dossier (hồ sơ).
 """
 
 from collections.abc import Mapping, Sequence
@@ -42,9 +45,9 @@ name_codes(FileState, FILE_STATES)
 
 
 class Votes(NamedTuple):
-    """A count of votes: all members, those present, those who voted in writing, and the votes.
+    """The count of a ballot. A number that the source document does not give is None.
 
-    A figure that the paper does not give is None.
+    `members` counts all members, and `in_writing` the absent members who voted in writing.
     """
 
     members: int
@@ -55,7 +58,10 @@ class Votes(NamedTuple):
     blank: int | None
 
     def check(self) -> None:
-        """Refuse an impossible count (B.III.1.1)."""
+        """Check that the ballot's numbers are consistent (B.III.1.1).
+
+        Raises Refused if there are no members, more voters than members, or more votes than voters.
+        """
         faults, written = Faults(STANDARD), self.in_writing or 0
         present = max(self.members - written, 0) if self.present is None else self.present
         voters = present + written
@@ -73,7 +79,10 @@ class Votes(NamedTuple):
 
 
 class Received(NamedTuple):
-    """The check of a received file against the annual guidance."""
+    """The result of checking a received dossier against the annual guidance.
+
+    `missing` lists the required items that it lacks. `guidance` is the guidance's journal position.
+    """
 
     deadline: date | None = None
     missing: tuple[str, ...] = ()
@@ -82,7 +91,7 @@ class Received(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class File:
-    """The award file as last received, found incomplete or returned."""
+    """The state of an award dossier. `on` is the date of receipt, `position` its latest event."""
 
     state: FileState
     on: date
@@ -95,7 +104,14 @@ class File:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Steps:
-    """The steps for one level: the last ballot of each body, and the last of every other step."""
+    """The latest result of each stage of the procedure, for one award level.
+
+    Attributes:
+        ballots: For each voting body, whether its ballot passed, and the event's position.
+        published: The first and last day of the publication, and the event's position.
+        standards: Whether all legal standards were met, and the event's position.
+        file: The dossier, or None if none was received.
+    """
 
     ballots: Mapping[Voters, tuple[bool, int]] = field(default_factory=dict)
     published: tuple[date, date, int] | None = None
@@ -105,12 +121,12 @@ class Steps:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Procedure:
-    """The steps of each level."""
+    """The progress of one unit's award procedure, for each award level."""
 
     levels: Mapping[Level, Steps] = field(default_factory=dict)
 
     def of(self, level: Level) -> Steps:
-        """Return the steps of a level."""
+        """Return the stages recorded for an award level, which are empty if there are none."""
         return self.levels.get(level, Steps())
 
     def record_ballot(
@@ -124,7 +140,11 @@ class Procedure:
         rules: Regulation | None = None,
         short_of: tuple[int, int] | None = None,
     ) -> AwardBallotRecorded:
-        """Record how a body voted; a later ballot of the same body replaces it."""
+        """Record a council's or cluster's ballot on an award, and whether it passed.
+
+        A later ballot of the same voters replaces it. `short_of` is the quorum, as a fraction, if
+        it was missed. Raises Refused if the count is impossible or the minutes are not cited.
+        """
         faults = Faults(STANDARD)
         with faults.at():
             votes.check()
@@ -156,7 +176,10 @@ class Procedure:
         document: DocumentRef | None,
         rules: Regulation | None = None,
     ) -> NominationPublished:
-        """Record that the unit's nomination for the award was made public."""
+        """Record that the unit's nomination was on public display from `first_day` to `last_day`.
+
+        Raises Refused if the dates are out of order or no document is cited.
+        """
         faults = Faults(STANDARD)
         with faults.at():
             in_order(first_day, last_day, under=STANDARD, field="last_day")
@@ -179,7 +202,10 @@ class Procedure:
         document: DocumentRef | None,
         rules: Regulation | None = None,
     ) -> StandardsFound:
-        """Record which standards of the law were met; a later finding replaces this one."""
+        """Record which legal standards for an award the unit met, replacing any earlier finding.
+
+        Raises Refused if no standard is listed, one is listed twice, or no document is cited.
+        """
         faults = Faults(STANDARD)
         faults.check(standards, "phải nêu ít nhất một tiêu chuẩn", field="standards")
         named = [s.standard for s in standards]
@@ -206,7 +232,12 @@ class Procedure:
         document: DocumentRef | None = None,
         rules: Regulation | None = None,
     ) -> FileReceived:
-        """Record that the file was received, even late or incomplete (R-25)."""
+        """Record the receipt of the unit's award dossier, even if late or incomplete (R-25).
+
+        `measured` holds the deadline and the missing items, according to the annual guidance.
+        Raises Refused if an item is listed twice, or the headcounts `women` and `people` are
+        inconsistent.
+        """
         faults = Faults(DOSSIER)
         faults.once(items, "một loại giấy tờ ghi hai lần", field="items")
         faults.check(
@@ -239,7 +270,10 @@ class Procedure:
         document: DocumentRef | None = None,
         rules: Regulation | None = None,
     ) -> FileFoundIncomplete:
-        """Record what the file lacks."""
+        """Record that a received award dossier lacks the documents in `missing`.
+
+        Raises WrongStage if no dossier is held, and Refused if `missing` is empty.
+        """
         self._has_file(level, rules)
         if not missing:
             raise Refused("phải nêu hồ sơ còn thiếu gì", under=DOSSIER, field="missing")
@@ -259,7 +293,10 @@ class Procedure:
         document: DocumentRef | None,
         rules: Regulation | None = None,
     ) -> FileReturned:
-        """Return the file to the unit."""
+        """Record that the award dossier was sent back to the unit.
+
+        Raises WrongStage if no dossier is held, and Unjustified without a document and a reason.
+        """
         self._has_file(level, rules)
         paper, why = resting_on(document, reason, "trả lại hồ sơ", DOSSIER)
         return FileReturned(
@@ -267,11 +304,12 @@ class Procedure:
         )
 
     def holds_file(self, level: Level) -> bool:
-        """Tell whether the file of an award was received, and not returned."""
+        """Return whether the dossier for an award was received and has not been sent back."""
         file = self.of(level).file
         return file is not None and file.state != "RETURNED"
 
     def _has_file(self, level: Level, rules: Regulation | None) -> None:
+        """Raise WrongStage unless the award's dossier was received and has not been sent back."""
         if not self.holds_file(level):
             says = f"chưa nhận hồ sơ đề nghị {Wording.of(rules).award(level)} của đơn vị"
             raise WrongStage(says, under=DOSSIER, field="level", first_act="award.receive-file")
@@ -279,7 +317,7 @@ class Procedure:
     # The fold
 
     def after(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one return for each event
-        """Return the procedure as one more event leaves it."""
+        """Apply one event and return the new state."""
         at = recorded.position
         match recorded.facts:
             case AwardBallotRecorded(level=level, voters=voters, met=met):
@@ -310,6 +348,7 @@ class Procedure:
     def _filed(
         self, level: Level, state: FileState, at: int, missing: tuple[str, ...] = ()
     ) -> Self:
+        """Return a copy with the dossier's new state, or unchanged if no dossier was received."""
         steps = self.of(level)
         if steps.file is None:
             return self

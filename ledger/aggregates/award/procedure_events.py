@@ -1,6 +1,7 @@
-"""Events on the way to an award: ballots, publication, standards, files and returned proposals.
+"""Events of the formal procedure that leads to an award.
 
-The state that they fold into is in `ledger.aggregates.award.procedure`.
+They record ballots, publication, checks of legal standards, dossiers (called files) and returned
+proposals. The state that they fold into is in `ledger.aggregates.award.procedure`.
 """
 
 from typing import Annotated
@@ -42,12 +43,17 @@ class AwardBallotRecorded(
     about="award.standards",
     called="kết quả bỏ phiếu",
 ):
-    """A ballot on the unit was counted; `needed` votes of all `members` had to be in favour.
+    """A ballot on awarding the unit was counted.
 
-    `in_writing` are the members absent who gave their vote in writing. `met` tells whether
-    `in_favour` is enough. `short_of` is the share that had to be present, if fewer were.
-    A figure that the paper does not give is None. `by_default`: the office's regulation has no
-    rule on this ballot, so that more than half decide under no clause.
+    A number that the source document does not give is None.
+
+    Attributes:
+        in_writing: The number of absent members who voted in writing.
+        needed: The number of votes in favour required, out of all `members`.
+        met: Whether `in_favour` reached `needed`.
+        short_of: The quorum, as a fraction, if fewer members were present.
+        by_default: True if the office's regulation has no rule on this ballot. More than half of
+            the members then decide, and no clause is cited.
     """
 
     settles = True
@@ -72,11 +78,11 @@ class AwardBallotRecorded(
     by_default: Annotated[bool | None, Called("Quy định không nêu số phiếu cần")] = None
 
     def happens_under(self) -> str | None:
-        """Return the clause; none for a default."""
+        """Return the regulation's clause on this ballot, or None if the default rule applied."""
         return None if self.by_default else super().happens_under()
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         enough = "ĐẠT" if self.met else "KHÔNG ĐẠT"
         if self.short_of:
@@ -121,7 +127,7 @@ class NominationPublished(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         where = f" tại {self.place}" if self.place else ""
         return (
             f"Công khai đơn vị được đề nghị {self.said.award(self.level)}{where} từ ngày "
@@ -153,7 +159,7 @@ class StandardsFound(
     about="award.standards",
     called="thẩm định tiêu chuẩn theo luật",
 ):
-    """It was recorded which standards of the law the unit met for an award, by which document."""
+    """An appraisal recorded which of an award's legal standards the unit met."""
 
     identity = ("level",)
     sets = (Sets("standards", of="level", to="standards"),)
@@ -165,7 +171,7 @@ class StandardsFound(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         each = "; ".join(f"{s.standard}: {'đạt' if s.met else 'KHÔNG ĐẠT'}" for s in self.standards)
         whole = "đạt" if self.met else "KHÔNG ĐẠT"
         return (
@@ -180,11 +186,11 @@ class FileReceived(
     about="award.file",
     called="nhận hồ sơ khen thưởng",
 ):
-    """The unit's award file was received, with these documents.
+    """The unit's award dossier was received, containing the documents in `items`.
 
-    It was checked against the annual guidance at the position `guidance`: `missing` are the
-    documents that it lacks, and `late` says that it came after the `deadline`. The file says how
-    many `people` the collective has and how many of them are `women`.
+    It was checked against the annual guidance at the journal position `guidance`: `missing` lists
+    the documents that it lacks, and `late` is true if it came after the `deadline`. `people` is the
+    headcount that the dossier states for the unit, and `women` the number of women among them.
     """
 
     happened = "received_on"
@@ -204,7 +210,7 @@ class FileReceived(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         lacking = f", còn thiếu: {', '.join(self.missing)}" if self.missing else ""
         listed = f", gồm: {', '.join(self.items)}" if self.items else ""
         late = ""
@@ -222,7 +228,7 @@ class FileFoundIncomplete(
     about="award.file",
     called="hồ sơ chưa đủ",
 ):
-    """The file was found to lack documents, whatever was recorded at its receipt."""
+    """The award dossier was found to lack documents, whatever was recorded at its receipt."""
 
     follows = (FileReceived,)
     identity = ("level",)
@@ -235,7 +241,7 @@ class FileFoundIncomplete(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Hồ sơ đề nghị {self.said.award(self.level)} chưa đủ, còn "
             f"thiếu: {'; '.join(self.missing)}"
@@ -245,7 +251,7 @@ class FileFoundIncomplete(
 class FileReturned(
     EventOnAwards, topic="award.file-returned.v1", about="award.file", called="trả lại hồ sơ"
 ):
-    """The file was returned to the unit, which may send another."""
+    """The award dossier was sent back to the unit, which may submit another."""
 
     follows = (FileReceived,)
     identity = ("level",)
@@ -257,7 +263,7 @@ class FileReturned(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Trả lại hồ sơ đề nghị {self.said.award(self.level)}, theo {self.document.printed}"
 
 
@@ -267,7 +273,7 @@ class ProposalReturned(
     about="award.propose",
     called="trả lại đề nghị khen thưởng",
 ):
-    """A higher authority returned a proposal to the one who made it, who may make it again."""
+    """A higher authority sent an award proposal back to its proposer, who may submit it again."""
 
     identity = ("level", "proposed_by")
     sets = (Sets("proposal", of="level proposed_by"),)
@@ -280,7 +286,7 @@ class ProposalReturned(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         who = self.said.body(self.returned_by)
         return (
             f"{who} trả lại đề nghị {self.said.award(self.level)} của "

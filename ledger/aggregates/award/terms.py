@@ -1,4 +1,7 @@
-"""Terms of an award (khen thưởng): fields that its events and its acts share."""
+"""Field types and codes that the events and commands of an award (khen thưởng) share.
+
+Each is defined once with its Vietnamese label, so that all of them describe it in the same way.
+"""
 
 from typing import Annotated, Literal, get_args
 
@@ -45,14 +48,14 @@ AUTHORITIES: dict[str, str] = {
     "DISTRICT": "UBND",
     "COUNCIL": "Hội đồng TĐKT",
 }
-"""The bodies in sentences under the shipped regulations, in words that are true under both."""
+"""Display names of the authorities, worded to be correct under both shipped regulations."""
 name_codes(Authority, {code: BODIES.get(code, AUTHORITIES[code]) for code in get_args(Authority)})
 GRANTS: dict[Level, Authority] = {award.code: award.granted_by for award in regulation().awards}
-"""Who grants the awards of the default regulation."""
+"""The authority that grants each award under the default regulation."""
 
 
 def body_name(code: str, rules: Regulation) -> str:
-    """Return what a regulation calls a body that proposes or grants awards."""
+    """Return a regulation's display name for an organisation that proposes or grants awards."""
     return rules.name_of(code) if code in BODIES else AUTHORITIES.get(code, code)  # type: ignore[arg-type]
 
 

@@ -1,4 +1,8 @@
-"""The names that an event on awards needs for its sentence, which takes no regulation."""
+"""Display names of awards and organisations, stored in the events that mention them.
+
+An event describes itself without access to a regulation, yet an office's own regulation may name
+awards differently from the shipped (built-in) ones. Such an event stores the names that it needs.
+"""
 
 from collections.abc import Iterable
 from typing import Annotated, Self
@@ -11,23 +15,23 @@ from ledger.rulebook.regulation import AWARDS, Regulation
 
 
 class NamedCode(Value):
-    """A code, and what a regulation calls it."""
+    """The code of an award or organisation, with its display name in a regulation."""
 
     code: Annotated[Code, Called("Mã")]
     name: Annotated[Text, Called("Tên")]
 
 
 class Wording(Value):
-    """What a regulation calls awards, the highest first, and bodies."""
+    """A regulation's display names for awards (highest first) and for organisations."""
 
     awards: Annotated[tuple[NamedCode, ...], Called("Khen thưởng")] = ()
     bodies: Annotated[tuple[NamedCode, ...], Called("Cơ quan")] = ()
 
     @staticmethod
     def of(rules: Regulation | None, *, deciding: bool = False) -> "Wording":
-        """Return all names of a regulation; for None, those of the shipped ones.
+        """Return a regulation's display names, or the built-in names if `rules` is None.
 
-        `deciding`: the office is named by whoever signs its decisions on awards.
+        With `deciding`, the district gets the name of whoever signs its award decisions.
         """
         if rules is None or rules.is_shipped:
             return SHIPPED_WORDING
@@ -39,7 +43,10 @@ class Wording(Value):
         )
 
     def stored(self, *codes: str | None) -> Self | None:
-        """Return what an event about these awards and bodies carries: None of shipped names."""
+        """Return only the names for `codes`, to store in an event that mentions those codes.
+
+        Returns None for the built-in names, which need not be stored.
+        """
         if self is SHIPPED_WORDING:
             return None
         return type(self)(
@@ -48,15 +55,21 @@ class Wording(Value):
         )
 
     def award(self, code: str) -> str:
-        """Return the name of an award; of one that an earlier regulation had, maybe its code."""
+        """Return an award's display name, falling back to its built-in name and then its code.
+
+        The fallback is needed for awards that only an earlier regulation defined.
+        """
         return next((a.name for a in self.awards if a.code == code), AWARDS.get(code, code))
 
     def body(self, code: str) -> str:
-        """Return the name of a body that proposes or decides."""
+        """Return the name of a proposing or deciding organisation, or its code if unknown."""
         return next((body.name for body in self.bodies if body.code == code), code)
 
     def above(self, level: str, most: str | None) -> bool:
-        """Tell whether an award is higher than the best that a unit can get; None: not known."""
+        """Return whether the award `level` outranks `most`, the best award that a unit can get.
+
+        False if either is not in this list of awards, or if `most` is None, which means unknown.
+        """
         ladder = [award.code for award in self.awards]
         return level in ladder and most in ladder[ladder.index(level) + 1 :]
 
@@ -68,17 +81,20 @@ SHIPPED_WORDING = Wording(
 
 
 class EventOnAwards(Event):
-    """An event that names awards. Under an issued regulation it carries their names."""
+    """The base of events that mention awards. It stores their names, unless those are built in."""
 
     wording: Annotated[Wording | None, Called("Tên gọi theo quy định"), FOR_PROGRAMS] = None
 
     @property
     def said(self) -> Wording:
-        """Return the names of its sentence."""
+        """Return the display names for describing this event: stored if any, otherwise built-in."""
         return self.wording or SHIPPED_WORDING
 
 
 def recorded_names(events: Iterable[AnyRecorded]) -> dict[str, str]:
-    """Return the names that events give to awards, also to those of an earlier regulation."""
+    """Return the display name of each award code, as recorded in `events`.
+
+    Unlike the current regulation, this also covers awards that only an earlier regulation defined.
+    """
     named = (r.facts.said.awards for r in events if isinstance(r.facts, EventOnAwards))
     return {award.code: award.name for awards in named for award in awards}

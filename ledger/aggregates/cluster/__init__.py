@@ -1,4 +1,4 @@
-"""Cluster (cụm, khối thi đua): its members, its Head and Deputy by term, their delegations."""
+"""The cluster aggregate (cụm, khối thi đua): a group of competing units, and who leads it."""
 
 from ledger.aggregates.cluster.cluster import Cluster
 from ledger.aggregates.cluster.events import (

@@ -1,4 +1,6 @@
-"""Cluster (cụm, khối thi đua): its members by date, its Head and Deputy by term, their delegations.
+"""Commands on a cluster (cụm, khối thi đua): a group of similar units that compete together.
+
+Who may act for a cluster depends on the date, so memberships, terms and delegations are all dated.
 
     ClusterEstablished -> ClusterRenamed* -> ClusterDissolved
       MemberAdmitted -> MemberLeft               only by a document of the City (A.I.1)
@@ -6,9 +8,10 @@
       LeadershipAssigned -> LeadershipEnded      a unit leads, for one year (A.I.2)
       DelegationGranted -> DelegationEnded       the Deputy acts for the Head (A.II.2.2)
 
-Head and Deputy (cụm, khối trưởng; cụm, khối phó) are units; the person of the act acts for them. A
-term belongs to a season: last year's Head keeps last year's season until that is closed, while the
-new one already leads the next (R-31, `ledger.rulebook.leadership`). Dissolving is final.
+The Head and the Deputy (cụm, khối trưởng; cụm, khối phó) are units. The person who issues a command
+acts on their behalf. A term belongs to a season: last year's Head stays in charge of last year's
+season until it is closed, while the new Head already leads the next (R-31,
+`ledger.rulebook.leadership`). Dissolving is final.
 Stream: `cluster/<code>`.
 """
 
@@ -49,7 +52,7 @@ NAMING = (ClusterEstablished, ClusterRenamed)
 
 @dataclass(frozen=True, kw_only=True)
 class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0}"):
-    """The cluster's current state, with the decisions on it."""
+    """The cluster aggregate, which adds the commands to the state in `Roster`."""
 
     # The City's decisions
 
@@ -62,7 +65,10 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         from_day: date,
         document: DocumentRef | None,
     ) -> ClusterEstablished:
-        """Set up the cluster by a decision of the City, under a code never used again."""
+        """Establish the cluster, citing the City's decision.
+
+        Raises Refused if its code was ever used or is reserved for the City, or without `document`.
+        """
         faults = Faults(CITY_DECIDES)
         says = f"mã {self.code(1)} đã là của {self.names.last}, không dùng lại được"
         if faults.check(self.from_day is None, says, field="code"):
@@ -81,7 +87,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
     def establish_earlier(
         self, name: str, *, from_day: date, document: DocumentRef
     ) -> ClusterEstablished:
-        """Record that the cluster existed, under this name, before its first recorded day."""
+        """Move the cluster's start back to `from_day`, under the name that it had then.
+
+        This allows an earlier year to be imported after a later one. Raises Refused unless the
+        cluster is already recorded with a later start.
+        """
         if self.from_day is None or self.from_day <= from_day:
             raise Refused(
                 f"sổ cái đã có cụm, khối {self.code(1)} vào ngày {viet_day(from_day)}",
@@ -97,7 +107,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         )
 
     def rename(self, name: str, *, from_day: date, document: DocumentRef | None) -> ClusterRenamed:
-        """Rename the cluster from a date on."""
+        """Rename the cluster from `from_day` on, citing the authority's decision."""
         self._standing(from_day)
         faults = Faults(CITY_DECIDES)
         with faults.at():
@@ -116,9 +126,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
     def dissolve(
         self, *, to_day: date, document: DocumentRef | None, moves: Sequence[MemberMove] = ()
     ) -> tuple[ClusterDissolved | LeadershipEnded, ...]:
-        """Dissolve the cluster after its last day, which also ends every term; this is final.
+        """Dissolve the cluster for good after `to_day`, and end its Head's and Deputy's terms.
 
-        `moves` assigns members of that day to other clusters, by the same decision.
+        `moves` lists the members that the same decision transfers to other clusters. Raises Refused
+        if such a unit is not a member on `to_day`, or without `document`. Raises WrongStage if the
+        cluster does not exist on that day or is already dissolved.
         """
         self._standing(to_day)
         if self.to_day is not None:
@@ -152,7 +164,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         to_day: date | None = None,
         elsewhere: str | None = None,
     ) -> MemberAdmitted:
-        """Admit a unit; `elsewhere` is another cluster that has it during that time, if any."""
+        """Admit a unit as a member of the cluster, citing the authority's decision.
+
+        `elsewhere` is another cluster that the unit belongs to during the period, if any. Raises
+        Refused if the period overlaps a membership here or elsewhere.
+        """
         self._standing(from_day)
         faults = Faults(CITY_DECIDES)
         with faults.at():
@@ -170,7 +186,10 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
     def leave(
         self, unit: str, *, to_day: date, document: DocumentRef | None
     ) -> tuple[MemberLeft | LeadershipEnded, ...]:
-        """End a membership after its last day, and with it the unit's term as Head or Deputy."""
+        """End a unit's membership after `to_day`, along with its terms as Head or Deputy.
+
+        Raises Refused if the unit has no membership to end on that day, or without `document`.
+        """
         faults = Faults(CITY_DECIDES)
         faults.check(
             self.memberships.running(unit, to_day),
@@ -201,7 +220,12 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         document: DocumentRef | None = None,
         quorum_of: tuple[int, int] | None = None,
     ) -> LeadershipIntroduced:
-        """Introduce a member as Head or Deputy of a coming season, at a meeting held on a day."""
+        """Record that a meeting put a member forward as Head or Deputy for a coming season.
+
+        This does not appoint the unit; `assign` does. `quorum_of` is the required attendance, as a
+        fraction, for the error message. Raises Refused if the unit is not a member on the date
+        `on`, is already the candidate for the other role, or the meeting had no quorum.
+        """
         faults = Faults(LEADERSHIP)
         with faults.at():
             self._member(unit, on)
@@ -236,10 +260,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         document: DocumentRef | None = None,
         term_years: int | None = 1,
     ) -> LeadershipAssigned:
-        """Assign a member Head or Deputy; without a last day, for the whole term (A.I.2).
+        """Appoint a member as Head or Deputy, until `to_day` or else for `term_years` (A.I.2).
 
-        A longer or shorter term is accepted and shown. The previous holder for the same season must
-        be ended first, by an earlier act or by `hand_over` in the same one.
+        A longer or shorter term than the regulation's is accepted and reported. The previous term
+        for the same season must be ended first, by an earlier command or by using `hand_over`.
+        Raises Refused if the unit is not a member, terms clash, or the term has no known end.
         """
         if to_day is None and term_years is None:
             raise Refused(
@@ -271,7 +296,12 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         season: str | None = None,
         document: DocumentRef | None = None,
     ) -> tuple[LeadershipEnded, LeadershipAssigned]:
-        """Let another unit take over a running term; without a last day, for the rest of it."""
+        """Replace the Head or Deputy in mid-term: end the current term and appoint `unit`.
+
+        The old term ends on the day before `from_day`. Without `to_day`, the new term runs for the
+        rest of the old one. Raises Refused if there is no term to take over, `unit` already holds
+        it, or no reason is given.
+        """
         eve = from_day - ONE_DAY
         old = self.leadership.running(role, eve, season)
         before, _, season = old.what
@@ -305,7 +335,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         season: str | None = None,
         document: DocumentRef | None = None,
     ) -> LeadershipEnded:
-        """End a term early, after the unit's last day in the role, with the reason."""
+        """End a unit's term as Head or Deputy early, with `to_day` as its last day.
+
+        Raises Refused unless exactly one matching term runs past that day, and Unjustified without
+        a reason.
+        """
         term = self.leadership.running(role, to_day, season, unit)
         if not reason:
             raise Unjustified(
@@ -327,7 +361,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         season: str | None = None,
         acts: Sequence[str] = (),
     ) -> DelegationGranted:
-        """Authorise the Deputy to act for the Head in named matters, for a time, in writing."""
+        """Authorise the Deputy to act for the Head within `scope`, for a limited period.
+
+        `acts` restricts the delegation to the named commands. Raises Refused if either unit does
+        not hold its role on `from_day`, or the scope, last day or written document is missing.
+        """
         faults = Faults(DELEGATION)
         with faults.at():
             self._leads(head, "HEAD", from_day, season)
@@ -355,7 +393,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         reason: str | None = None,
         document: DocumentRef | None = None,
     ) -> DelegationEnded:
-        """End a delegation early, after its last day."""
+        """End the Head's delegation to the Deputy early, with `to_day` as its last day.
+
+        `delegation` is the position of the event that granted it. Raises Refused unless the
+        delegation runs past that day.
+        """
         granted = self.delegations.running(delegation, to_day)
         return DelegationEnded(
             delegation=delegation,
@@ -366,9 +408,10 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             reason=reason,
         )
 
-    # Parts of decisions
+    # Guards shared by the commands
 
     def _standing(self, on: date) -> None:
+        """Raise WrongStage unless the cluster exists on the date `on`."""
         if self.from_day is None:
             raise WrongStage(
                 f"chưa có cụm, khối mang mã {self.code(1)}",
@@ -383,6 +426,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             raise WrongStage(says, under=CITY_DECIDES)
 
     def _free(self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None) -> None:
+        """Raise Refused if the unit already belongs to this or another cluster in the period."""
         if clash := self.memberships.clash(unit, from_day, to_day):
             raise Refused(
                 f"đơn vị {unit} đã là thành viên {clash.days()}",
@@ -398,6 +442,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             )
 
     def _member(self, unit: str, on: date) -> None:
+        """Raise Refused unless the unit is a member of the cluster on the date `on`."""
         if unit not in self.roster(on):
             raise Refused(
                 f"ngày {viet_day(on)} đơn vị {unit} không phải là thành viên của cụm, khối",
@@ -406,6 +451,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             )
 
     def _leads(self, unit: str, role: Leads, on: date, season: str | None) -> None:
+        """Raise Refused unless the unit holds the role (Head or Deputy) on the date `on`."""
         if self.holder(role, on, season) != unit:
             raise Refused(
                 f"ngày {viet_day(on)} đơn vị {unit} không làm {VIET_LEADS[role]}",
@@ -415,6 +461,9 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
 
 
 def _decision(document: DocumentRef | None, act: str, faults: Faults) -> DocumentRef:
-    """Return the decision of the authority that may do this to a cluster."""
+    """Return the authority's decision that a change to a cluster must cite.
+
+    If it is missing, add an error to `faults`, with `act` as the command's name in the message.
+    """
     says = f"{act} phải dẫn quyết định của cơ quan có thẩm quyền"
     return faults.basis(document, says, under=CITY_DECIDES, field="document")

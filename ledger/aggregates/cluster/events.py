@@ -1,6 +1,6 @@
-"""Events of a cluster (cụm, khối thi đua).
+"""Events of a cluster (cụm, khối thi đua): a group of similar units that compete together.
 
-The order in which they can happen and the decisions are in `ledger.aggregates.cluster`.
+The commands, and the order in which the events can happen, are in `ledger.aggregates.cluster`.
 """
 
 from datetime import date
@@ -53,7 +53,7 @@ class ClusterEstablished(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         kind = VIET_KIND[self.kind]
         said = self.name.casefold().startswith(kind.casefold())
         return (
@@ -79,7 +79,7 @@ class ClusterRenamed(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Đổi tên {self.before} thành {self.name} từ ngày {viet_day(self.from_day)}, "
             f"theo {self.document.printed}"
@@ -106,7 +106,7 @@ class ClusterDissolved(
     moves: MemberMoves | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         units: dict[str, list[str]] = {}
         for move in self.moves or ():
             units.setdefault(move.cluster, []).append(move.unit)
@@ -117,7 +117,7 @@ class ClusterDissolved(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the members that go to other clusters."""
+        """Return the codes of the units that the dissolution transfers to other clusters."""
         return tuple(move.unit for move in self.moves or ())
 
 
@@ -143,14 +143,14 @@ class MemberAdmitted(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Đơn vị {self.unit} là thành viên {viet_days(self.from_day, self.to_day)}, "
             f"theo {self.document.printed}"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the member."""
+        """Return the code of the admitted unit, so that the event appears in its history."""
         return (self.unit,)
 
 
@@ -168,14 +168,14 @@ class MemberLeft(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Đơn vị {self.unit} thôi là thành viên sau ngày {viet_day(self.to_day)}, "
             f"theo {self.document.printed}"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit."""
+        """Return the code of the unit that left, so that the event appears in its history."""
         return (self.unit,)
 
 
@@ -185,7 +185,7 @@ class LeadershipIntroduced(
     about="meeting.yearend",
     called="giới thiệu cụm, khối trưởng, phó",
 ):
-    """The members introduced a unit as Head or Deputy of a coming season (A.II.3.3.b)."""
+    """The members put a unit forward as Head or Deputy for a coming season (A.II.3.3.b)."""
 
     identity = ("unit", "role", "season")
     sets = ()
@@ -199,7 +199,7 @@ class LeadershipIntroduced(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         where = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         return (
             f"Giới thiệu đơn vị {self.unit} làm {VIET_LEADS[self.role]} "
@@ -207,7 +207,7 @@ class LeadershipIntroduced(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit introduced."""
+        """Return the code of the candidate unit, so that the event appears in its history."""
         return (self.unit,)
 
 
@@ -217,7 +217,7 @@ class LeadershipAssigned(
     about="cluster.leadership",
     called="phân công cụm, khối trưởng, phó",
 ):
-    """A unit was assigned Head or Deputy for a term (nhiệm kỳ) and, as a rule, for one season."""
+    """A unit was appointed Head or Deputy for a term (nhiệm kỳ), usually tied to one season."""
 
     identity = ("unit", "role", "season")
     sets = ()
@@ -234,7 +234,7 @@ class LeadershipAssigned(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         season = f" cho năm thi đua {self.season}" if self.season else ""
         paper = f", theo {self.document.printed}" if self.document else ""
         return (
@@ -243,7 +243,7 @@ class LeadershipAssigned(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit assigned."""
+        """Return the code of the appointed unit, so that the event appears in its history."""
         return (self.unit,)
 
 
@@ -253,7 +253,7 @@ class LeadershipEnded(
     about="cluster.leadership",
     called="thôi làm cụm, khối trưởng, phó",
 ):
-    """A unit ceased to be Head or Deputy before its term ended; its acts stay valid."""
+    """A unit ceased to be Head or Deputy before its term ended; its past actions stay valid."""
 
     identity = ("unit", "role")
     sets = ()
@@ -267,7 +267,7 @@ class LeadershipEnded(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         season = f" của năm thi đua {self.season}" if self.season else ""
         paper = f", theo {self.document.printed}" if self.document else ""
         return (
@@ -276,7 +276,7 @@ class LeadershipEnded(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit."""
+        """Return the code of the outgoing unit, so that the event appears in its history."""
         return (self.unit,)
 
 
@@ -286,9 +286,10 @@ class DelegationGranted(
     about="cluster.delegation",
     called="ủy quyền cho cấp phó",
 ):
-    """The Head authorised the Deputy (ủy quyền) to settle some matters for a time (A.II.2.2).
+    """The Head authorised the Deputy (ủy quyền) to handle some matters for a time (A.II.2.2).
 
-    `acts` are the only acts it is for; if None, every act of the Head within the scope.
+    `acts` lists the only commands that the Deputy may issue for the Head. None means all of the
+    Head's commands within `scope`.
     """
 
     identity = ("deputy", "season", "scope")
@@ -305,7 +306,7 @@ class DelegationGranted(
     acts: tuple[DelegatedAct, ...] | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         season = f" về năm thi đua {self.season}" if self.season else ""
         return (
             f"Đơn vị {self.head} ủy quyền cho đơn vị {self.deputy}{season} "
@@ -313,7 +314,7 @@ class DelegationGranted(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the Head and the Deputy."""
+        """Return the Head's and Deputy's unit codes, so that the event is in both histories."""
         return (self.head, self.deputy)
 
 
@@ -337,21 +338,21 @@ class DelegationEnded(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Đơn vị {self.head} chấm dứt ủy quyền cho đơn vị {self.deputy} "
             f"sau ngày {viet_day(self.to_day)} (ủy quyền tại sự kiện số {self.delegation})"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the Head and the Deputy."""
+        """Return the Head's and Deputy's unit codes, so that the event is in both histories."""
         return (self.head, self.deputy)
 
 
 def ended_early(
     term: Binding[Leader], to_day: date, reason: str, document: DocumentRef | None
 ) -> LeadershipEnded:
-    """Return the event that ended a term early, after a last day."""
+    """Build the event that ends a Head's or Deputy's term early, with `to_day` as its last day."""
     return LeadershipEnded(
         unit=term.what.unit,
         role=term.what.role,

@@ -1,6 +1,7 @@
-"""Roster (danh sách): who belongs to a cluster, leads it and acts for its Head, by date.
+"""A cluster's roster (danh sách): who belongs to it, leads it and acts for its Head, by date.
 
-This is the state that the cluster's events fold into. Decisions are in `cluster`.
+Commands can take effect in the past, so the state holds every period and not just the current one.
+This module has the state and its fold. The commands are in `cluster.py`.
 """
 
 from dataclasses import dataclass, field, replace
@@ -39,36 +40,48 @@ class Roster(State):
     leadership: Leadership = field(default_factory=Leadership)
     delegations: Delegations = field(default_factory=Delegations)
 
-    # Who is what
+    # Queries
 
     def stood(self, on: date) -> bool:
-        """Tell whether the cluster existed on a day."""
+        """Return whether the cluster existed on the date `on`."""
         begun = self.from_day is not None and self.from_day <= on
         return begun and (self.to_day is None or on <= self.to_day)
 
     def roster(self, on: date) -> tuple[str, ...]:
-        """Return the members on a day in the order of admission, including Head and Deputy."""
+        """Return the member units on a date, including Head and Deputy, in admission order."""
         return self.members.on(on) if self.to_day is None or on <= self.to_day else ()
 
     @property
     def memberships(self) -> Bindings[str]:
-        """Return all memberships by date, limited to the time in which the cluster existed."""
+        """Return all membership periods, truncated at the cluster's dissolution."""
         found = (self.as_far_as_it_stood(b) for b in self.members)
         return Bindings(tuple(b for b in found if b is not None))
 
     def as_far_as_it_stood(self, membership: Binding[str]) -> Binding[str] | None:
-        """Return a membership that ends with the cluster at the latest; None if it never began."""
+        """Return a membership period truncated at the cluster's dissolution.
+
+        Returns None if the membership would have begun only after the dissolution.
+        """
         last = self.to_day
         if last is None or (membership.to_day is not None and membership.to_day <= last):
             return membership
         return replace(membership, to_day=last) if membership.from_day <= last else None
 
     def holder(self, role: Leads, on: date, season: str | None = None) -> str | None:
-        """Return the unit that leads on a day; with a season, the one that leads in its matters."""
+        """Return the code of the unit that is Head or Deputy on a date, or None if there is none.
+
+        With `season`, return the unit in charge of that season, even if its term has run out
+        (R-31).
+        """
         return self.leadership.holder(role, on, season, self.roster(on))
 
     def outgoing_season(self, role: Leads, unit: str, on: date) -> str | None:
-        """Return the season that a unit still leads while the leader of a later one has begun."""
+        """Return the season that an outgoing Head or Deputy still leads while two terms overlap.
+
+        Returns None unless, on the date `on`, a successor's term for another season has begun and
+        `unit` is still in charge of its own. Callers use this as the outgoing unit's default
+        season.
+        """
         running = [
             term.what
             for term in self.leadership.terms
@@ -83,9 +96,10 @@ class Roster(State):
     def delegated(
         self, on: date, season: str | None = None, act: str | None = None
     ) -> tuple[Delegated, ...]:
-        """Return the delegations in force on a day: both units must still hold their roles.
+        """Return the Head's delegations to the Deputy that are in force on a date.
 
-        With an act, only those that allow it.
+        A delegation counts only while both units still hold their roles. `season` and `act` (a
+        command's name) narrow the result to the delegations that cover them.
         """
         return tuple(
             d
@@ -99,7 +113,7 @@ class Roster(State):
     # The fold
 
     def after(self, recorded: AnyRecorded) -> Self:  # noqa: C901, PLR0911, PLR0912 — one case per event
-        """Return the roster after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case ClusterEstablished() as e if self.from_day and e.from_day < self.from_day:
                 names = self.names.borne_before(e.name, e.from_day)

@@ -1,4 +1,4 @@
-"""Terms of clusters: the codes of their events and requests, and what each field is called."""
+"""Field types and codes that a cluster's events and commands share, with Vietnamese labels."""
 
 from typing import Annotated, Literal
 

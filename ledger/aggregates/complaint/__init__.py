@@ -1,4 +1,4 @@
-"""Complaint (khiếu nại): one complaint under the law about a decision on an award."""
+"""The complaint aggregate (khiếu nại): a formal legal complaint against an award decision."""
 
 from ledger.aggregates.complaint.complaint import Complaint, ComplaintStage
 from ledger.aggregates.complaint.events import (

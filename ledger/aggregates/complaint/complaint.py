@@ -1,15 +1,15 @@
-"""Complaint (khiếu nại): one complaint under the law about a decision on an award.
+"""The aggregate for a formal legal complaint (khiếu nại) against an award decision.
 
-    ComplaintReceived -> ComplaintRefused                                not taken up
+    ComplaintReceived -> ComplaintRefused                                not admitted
                       -> ComplaintAccepted, ComplexityDeclared, DialogueHeld*
                          -> ComplaintDecided -> ComplaintDecisionSent*
-      -> SecondComplaintReceived -> the same steps again, by the level above
+      -> SecondComplaintReceived -> the same stages again, at the next higher authority
       -> ComplaintWithdrawn                                              by a signed letter; final
 
-This is not a disagreement inside the cluster (`dispute`): Luật Khiếu nại 2011 governs it, and its
-deadlines are computed by `ledger.rulebook.complaints`. A missed deadline, a missing dialogue or a
-missing acceptance is shown and refuses nothing, because an authority's acts are recorded as they
-happened. If a decision changes the award, the granting authority does so by an act of its own.
+Unlike a disagreement inside the cluster (`dispute`), it is governed by the Law on Complaints (Luật
+Khiếu nại 2011). `ledger.rulebook.complaints` computes its deadlines. A missed deadline, dialogue or
+acceptance is reported but blocks no command, because an authority's actions are recorded as they
+happened. If the outcome changes the award, the granting authority issues a separate command.
 Stream: `complaint/<season>/<code>`.
 """
 
@@ -40,7 +40,7 @@ from ledger.rulebook.complaints import COMPLEXITY_DEFINED_FROM, Course, Instance
 
 
 class ComplaintStage(StrEnum):
-    """How far a complaint has come in its current instance."""
+    """The stage of a complaint in its current instance: the first complaint, or the appeal."""
 
     EMPTY = "EMPTY"
     RECEIVED = "RECEIVED"
@@ -52,7 +52,7 @@ class ComplaintStage(StrEnum):
 
     @property
     def viet(self) -> str:
-        """Return the stage in Vietnamese."""
+        """Return the Vietnamese name of the stage."""
         return _VIET[self]
 
 
@@ -74,7 +74,14 @@ _SOMETHING_WRITTEN = "khiếu nại phải có đơn hoặc nội dung được 
 class Complaint(
     State, kind="complaint", key=("season", "complaint"), called="khiếu nại {1}, năm {0}"
 ):
-    """The current state of a complaint; `courses` are its instances, with their dates."""
+    """The state of one complaint against an award decision, and its commands.
+
+    Attributes:
+        matter: The contested decision and the units involved.
+        known_on: The date on which the complainant learnt of the contested decision.
+        courses: The dates of each instance: the first complaint, and then any appeal.
+        decided: The journal position of the current instance's decision, or 0 if it has none.
+    """
 
     of_members = True
 
@@ -87,40 +94,43 @@ class Complaint(
 
     @property
     def instance(self) -> Instance:
-        """Return the current instance."""
+        """Return the current round of the complaint: FIRST, or SECOND after an appeal."""
         return self.courses[-1].instance if self.courses else "FIRST"
 
     @property
     def is_new(self) -> bool:
-        """Tell whether it was received, and neither accepted nor refused."""
+        """Return whether the complaint was received and still awaits acceptance or refusal."""
         return self.stage is ComplaintStage.RECEIVED
 
     @property
     def is_undecided(self) -> bool:
-        """Tell whether it still waits for a decision."""
+        """Return whether the complaint is received or accepted, and still awaits a decision."""
         return self.stage in UNDECIDED
 
     @property
     def is_decided(self) -> bool:
-        """Tell whether its instance has decided it."""
+        """Return whether the complaint's current instance (first or appeal) has a decision."""
         return self.stage in {ComplaintStage.DECIDED, ComplaintStage.SENT}
 
     @property
     def is_first(self) -> bool:
-        """Tell whether a second complaint can follow."""
+        """Return whether an appeal can follow: this is the first instance, and not withdrawn."""
         return self.instance == "FIRST" and self.stage is not ComplaintStage.WITHDRAWN
 
     @property
     def may_be_withdrawn(self) -> bool:
-        """Tell whether it is neither decided nor withdrawn."""
+        """Return whether the complaint can be withdrawn: it is neither decided nor withdrawn."""
         return not self.is_decided and self.stage is not ComplaintStage.WITHDRAWN
 
     @property
     def may_be_complex(self) -> bool:
-        """Tell whether its instance can still declare it complex."""
+        """Return whether the complaint can be declared complex, which extends its deadline.
+
+        That is allowed once in each instance, while a decision is pending.
+        """
         return self.is_undecided and any(not last.complex_from for last in self.courses[-1:])
 
-    # Decisions of the complainant
+    # The complainant's commands
 
     def receive(
         self,
@@ -132,7 +142,12 @@ class Complaint(
         content: str | None = None,
         document: DocumentRef | None = None,
     ) -> ComplaintReceived:
-        """Record that a unit or a person complained, however late."""
+        """Record a complaint against an award decision, however late it is.
+
+        `known_on` is the date on which the complainant learnt of the decision. Raises WrongStage if
+        the complaint is already recorded. Raises Refused unless there is exactly one complainant (a
+        unit or a person), some content or a document, and `known_on` is no later than the receipt.
+        """
         if self.stage is not ComplaintStage.EMPTY:
             raise WrongStage("khiếu nại này đã được ghi nhận", under=None)
         faults = Faults()
@@ -165,7 +180,11 @@ class Complaint(
         content: str | None = None,
         document: DocumentRef | None = None,
     ) -> SecondComplaintReceived:
-        """Complain a second time, after the first decision or if there was none in time."""
+        """Record an appeal (a second complaint), whether or not the first was decided in time.
+
+        Raises WrongStage if the complaint is unrecorded, withdrawn or already appealed. Raises
+        Refused if the appeal predates the complaint, or has neither content nor a document.
+        """
         matter = self._there("khiếu nại lần hai")
         if not self.is_first:
             raise WrongStage(
@@ -190,7 +209,10 @@ class Complaint(
     def withdraw(
         self, *, document: DocumentRef | None, reason: str | None = None
     ) -> ComplaintWithdrawn:
-        """Withdraw the complaint by a signed letter, at any time before the decision (Đ.10)."""
+        """Withdraw the complaint by a signed letter, at any time before the decision (Đ.10).
+
+        Raises WrongStage if it is decided or withdrawn, and Unjustified without the letter.
+        """
         matter = self._there("rút khiếu nại")
         if not self.may_be_withdrawn:
             raise WrongStage("khiếu nại đã có quyết định giải quyết nên không rút được nữa")
@@ -202,10 +224,14 @@ class Complaint(
             reason=reason,
         )
 
-    # Decisions of the authority that settles it
+    # Commands of the authority that hears the complaint
 
     def accept(self, settled_by: str, *, document: DocumentRef | None = None) -> ComplaintAccepted:
-        """Accept the complaint for settlement."""
+        """Record that the authority `settled_by` agreed to hear the complaint.
+
+        This does not uphold it. Raises WrongStage unless the complaint awaits acceptance or
+        refusal.
+        """
         matter = self._there("thụ lý")
         if not self.is_new:
             raise WrongStage("chỉ thụ lý khiếu nại đã nhận và chưa xử lý")
@@ -222,7 +248,12 @@ class Complaint(
         reason: str | None,
         provision: str | None = None,
     ) -> ComplaintRefused:
-        """Refuse to settle the complaint, on a ground of Luật Khiếu nại 2011 Đ.11, in writing."""
+        """Record that the authority `settled_by` declined to hear the complaint.
+
+        `ground` is a reason from the Law on Complaints (Luật Khiếu nại 2011 Đ.11); OTHER_LISTED
+        also needs a `provision`. Raises WrongStage unless the complaint awaits acceptance or
+        refusal, and Refused if the provision, the reason or the written notice is missing.
+        """
         matter = self._there("từ chối thụ lý")
         if not self.is_new:
             raise WrongStage("chỉ từ chối thụ lý khiếu nại đã nhận và chưa xử lý")
@@ -255,7 +286,11 @@ class Complaint(
         reason: str | None,
         document: DocumentRef | None = None,
     ) -> ComplexityDeclared:
-        """Declare the matter complex in the file, on a ground once the law defines them."""
+        """Declare the complaint a complex case, which extends the deadline for deciding it.
+
+        Raises WrongStage if no decision is pending or the case is already complex. Raises Refused
+        without a reason or, from `COMPLEXITY_DEFINED_FROM` on, without a legally defined `ground`.
+        """
         matter = self._undecided("ghi vụ việc phức tạp")
         if not self.may_be_complex:
             raise WrongStage("đã ghi là vụ việc phức tạp")
@@ -284,7 +319,10 @@ class Complaint(
         present: Sequence[str] = (),
         content: str | None = None,
     ) -> DialogueHeld:
-        """Record a dialogue with its minutes (Đ.30)."""
+        """Record a dialogue, which is the hearing held with the complainant (Đ.30).
+
+        Raises WrongStage if no decision is pending, and Unjustified without minutes.
+        """
         matter = self._undecided("ghi đối thoại")
         return DialogueHeld(
             matter=matter,
@@ -306,7 +344,11 @@ class Complaint(
         document: DocumentRef | None,
         reasons: str | None,
     ) -> ComplaintDecided:
-        """Decide on the complaint, even without acceptance or dialogue, which is then shown."""
+        """Record the authority's ruling on the complaint, and its effect on the award decision.
+
+        A missing acceptance or dialogue is reported but does not block the ruling. Raises
+        WrongStage if no decision is pending, and Unjustified without reasons and a document.
+        """
         matter = self._undecided("giải quyết")
         faults = Faults()
         faults.basis(reasons, "quyết định giải quyết khiếu nại phải nêu lý do", field="reasons")
@@ -327,7 +369,10 @@ class Complaint(
     def send(
         self, addressees: Sequence[str], *, document: DocumentRef | None = None
     ) -> ComplaintDecisionSent:
-        """Send the decision; it can be sent to further addressees later."""
+        """Record that the ruling on the complaint was sent out. More addressees may follow later.
+
+        Raises WrongStage if there is no ruling yet, and Refused if `addressees` is empty.
+        """
         matter = self._there("gửi quyết định giải quyết")
         if not self.is_decided:
             raise WrongStage(
@@ -343,9 +388,13 @@ class Complaint(
             document=document,
         )
 
-    # Parts of decisions
+    # Guards shared by the commands
 
     def _there(self, act: str) -> Matter:
+        """Return the complaint's subject, or raise WrongStage if it is unrecorded or withdrawn.
+
+        `act` names the attempted command in the error message.
+        """
         if self.matter is None or not self.courses:
             raise WrongStage(
                 f"chưa {act} được: chưa nhận khiếu nại nào", first_act="complaint.receive"
@@ -355,6 +404,7 @@ class Complaint(
         return self.matter
 
     def _undecided(self, act: str) -> Matter:
+        """Return the complaint's subject, or raise WrongStage unless a decision is pending."""
         matter = self._there(act)
         if not self.is_undecided:
             raise WrongStage(f"không {act} được: khiếu nại {self.stage.viet}")
@@ -363,12 +413,13 @@ class Complaint(
     # The fold
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the complaint as one more event leaves it."""
+        """Apply one event and return the new state."""
         state = self._moved(recorded)
         facts = recorded.facts
         return replace(state, matter=facts.matter) if isinstance(facts, ComplaintEvent) else state
 
     def _moved(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one case per event
+        """Apply one event to every field except `matter`, which `after` sets."""
         match recorded.facts:
             case ComplaintReceived() as e:
                 first = Course(instance="FIRST", received_on=e.received_on)
@@ -405,7 +456,7 @@ class Complaint(
                 return self
 
     def _now(self, stage: ComplaintStage, **days: Any) -> Self:  # noqa: ANN401 — fields of a course
-        """Return the complaint with changes to its current instance, or to its stage only."""
+        """Return a copy at `stage`, with the fields in `days` set on its last `Course`, if any."""
         if not self.courses:
             return replace(self, stage=stage)
         *earlier, last = self.courses
@@ -413,6 +464,7 @@ class Complaint(
 
 
 def _paper(given: DocumentRef | None, says: str, *, field: str = "document") -> DocumentRef:
+    """Return a required document, or raise Unjustified with the message `says` if it is None."""
     if given is None:
         raise Unjustified(says, field=field)
     return given

@@ -1,8 +1,8 @@
-"""Events of a complaint (khiếu nại), and the records inside them.
+"""Events of a formal legal complaint (khiếu nại) against an award decision.
 
-The order in which they can happen and the decisions are in `ledger.aggregates.complaint`. Every
-event repeats the matter, so that it can be read alone and is in the history of each unit it
-concerns.
+Every event repeats the complaint's subject (`Matter`), so that it can be read alone and appears in
+the history of each unit involved. The commands, and the order in which the events can happen, are
+in `ledger.aggregates.complaint`.
 """
 
 from typing import Annotated
@@ -38,14 +38,20 @@ from ledger.rulebook.complaints import INSTANCES
 
 
 class Matter(Value):
-    """Whose award it is, the decision on it, and the complaining unit (None: a person)."""
+    """The subject of a complaint.
+
+    Attributes:
+        unit: The unit that the award decision is about.
+        against: The journal position of that decision.
+        complainant: The complaining unit, or None if a person complains.
+    """
 
     unit: UnitCode
     against: ComplainedOf
     complainant: ComplainingUnit | None = None
 
     def words(self) -> str:
-        """Return the matter in plain Vietnamese."""
+        """Describe in plain Vietnamese who complains about which award decision."""
         who = self.complainant or "một cá nhân"
         return (
             f"khiếu nại của {who} đối với quyết định khen thưởng về {self.unit} "
@@ -54,22 +60,26 @@ class Matter(Value):
 
 
 class ComplaintEvent(Event):
-    """An event of a complaint; it concerns the unit of the award and the complaining unit."""
+    """The base of a complaint's events, each of which repeats the complaint's subject."""
 
     matter: Annotated[Matter, Called("Vấn đề")]
 
     def concerns(self) -> tuple[str, ...]:
-        """Return both units."""
+        """Return the unit whose award is contested and the complaining unit, if there is one."""
         both = (self.matter.unit, self.matter.complainant)
         return tuple(dict.fromkeys(u for u in both if u))
 
 
 def _by(document: DocumentRef | None) -> str:
+    """Return the citation of a document for an event's description, or "" if there is none."""
     return f", theo {document.printed}" if document else ""
 
 
 class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="nhận khiếu nại"):
-    """A complaint about an award decision was received; its author knew of it on `known_on`."""
+    """A complaint against an award decision was received.
+
+    `known_on` is the date on which the complainant learnt of the decision.
+    """
 
     happened = "received_on"
     identity = ()
@@ -84,7 +94,7 @@ class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="n
     content: Annotated[Complained | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Nhận {self.matter.words()} ngày {viet_day(self.received_on)}; biết quyết định ngày "
             f"{viet_day(self.known_on)}{_by(self.document)}"
@@ -92,7 +102,7 @@ class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="n
 
 
 class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1", called="thụ lý"):
-    """The complaint was accepted for settlement (thụ lý)."""
+    """The authority agreed to hear the complaint (thụ lý)."""
 
     follows = (ComplaintReceived,)
     identity = ("instance",)
@@ -104,7 +114,7 @@ class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1", called="t
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.settled_by} thụ lý giải quyết {INSTANCES[self.instance]} {self.matter.words()}"
             f"{_by(self.document)}"
@@ -112,7 +122,7 @@ class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1", called="t
 
 
 class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1", called="không thụ lý"):
-    """The complaint was not accepted for settlement (không thụ lý), on a ground of the law."""
+    """The authority declined to hear the complaint (không thụ lý), for a reason listed in law."""
 
     follows = (ComplaintReceived,)
     identity = ("instance",)
@@ -127,7 +137,7 @@ class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1", called="kh�
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         named = f": {self.provision}" if self.provision else ""
         return (
             f"{self.settled_by} không thụ lý {INSTANCES[self.instance]} {self.matter.words()} vì "
@@ -138,9 +148,9 @@ class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1", called="kh�
 class ComplexityDeclared(
     ComplaintEvent, topic="complaint.complexity-declared.v1", called="ghi vụ việc phức tạp"
 ):
-    """The matter was declared complex, in the file and with a reason, which extends its deadline.
+    """The complaint was declared a complex case, with a reason, which extends its deadline.
 
-    `defined` says that NĐ 155/2026/NĐ-CP already defined complex matters then.
+    `defined` is true if the legal definition of a complex case (NĐ 155/2026/NĐ-CP) was in force.
     """
 
     follows = (ComplaintReceived,)
@@ -155,7 +165,7 @@ class ComplexityDeclared(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         law = " (NĐ 155/2026/NĐ-CP)" if self.defined else ""
         return (
             f"Ghi vào hồ sơ: {self.matter.words()} là vụ việc phức tạp, {COMPLEXITIES[self.ground]}"
@@ -164,7 +174,7 @@ class ComplexityDeclared(
 
 
 class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1", called="đối thoại"):
-    """A dialogue (đối thoại) was held, with minutes; `present` are the units and bodies there."""
+    """A hearing (đối thoại) was held, with minutes; `present` lists the units and organisations."""
 
     follows = (ComplaintReceived,)
     happened = "held_on"
@@ -179,7 +189,7 @@ class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1", called="�
     content: Annotated[Discussed | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         came = f", có {', '.join(self.present)}" if self.present else ""
         return (
             f"Đối thoại về {self.matter.words()} ngày {viet_day(self.held_on)}{came}"
@@ -190,7 +200,7 @@ class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1", called="�
 class ComplaintDecided(
     ComplaintEvent, topic="complaint.decided.v1", called="quyết định giải quyết khiếu nại"
 ):
-    """The complaint was decided; the granting authority changes the award by an act of its own."""
+    """The complaint was decided; any change to the award needs the grantor's separate command."""
 
     follows = (ComplaintReceived, ComplaintAccepted)
     identity = ("instance",)
@@ -206,7 +216,7 @@ class ComplaintDecided(
     reasons: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.settled_by} giải quyết {INSTANCES[self.instance]} {self.matter.words()}: "
             f"{FINDINGS[self.found]}, {EFFECTS[self.effect]}{_by(self.document)}"
@@ -216,7 +226,7 @@ class ComplaintDecided(
 class ComplaintDecisionSent(
     ComplaintEvent, topic="complaint.decision-sent.v1", called="gửi quyết định giải quyết"
 ):
-    """The decision was sent to these addressees; `told` is its position."""
+    """The ruling on the complaint was sent out; `told` is the ruling's journal position."""
 
     follows = (ComplaintReceived, ComplaintDecided)
     identity = ("instance",)
@@ -229,7 +239,7 @@ class ComplaintDecisionSent(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Gửi quyết định giải quyết (sự kiện số {self.told}) {self.matter.words()} tới "
             f"{', '.join(self.addressees)}{_by(self.document)}"
@@ -248,14 +258,14 @@ class ComplaintWithdrawn(ComplaintEvent, topic="complaint.withdrawn.v1", called=
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Rút {self.matter.words()}{_by(self.document)}"
 
 
 class SecondComplaintReceived(
     ComplaintEvent, topic="complaint.second-received.v1", called="khiếu nại lần hai"
 ):
-    """A second complaint was received; `decided` is the first decision, if there was one."""
+    """An appeal was received; `decided` is the position of the first ruling, if there was one."""
 
     follows = (ComplaintReceived, ComplaintDecided)
     happened = "received_on"
@@ -269,7 +279,7 @@ class SecondComplaintReceived(
     content: Annotated[Complained | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         after = f", sau quyết định lần đầu (sự kiện số {self.decided})" if self.decided else ""
         return (
             f"Nhận khiếu nại lần hai ngày {viet_day(self.received_on)}{after}: "

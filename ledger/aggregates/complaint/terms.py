@@ -1,4 +1,4 @@
-"""Terms of a complaint (khiếu nại): fields that its events and its acts share."""
+"""Field types and codes that the events and commands of a complaint (khiếu nại) share."""
 
 from typing import Annotated, Literal
 

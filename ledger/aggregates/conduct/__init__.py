@@ -1,4 +1,4 @@
-"""Conduct record (sổ theo dõi chấp hành): what may defer, exclude or lower a unit's awards."""
+"""A unit's conduct record (sổ theo dõi chấp hành): issues that defer, bar or lower its awards."""
 
 from ledger.aggregates.conduct.conduct import Conduct
 from ledger.aggregates.conduct.events import (
