@@ -1,4 +1,4 @@
-"""The ledger: every act of an emulation season as an immutable event, and results from them."""
+"""The ledger: an emulation season recorded as immutable events, with results derived from them."""
 
 from ledger.compat.old_names import serve_old_names
 

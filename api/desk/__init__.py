@@ -1,8 +1,8 @@
-"""The desk (bàn làm việc): pages from which officials act, drawn from the table of acts.
+"""The desk (bàn làm việc): the pages where officials submit commands.
 
-The role in which somebody acts is part of each address: `/desk/PC:HEAD/…`. So two tabs can have two
-roles, and a link opens in the same one. Nothing here adds a rule: whatever a page records goes
-through `put`, as the API's requests do.
+The pages are generated from the command registry. The user's role is part of each URL:
+`/desk/PC:HEAD/…`. So two tabs can have two roles, and a link opens in the same role. These pages
+add no business rules: they submit every command through `put`, as API requests do.
 """
 
 from fastapi import FastAPI

@@ -1,1 +1,1 @@
-"""The operator's page (trang vận hành): the state of all ledgers, and nothing that they hold."""
+"""The operator's page (trang vận hành): the status of every ledger, but none of their contents."""

@@ -1,7 +1,7 @@
 """Web pages (trang web), rendered on the server without scripts.
 
-Each page has the address of its data without the prefix /v1 and calls the same query. Every number
-links to the event that it comes from.
+Each page has the URL of its API endpoint without the prefix /v1, and runs the same query. Every
+number links to the event that it comes from.
 """
 
 from typing import TYPE_CHECKING
@@ -13,8 +13,8 @@ __all__ = ["join"]
 
 
 def join(app: "FastAPI") -> None:
-    """Add the pages, the stylesheet, and problems as pages to an application."""
-    # The command line shares the pages' rankings and words, and must not wait for their routes.
+    """Add the pages, the stylesheet and the HTML error pages to an application."""
+    # Imported late: the CLI reuses this package's rankings and texts, and routes load slowly.
     from api.pages.mounting import mount  # noqa: PLC0415
 
     mount(app)

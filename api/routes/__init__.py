@@ -1,1 +1,1 @@
-"""The routes of the API below /v1, one module for each kind of thing."""
+"""The API routes under /v1, one module for each kind of resource."""

@@ -1,4 +1,4 @@
-"""Disagreements of a season: every round, and the hearing file the council decided on."""
+"""Read-only routes for a season's disputes, their rounds, and the council's hearing material."""
 
 from typing import Annotated
 
@@ -35,7 +35,7 @@ def disputes_(
     turn: Annotated[TurnAsked | None, Query(description="Đến lượt ai.")] = None,
     cluster: Annotated[Code | None, Query(description="Mã cụm, khối.")] = None,
 ) -> Disputes:
-    """Return the disagreements of a season, those that wait first."""
+    """List the disputes of a season, pending ones first."""
     answer = disputes_of_season(
         ledger, season, state=state, turn=turn, cluster=cluster, **cut._asdict()
     )
@@ -51,7 +51,7 @@ def disputes_(
 def dispute(
     ledger: Asked, response: Response, season: Season, dispute: Dispute, cut: AskedFor
 ) -> DisputeView:
-    """Return a disagreement with every round."""
+    """Return a dispute with the history of all its rounds."""
     answer = disputes.dispute(ledger, season, dispute, **cut._asdict())
     return marked(response, answer)
 
@@ -70,7 +70,11 @@ def hearing(
     cut: AskedFor,
     points: Annotated[Points | None, Query(description="Thử thêm một mức điểm.")] = None,
 ) -> HearingSheet:
-    """Return all that the council needs to decide a disagreement."""
+    """Return the briefing that the council needs to decide a dispute.
+
+    It has both sides' positions, similar cases, the effect of each proposed score, and the vote.
+    `points` adds another score to simulate.
+    """
     answer = hearing_sheet(ledger, season, dispute, tried=points, **cut._asdict())
     return marked(response, answer)
 
@@ -89,6 +93,9 @@ def hearing_file(
     cut: AskedFor,
     round: Annotated[int | None, Query(ge=1, le=10_000, description="Vòng nào.")] = None,  # noqa: A002
 ) -> HearingFileView:
-    """Return the hearing file frozen with the report, compared with the journal."""
+    """Return the case file that was frozen when the dispute was escalated to the council.
+
+    The result also compares that snapshot with the journal.
+    """
     answer = disputes.hearing_file(ledger, season, dispute, round, **cut._asdict())
     return marked(response, answer)

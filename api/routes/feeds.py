@@ -1,7 +1,8 @@
 """Feeds for reporting systems: the read models row by row, as JSON, JSON Lines or CSV.
 
-JSON comes in pages, and its body says where the next page begins. A file cannot say that, so it is
-complete unless `limit` or `cursor` was given: nobody would notice that a spreadsheet lacks rows.
+JSON is paginated, and its body points to the next page. A CSV or JSON Lines body cannot do that,
+and nobody would notice that a spreadsheet lacks rows. So those formats return the whole feed unless
+`limit` or `cursor` is given.
 """
 
 from enum import StrEnum
@@ -42,11 +43,11 @@ router = api_router("/v1/feeds", "feeds")
 
 JSON, LINES, CSV = "application/json", "application/jsonl", "text/csv"
 OLDER_LINES = "application/x-ndjson"
-"""The name of JSON Lines that many programs ask for; they are answered under it."""
+"""An older media type for JSON Lines. Clients that ask for it get it as the content type."""
 FORMS = (JSON, LINES, CSV)
-"""What a feed is written as; the first where any will do."""
+"""The supported media types; the first is the default."""
 LENIENT = BY_DAY
-"""The feeds to which programs may be sending unknown parameters; the others refuse those."""
+"""Feeds that ignore unknown parameters, which clients may be sending. Other feeds reject them."""
 RESUME = "Ledger-Resume"
 _HEADERS = {
     "Link": NEXT,
@@ -57,7 +58,7 @@ _HEADERS = {
 
 
 class Format(StrEnum):
-    """The format of a feed as given in its address, for browsers that set no Accept header."""
+    """A feed format named in the URL, for browser users, who cannot set an Accept header."""
 
     JSON = "json"
     JSONL = "jsonl"
@@ -79,7 +80,7 @@ async def _sent(request: Request) -> QueryParams:
 
 @router.get("", operation_id="feeds", summary="Các luồng số liệu", responses=errors(403))
 def feeds() -> FeedList:
-    """Return every feed with its address; `/v1/feeds/datapackage.json` has their columns."""
+    """List every feed with its URL; `/v1/feeds/datapackage.json` describes their columns."""
     return feed_list()
 
 
@@ -90,7 +91,7 @@ def feeds() -> FeedList:
     responses=errors(403),
 )
 def schemas(_ledger: Asked) -> dict[str, Any]:
-    """Return a Data Package with each feed's Table Schema; `incremental` ones take `resume`."""
+    """Return a Data Package with each feed's Table Schema; `incremental` feeds accept `resume`."""
     return data_package()
 
 
@@ -165,15 +166,16 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     sent: Annotated[QueryParams | None, Depends(_sent)] = None,
     prefer: Annotated[list[str] | None, Header(include_in_schema=False)] = None,
 ) -> Response:
-    """Return the next rows in the order in which they last moved, and the cut answered for.
+    """Return a feed's next rows in order of last change, and the point in time they reflect.
 
-    A page that is the last for now has no next; later changes are asked for with its `resume`.
-    What is gone comes with its key and `deleted`. The pages of a cut that was asked for are all
-    of it. 409 means that the ledger no longer has what was read: read again from the beginning.
-    423 means that the ledger has failed a check: keep what was read, and wait for its repair.
+    The last page has no `next`; send its `resume` token to get later changes. A removed row is
+    returned as its key and `deleted`. If a point in time was requested, every page reflects it. 409
+    means that the ledger no longer has the history that was read: start again from the beginning.
+    423 means that the ledger has failed an integrity check: keep the rows already read, and wait
+    for the repair.
 
-    `findings`, `overrides`, `results` and `quotas` are whole snapshots, and so is a feed with
-    `valid_on`.
+    `findings`, `overrides`, `results` and `quotas` are full snapshots, and so is any feed requested
+    with `valid_on`.
     The rows of `scores` have the schema `ScoresFeedRow`, and so on; `x-rows` lists them.
     """
     asked = FeedRequest(
@@ -206,9 +208,11 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
 
 
 def _ignored(query: QueryParams, asked: FeedRequest, *, strict: bool) -> list[str]:
-    """Return the parameters that a lenient feed does not know, or has no use for with `valid_on`.
+    """Return the names of the query parameters that this feed request ignores.
 
-    NotServed: there is one and feed or request is strict, or a filter is given twice (422).
+    These are unknown parameters of a lenient feed, and incremental-read parameters in a snapshot
+    request (`valid_on`). Raises NotServed (422) if a filter is repeated, if a feed that is not
+    lenient gets an unknown parameter, or if `strict` is set and anything would be ignored.
     """
     accepted = (*asked.accepted, "format", "decimal")
     if asked.after is None:  # generated clients send the default, 0, to every feed
@@ -224,7 +228,11 @@ def _ignored(query: QueryParams, asked: FeedRequest, *, strict: bool) -> list[st
 def expect_known(
     query: QueryParams, accepted: tuple[str, ...], what: str, *, lenient: bool = False
 ) -> list[str]:
-    """Refuse a filter given twice and, unless lenient, other parameters (422); return those."""
+    """Validate the names of query parameters, and return the unknown ones.
+
+    Raises NotServed (422) if `season` or `cluster` is repeated or, unless `lenient`, if a parameter
+    is unknown. `what` names the resource in the error message.
+    """
     unknown = [name for name in query if name and name not in accepted]
     twice = [n for n in ("season", "cluster") if n in accepted and len(query.getlist(n)) > 1]
     if twice or (unknown and not lenient):
@@ -233,7 +241,10 @@ def expect_known(
 
 
 def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:
-    """Return what to write. Decimal commas mean a CSV, as a spreadsheet accepts any format."""
+    """Choose the output format from the `format` parameter, or else from the Accept header.
+
+    Decimal commas imply CSV whatever the header says, because spreadsheets accept any media type.
+    """
     if not comma:
         return _FORMS_ASKED[named] if named else FeedFormat(chosen(accept))
     expect_csv(named)
@@ -241,17 +252,17 @@ def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:
 
 
 def expect_csv(named: str | None) -> None:
-    """Refuse decimal commas together with another format than CSV (422)."""
+    """Raise NotServed (422) if a request for decimal commas names a format other than CSV."""
     if named not in {None, Format.CSV}:
         says = "decimal=comma chỉ dùng với format=csv"
         raise NotServed(422, says, errors=[FieldProblem(pointer="/query/decimal", says=says)])
 
 
 def _whole(ledger: Ledger, asked: FeedRequest, form: FeedFormat, media: str) -> Response:
-    """Return a whole feed as a file.
+    """Return a whole feed as a file download.
 
-    It is written to disk before the first byte leaves: a fault on the way is an error status and
-    never half a file, the length is known, and a slow client holds no database connection.
+    The file is written to disk before anything is sent. So a failure gives an error status instead
+    of a truncated file, the length is known, and a slow client holds no database connection.
     """
     with read_whole(ledger, asked) as whole:
         file = kept_file(text_of(form, whole.columns, whole.rows, decimals_of(asked.name)))
@@ -282,14 +293,16 @@ page_of = feed
 
 
 def _media(form: FeedFormat, accept: str) -> str:
-    """Return the media type of an answer, by the name under which it was asked for."""
+    """Return the response's content type, using the older JSON Lines name if the client did."""
     named = accept.lower()
     older = form.media_type == LINES and OLDER_LINES in named and LINES not in named
     return MEDIA[form.media_type].replace(LINES, OLDER_LINES) if older else MEDIA[form.media_type]
 
 
 def chosen(accept: str) -> str:
-    """Return the format that an Accept header prefers. NotServed: it accepts none of ours (406).
+    """Return the supported media type that an Accept header prefers.
+
+    Raises NotServed (406) if the header accepts none of them.
 
     >>> chosen("text/csv;q=0.9, application/*;q=0.5"), chosen("*/*")
     ('text/csv', 'application/json')
@@ -302,7 +315,7 @@ def chosen(accept: str) -> str:
 
 
 def _liking(form: str, accept: str) -> float:
-    """Return the weight of a format in a header, 0 to 1; the most specific range decides."""
+    """Return a media type's q-value (0 to 1) in an Accept header; the most specific range wins."""
     best = (-1, 0.0)
     for given in accept.split(","):
         kind, *parameters = (part.strip() for part in given.lower().split(";"))
@@ -332,5 +345,5 @@ def _page_text(form: FeedFormat, page: FeedPage) -> str:
 
 
 WRITERS = {media_type: partial(_page_text, FeedFormat(media_type)) for media_type in FORMS}
-"""How a page is written in each form, for programs that import it."""
+"""The page serialiser for each media type, for programs that import this module."""
 MEDIA = {JSON: JSON, LINES: f"{LINES}; charset=utf-8", CSV: f"{CSV}; charset=utf-8; header=present"}

@@ -1,5 +1,5 @@
-"""One service for many ledgers (ADR 50).
+"""One service that hosts many ledgers (ADR 50).
 
-`application` chooses a request's ledger by host name, `ledgers` opens and closes them, `rounds`
-does their background work, and `own_host` answers at the service's own name.
+`application` selects a request's ledger by host name, `ledgers` opens and closes the ledgers,
+`rounds` runs their background jobs, and `own_host` handles requests to the service's own host name.
 """

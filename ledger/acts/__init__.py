@@ -1,7 +1,7 @@
-"""What people may do: one function per act, with where it is posted and who may put it.
+"""The commands ("acts"): one function each, declared with its URL and who may submit it.
 
-The acts are in the packages, by subject; the modules beside them are what every act goes through.
-Importing this package fills `ledger.acts.act.ACTIONS`.
+The subpackages hold the commands, by subject. The modules beside them are the pipeline that every
+command goes through. Importing this package fills the registry `ledger.acts.act.ACTIONS`.
 """
 
 from importlib import import_module
@@ -15,7 +15,7 @@ _LISTED = """
     log matters names next_season registers party persons reading_passes regulations
     reorganisations report_sharing reprimands spellings year_work
 """
-"""The order in which pages and references list acts; those of any other module follow."""
+"""The order of command modules in pages and reference documents; unlisted modules come last."""
 
 _SUBJECTS = {file.stem: file.parent.name for file in Path(__file__).parent.glob("*/[a-z]*.py")}
 for _module in (*_LISTED.split(), *sorted(_SUBJECTS)):

@@ -1,4 +1,7 @@
-"""All events and states, one module per kind of stream. Importing this registers every topic."""
+"""All aggregates and their events, one module per kind of stream.
+
+Importing this package registers every event type ("topic").
+"""
 
 from ledger.aggregates.account import Accounts
 from ledger.aggregates.award import Award
@@ -77,4 +80,4 @@ KINDS: dict[str, type[State]] = {
         ClusterYear,
     )
 }
-"""Kinds of streams by the first part of their ids, ordered as in docs/programmer/vocabulary.md."""
+"""Aggregate classes by stream id prefix, ordered as in docs/programmer/vocabulary.md."""

@@ -1,10 +1,11 @@
-"""Account (tài khoản đăng nhập): when a person got or lost an account, but never the account.
+"""Account (tài khoản đăng nhập): when a person's sign-in accounts were linked and unlinked.
 
     AccountLinked -> AccountUnlinked
 
-The account itself, an issuer and a subject, is kept in a table outside the journal, from which it
-can be erased (`ledger.journal.accounts`). Events hold its mark: a hash salted with bytes of that
-row. A forged or changed row is therefore noticed, and nothing remains once the row is erased.
+An account's identity (issuer and subject) must be erasable, so it is stored in a table outside the
+journal (`ledger.journal.accounts`). Events hold only its "mark": a hash salted with bytes from that
+row. A forged or changed row is therefore detected, and erasing the row leaves nothing that
+identifies the account.
 Stream: `account/<person>`.
 """
 
@@ -32,7 +33,7 @@ class AccountLinked(Event, topic="account.linked.v1", called="gắn tài khoản
     mark: Mark
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return "Gắn một tài khoản đăng nhập với người này; tài khoản không nằm trong sổ cái"
 
 
@@ -46,7 +47,7 @@ class AccountUnlinked(Event, topic="account.unlinked.v1", called="gỡ tài kho�
     mark: Mark
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return "Gỡ một tài khoản đăng nhập khỏi người này; tài khoản đã xóa khỏi bảng tài khoản"
 
 
@@ -54,25 +55,28 @@ class AccountUnlinked(Event, topic="account.unlinked.v1", called="gỡ tài kho�
 class Accounts(
     State, kind="account", key=("person",), called="tài khoản đăng nhập của người mang mã {0}"
 ):
-    """One person's accounts, by their marks."""
+    """The sign-in accounts linked to one person, each identified by its salted hash (mark)."""
 
     final = "việc gắn tài khoản đăng nhập không tuyên bố ghi nhầm; hãy gỡ hoặc gắn lại tài khoản"
 
     linked: tuple[str, ...] = ()
 
     def link(self, mark: str) -> AccountLinked:
-        """Link an account; its mark is always new, because its salt is."""
+        """Link a sign-in account to the person, given its salted hash.
+
+        No duplicate check is needed: the salt is always new, so the hash is too.
+        """
         return AccountLinked(mark=mark)
 
     def unlink(self, marks: Iterable[str]) -> tuple[AccountUnlinked, ...]:
-        """Unlink accounts. Refused: there is none to unlink."""
+        """Unlink the accounts with these salted hashes. Raises Refused if none is linked."""
         gone = [mark for mark in self.linked if mark in set(marks)]
         if not gone:
             raise Refused("người này không có tài khoản như vậy", field="account")
         return tuple(AccountUnlinked(mark=mark) for mark in gone)
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the accounts after one more event."""
+        """Return the state after applying one event."""
         match recorded.facts:
             case AccountLinked() as e:
                 return replace(self, linked=(*self.linked, e.mark))

@@ -1,1 +1,1 @@
-"""The desk's pages on accounts, keys and access."""
+"""Officials' pages for accounts, keys and access."""

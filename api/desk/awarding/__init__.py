@@ -1,1 +1,1 @@
-"""The desk's pages on eligibility, grades and awards, and the conduct that bears on them."""
+"""Officials' pages for eligibility, grades and awards, and the conduct that affects them."""

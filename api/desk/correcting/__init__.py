@@ -1,1 +1,1 @@
-"""The desk's pages on mistakes and lawful erasure."""
+"""Officials' pages for correcting mistakes and for lawful erasure of data."""

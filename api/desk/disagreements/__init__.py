@@ -1,1 +1,1 @@
-"""The desk's pages on disagreements, hearings and complaints."""
+"""Officials' pages for disputes, hearings and complaints."""

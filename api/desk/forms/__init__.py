@@ -1,1 +1,1 @@
-"""The way of any act's form: drawn, filled in, checked, recorded."""
+"""The generic web form for any command: rendering, filling in, validation and submission."""

@@ -1,1 +1,1 @@
-"""The desk's pages on inspections of the ledger: history, documents, questions and proofs."""
+"""Officials' pages for inspecting the ledger: history, documents, questions and proofs."""

@@ -1,1 +1,1 @@
-"""The desk's pages on units, clusters, people, seasons and regulations."""
+"""Officials' pages for units, clusters, people, seasons and regulations."""

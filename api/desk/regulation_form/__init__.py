@@ -1,1 +1,1 @@
-"""The pages of the regulation form (soạn quy định), for `ledger.office.regulation_drafts`."""
+"""Pages for drafting a regulation (soạn quy định), backed by `ledger.office.regulation_drafts`."""

@@ -1,1 +1,1 @@
-"""The desk's pages on criteria, scorecards, reviews and reprimands."""
+"""Officials' pages for criteria, scorecards, reviews and reprimands."""

@@ -1,1 +1,1 @@
-"""The desk's pages on a cluster's working year: meetings, duties and reports."""
+"""Officials' pages for a cluster's working year: meetings, duties and reports."""

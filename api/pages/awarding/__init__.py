@@ -1,1 +1,1 @@
-"""Pages on eligibility, grades and awards, and the conduct that bears on them."""
+"""Pages on eligibility, grades and awards, and the conduct that affects them."""

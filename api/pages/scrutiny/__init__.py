@@ -1,5 +1,6 @@
-"""Pages that say where to look in a season (soát xét): its matters, and comparisons behind them.
+"""Pages that show what deserves a closer look in a season (soát xét), with supporting comparisons.
 
-`ledger.audit.scrutiny` works them out. `matter_rows` adds the texts, and `matter_list` is the page.
-`routes` has the pages of the comparisons, and `sketches` the small graphics.
+`ledger.audit.scrutiny` computes these items ("matters"). `matter_rows` adds their texts, and
+`matter_list` is the page that lists them. `routes` has the comparison pages, and `sketches` the
+small charts.
 """

@@ -1,1 +1,1 @@
-"""Acts on accounts, keys and access."""
+"""Commands for accounts, keys and access."""

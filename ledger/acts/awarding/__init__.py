@@ -1,1 +1,1 @@
-"""Acts on eligibility, grades and awards, and the conduct that bears on them."""
+"""Commands for eligibility, grades and awards, and the conduct that affects them."""

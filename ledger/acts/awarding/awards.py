@@ -1,7 +1,8 @@
-"""Acts on a unit's award (khen thưởng): nominated, proposed, decided, flagged, cancelled.
+"""Commands that nominate a unit for an award (khen thưởng), then propose, decide or cancel it.
 
-Nominations, proposals and decisions are recorded even if they break the rules; the event contains
-the verdict of its day. The act relies on every stream from which the verdict was computed.
+Nominations, proposals and decisions are recorded even if they break the rules. Each event stores
+the eligibility verdict of its date. The command checks the version of every stream from which that
+verdict was computed (optimistic concurrency).
 """
 
 from collections.abc import Iterable, Sequence
@@ -77,7 +78,7 @@ AUTHORITY_RIGHTS = (CITY, DISTRICT, FOR_AUTHORITY)
 
 
 def must_be_award(desk: Desk, level: Level, among: Sequence[Level] | None = None) -> None:
-    """Refuse what is no award of the regulation in force, or none `among` some of its awards."""
+    """Raise Refused unless `level` is in `among`, by default the current regulation's awards."""
     rules = desk.scope.rules
     accepted = tuple(rules.rank) if among is None else among
     if level in accepted:
@@ -92,7 +93,10 @@ def must_be_award(desk: Desk, level: Level, among: Sequence[Level] | None = None
 
 
 def must_be_awards(desk: Desk, field: str, levels: Iterable[Level]) -> None:
-    """Refuse all lines of a list that name no award of the regulation in force."""
+    """Check that every level in a request's list is an award of the current regulation.
+
+    Raises Refused, reporting each invalid item by its index in `field`.
+    """
     faults = Faults()
     for n, level in enumerate(levels):
         with faults.at(field, n):
@@ -101,9 +105,10 @@ def must_be_awards(desk: Desk, field: str, levels: Iterable[Level]) -> None:
 
 
 def rules_of_recorded(desk: Desk, season: str, unit: str, level: Level) -> Regulation:
-    """Return the regulation for an act that takes back a step. Refused: there is no such award.
+    """Return the regulation to apply when undoing or reviewing an earlier event about an award.
 
-    What was recorded under an earlier regulation of the season can be taken back under that one.
+    This is the current regulation if it defines `level`, or else the one under which the unit's
+    latest event for that level was recorded. Raises Refused if there is no such event either.
     """
     if level not in desk.scope.rules.rank:
         award = desk.state(Award, AWARD.format(season=season, unit=unit))
@@ -133,7 +138,10 @@ def nominate(
     meeting: Annotated[MeetingCode | None, NeededWhen("khi quy định có hội nghị tổng kết")] = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Nominate a member at the cluster's year-end conference, if the regulation has one."""
+    """Nominate a member of the cluster for an award.
+
+    If the regulation has a year-end conference, `meeting` must name it.
+    """
     must_be_award(desk, level, desk.scope.rules.requestable)
     held = cluster_meeting(desk, season, meeting, "YEAREND")
     desk.faults.check(
@@ -178,7 +186,10 @@ def propose(
     document: Paper = None,
     reason: ReasonText | None = None,
 ) -> Receipt:
-    """Propose a unit, as the council or the district, or as the standing body for either."""
+    """Propose a unit for an award, as the council or the district.
+
+    The council's secretariat may enter the proposal on behalf of either.
+    """
     must_be_award(desk, level)
     verdict, *_, relies_on = step_verdict(desk, season, unit, level)
     return desk.on(Award, season, unit).decide(
@@ -196,14 +207,17 @@ def propose(
 
 
 def proposer(desk: Desk) -> CouncilOrDistrict:
-    """Return who proposes: the author's body, or the one for which the standing body records."""
+    """Return whether the current command's award proposal is the council's or the district's.
+
+    A proposal entered by the secretariat counts as that of the organisation it acts for.
+    """
     stead = desk.mandate.on_behalf_of or desk.scope.council
     of_district = desk.mandate.by.role is Role.DISTRICT or stead != desk.scope.council
     return "DISTRICT" if of_district else "COUNCIL"
 
 
 def submitter(desk: Desk) -> str | None:
-    """Return the standing body if it proposes in its own name."""
+    """Return the secretariat's code if it is proposing an award in its own name, else None."""
     by = desk.mandate.by
     return by.body if by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of else None
 
@@ -232,7 +246,7 @@ def return_proposal(
     document: Paper = None,
     reason: Reason = None,
 ) -> Receipt:
-    """Return a proposal, as an authority above the one that made it."""
+    """Send an award proposal back to its proposer. Only a higher authority may do so."""
     rules = rules_of_recorded(desk, season, unit, level)
     who = _authority(desk, None, level, rules)
     if who == proposed_by:
@@ -271,10 +285,9 @@ def decide(
     document: Paper = None,
     reason: ReasonText | None = None,
 ) -> Receipt:
-    """Record the authority's decision, even if it contradicts the rules.
+    """Record an authority's decision to grant, refuse or defer an award, even against the rules.
 
-    An award can only be granted by the authority that is responsible for it; a lower authority may
-    refuse or postpone it.
+    Only the authority responsible for an award can grant it; a lower one may refuse or defer it.
     """
     must_be_award(desk, level)
     who = decider(desk, outcome, level, authority)
@@ -299,7 +312,11 @@ def decide(
 def decider(
     desk: Desk, outcome: Outcome, level: Level, named: Authority | None = None
 ) -> Authority:
-    """Return the authority that decides. NotAllowed: another one grants this award."""
+    """Return the authority to which an award decision is attributed.
+
+    Raises NotAllowed if the author cannot act for `named`, or if the outcome is GRANTED and only
+    another authority can grant this award.
+    """
     rules = desk.scope.rules
     who = _authority(desk, named, level, rules)
     if outcome == "GRANTED" and who != rules.grantor(level):
@@ -312,7 +329,11 @@ def decider(
 
 
 def _has_granted(award: Award, _body: str, role: str, _rules: Regulation) -> bool:
-    """Tell whether an authority has granted an award; a clerk will name the one that has."""
+    """Return whether to offer a role the command that cancels one of the unit's awards.
+
+    The city and the district must have granted an award that is still valid. Other roles always
+    qualify, because a clerk names the granting authority in the request.
+    """
     grantors = {one.authority for level, one in award.decisions.items() if award.granted(level)}
     return role not in _GRANTORS or role in grantors
 
@@ -338,7 +359,7 @@ def cancel(
     document: Paper = None,
     reason: Reason = None,
 ) -> Receipt:
-    """Cancel a granted award, as the authority that granted it."""
+    """Cancel a granted award. Only the authority that granted it may do so."""
     rules = rules_of_recorded(desk, season, unit, level)
     who = _authority(desk, authority, level, rules)
     return desk.on(Award, season, unit).decide(
@@ -349,9 +370,12 @@ def cancel(
 
 
 def _authority(desk: Desk, named: Authority | None, level: Level, rules: Regulation) -> Authority:
-    """Return the authority that decides: the actor's own, or the one the standing body enters for.
+    """Return the authority (city, district or Prime Minister) for which the author is acting.
 
-    A body that belongs neither to the City nor to the district acts for the Prime Minister.
+    This is the author's own, or the one on whose behalf the secretariat enters the command; any
+    organisation other than the city or the district stands for the Prime Minister. Failing both, it
+    is `named`, or else the authority that grants `level`. Raises NotAllowed if `named` conflicts
+    with the author's authority.
     """
     own: dict[Role, Authority] = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
     by = desk.mandate.by.role
@@ -391,7 +415,10 @@ def flag_review(
     because_of: BecauseOf,
     cause: MovedWhat,
 ) -> Receipt:
-    """Flag a granted award because of a later event about the unit; the award stays granted."""
+    """Flag a granted award for review because of a later event; the award stays granted.
+
+    `because_of` is that event's position. It must concern the unit and come after the grant.
+    """
     must_be_award(desk, level)
     about = {
         event.position: event.stands_at if carried_from(event) else event.position
@@ -442,11 +469,12 @@ def close_review(
     document: Document | None = None,
     complaint: AmendedAfter | None = None,
 ) -> Receipt:
-    """Record that an award was looked into and stays; a later change asks for a new review.
+    """Record that an award was reviewed and is upheld; a later change requires a new review.
 
-    It closes the open flags of a grant, and the review of a nomination, proposal or grant whose
-    place a decision took; or else a `complaint` whose decision amends the grant. The grantor may
-    close only such a complaint. One that cancels the grant cannot be closed.
+    This closes a grant's open review flags, and the review of a nomination, proposal or grant that
+    lost its award slot through a decision. Alternatively it closes a `complaint` whose ruling
+    amends the grant, which is the only case open to the granting authority. A complaint whose
+    ruling cancels the grant cannot be closed this way.
     """
     rules, role = rules_of_recorded(desk, season, unit, level), desk.mandate.by.role
     award, read = desk.ledger.state(Award, season, unit), dict[str, int]()

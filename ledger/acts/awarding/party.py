@@ -1,4 +1,8 @@
-"""Acts on party ratings (xếp loại tổ chức cơ sở đảng), provided by the party bodies (C.4)."""
+"""Commands that record party ratings (xếp loại tổ chức cơ sở đảng; C.4).
+
+A unit's eligibility for awards depends on the rating of the party organisation that covers it.
+Party bodies supply the ratings, and one organisation can cover several units.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Mapping
@@ -81,11 +85,12 @@ def record(  # noqa: PLR0913 — each is a field of the body
     evaluator: Evaluator | None = None,
     document: Paper = None,
 ) -> Receipt:
-    """Record a rating for the units named, by default all the organisation covers on `as_of`.
+    """Record a party organisation's rating, by default for all units that it covers on `as_of`.
 
-    Only units that it covers that day can be named; others are certified by a separate act (R-18).
-    Those certified for the provisional rating stay covered, unless units are named without them.
-    If the rating body is registered, the registers say what it is to the organisation.
+    `covers` can name only units covered on that date; others need a separate certificate (R-18).
+    Units certified for the provisional rating stay covered, unless `covers` is given and omits
+    them. If the rating body is registered, its relation to the organisation comes from the
+    registers.
     """
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     day = _as_of(desk, as_of, document)
@@ -97,7 +102,7 @@ def record(  # noqa: PLR0913 — each is a field of the body
 
 
 class RatedOrganisation(Value):
-    """One organisation's level, on a document that rates several."""
+    """One party organisation's rating, as a row of a document that may rate several."""
 
     organisation: Annotated[
         Code,
@@ -114,12 +119,12 @@ class RatedOrganisation(Value):
     def of(
         cls, organisation: str, level: PartyLevel, covers: tuple[str, ...], seen: PartyLevel | None
     ) -> "RatedOrganisation":
-        """Return one from its fields in order."""
+        """Build a row from positional arguments."""
         return cls(organisation=organisation, level=level, covers=covers, seen=seen)
 
 
 class RatingPaper(NamedTuple):
-    """What a document says for all the organisations that it rates."""
+    """The details of a rating document that apply to every organisation it rates."""
 
     status: Status
     rated_by: str
@@ -131,7 +136,7 @@ class RatingPaper(NamedTuple):
 
 
 def _as_of(desk: Desk, stated: date | None, document: DocumentRef | None) -> date:
-    """Return the day that a rating describes: as stated, else its paper's, else the act's."""
+    """Return a rating's as-of date: as stated, else the document's date, else the command's."""
     return stated or (document.date if document else None) or desk.mandate.on
 
 
@@ -162,7 +167,7 @@ def record_all(  # noqa: PLR0913 — each is a field of the body
     evaluator: Evaluator | None = None,
     document: Paper = None,
 ) -> Receipt:
-    """Record the ratings of several organisations, all of them or none."""
+    """Record the ratings of several party organisations from one document, atomically."""
     desk.faults.once((r.organisation for r in ratings), field="ratings")
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     day = _as_of(desk, as_of, document)
@@ -171,7 +176,7 @@ def record_all(  # noqa: PLR0913 — each is a field of the body
 
 
 class RatedUnit(Value):
-    """The level of a unit's party organisation, on a document that rates several."""
+    """The rating of a unit's party organisation, as a row of a document that lists units."""
 
     unit: UnitCode
     level: LevelOfParty
@@ -223,13 +228,15 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
         ),
     ] = None,
 ) -> Receipt:
-    """Record the ratings of the organisations that cover some units, all of them or none.
+    """Record party ratings from a list of units rather than of party organisations, atomically.
 
-    A unit that none covers on `as_of` gets one of its own, managed by `rated_by_body`, or else by
-    the body whose act this is. Without `organisation_name` it is called after its unit.
-    No rating says since when, so a clerk registers it in her own name: from `covered_from`, or else
-    from the season's first day, or from `as_of` if another organisation has covered the unit.
-    A day that she did not give is marked as assumed.
+    If no organisation covers a unit on `as_of`, a new one is registered for it. That is managed by
+    `rated_by_body`, or else by the body for which the command is submitted. It is named after the
+    unit unless `organisation_name` is given.
+
+    A rating does not say when the coverage began, so the registration is attributed to the clerk.
+    Coverage starts on `covered_from`. The default, marked as assumed, is the season's first day, or
+    `as_of` if another organisation has ever covered the unit.
     """
     desk.faults.once((r.unit for r in ratings), field="ratings")
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
@@ -280,7 +287,10 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
 def _own_organisation(
     desk: Desk, row: RatedUnit, from_day: date, manager: str, codes: NewCodes, *, is_stated: bool
 ) -> str:
-    """Register a party organisation for one unit, and return its code."""
+    """Register a new party organisation that covers just one unit, and return its code.
+
+    Unless `is_stated`, `from_day` is marked as assumed.
+    """
     mandate, unit = desk.mandate, row.unit
     registered_units(desk, [unit], "unit")
     desk.faults.check(
@@ -304,7 +314,10 @@ def _own_organisation(
 def _all(
     desk: Desk, season: str, ratings: Mapping[int, RatedOrganisation], paper: RatingPaper
 ) -> Receipt:
-    """Record some ratings, given by their rows in the body."""
+    """Record several party ratings in one transaction.
+
+    `ratings` is keyed by row index in the request, so that errors can point to their row.
+    """
     acts, relies_on = [], dict[str, int]()
     for n, rated in ratings.items():
         with desk.faults.at("ratings", n):
@@ -317,7 +330,10 @@ def _all(
 def _rated(
     desk: Desk, season: str, rated: RatedOrganisation, paper: RatingPaper, *way: str | int
 ) -> tuple[Act[PartyRating], dict[str, int]]:
-    """Return the decision on a rating and the version relied on; `way` is its place in the body."""
+    """Validate one party rating, and return its pending command and the stream version it read.
+
+    `way` is the rating's field path in the request, for error messages.
+    """
     organisation = rated.organisation
     organised = desk.ledger.state(PartyOrganisation, organisation)
     covered = organised.units(paper.as_of)
@@ -378,7 +394,7 @@ def revise(  # noqa: PLR0913 — each is a field of the body
     document: Paper = None,
     reason: Reason = None,
 ) -> Receipt:
-    """Replace the current level, `seen`, by another one."""
+    """Change a party organisation's rating; `seen` must be the level currently recorded."""
     organised = desk.ledger.state(PartyOrganisation, organisation)
     named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     who = _evaluator(desk, organised, rated_by_body, evaluator)
@@ -413,9 +429,9 @@ def certify_coverage(
     certified_by: CertifiedBy,
     document: Paper = None,
 ) -> Receipt:
-    """Record a certificate that the current rating covers further units.
+    """Record a certificate that a party organisation's current rating also applies to `units`.
 
-    It is refused for a unit that another organisation covers, and whose rating there is another.
+    A unit is refused if another organisation covers it and has a different rating.
     """
     registered_units(desk, units, "units")
     named_in_words(desk, certified_by, "certified_by", under=clause_about("party.condition"))
@@ -455,7 +471,7 @@ def cancel(
     document: Paper = None,
     reason: Reason = None,
 ) -> Receipt:
-    """Cancel the current rating."""
+    """Cancel a party organisation's current rating for the season."""
     return desk.on(PartyRating, season, organisation).decide(
         lambda r: r.cancel(document=document, reason=reason),
     )
@@ -464,7 +480,11 @@ def cancel(
 def _rated_otherwise(
     desk: Desk, rating: tuple[str, str], units: Collection[str], level: PartyLevel, as_of: date
 ) -> dict[str, tuple[str, PartyLevel]]:
-    """Return by unit the name and level of another organisation that covers it at another level."""
+    """Find the units that already have a different rating through another party organisation.
+
+    `rating` is (season, organisation). The result maps each such unit to the other organisation's
+    name and rating level.
+    """
     (season, organisation), found = rating, {}
     known = desk.ledger.states(PartyOrganisation) if units else {}
     for unit in units:
@@ -478,10 +498,10 @@ def _rated_otherwise(
 def _evaluator(
     desk: Desk, organised: PartyOrganisation, body: str | None, given: Rater | None
 ) -> Rater | None:
-    """Return what a rating body is to the organisation (B.III.1.2-2); None if this is not known.
+    """Return how the rating body is related to the party organisation it rates (B.III.1.2-2).
 
-    An office's own regulation asks at most that it is a party committee. Refused: `given`
-    contradicts the registers.
+    None means unknown or irrelevant: an office's custom regulation requires at most that the rater
+    is a party committee. Adds a validation error if `given` contradicts the registers.
     """
     registered(desk, [body], "rated_by_body", "body")
     rules = desk.scope.rules

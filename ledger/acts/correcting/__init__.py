@@ -1,1 +1,1 @@
-"""Acts on mistakes and lawful erasure."""
+"""Commands for correcting mistakes and for lawful erasure of data."""

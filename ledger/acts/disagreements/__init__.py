@@ -1,1 +1,1 @@
-"""Acts on disagreements, hearings and complaints."""
+"""Commands for disputes, hearings and complaints."""

@@ -1,1 +1,1 @@
-"""Acts on inspections of the ledger: history, documents, questions and proofs."""
+"""Commands for inspections of the ledger: history, documents, questions and proofs."""

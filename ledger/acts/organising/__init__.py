@@ -1,1 +1,1 @@
-"""Acts on units, clusters, people, seasons and regulations."""
+"""Commands for units, clusters, people, seasons and regulations."""

@@ -1,1 +1,1 @@
-"""Acts on criteria, scorecards, reviews and reprimands."""
+"""Commands for criteria, scorecards, reviews and reprimands."""

@@ -1,4 +1,8 @@
-"""Acts on the office's monthly batches of reprimands and reminders (phê bình, nhắc nhở; C.3-2)."""
+"""Commands for reprimands and reminders (phê bình, nhắc nhở; C.3-2), which cost units points.
+
+The office forwards these documents in monthly batches. Recording a batch changes no points:
+separate commands apply each document to a scorecard.
+"""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator
@@ -63,16 +67,17 @@ def forward(  # noqa: PLR0913 — each is a field of the body
         Called("Danh sách không ghi", "Sổ chỉ tạm lấy các mục này.", ["month"]),
     ] = (),
 ) -> Receipt:
-    """Forward a month's documents, or state that there are none.
+    """Record a month's batch of reprimands and reminders, or that there were none (`nil`).
 
-    A document of another month is taken, with a notice. With `by_month` each goes into a new batch
-    of its own month instead, dated `sent_on` or else like its last document.
+    A document from another month is accepted with a warning. With `by_month`, each document goes
+    into a new batch for its own month instead, dated `sent_on` or else by its latest document.
 
-    What the standing body enters in its own name, without `sent_on`, was not forwarded.
-    An `assumed` day is neither in time nor late; a given `sent_on` is never assumed.
+    Documents that the council's secretariat enters in its own name, without `sent_on`, are recorded
+    as entered directly rather than forwarded. A date listed in `assumed` counts as neither on time
+    nor late; an explicit `sent_on` is never treated as assumed.
     """
     is_own = desk.mandate.by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of
-    # With `by_month`, a form passes the act's own day as `sent_on`.
+    # With `by_month`, a form passes the command's effective date as `sent_on`.
     is_sent = sent_on and not (by_month and sent_on == desk.mandate.on)
     direct = is_own and bool(documents) and not is_sent
     decision = partial(
@@ -84,7 +89,7 @@ def forward(  # noqa: PLR0913 — each is a field of the body
     registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])
     twice = (*_entered_twice(desk, documents),)
     if by_month:
-        # As one batch first, so that a fault names its document's place in the request.
+        # Validate as one batch first, so that errors give a document's index in the request.
         decision(ReprimandBatch(stream=ReprimandBatch.stream_id(season, batch)))
         if documents:
             receipt = desk.record([*_monthly(desk, season, documents, sent_on, decision)])
@@ -100,7 +105,7 @@ def forward(  # noqa: PLR0913 — each is a field of the body
 
 
 def _entered_twice(desk: Desk, documents: PapersForwarded) -> Iterator[str]:
-    """Yield a notice for each document that this batch or another has already."""
+    """Yield a warning for each reprimand that duplicates one in this or a stored batch."""
     batches = desk.ledger.states(ReprimandBatch).values() if documents else ()
     stored = [(one, batch_named(b.code(2))) for b in batches for one in b.documents.values()]
     papers = [*stored, *((new, "này") for new in documents)]
@@ -123,7 +128,10 @@ def _monthly(
     sent_on: date | None,
     whole: Callable[..., ReprimandBatchForwarded],
 ) -> Iterator[Act[ReprimandBatch]]:
-    """Yield the forwarding of a new batch for each month in which documents were issued."""
+    """Split reprimands by month of issue, and yield a command that creates a batch for each.
+
+    `whole` is the decision for the unsplit batch; its month, documents and date are overridden.
+    """
     taken = desk.ledger.journal.streams(ReprimandBatch.stream_prefix(season))
     dated = [(paper.document.date, paper) for paper in documents if paper.document.date]
     for month in sorted({f"{day:%Y-%m}" for day, _ in dated}):
@@ -158,7 +166,10 @@ def withdraw(
         Called("Chỉ thu hồi đối với", "Bỏ trống nếu thu hồi đối với mọi đơn vị có tên."),
     ] = (),
 ) -> Receipt:
-    """Record that the issuer withdrew a document; acts on the scorecards give the points back."""
+    """Record that the issuer withdrew a reprimand or reminder, for `units` or else for all.
+
+    This does not restore the deducted points; separate scorecard commands do.
+    """
     on = desk.mandate.on if desk.mandate.dated else None
     return desk.on(ReprimandBatch, season, batch).decide(
         lambda b: b.withdraw(code, document=document, reason=reason, on=on, units=units)

@@ -1,4 +1,8 @@
-"""Acts of a unit on its scorecard (phiếu chấm điểm), and the acts that return and close it."""
+"""Commands that start and close a scorecard (phiếu chấm điểm), and exchange explanations on it.
+
+A unit submits its self-score. The cluster's head can return it, ask for explanations, or enter the
+first points for a unit that has none. The review itself is in `review.py`.
+"""
 
 from collections.abc import Sequence
 from typing import Annotated
@@ -73,10 +77,10 @@ def submit(
     notes: Notes = (),
     document: Document | None = None,
 ) -> Receipt:
-    """Send the unit's self-score, every criterion at once.
+    """Submit the unit's self-score for all criteria at once.
 
-    If the criteria set computes the points from a measured value, a count or a key, they may be
-    omitted. Lines of other cards that change as a result are recorded in the same transaction.
+    Points may be omitted where the criteria set computes them from a measured value, a count or a
+    key. Resulting changes to other units' scorecards are recorded in the same transaction.
     """
     return _first_points(desk, season, unit, lines, notes, document)
 
@@ -105,11 +109,12 @@ def enter(
     lines: FirstLines,
     document: Document | None = None,
 ) -> Receipt:
-    """Give a unit its first points; this opens the review.
+    """Enter the first points for a unit that has no self-score, and open the review.
 
-    Where units score themselves, the unit must be recorded as having sent nothing. If its
-    paper has only a total, that is the one line, with the criterion `TONG-DIEM`.
-    The points on a line that another body scores are a proposal, and count only once it has scored.
+    If the regulation has self-scoring, the self-score must already be recorded as missing. If the
+    source document has only a total, send it as a single line with the criterion `TONG-DIEM`.
+    Points for a criterion that another organisation scores are only a proposal: they do not count
+    until that organisation has scored it.
     """
     return _first_points(desk, season, unit, lines, (), document, scorer_of(desk.mandate.by))
 
@@ -123,6 +128,11 @@ def _first_points(
     document: DocumentRef | None,
     entered_by: str | None = None,
 ) -> Receipt:
+    """Record a scorecard's initial points, against the latest criteria that apply to the unit.
+
+    `entered_by` is None for a self-score. Otherwise it names who scored in the unit's place, and
+    the review is opened too.
+    """
     criteria, leaves = criteria_for(desk, season, unit)
     unsent, rescaling = bool(entered_by) and desk.scope.rules.scoring.self, criteria.rescaling(unit)
     if unsent and is_total_only([line.criterion for line in lines]):
@@ -166,7 +176,7 @@ def _first_points(
     offer=Offering(needs=(SELF_SCORING,)),
 )
 def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
-    """Record that the unit sent no self-score, once the last day for it is over."""
+    """Record that the unit submitted no self-score; allowed only after the deadline."""
     year = desk.ledger.state(ClusterYear, season, desk.scope.cluster)
     due, of = year.self_score_due, desk.scope.season_state
     last, set_by = None, "quy chế của cụm, khối"
@@ -200,7 +210,7 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
     offer=Offering(needs=(SELF_SCORING,)),
 )
 def send_back(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
-    """Send the card back to the unit before the review."""
+    """Return a submitted self-score to the unit for resubmission, before the review opens."""
     return desk.on(Scorecard, season, unit).decide(
         lambda card: card.send_back(reason=reason, no_head=_no_head(desk))
     )
@@ -227,7 +237,7 @@ def request_explanation(
     criterion: CriterionCode,
     reason: Reason = None,
 ) -> Receipt:
-    """Ask the unit to explain a criterion."""
+    """Ask the unit to justify its points for a criterion."""
     return desk.on(Scorecard, season, unit).decide(
         lambda card: card.request_explanation(criterion, reason=reason)
     )
@@ -256,7 +266,7 @@ def explain(
     request: RequestedAt | None = None,
     documents: Documents = (),
 ) -> Receipt:
-    """Explain a criterion, asked or not."""
+    """Record the unit's justification of its points for a criterion, requested or not."""
     return desk.on(Scorecard, season, unit).decide(
         lambda card: card.explain(
             criterion, explanation=explanation, request=request, documents=documents
@@ -284,7 +294,10 @@ def answer_explanation(
     accepted: Accepted,
     reason: Annotated[ReasonText | None, NeededWhen("khi không chấp nhận giải trình")] = None,
 ) -> Receipt:
-    """Answer an explanation; a changed figure is an adjustment that cites it."""
+    """Accept or reject a unit's justification of its points.
+
+    This changes no points; that takes a separate adjustment that cites the explanation.
+    """
     return desk.on(Scorecard, season, unit).decide(
         lambda card: card.answer_explanation(
             explanation, accepted=accepted, reason=reason, no_head=_no_head(desk)
@@ -315,7 +328,10 @@ def close(
     ] = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Close a card; its figures stay as they are. Only a successor of the unit can take it over."""
+    """Close a scorecard, freezing its points.
+
+    A closed scorecard can be carried over only to a successor of the unit.
+    """
     relies_on: dict[str, int] = {}
     if successor is not None:
         registered_units(desk, [successor], "successor")
@@ -331,4 +347,5 @@ def close(
 
 
 def _no_head(desk: Desk) -> bool:
+    """Return whether the regulation has no review of scores by the cluster's head."""
     return not desk.scope.rules.scoring.review

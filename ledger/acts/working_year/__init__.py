@@ -1,1 +1,1 @@
-"""Acts on a cluster's working year: meetings, duties and reports."""
+"""Commands for a cluster's working year: meetings, duties and reports."""

@@ -1,4 +1,4 @@
-"""Award (khen thưởng): one unit's way to an award in one season, from nomination to decision."""
+"""Award (khen thưởng): one unit's awards in one season, from nomination to decision."""
 
 from ledger.aggregates.award.award import Award, contradicts
 from ledger.aggregates.award.events import (
