@@ -1,4 +1,9 @@
-"""Acts on disagreements (ý kiến khác nhau): members raise them, the council decides them."""
+"""Commands for disputes (ý kiến khác nhau): a cluster's members raise them, the council rules.
+
+A member may dispute, for example, the points for a criterion. The cluster either settles the
+dispute itself or escalates it to the council, whose decision can change points, nominations or next
+season's leaders. The subject of a dispute is called its "matter".
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -135,11 +140,11 @@ _RECORDERS = (
     OFFICE, FINANCE, INSPECTORATE, PARTY_ORG_COMMITTEE, PARTY_INSPECTION, PARTY_COMMITTEE, DISTRICT,
     SCORER,
 )  # fmt: skip
-"""The other bodies whose scores, ratings and documents can be disputed."""
+"""The other organisations whose scores, ratings and documents can be disputed."""
 
 
 def _with_noughts(given: object) -> object:
-    """Take a count that a request leaves out as 0; in a stored ballot it would be unknown."""
+    """Default the vote counts that a request omits to 0; in a stored ballot they mean unknown."""
     return dict.fromkeys(blank_counts(Ballot), 0) | given if isinstance(given, dict) else given
 
 
@@ -191,15 +196,15 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     documents: Documents = (),
     reason: Reason = None,
 ) -> Receipt:
-    """Raise a differing opinion in the name of the author's unit; any member may do so (R-04).
+    """Raise a dispute on behalf of the author's unit; any member of the cluster may do so (R-04).
 
-    The disputed figure is taken from the card. Before there is one, members may disagree about a
-    criterion, but not about a figure. A claim on a line of deductions is read as a deduction.
+    The disputed points are read from the scorecard. Until it exists, members can dispute a
+    criterion but not its points. For a penalty criterion, `claimed` is read as a deduction.
 
-    A matter of eligibility that names no `disputed` event is about the unit's own rating or case
-    of conduct, if only one hinders it. One on a NOMINATION names the `level`, the `unit` that was
-    nominated, and who should be `instead`. One on LEADERSHIP is about next season's head, unless
-    it names another `role`.
+    An ELIGIBILITY dispute without a `disputed` event is taken to be about the unit's own party
+    rating or conduct case, if exactly one counts against it. A NOMINATION dispute names the award
+    `level`, the nominated `unit`, and the unit to nominate `instead`. A LEADERSHIP dispute is about
+    next season's head, unless it names another `role`.
     """
     of_cluster(desk, [unit] if unit else [], "unit")
     of_cluster(desk, [instead] if instead else [], "instead")
@@ -252,7 +257,10 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
 
 
 def _must_fit_kind(desk: Desk, kind: Kind, given: Mapping[str, object]) -> None:
-    """Refuse the fields of other kinds. The first four kinds have always taken each other's."""
+    """Add a validation error for each given field that does not apply to this kind of dispute.
+
+    SCORE, CRITERION, ELIGIBILITY and RANKING accept each other's fields, for compatibility.
+    """
     first_four = {"SCORE", "CRITERION", "ELIGIBILITY", "RANKING"}
     kin = first_four if kind in first_four else {kind}
     taken = {name for code, one in KINDS.items() if code in kin for name in one.takes}
@@ -262,7 +270,11 @@ def _must_fit_kind(desk: Desk, kind: Kind, given: Mapping[str, object]) -> None:
 
 
 def _named(desk: Desk, season: str, card: Scorecard, disputed: int | None) -> list[AnyRecorded]:
-    """Return the disputed event, if one is named. Refused: it is not about the unit's season."""
+    """Load the event at position `disputed`, as a list of one; empty if absent or invalid.
+
+    Adds a validation error unless the event is on the unit's scorecard, or is a rating, reprimand
+    or disciplinary record about the unit in this season.
+    """
     if disputed is None:
         return []
     spoken_of = desk.ledger.journal.at(disputed, "disputed")
@@ -278,7 +290,10 @@ def _named(desk: Desk, season: str, card: Scorecard, disputed: int | None) -> li
 
 
 def _taken_for(fact: AnyRecorded | None) -> str:
-    """Return in Vietnamese what a matter of eligibility that names no event is taken for."""
+    """Return a Vietnamese notice of which event an eligibility dispute is assumed to be about.
+
+    This is for disputes that name no event. `fact` is None if none could be inferred.
+    """
     if fact is None:
         return "chưa nêu việc có ý kiến, nên nơi đã ghi việc đó không được báo"
     what = "xếp loại tổ chức đảng" if PartyRating.owns(fact.stream) else f"«{fact.facts.words()}»"
@@ -286,7 +301,10 @@ def _taken_for(fact: AnyRecorded | None) -> str:
 
 
 def _with_leader(desk: Desk, season: str, cluster: str, matter: Matter) -> Matter:
-    """Return a matter on leaders with its role and year, and the unit that was introduced."""
+    """Complete a leadership dispute's subject with the role, next season and the contested unit.
+
+    The role defaults to HEAD, and the unit to the one already put forward for that role.
+    """
     coming, role = coming_season(desk.ledger, season), matter.role or "HEAD"
     opened, known = opened_after(desk.ledger, season), coming.clusters.get(cluster)
     year = opened.code(1) if opened else coming.code
@@ -296,7 +314,10 @@ def _with_leader(desk: Desk, season: str, cluster: str, matter: Matter) -> Matte
 
 
 def _on_nomination(desk: Desk, season: str, matter: Matter, level: str) -> Iterator[str]:
-    """Yield what a matter on a nomination would not bring about. Refused: no such award."""
+    """Yield warnings that a nomination dispute would have less effect than its author may expect.
+
+    Adds a validation error if `level` is not an award for which units can be nominated.
+    """
     with desk.faults.at():
         must_be_award(desk, level, desk.scope.rules.requestable)
     if matter.unit and not desk.ledger.state(Award, season, matter.unit).is_nominated(level):
@@ -310,9 +331,9 @@ def _on_nomination(desk: Desk, season: str, matter: Matter, level: str) -> Itera
 def _must_be_scored(
     desk: Desk, season: str, card: Scorecard, unit: str | None, criterion: str, kind: Kind
 ) -> None:
-    """Refuse a criterion that is neither on the unit's card nor in the cluster's tables.
+    """Check that a disputed criterion is on the unit's scorecard or in an issued criteria set.
 
-    Before any table is issued, members may disagree about a criterion that is only drafted.
+    Until the cluster has a set, a CRITERION dispute may name any criterion, such as a drafted one.
     """
     streams = desk.ledger.journal.streams(CriteriaSet.stream_prefix(season, desk.scope.cluster))
     issued = [s for s in desk.states(CriteriaSet, streams) if s.latest]
@@ -351,7 +372,10 @@ def state_position(
     documents: Documents = (),
     points: ProposedPoints | None = None,
 ) -> Receipt:
-    """State the position of the author's unit or body; after the decision, answer its referral."""
+    """Record the position of the author's unit or organisation on a dispute.
+
+    After the council's decision, this is how the organisation asked to follow up gives its answer.
+    """
     if points is not None:
         _figure_replaced(desk, season, desk.ledger.state(Dispute, season, dispute), points)
     by = desk.mandate.by.body
@@ -389,7 +413,7 @@ def withdraw(
     reason: ReasonText | None = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Withdraw the disagreement that the author's unit raised or reopened."""
+    """Withdraw a dispute that the author's unit raised or reopened."""
     return desk.on(Dispute, season, dispute).decide(
         lambda d: d.withdraw(desk.mandate.by.body, reason=reason, document=document)
     )
@@ -417,7 +441,7 @@ def reserve(
     meeting: MeetingCode | None = None,
     reason: ReasonText | None = None,
 ) -> Receipt:
-    """Keep the opinion of the author's unit on record."""
+    """Record that the author's unit maintains its dissenting opinion on a dispute (bảo lưu)."""
     at = meeting_named(desk, season, meeting)
     known = desk.ledger.state(Dispute, season, dispute)
     receipt = desk.on(Dispute, season, dispute).decide(
@@ -427,9 +451,10 @@ def reserve(
 
 
 def _at_meeting(desk: Desk, dispute: Dispute, at: Meeting | None, receipt: Receipt) -> Receipt:
-    """Return a receipt, with a warning if its meeting lies before the disagreement.
+    """Add a warning to the receipt if the meeting `at` was held before the dispute was raised.
 
-    This is not refused: one that was raised there may have been entered later without naming it.
+    This is not an error: a dispute raised at that meeting may have been entered later without
+    naming the meeting.
     """
     arose = arose_on(desk.ledger, dispute) if at else date.min
     if at is None or at.held_on is None or at.held_on >= arose:
@@ -467,13 +492,14 @@ def settle(  # noqa: PLR0913 — each is a field of the body
     cited_numbers: CitedNumbers = None,
     for_other: ForOther = False,
 ) -> Receipt:
-    """Record that the cluster settled the disagreement itself.
+    """Record that the cluster settled a dispute itself, without a council decision.
 
-    Other `points` than the card has are set by an adjustment in the same transaction, under its
-    rights and locks. Without `documents`, that cites those which the sides presented.
+    If `points` differs from the scorecard, an adjustment is recorded in the same transaction,
+    subject to the usual permissions and locks. Without `documents`, the adjustment cites the
+    documents that the parties presented.
 
-    Once it is reported, it needs a paper: `documents`, the one from which it is entered, or the
-    meeting's minutes. That is accepted until the council votes or decides.
+    An escalated dispute can be settled until the council votes or decides, but needs a document:
+    `documents`, the command's source document, or the meeting's minutes.
     """
     at, whole = meeting_named(desk, season, meeting), Combined(desk)
     known = desk.ledger.state(Dispute, season, dispute)
@@ -532,12 +558,12 @@ def escalate(
     reason: Reason = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Report the disagreement to the council for decision.
+    """Escalate a dispute to the council for a decision.
 
-    The standing body may do so if the Head has not. The hearing file is frozen in the same
-    transaction, as known just before. The act relies on every stream from which the file was
-    computed, except for its procedure findings, which name the position at which they were
-    computed.
+    The council's secretariat may do so if the cluster's head has not. The same transaction freezes
+    the hearing file, a snapshot of the case just before the escalation. The command checks the
+    version of every stream from which the file was computed. Findings on procedure are exempt,
+    because they state the journal position at which they were computed.
     """
     by = desk.mandate.by
     registered_only = by.role is Role.STANDING_BODY
@@ -594,10 +620,10 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
     document: Document | None = None,
     dissent: Dissent | None = None,
 ) -> Receipt:
-    """Record the council's ballot over all its members; absentees vote in writing.
+    """Record the vote of all council members on a dispute; absentees vote in writing.
 
-    A ballot without a session, without a quorum or with members missing is recorded too, and shown
-    as such. So is one without a motion, to which no decision can then be compared.
+    A vote with no session, no quorum or missing members is still recorded, and shown as such. So is
+    a vote with no `motion`, but the decision cannot then be checked against it.
     """
     registered(desk, (v.unit for v in votes), "votes")
     known = desk.state(Dispute, DISPUTE.format(season=season, dispute=dispute))
@@ -630,7 +656,10 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
 
 
 def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Meeting | None:
-    """Return the council's session that an act names. Refused: it was before the matter arose."""
+    """Return the council meeting with this code, or None if the command names no meeting.
+
+    Adds a validation error if the meeting was held before the dispute was raised.
+    """
     held = meeting_named(desk, season, code, MeetingKind.COUNCIL)
     if held and held.held_on and dispute.arose:
         arose = arose_on(desk.ledger, dispute)
@@ -646,7 +675,11 @@ def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Mee
 
 
 def _moved_from(desk: Desk, season: str, dispute: Dispute, motion: Motion) -> Decimal | None:
-    """Return the points that a motion would replace. Refused: no decision could adopt it."""
+    """Return the current points that a council motion would replace; None if it sets no points.
+
+    Adds a validation error unless the motion proposes exactly one of: valid points, an outcome, or
+    sending the dispute back.
+    """
     desk.faults.check(
         [motion.points, motion.outcome, motion.back].count(None) == len(Motion.model_fields) - 1,
         "phương án biểu quyết là một mức điểm, một hướng giải quyết, hoặc trả lại; hãy chọn một",
@@ -661,7 +694,11 @@ def _moved_from(desk: Desk, season: str, dispute: Dispute, motion: Motion) -> De
 def _figure_replaced(
     desk: Desk, season: str, dispute: Dispute, points: Decimal | None, *path: str
 ) -> Decimal | None:
-    """Return the disputed line's present points. Refused: it cannot have the proposed ones."""
+    """Return the disputed criterion's current points, and validate the proposed `points`.
+
+    Returns None if the dispute is not about a criterion with points on a scorecard. If `points` is
+    not allowed, adds a validation error at the field path `path`.
+    """
     if dispute.matter is None:
         return None
     card = desk.state(Scorecard, CARD.format(season=season, unit=dispute.matter.unit))
@@ -676,7 +713,10 @@ def _figure_replaced(
 
 
 def _compared(receipt: Receipt, before: Dispute) -> Receipt:
-    """Return a receipt with a warning if ballot and decision now contradict each other."""
+    """Add a warning to the receipt if the council's vote and decision now contradict each other.
+
+    `before` is the dispute's state before the receipt's events.
+    """
     made = [recorded.facts for recorded in receipt.events]
     voted = next((e for e in made if isinstance(e, CouncilBallotRecorded)), before.ballot)
     decided = next((e for e in made if isinstance(e, CouncilDecisionIssued)), before.decision)
@@ -706,7 +746,7 @@ def send_back(
     meeting: MeetingCode | None = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Send the disagreement back to the cluster, which settles it or reports it again."""
+    """Send a dispute back for clarification; the cluster then settles it or escalates it again."""
     held = _session(desk, season, meeting, desk.ledger.state(Dispute, season, dispute))
     at = held.stream if held else None
     return desk.on(Dispute, season, dispute).decide(
@@ -717,7 +757,7 @@ def send_back(
 
 
 class Decided(Value):
-    """A line as the council decides it; `seen` is the figure that the council saw."""
+    """The points that the council sets for one criterion; `seen` is the value being replaced."""
 
     unit: UnitCode
     criterion: CriterionCode
@@ -778,18 +818,20 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     chosen: ChosenUnit | None = None,
     chosen_level: ChosenLevel | None = None,
 ) -> Receipt:
-    """Decide the disagreement and carry out what is the council's own, in one transaction.
+    """Record the council's decision on a dispute, and apply its direct effects atomically.
 
-    That sets every line that it names. If the matter is ACCEPTED, it also withdraws the disputed
-    shortcoming, ends the disputed nomination, or assigns next year's leader; `chosen` does the last
-    two for a unit that nobody asked for. `chosen_level` ends the nomination too, and gives its unit
-    another award. Another body's fact is referred to that body, unless a rival cites it against the
-    unit: it then stands, and the unit's award is referred.
+    The decision sets the points of every criterion in `effects`. If the outcome is ACCEPTED, it
+    also withdraws the disputed shortcoming, ends the disputed nomination, or assigns next year's
+    leader. `chosen` does the last two in favour of a unit that no party asked for. `chosen_level`
+    also ends the nomination, and gives the nominated unit a different award.
 
-    The council may decide at any time (A.I.3), also before the cluster has agreed the card. Lines
-    that it leaves unchanged may be named too; they are then determined as they are.
+    A disputed record from another organisation is referred to that organisation. But if a rival
+    cites the record against the unit, the record stays valid and the unit's award is referred.
 
-    `order` breaks the tie that a disagreement on a ranking is about, as `guidance.decide-tie` does.
+    The council may decide at any time (A.I.3), even before the cluster has agreed the scorecard.
+    `effects` may include unchanged criteria, which makes their current points the council's.
+
+    `order` breaks the tie in a ranking dispute, as `guidance.decide-tie` does.
     """
     ours = of_cluster(desk, (e.unit for e in effects), "effects")
     of_cluster(desk, [chosen] if chosen else [], "chosen")
@@ -822,7 +864,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         cards.append(Act(Scorecard, Scorecard.stream_id(season, unit), placed))
         read |= versions
     after = leaders.read
-    with suppress(Refused, Conflict):  # they are reported with those of the decision
+    with suppress(Refused, Conflict):  # reported later, with the decision's other errors
         after = after.supposing(would_record(desk.ledger.journal, cards, desk.mandate))
     ruling = Ruling(outcome, lines, order, chosen, held.stream if held else None, chosen_level)
     parts, referred, notices, applies = Parts(), None, list[str](), False
@@ -876,7 +918,11 @@ def decide(  # noqa: PLR0913 — each is a field of the body
 
 
 def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
-    """Return a ruling with the outcome that its order or choice gives. Refused: they do not fit."""
+    """Validate the council's ruling against the dispute, and infer its outcome if none is given.
+
+    The outcome follows from the points, the tie-break order, or the chosen unit or award. Adds
+    validation errors if these do not fit the dispute or the stated outcome.
+    """
     matter, outcome, chosen = remedy.matter, ruling.outcome, ruling.chosen
     if ruling.effects and not (outcome or ruling.order or chosen):
         outcome = remedy.state.outcome_of(ruling.effects)
@@ -905,7 +951,10 @@ def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
 
 
 def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Iterator[str]:
-    """Yield in Vietnamese that a decision changes nothing, where its author may expect more."""
+    """Yield Vietnamese warnings where a council decision changes less than its author may expect.
+
+    `parts` are the follow-up commands that the decision carries out.
+    """
     matter = remedy.matter
     if ruling.outcome in {None, "STANDS"} and remedy.was_carried_out:
         yield "việc đã thi hành theo quyết định trước vẫn giữ nguyên; muốn đổi thì phải ghi rõ"
@@ -926,7 +975,10 @@ def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Itera
 
 
 def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named: bool) -> str:
-    """Return what the ledger made of a decision that its paper may not say; else nothing."""
+    """Return a Vietnamese notice of how an ambiguous council decision was interpreted, or "".
+
+    `is_named` is whether the request stated the outcome explicitly.
+    """
     unit, is_score = decision.matter.raised_by, decision.matter.kind == "SCORE"
     if is_score and not (decision.effects or is_named):
         return "chưa ghi mức điểm, nên sổ ghi là Hội đồng giữ nguyên điểm"
@@ -943,7 +995,10 @@ def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named
 
 
 def _with_seen(desk: Desk, season: str, line: Decided) -> Decided:
-    """Return a line with `seen`, which may be left out where it keeps an open card's figure."""
+    """Fill in a decided criterion's `seen` (the expected current points) where it may be omitted.
+
+    It may be omitted if the points are unchanged and the cluster has not finished the scorecard.
+    """
     if line.seen is not None:
         return line
     card = desk.ledger.state(Scorecard, season, line.unit)
@@ -973,7 +1028,7 @@ def notify(
     addressees: Addressees,
     document: Document | None = None,
 ) -> Receipt:
-    """Notify members of the council's decision."""
+    """Record that the cluster's members were notified of the council's decision on a dispute."""
     registered(desk, addressees, "addressees")
     return desk.on(Dispute, season, dispute).decide(
         lambda d: d.notify_decision(addressees, document=document)
@@ -998,7 +1053,7 @@ def reopen(
     reason: Reason = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Reopen a disagreement that has ended; the old decision applies until the next one."""
+    """Reopen a closed dispute; any earlier decision stays in force until the next one."""
     return desk.on(Dispute, season, dispute).decide(
         lambda d: d.reopen(reason=reason, document=document)
     )

@@ -1,16 +1,19 @@
-"""Award (khen thưởng): one unit's way to an award in one season, from the cluster to the decision.
+"""Award (khen thưởng): one unit's awards in one season, from nomination to decision.
 
     AwardNominated -> AwardProposed*, ProposalReturned* -> AwardDecided DEFERRED*
       -> AwardDecided GRANTED | REFUSED
       GRANTED -> AwardReviewFlagged*, AwardReviewClosed*, AwardCancelled
-    AwardNominated -> NominationEnded                   by the council's decision on a disagreement
+    AwardNominated -> NominationEnded                   by the council's decision on a dispute
     at any time: BallotRecorded*, NominationPublished*, StandardsFound*, FileReceived* …
 
-Nominations, proposals and decisions are recorded even if they break the rules: the event contains
-the verdict it relied on, and `contradicts` says that the two differ (R-26). A decision does not
-require a nomination or proposal; each event names the earlier one, if any. Only the authority that
-granted an award can cancel it, on the grounds of the law (Luật TĐKT Đ.93). If a figure changes
-later, the award is flagged for review and stays granted (R-27).
+A "level" identifies an award, such as CITY_FLAG. A "verdict" is the result of evaluating the
+eligibility rules for the unit; it may downgrade the unit to a lower award.
+
+Nominations, proposals and decisions are recorded even if they break the rules: the event stores the
+verdict, and `contradicts` marks the conflict (R-26). A decision does not require a nomination or
+proposal; each event names the earlier one, if any. Only the authority that granted an award can
+cancel it, on a legal ground (Luật TĐKT Đ.93). If points change later, the award is flagged for
+review and stays granted (R-27).
 Stream: `award/<season>/<unit>`.
 """
 
@@ -59,11 +62,11 @@ LAW = clause_about("award.standards")
 
 
 def contradicts(level: Level, verdict: Verdict, rules: Regulation | None = None) -> bool:
-    """Tell whether the rules allow the unit only less than this level.
+    """Return whether the award `level` is more than the unit's eligibility verdict allows.
 
-    An award that nobody requests, and that the office grants itself without a threshold, is
-    contradicted only by a reason to consider the unit for no award, or not yet. While information
-    is missing, a level is not contradicted if the known facts leave it possible.
+    A discretionary award (no nomination and no threshold) conflicts only with a verdict that
+    excludes or defers the unit. While information is missing, there is no conflict if the known
+    data leaves the award possible.
 
     >>> pending = Verdict(headline="PENDING", requested="CITY_FLAG")
     >>> contradicts("CITY_FLAG", pending)
@@ -80,7 +83,11 @@ def contradicts(level: Level, verdict: Verdict, rules: Regulation | None = None)
 
 
 def needs_review(level: Level, then: Verdict, now: Verdict, rules: Regulation) -> bool:
-    """Tell whether a grant's verdict has changed, and not just for the better (R-27)."""
+    """Return whether a granted award needs review because the unit's eligibility changed (R-27).
+
+    `then` is the verdict at the grant. A pure improvement needs no review, unless the award
+    conflicts with either verdict.
+    """
     has_fallen = then.points is not None and (now.points is None or now.points < then.points)
     return now.differs(then) and (
         has_fallen
@@ -92,7 +99,7 @@ def needs_review(level: Level, then: Verdict, now: Verdict, rules: Regulation) -
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Decision:
-    """An authority's decision on one level, with the verdict of that day."""
+    """An authority's decision on one award, with the eligibility verdict at that time."""
 
     outcome: Outcome
     level: Level
@@ -102,14 +109,17 @@ class Decision:
     position: int
     cancelled: int = 0
     flags: tuple[int, ...] = ()
-    """The events because of which it is still to be reviewed."""
+    """The positions of the events that caused the review flags that are still open."""
     moved: tuple[AwardReviewFlagged, ...] = ()
-    """The flags since the verdict last was that of the grant; a review leaves only its own."""
+    """The flags since the verdict last matched the grant's. A review keeps only the latest."""
     reviewed: Verdict | None = None
-    """The verdict with which a review last kept the award."""
+    """The verdict at the last review that upheld the award."""
 
     def flagged(self, flag: AwardReviewFlagged) -> Self:
-        """Return it after a flag; one that brings an earlier verdict back closes those since."""
+        """Return a copy with a review flag applied.
+
+        If the flag restores an earlier eligibility verdict, it closes the flags raised since then.
+        """
         now, moved, flags = flag.after, self.moved, (*self.flags, flag.because_of)
         is_granted = not now.differs(flag.before)
         same = [n + 1 for n, one in enumerate(moved) if not now.differs(one.after)]
@@ -122,13 +132,13 @@ class Decision:
         return replace(self, flags=self.flags if is_reviewed and moved else flags, moved=moved)
 
     def closed(self) -> Self:
-        """Return it after a review that keeps the award."""
+        """Return a copy with all review flags closed, after a review that upholds the award."""
         last = self.moved[-1:]
         return replace(self, flags=(), moved=last, reviewed=last[0].after if last else None)
 
     @property
     def stands(self) -> bool:
-        """Tell whether the award is granted and not cancelled."""
+        """Whether the award is granted and not cancelled."""
         return self.outcome == "GRANTED" and not self.cancelled
 
 
@@ -136,20 +146,20 @@ class Decision:
 class Award(
     State, kind="award", key=("season", "unit"), called="hồ sơ khen thưởng của {1}, năm {0}"
 ):
-    """A unit's nominations, proposals and decisions: the latest of each level."""
+    """A unit's current nominations, proposals and decisions in one season, for each award."""
 
     of_members = True
 
     nominated: Level | None = None
     nominated_at: int = 0
     titles: frozenset[Level] = frozenset()
-    """The titles held beside an award for which the unit is nominated too."""
+    """The titles for which the unit is nominated in addition to the award in `nominated`."""
     nominated_for: Level | None = None
-    """The level of the unit's nomination before any lowering; later steps are judged from it."""
+    """The nominated award before any downgrade. Later verdicts are evaluated from it."""
     lowered_to: Level | None = None
-    """The level to which the latest verdict on the nomination lowered the unit from there."""
+    """The award to which the latest verdict downgraded `nominated_for`, if it did."""
     ended: frozenset[Level] = frozenset()
-    """The awards whose nomination the council ended. The cluster has asked for them even so."""
+    """The awards whose nomination the council ended. They still count as requested."""
     proposals: tuple[tuple[str, Level], ...] = ()
     decisions: Mapping[Level, Decision] = field(default_factory=dict)
     procedure: Procedure = field(default_factory=Procedure)
@@ -158,42 +168,42 @@ class Award(
 
     @property
     def proposed(self) -> Level | None:
-        """Return the level proposed last."""
+        """The award in the latest proposal that has not been returned, or None."""
         return self.proposals[-1][1] if self.proposals else None
 
     @property
     def levels(self) -> frozenset[Level]:
-        """Return the awards of which anything is recorded."""
+        """All awards with a current nomination or proposal, a decision, or a procedural record."""
         named = {self.nominated} if self.nominated else set()
         proposed = (level for _, level in self.proposals)
         return frozenset({*named, *self.titles, *proposed, *self.decisions, *self.procedure.levels})
 
     def is_nominated(self, level: Level) -> bool:
-        """Tell whether the unit's nomination for an award or a title stands."""
+        """Return whether the unit is currently nominated for this award or title."""
         return level == self.nominated or level in self.titles
 
     def is_open(self, level: Level) -> bool:
-        """Tell whether an award can still be nominated, proposed or decided."""
+        """Return whether this award is not granted, so can be nominated, proposed or decided."""
         return not self.granted(level)
 
     def is_returnable(self, level: Level) -> bool:
-        """Tell whether an award has a proposal that can be returned."""
+        """Return whether this award is not granted and has a proposal that can be sent back."""
         return self.is_open(level) and any(level == proposed for _, proposed in self.proposals)
 
     def has_file(self, level: Level) -> bool:
-        """Tell whether the file of an award was received, and not returned."""
+        """Return whether the application file for this award was received and not sent back."""
         return self.procedure.holds_file(level)
 
     def granted(self, level: Level) -> bool:
-        """Tell whether this level is granted and not cancelled."""
+        """Return whether this award is granted and not cancelled."""
         return level in self.decisions and self.decisions[level].stands
 
     def is_flagged(self, level: Level) -> bool:
-        """Tell whether a granted award is still to be reviewed."""
+        """Return whether this award is granted and has an open review flag."""
         return self.granted(level) and bool(self.decisions[level].flags)
 
     def stages(self, level: Level) -> frozenset[str]:
-        """Return which of NOMINATED, PROPOSED and GRANTED stand for an award."""
+        """Return which of NOMINATED, PROPOSED and GRANTED currently hold for an award."""
         stands = {
             "NOMINATED": self.is_nominated(level),
             "PROPOSED": any(proposed == level for _, proposed in self.proposals),
@@ -202,9 +212,11 @@ class Award(
         return frozenset(filter(stands.get, stands))
 
     def stages_in_quota(self, level: Level) -> frozenset[str]:
-        """Return those that take a place; a lowering, refusal or cancellation frees it.
+        """Return the stages (NOMINATED, PROPOSED, GRANTED) at which this award uses a quota slot.
 
-        So does the end of a nomination, which only the cluster shows: see `nominations`.
+        A refusal or cancellation frees the slot at every stage, and a downgrade frees the
+        nomination's. Ending a nomination frees its slot too, but that is visible only at cluster
+        level: see `nominations`.
         """
         if self.status(level) in {"REFUSED", "CANCELLED"}:
             return frozenset()
@@ -212,10 +224,11 @@ class Award(
         return self.stages(level) - {"NOMINATED"} if has_fallen else self.stages(level)
 
     def aims(self, titles: Container[Level]) -> frozenset[Level]:
-        """Return the awards of the ladder that it holds or is still up for, before lowering too.
+        """Return the ranked awards that the unit holds or is still a candidate for.
 
-        A grant ends the way to other awards, except the office's own, which often comes first.
-        A refused or cancelled award counts until the unit is up for another.
+        `titles` are left out. A downgraded award counts at both its original and its lower level. A
+        grant ends the candidacy for other awards, unless it is the district's own, which often
+        comes first. A refused or cancelled award counts until the unit is a candidate for another.
         """
         if not (self.nominated or self.proposals or self.decisions):
             return frozenset()
@@ -230,7 +243,11 @@ class Award(
         return frozenset({*levels, *(higher for higher, _ in fallen), *lowered_to})
 
     def judged_from(self, level: Level) -> Level | None:
-        """Return the award from which the last step or flag on a level saw the unit lowered."""
+        """Return the award for which eligibility was last evaluated in an event about `level`.
+
+        If the unit was downgraded to `level`, this is the higher award that it started from.
+        Returns None if no such event exists.
+        """
         for e in (r.facts for r in reversed(self.past) if r.facts.level == level):
             if type(e) is AwardReviewFlagged and e.after.requested != level:
                 return e.after.requested
@@ -239,20 +256,20 @@ class Award(
         return None
 
     def judged(self, level: Level | None = None) -> list[AnyRecorded]:
-        """Return the steps that record a verdict, of one award or of all, in order."""
+        """Return the nomination, proposal and decision events in order, for one award or all."""
         kinds = (AwardNominated, AwardProposed, AwardDecided)
         return [r for r in self.past if type(r.facts) in kinds and level in {None, r.facts.level}]
 
     @property
     def reviews(self) -> list[tuple[AnyRecorded, AnyRecorded | None]]:
-        """Return each flag with the event that closed it; None while it is open."""
+        """Each review flag event, paired with the event that closed it, or with None if open."""
         closed = self.closed_flags
         flags = (r for r in self.past if isinstance(r.facts, AwardReviewFlagged))
         return [(flag, closed.get(flag.position)) for flag in flags]
 
     @property
     def closed_flags(self) -> dict[int, AnyRecorded]:
-        """Return by the position of each flag that is no longer open the event that closed it."""
+        """The event that closed each closed review flag, keyed by the flag's position."""
         flags = [r for r in self.past if isinstance(r.facts, AwardReviewFlagged)]
         state, closed = Award(stream=self.stream), dict[int, AnyRecorded]()
         for recorded in self.past if flags else ():
@@ -264,7 +281,10 @@ class Award(
         return closed
 
     def against_rules(self, level: Level) -> tuple[int, ...]:
-        """Return the valid acts on a level that the verdict contradicted (R-26)."""
+        """Return the positions of an award's events that broke the eligibility rules (R-26).
+
+        Only a nomination, proposal or grant that is still in force counts.
+        """
         standing = {
             "NOMINATED": self.is_nominated(level),
             "COUNCIL": ("COUNCIL", level) in self.proposals,
@@ -289,9 +309,10 @@ class Award(
         rules: Regulation | None = None,
         by_meeting: bool | None = None,
     ) -> AwardNominated:
-        """Nominate the unit at a meeting with a quorum, in place of any earlier nomination.
+        """Nominate the unit for an award, replacing any earlier nomination except for titles.
 
-        Where the regulation has no year-end conference, it needs no meeting.
+        This needs a meeting with a quorum, unless the regulation has no year-end conference. Raises
+        Refused without one, or if the award is already nominated or granted.
         """
         said = Wording.of(rules)
         faults = Faults(CONFERENCE)
@@ -330,7 +351,10 @@ class Award(
     def end_nomination(
         self, level: Level, *, document: DocumentRef, rules: Regulation | None = None
     ) -> NominationEnded:
-        """End a nomination; what was proposed or granted upon it stays."""
+        """End the unit's nomination for an award; proposals and grants based on it stay valid.
+
+        Raises WrongStage if the unit is not nominated for it.
+        """
         said = Wording.of(rules)
         if not self.is_nominated(level):
             raise WrongStage(
@@ -351,7 +375,11 @@ class Award(
         rules: Regulation | None = None,
         submitted_by: str | None = None,
     ) -> AwardProposed:
-        """Propose the unit to the next authority; council and district do so once a level."""
+        """Propose the unit for an award to the next higher authority.
+
+        The council and the district can each have one proposal per award. Raises Refused for a
+        duplicate, a missing document, or an award that is already granted.
+        """
         said = Wording.of(rules)
         faults = Faults(PROPOSAL)
         paper = faults.paper(document, "đề nghị khen thưởng")
@@ -383,7 +411,10 @@ class Award(
         reason: str | None,
         rules: Regulation | None = None,
     ) -> ProposalReturned:
-        """Return a proposal to the one who made it, who may make it again."""
+        """Send an award proposal back to its proposer, who may submit it again.
+
+        Raises WrongStage if the award is granted, and Refused if there is no such proposal.
+        """
         said = Wording.of(rules)
         if self.granted(level):
             raise WrongStage(
@@ -416,7 +447,10 @@ class Award(
         reason: str | None = None,
         rules: Regulation | None = None,
     ) -> AwardDecided:
-        """Record the authority's decision, even against the rules; a level is granted only once."""
+        """Record an authority's decision on an award, even if it breaks the eligibility rules.
+
+        Raises Refused if the document is missing or the award is already granted.
+        """
         said = Wording.of(rules, deciding=True)
         faults = Faults(PROPOSAL)
         paper = faults.paper(document, "quyết định khen thưởng")
@@ -444,9 +478,11 @@ class Award(
         then: Verdict | None = None,
         rules: Regulation | None = None,
     ) -> AwardReviewFlagged:
-        """Flag a granted award because a later event changed its basis; the award stays granted.
+        """Flag a granted award for review because a later event changed the unit's eligibility.
 
-        `then` is the grant's verdict with its total put right, if that was mistyped.
+        The award stays granted. `because_of` is that event's position. `then` replaces the verdict
+        stored with the grant, if its total was mistyped and has been corrected. Raises WrongStage
+        if the award is not granted, and Refused if that event already has an open flag.
         """
         said = Wording.of(rules)
         decision = self._granted(level, said)
@@ -475,7 +511,12 @@ class Award(
         complaint: str | None = None,
         is_lost: bool = False,
     ) -> AwardReviewClosed:
-        """Close the review of a flagged grant, of a lost place, or of a complaint's amendment."""
+        """Close the review of an award, upholding it.
+
+        A review is due if the grant is flagged, if the unit lost its award slot (`is_lost`), or if
+        the ruling on a `complaint` amends the grant. Raises Refused if none is due or `reason` is
+        missing.
+        """
         said, faults = Wording.of(rules), Faults(LAW)
         says = f"{said.award(level)} không có gì cần xem xét lại"
         is_due = self.granted(level) if complaint else is_lost or self.is_flagged(level)
@@ -502,7 +543,10 @@ class Award(
         reason: str | None,
         rules: Regulation | None = None,
     ) -> AwardCancelled:
-        """Cancel a granted award, by the authority that granted it, on a ground of the law."""
+        """Cancel a granted award on a legal ground.
+
+        Raises WrongStage if it is not granted, and Refused if another authority granted it.
+        """
         said = Wording.of(rules, deciding=True)
         decision = self._granted(level, said)
         if authority != decision.authority:
@@ -523,7 +567,7 @@ class Award(
             wording=said.stored(level, authority),
         )
 
-    # The file, once the award is granted
+    # Commands on the application file, which are refused once the award is granted
 
     def return_file(
         self,
@@ -533,7 +577,7 @@ class Award(
         document: DocumentRef | None,
         rules: Regulation | None = None,
     ) -> FileReturned:
-        """Return the file to the unit, if the award is not yet granted."""
+        """Send the application file back to the unit. Raises Refused if the award is granted."""
         faults = Faults(DOSSIER)
         self._not_granted(level, faults, Wording.of(rules))
         faults.refuse()
@@ -548,7 +592,7 @@ class Award(
         document: DocumentRef | None = None,
         rules: Regulation | None = None,
     ) -> FileFoundIncomplete:
-        """Record what the file lacks, if the award is not yet granted."""
+        """Record what the application file lacks. Raises Refused if the award is granted."""
         faults = Faults(DOSSIER)
         self._not_granted(level, faults, Wording.of(rules))
         faults.refuse()
@@ -556,14 +600,16 @@ class Award(
             level, missing, reason=reason, document=document, rules=rules
         )
 
-    # Parts of decisions
+    # Guards shared by the commands
 
     def _not_granted(self, level: Level, faults: Faults, said: Wording) -> bool:
+        """Return True if the award is not granted; otherwise add an error to `faults`."""
         at = self.decisions[level].position if self.granted(level) else 0
         says = f"đơn vị đã được tặng {said.award(level)} (sự kiện số {at})"
         return faults.check(not at, says, field="level")
 
     def _granted(self, level: Level, said: Wording) -> Decision:
+        """Return the decision that granted an award. Raises WrongStage if none is in force."""
         if not self.granted(level):
             raise WrongStage(
                 f"{said.award(level)} chưa được tặng hoặc đã bị hủy",
@@ -576,7 +622,10 @@ class Award(
     # The fold
 
     def status(self, level: Level) -> str:
-        """Return how far an award has come; a decision stands until another replaces it."""
+        """Return an award's status: PREPARED, NOMINATED, PROPOSED, CANCELLED or the last outcome.
+
+        A decision determines the status until another replaces it, even after a new proposal.
+        """
         if (decision := self.decisions.get(level)) is not None:
             return "CANCELLED" if decision.cancelled else decision.outcome
         if any(proposed == level for _, proposed in self.proposals):
@@ -584,7 +633,7 @@ class Award(
         return "NOMINATED" if self.is_nominated(level) else "PREPARED"
 
     def after(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one return for each event
-        """Return the award as one more event leaves it."""
+        """Return the state after applying one event."""
         at = recorded.position
         match recorded.facts:
             case AwardNominated(level=level) as e:
@@ -637,16 +686,21 @@ class Award(
                 return replace(self, procedure=self.procedure.after(recorded))
 
     def _lowered_to(self, verdict: Verdict) -> Level | None:
-        """Return the level to which the latest verdict on the nomination lowers the unit."""
+        """Return the award to which the nomination is downgraded after a new verdict, or None.
+
+        A verdict about a different award than the nominated one leaves the value unchanged.
+        """
         same = verdict.requested == self.nominated_for
         return _lowered(verdict) if same else self.lowered_to
 
     def _contradicted(
         self, what: str, level: Level, at: int, *, against: bool
     ) -> Mapping[tuple[str, Level], int]:
+        """Return the `against` map, updated with whether the event at `at` broke the rules."""
         kept = {key: position for key, position in self.against.items() if key != (what, level)}
         return {**kept, (what, level): at} if against else kept
 
 
 def _lowered(verdict: Verdict) -> Level | None:
+    """Return the award to which a verdict downgrades the unit, or None if it does not."""
     return verdict.award if verdict.headline == "DOWNGRADED" else None
