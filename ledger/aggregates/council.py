@@ -1,10 +1,12 @@
-"""Council (Hội đồng Thi đua - Khen thưởng): directs clusters; has a standing body by date.
+"""The council (Hội đồng Thi đua - Khen thưởng) that directs the clusters, and its secretariat.
+
+The organisation that serves as the secretariat can change, so it is recorded by date. The code
+calls it the standing body (Thường trực Hội đồng; in the guidance phòng Nội vụ, C.2).
 
     CouncilEstablished -> StandingBodyNamed -> StandingBodyEnded -> StandingBodyNamed …
       LedgerKeptFrom                       once
 
-There is one standing body at a time (Thường trực Hội đồng; in the guidance phòng Nội vụ, C.2). A
-council's code is never used again. Stream: `council/<code>`.
+There is one standing body at a time. A council's code is never reused. Stream: `council/<code>`.
 """
 
 from dataclasses import dataclass, field, replace
@@ -36,7 +38,7 @@ LevelOfCouncil = Annotated[Level, Called("Cấp", "Cấp hành chính của Hộ
 class CouncilEstablished(
     Event, topic="council.established.v1", about="cluster.members", called="thành lập Hội đồng"
 ):
-    """The council was established (thành lập), at a level of administration, from a day on."""
+    """The council was established (thành lập) at an administrative level, from a given date."""
 
     named_from = "from_day"
     identity = ()
@@ -51,7 +53,7 @@ class CouncilEstablished(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Thành lập {self.name} ({_LEVELS[self.level]}) từ ngày {viet_day(self.from_day)}"
             f"{_resting_on(self.document)}"
@@ -64,9 +66,9 @@ class StandingBodyNamed(
     about="council.standing-body",
     called="giao cơ quan thường trực Hội đồng",
 ):
-    """A body became the standing body (Thường trực Hội đồng).
+    """An organisation became the council's secretariat, or standing body (Thường trực Hội đồng).
 
-    `to_day` is None while no last day is known.
+    `to_day` is its last day, or None if the term is open-ended.
     """
 
     identity = ("body",)
@@ -79,7 +81,7 @@ class StandingBodyNamed(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.body} làm Thường trực Hội đồng {viet_days(self.from_day, self.to_day)}"
             f"{_resting_on(self.document)}"
@@ -92,7 +94,7 @@ class StandingBodyEnded(
     about="council.standing-body",
     called="thôi làm cơ quan thường trực",
 ):
-    """A body ceased to be the standing body; `to_day` was its last day."""
+    """An organisation ceased to be the council's secretariat; `to_day` was its last day."""
 
     identity = ("body",)
     sets = ()
@@ -104,7 +106,7 @@ class StandingBodyEnded(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.body} thôi làm Thường trực Hội đồng sau ngày {viet_day(self.to_day)}"
             f"{_resting_on(self.document)}"
@@ -123,7 +125,7 @@ KeptFrom = Annotated[
 
 
 class LedgerKeptFrom(Event, topic="council.ledger-kept-from.v1", called="bắt đầu dùng sổ"):
-    """The council keeps its work in this ledger from a day on (dùng sổ từ ngày)."""
+    """The council declared the date from which it uses this ledger (dùng sổ từ ngày)."""
 
     identity = ()
     sets = (Sets("kept from", to="kept_from"),)
@@ -132,13 +134,13 @@ class LedgerKeptFrom(Event, topic="council.ledger-kept-from.v1", called="bắt �
     kept_from: KeptFrom
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Hội đồng dùng sổ này từ ngày {viet_day(self.kept_from)}"
 
 
 @dataclass(frozen=True, kw_only=True)
 class Council(State, kind="council", key=("council",), called="Hội đồng {0}"):
-    """The council and its standing bodies by date."""
+    """The state of a council, including which organisation was its secretariat on each date."""
 
     name: str = ""
     level: str = ""
@@ -147,13 +149,13 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
     kept_from: date | None = None
 
     def standing_body(self, on: date) -> str | None:
-        """Return the code of the standing body on a day; None when there is none."""
+        """Return the code of the council's secretariat on a date, or None if it had none."""
         return next(iter(reversed(self.bodies.on(on))), None)
 
     def establish(
         self, name: str, *, level: Level, from_day: date, document: DocumentRef | None = None
     ) -> CouncilEstablished:
-        """Establish the council."""
+        """Establish the council. Raises Refused if its code is taken or reserved for the City."""
         if self.name:
             raise Refused(f"mã {self.code(1)} đã là của {self.name}", under=DIRECTION, field="code")
         must_not_be_the_citys(self.code(1), under=DIRECTION)
@@ -167,7 +169,10 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
         to_day: date | None = None,
         document: DocumentRef | None = None,
     ) -> StandingBodyNamed:
-        """Make a body the council's standing body; the previous one must be ended first (C.2)."""
+        """Appoint an organisation as the council's secretariat for a period (C.2).
+
+        Raises Refused if the period overlaps another appointment, which must be ended first.
+        """
         self._established()
         in_order(from_day, to_day, under=STANDING_BODY)
         if clash := next((b for b in self.bodies if b.overlaps(from_day, to_day)), None):
@@ -187,7 +192,10 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
         reason: str | None = None,
         document: DocumentRef | None = None,
     ) -> StandingBodyEnded:
-        """End a body's time as the standing body after its last day."""
+        """End an organisation's term as the council's secretariat, with `to_day` as its last day.
+
+        Raises Refused if it is not serving on that date, or if its term already ends then.
+        """
         self._established()
         if not self.bodies.running(body, to_day):
             raise Refused(
@@ -198,9 +206,11 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
         return StandingBodyEnded(body=body, to_day=to_day, document=document, reason=reason)
 
     def keep_ledger_from(self, kept_from: date, *, first_day: date) -> LedgerKeptFrom:
-        """Say once from which day the ledger is kept; `first_day` is that of its first event.
+        """Record, once only, the date from which the council uses this ledger.
 
-        A later day would excuse what was missed while the ledger was in use.
+        Tasks due before that date are not reported as overdue. It must not be after `first_day`,
+        the date of the ledger's first event, or it would excuse deadlines missed while the ledger
+        was in use.
         """
         self._established()
         if self.kept_from is not None:
@@ -215,11 +225,12 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
         return LedgerKeptFrom(kept_from=kept_from)
 
     def _established(self) -> None:
+        """Raise Refused if the council has not been established."""
         if not self.name:
             raise Refused(f"chưa có Hội đồng mang mã {self.code(1)}", under=DIRECTION, field="code")
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the council after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case CouncilEstablished() as e:
                 return replace(self, name=e.name, level=e.level, from_day=e.from_day)
@@ -236,4 +247,5 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
 
 
 def _resting_on(document: DocumentRef | None) -> str:
+    """Return a Vietnamese suffix that cites the document, or "" if there is none."""
     return f", theo {document.printed}" if document else ""

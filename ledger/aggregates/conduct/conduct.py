@@ -1,19 +1,22 @@
-"""Conduct record (sổ theo dõi chấp hành): what may defer, exclude or lower a unit's awards.
+"""Commands on a unit's conduct record (sổ theo dõi chấp hành).
+
+Points alone do not decide an award: an open inspection may defer it, a disciplined official may
+exclude the unit, and a shortcoming may lower the award. The conduct record tracks such cases.
 
     InspectionOpened -> InspectionConcluded CLEAN
                      -> InspectionConcluded REMEDIATION_REQUIRED -> RemediationCompleted
-      DeferralExceptionApproved -> DeferralExceptionRevoked      of one inspection, while open
+      DeferralExceptionApproved -> DeferralExceptionRevoked      for one unresolved inspection
     DisciplineRecorded -> DisciplineAnnulled
     ProsecutionRecorded -> ProsecutionAdvanced -> ProsecutionEnded
       ConductAttributed                    a discipline or prosecution counts for another unit
     ShortcomingFound -> ShortcomingWithdrawn
     DeepReviewRecorded                     no effect of its own
     ConditionReplacedByDecision -> ConditionReplacementWithdrawn
-    ConditionsConfirmed+                   answers on what the ledger cannot know
+    ConditionsConfirmed+                   award conditions that the ledger cannot check itself
 
-Each fact has a code of its own, which is never used for another fact. Facts are recorded whenever
-they arrive, even late, and nothing here judges an award: the rulebook does so from the grounds.
-What has ended stays visible with its end. If a fact is declared an error, later events about it are
+Each case has a unique code. Cases are recorded whenever they arrive, even late. Nothing here
+decides eligibility: the rulebook does that from the state in `grounds.py`. A case that has ended
+stays visible, with its outcome. If its first event is declared an error, its later events are
 void too.
 Stream: `conduct/<season>/<unit>`.
 """
@@ -69,11 +72,11 @@ from ledger.rulebook.regulation import (
 class Conduct(
     Grounds, kind="conduct", key=("season", "unit"), called="sổ theo dõi chấp hành của {1}, năm {0}"
 ):
-    """A unit's grounds, with the decisions that add to them."""
+    """The aggregate of one unit's conduct record: the state in `Grounds`, plus the commands."""
 
     review_cause = "CONDUCT_MOVED"
 
-    # Decisions on inspections
+    # Commands on inspections
 
     def open_inspection(
         self,
@@ -86,7 +89,10 @@ class Conduct(
         document: DocumentRef | None = None,
         subject: str | None = None,
     ) -> InspectionOpened:
-        """Record that a body began an inspection, a check or an audit of the unit."""
+        """Record that an organisation (`body`) began an inspection, check or audit of the unit.
+
+        Raises Refused if `code` is already in use in this conduct record.
+        """
         self.check_new(code, DEFERRAL)
         return InspectionOpened(
             code=code,
@@ -106,7 +112,7 @@ class Conduct(
         document: DocumentRef | None,
         conclusion: str | None = None,
     ) -> InspectionConcluded:
-        """Record the conclusion of an open inspection, with its document."""
+        """Record the outcome of an inspection. It must be open, and `document` is required."""
         inspection = self.inspection(code)
         if inspection.status != "OPEN":
             raise WrongStage(f"{code} đã có kết luận", under=DEFERRAL, field="code")
@@ -122,7 +128,10 @@ class Conduct(
     def complete_remediation(
         self, code: str, *, document: DocumentRef | None
     ) -> RemediationCompleted:
-        """Record that everything a conclusion or recommendation required was remedied."""
+        """Record that the unit fixed everything that an inspection's conclusion required.
+
+        Raises Refused if no remediation is pending, or if `document` is missing.
+        """
         inspection = self.inspection(code)
         if not inspection.awaits_remediation:
             raise Refused(
@@ -140,7 +149,11 @@ class Conduct(
     def approve_exception(
         self, ground: str, *, authority: str, document: DocumentRef | None, reason: str | None
     ) -> DeferralExceptionApproved:
-        """Record the authority's exception for one ground, before or after its conclusion."""
+        """Record an authority's approval that one inspection will not defer the unit's awards.
+
+        `ground` is the inspection's code. It must be open with signs of violation, or await
+        remediation, and have no exception yet. A document and a reason are required.
+        """
         inspection = self.inspection(ground)
         if inspection.status in {"CONCLUDED_CLEAN", "REMEDIATED"}:
             raise WrongStage(
@@ -167,7 +180,10 @@ class Conduct(
     def revoke_exception(
         self, ground: str, *, authority: str, document: DocumentRef | None, reason: str | None
     ) -> DeferralExceptionRevoked:
-        """Record that a current exception was revoked."""
+        """Revoke the exception that kept the inspection `ground` from deferring awards.
+
+        Raises Refused if no exception is in force, or if the document or the reason is missing.
+        """
         inspection = self.inspection(ground)
         if not inspection.exception:
             raise Refused(f"{ground} không có ngoại lệ đang hiệu lực", under=DEFERRAL, field="code")
@@ -181,7 +197,7 @@ class Conduct(
             reason=why,
         )
 
-    # Decisions on persons
+    # Commands on disciplinary measures and criminal cases
 
     def record_discipline(  # noqa: PLR0913 — each is a fact of the event
         self,
@@ -196,7 +212,12 @@ class Conduct(
         offence_unit: str | None = None,
         post: Post | None = None,
     ) -> DisciplineRecorded:
-        """Record that a person of the unit was disciplined, and where and when the offence was."""
+        """Record a disciplinary measure against a person of the unit, which may bar its awards.
+
+        `leader` is whether the person is a leading official; only then may `post` be given.
+        `offence_unit` is where the offence happened, if in another unit. `person` and `document`
+        are required.
+        """
         faults = Faults(EXCLUSION)
         with faults.at():
             self.check_new(code, EXCLUSION)
@@ -226,7 +247,10 @@ class Conduct(
     def annul_discipline(
         self, code: str, *, document: DocumentRef | None, reason: str | None
     ) -> DisciplineAnnulled:
-        """Record that the competent authority annulled a discipline."""
+        """Record that a disciplinary measure was annulled, so it stops counting against the unit.
+
+        A document and a reason are required. Raises WrongStage if it is already annulled.
+        """
         discipline = known(self.disciplines, code, "kỷ luật", EXCLUSION)
         if discipline.withdrawn:
             raise WrongStage(f"kỷ luật {code} đã hủy", under=EXCLUSION, field="code")
@@ -247,7 +271,11 @@ class Conduct(
         document: DocumentRef | None,
         offence_unit: str | None = None,
     ) -> ProsecutionRecorded:
-        """Record a criminal case against a person of the unit, whatever its first known stage."""
+        """Record a criminal case against a person of the unit, at the stage first reported.
+
+        `offence_unit` is where the offence happened, if in another unit. `person` and `document`
+        are required.
+        """
         faults = Faults(EXCLUSION)
         with faults.at():
             self.check_new(code, EXCLUSION)
@@ -267,7 +295,10 @@ class Conduct(
     def advance_prosecution(
         self, code: str, *, document: DocumentRef | None
     ) -> ProsecutionAdvanced:
-        """Record that a case under investigation led to prosecution."""
+        """Move a criminal case from investigation to prosecution.
+
+        Raises WrongStage if the case has ended or is already being prosecuted.
+        """
         prosecution = self.running(code)
         if not prosecution.is_investigated:
             raise WrongStage(f"vụ việc {code} đã truy tố", under=EXCLUSION, field="code")
@@ -281,7 +312,7 @@ class Conduct(
     def end_prosecution(
         self, code: str, outcome: ProsecutionOutcome, *, document: DocumentRef | None
     ) -> ProsecutionEnded:
-        """Record how a case ended; one taken up again later is a new case."""
+        """Record the outcome of a criminal case. If it resumes later, record it as a new case."""
         prosecution = self.running(code)
         return ProsecutionEnded(
             code=code,
@@ -293,7 +324,11 @@ class Conduct(
     def attribute(
         self, code: str, unit: str, *, document: DocumentRef | None, reason: str | None
     ) -> ConductAttributed:
-        """Record for which unit a fact counts; that unit's own record gets the fact too."""
+        """Record the council's decision that a discipline or prosecution counts against `unit`.
+
+        The caller must also record the case in that unit's conduct record. Raises Refused if the
+        case already counts against `unit`, or if the document or the reason is missing.
+        """
         fact = known(self.of_persons, code, "kỷ luật, khởi tố, truy tố", EXCLUSION)
         now, act = fact.counts_for or self.unit, "quyết định đơn vị chịu trách nhiệm"
         faults = Faults(EXCLUSION)
@@ -309,7 +344,7 @@ class Conduct(
             reason=why,
         )
 
-    # Decisions of the council
+    # The council's commands
 
     def find_shortcoming(
         self,
@@ -323,9 +358,11 @@ class Conduct(
         relies_on: Sequence[int] = (),
         double_effect: Sequence[int] = (),
     ) -> ShortcomingFound:
-        """Record the council's finding; several findings together lower an award by one level only.
+        """Record the council's finding that the unit had a shortcoming, which lowers its award.
 
-        `double_effect`: the events by which a reprimand that it relies on had already cost points
+        Several findings together lower an award by one level only. `ground` is the justification,
+        and `relies_on` lists the positions of the events used as evidence. If these include a
+        reprimand that already cost points, `double_effect` lists the events that deducted them
         (R-20).
         """
         faults = Faults(DOWNGRADE)
@@ -348,7 +385,11 @@ class Conduct(
     def withdraw_shortcoming(
         self, code: str, *, document: DocumentRef | None, reason: str | None
     ) -> ShortcomingWithdrawn:
-        """Record that the council withdrew a finding; once more, if a decision did that along."""
+        """Record that the council withdrew its finding of a shortcoming.
+
+        Raises WrongStage if it is already withdrawn, unless that withdrawal was only a side effect
+        of another decision. The council may then withdraw it explicitly as well.
+        """
         found = known(self.shortcomings, code, "hạn chế, khuyết điểm", DOWNGRADE)
         last = next(r for r in self.past if r.position == found.positions[-1])
         if found.withdrawn and last.causation is None:
@@ -372,7 +413,11 @@ class Conduct(
         meeting: str | None = None,
         clause: str = FLAG_PARTY_RATING,
     ) -> ConditionReplacedByDecision:
-        """Record the council's decision to accept another assessment instead of a party rating."""
+        """Record that the council accepts another assessment in place of the unit's party rating.
+
+        This is for a unit that cannot have the Party organisation rating that an award requires.
+        `level` is the substitute rating, and `clause` the clause that sets the requirement.
+        """
         faults = Faults(FLAG_PARTY_RATING)
         with faults.at():
             self.check_new(code, FLAG_PARTY_RATING)
@@ -392,7 +437,7 @@ class Conduct(
     def withdraw_replacement(
         self, code: str, *, document: DocumentRef | None, reason: str | None
     ) -> ConditionReplacementWithdrawn:
-        """Record that the council withdrew its decision to replace a condition."""
+        """Record that the council no longer accepts a substitute for the unit's party rating."""
         replaced = known(self.replacements, code, "thay điều kiện", FLAG_PARTY_RATING)
         if replaced.withdrawn:
             raise WrongStage(f"quyết định {code} đã rút", under=FLAG_PARTY_RATING, field="code")
@@ -414,9 +459,11 @@ class Conduct(
         document: DocumentRef | None,
         reason: str | None,
     ) -> ConditionsConfirmed:
-        """Answer every question of the regulation, given by code and name: these apply, no others.
+        """Record manual answers on the disqualifying conditions that the ledger cannot check.
 
-        An answer against the unit, or one that changes an earlier one, needs its reason.
+        `asked` maps the code of each such condition to its name. `applies` lists those that hold
+        against the unit; the rest are answered "no". A reason is required if any condition applies
+        now, or applied according to its previous answer.
         """
         faults = Faults(CONDITIONS)
         accepted = ", ".join(f"{code} ({name})" for code, name in asked.items())
@@ -442,7 +489,11 @@ class Conduct(
         result: str | None,
         person: str | None = None,
     ) -> DeepReviewRecorded:
-        """Record the result of an in-depth review as the party bodies provided it."""
+        """Record the result of the Party's in-depth review of the unit's organisation or a member.
+
+        It is for information only, and does not affect awards. `result` and `document` are
+        required.
+        """
         faults = Faults(PARTY_FACTS)
         with faults.at():
             self.check_new(code, PARTY_FACTS)

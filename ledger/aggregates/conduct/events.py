@@ -1,8 +1,7 @@
-"""Events of a unit's conduct record (sổ theo dõi chấp hành).
+"""Events of a unit's conduct record (sổ theo dõi chấp hành): cases that can affect its awards.
 
-The order in which they can happen and the decisions are in `ledger.aggregates.conduct`. Every fact
-has a code, unique in its stream; later events about the fact name that code and repeat what it is
-about.
+See `conduct.py` for their order and for the commands. Each case, such as an inspection, has a code
+that is unique in the stream. Later events refer to that code and repeat the case's key details.
 """
 
 from typing import Annotated, Any
@@ -61,6 +60,7 @@ from ledger.rulebook.regulation import (
 
 
 def _units(*units: str | None) -> tuple[str, ...]:
+    """Return the given unit codes in order, without blanks or duplicates."""
     return tuple(dict.fromkeys(u for u in units if u))
 
 
@@ -70,7 +70,7 @@ class InspectionOpened(
     about="award.defer",
     called="mở cuộc thanh tra, kiểm tra, kiểm toán",
 ):
-    """A body began an inspection, check or audit; with signs of violation it defers awards."""
+    """An inspection, check or audit of the unit began; with signs of violation it defers awards."""
 
     happened = "opened_on"
     identity = ("code",)
@@ -86,7 +86,7 @@ class InspectionOpened(
     subject: Erasable[Subject] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         signs = "có" if self.signs_of_violation else "không có"
         paper = f", theo {self.document.printed}" if self.document else ""
         return (
@@ -112,7 +112,7 @@ class InspectionConcluded(
     about="award.defer",
     called="kết luận thanh tra, kiến nghị kiểm toán",
 ):
-    """The body concluded: no violation, or a conclusion or recommendation that must be remedied."""
+    """An inspection ended, with either no violation or findings that the unit must remedy."""
 
     follows = (InspectionOpened,)
     identity = ("code",)
@@ -128,7 +128,7 @@ class InspectionConcluded(
     conclusion: Erasable[Conclusion] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.body} kết luận {INSPECTIONS[self.kind]} ({self.code}): "
             f"{OUTCOMES[self.outcome]}, "
@@ -139,7 +139,7 @@ class InspectionConcluded(
 class RemediationCompleted(
     Event, topic="conduct.remediation-completed.v1", about="award.defer", called="khắc phục xong"
 ):
-    """The unit remedied everything that a conclusion or recommendation required."""
+    """The unit fixed everything that an inspection's conclusion or recommendation required."""
 
     follows = (InspectionOpened, InspectionConcluded)
     identity = ("code",)
@@ -157,7 +157,7 @@ class RemediationCompleted(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Đơn vị khắc phục xong kết luận, kiến nghị {INSPECTIONS[self.kind]} của {self.body} "
             f"({self.code}), theo {self.document.printed}"
@@ -170,7 +170,7 @@ class DeferralExceptionApproved(
     about="award.defer",
     called="cấp có thẩm quyền chấp thuận ngoại lệ",
 ):
-    """The competent authority approved that this one ground does not defer awards (R-21)."""
+    """The competent authority approved that one inspection does not defer awards (R-21)."""
 
     identity = ("ground",)
     sets = (Sets("exception", of="ground"),)
@@ -188,7 +188,7 @@ class DeferralExceptionApproved(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.authority} chấp thuận trường hợp ngoại lệ đối với căn cứ chưa xét khen thưởng "
             f"{self.ground} ({INSPECTIONS[self.kind]} của {self.body}), "
@@ -202,7 +202,7 @@ class DeferralExceptionRevoked(
     about="award.defer",
     called="thu hồi chấp thuận ngoại lệ",
 ):
-    """The exception for one ground was revoked; the ground defers awards again while it is open."""
+    """An inspection's exception was revoked, so it defers awards again while it is unresolved."""
 
     follows = (DeferralExceptionApproved,)
     identity = ("ground",)
@@ -218,7 +218,7 @@ class DeferralExceptionRevoked(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.authority} rút chấp thuận ngoại lệ đối với căn cứ chưa xét khen thưởng "
             f"{self.ground} ({INSPECTIONS[self.kind]} của {self.body}), "
@@ -232,7 +232,7 @@ class DisciplineRecorded(
     about="conduct.exclude",
     called="kỷ luật cá nhân của đơn vị",
 ):
-    """A person of the unit was disciplined, for an offence at a time and a place."""
+    """A person of the unit was disciplined; the offence's dates and place are given if known."""
 
     identity = ("code",)
     sets = ()
@@ -249,7 +249,7 @@ class DisciplineRecorded(
     post: LeadingPost | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         who = "cán bộ lãnh đạo" if self.leader else "người không giữ chức vụ lãnh đạo"
         who = POSTS[self.post] if self.post else who
         begun = f" từ {viet_day(self.offence_from)}" if self.offence_from else ""
@@ -262,7 +262,7 @@ class DisciplineRecorded(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit of the offence."""
+        """Return the code of the unit where the offence happened, if one is named."""
         return _units(self.offence_unit)
 
 
@@ -272,7 +272,7 @@ class DisciplineAnnulled(
     about="conduct.exclude",
     called="hủy quyết định kỷ luật",
 ):
-    """The competent authority annulled a discipline, which no longer counts."""
+    """A disciplinary measure was annulled, and no longer counts against the unit."""
 
     follows = (DisciplineRecorded,)
     identity = ("code",)
@@ -286,7 +286,7 @@ class DisciplineAnnulled(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Hủy kỷ luật {DISCIPLINES[self.form]} ({self.code}), theo {self.document.printed}"
 
 
@@ -309,7 +309,7 @@ class ProsecutionRecorded(
     offence_unit: OffenceUnit | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         where = f"; hành vi xảy ra tại {self.offence_unit}" if self.offence_unit else ""
         return (
             f"Ghi nhận cán bộ, công chức, viên chức của đơn vị bị {PROSECUTIONS[self.stage]} "
@@ -317,7 +317,7 @@ class ProsecutionRecorded(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit of the offence."""
+        """Return the code of the unit where the offence happened, if one is named."""
         return _units(self.offence_unit)
 
 
@@ -341,7 +341,7 @@ class ProsecutionAdvanced(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Vụ việc {self.code} chuyển từ {PROSECUTIONS[self.before]} sang "
             f"{PROSECUTIONS[self.after]}, theo {self.document.printed}"
@@ -351,7 +351,7 @@ class ProsecutionAdvanced(
 class ProsecutionEnded(
     Event, topic="conduct.prosecution-ended.v1", about="conduct.exclude", called="vụ án kết thúc"
 ):
-    """A prosecution ended; dropping and acquittal take the ground away, a conviction does not."""
+    """A criminal case ended; a conviction still counts, but a dismissal or acquittal does not."""
 
     follows = (ProsecutionRecorded, ProsecutionAdvanced)
     identity = ("code",)
@@ -365,7 +365,7 @@ class ProsecutionEnded(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Vụ việc {self.code} (bị {PROSECUTIONS[self.stage]}) kết thúc: "
             f"{PROSECUTION_ENDINGS[self.outcome]}, theo {self.document.printed}"
@@ -378,7 +378,7 @@ class ConductAttributed(
     about="conduct.exclude",
     called="Hội đồng xác định tính cho đơn vị nào",
 ):
-    """The council decided for which unit a discipline or prosecution counts (R-23)."""
+    """The council decided which unit a discipline or prosecution counts against (R-23)."""
 
     identity = ("code",)
     sets = (Sets("attribution", of="code", to="after"),)
@@ -393,14 +393,14 @@ class ConductAttributed(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Hội đồng quyết định {self.code} tính cho {self.after}, "
             f"không tính cho {self.before}, theo {self.document.printed}"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return both units."""
+        """Return the codes of the units that the case counted against before and counts now."""
         return _units(self.before, self.after)
 
 
@@ -410,11 +410,11 @@ class ShortcomingFound(
     about="award.lower",
     called="Hội đồng xác định hạn chế, khuyết điểm",
 ):
-    """The council found a shortcoming, or an affair that caused indignation; it lowers awards.
+    """The council found a shortcoming, or an incident that caused outrage; it lowers awards.
 
-    `relies_on` are the events that the finding is based on. If one of them is a reprimand that had
-    already cost points, `double_effect` are the events that took them, so that everyone sees that
-    the same matter counts twice (R-20).
+    `relies_on` lists the events that the finding is based on. If one is a reprimand that already
+    cost points, `double_effect` lists the events that deducted them. This shows everyone that the
+    same incident is penalised twice (R-20).
     """
 
     identity = ("code",)
@@ -435,7 +435,7 @@ class ShortcomingFound(
     ground: Stated[GroundText] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         when = f" ngày {viet_day(self.occurred_on)}" if self.occurred_on else ""
         rests = ", ".join(str(p) for p in self.relies_on)
         on = f"; căn cứ sự kiện số {rests}" if rests else ""
@@ -454,7 +454,7 @@ class ShortcomingWithdrawn(
     about="award.lower",
     called="rút kết luận về hạn chế, khuyết điểm",
 ):
-    """The council withdrew a finding, which no longer lowers awards."""
+    """The council withdrew its finding of a shortcoming, which no longer lowers awards."""
 
     follows = (ShortcomingFound,)
     identity = ("code",)
@@ -468,7 +468,7 @@ class ShortcomingWithdrawn(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Hội đồng rút kết luận {self.code} về {SHORTCOMINGS[self.kind]}, "
             f"theo {self.document.printed}"
@@ -481,7 +481,7 @@ class DeepReviewRecorded(
     about="party.rating",
     called="kết quả kiểm điểm sâu",
 ):
-    """The result of an in-depth review (kiểm điểm sâu) was provided; it has no effect (R-19)."""
+    """The result of an in-depth review (kiểm điểm sâu) was filed, for information only (R-19)."""
 
     identity = ("code",)
     sets = ()
@@ -495,7 +495,7 @@ class DeepReviewRecorded(
     result: Erasable[ReviewResult] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Ghi nhận kết quả kiểm điểm sâu đối với {REVIEWED[self.reviewed]} ({self.code}), "
             f"tính đến {viet_day(self.as_of)}, theo {self.document.printed}"
@@ -524,7 +524,7 @@ class ConditionReplacedByDecision(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Hội đồng quyết định dùng đánh giá «{PARTY_LEVELS[self.level]}» của "
             f"{self.assessed_by} thay điều kiện tại {self.clause} ({self.code}), "
@@ -552,7 +552,7 @@ class ConditionReplacementWithdrawn(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Hội đồng rút quyết định {self.code} thay điều kiện tại {self.clause}, "
             f"theo {self.document.printed}"
@@ -560,7 +560,7 @@ class ConditionReplacementWithdrawn(
 
 
 class ConditionAnswer(Value):
-    """Whether a condition of the regulation, or a clause applied by hand, speaks against a unit."""
+    """Whether one manually checked condition or clause of the regulation holds against a unit."""
 
     condition: ConditionCode
     name: Annotated[Text, Called("Tên trường hợp")]
@@ -573,7 +573,10 @@ class ConditionsConfirmed(
     about="award.conditions",
     called="xác nhận điều kiện mà sổ cái không tự kiểm tra",
 ):
-    """The person in charge answered what the ledger cannot know; later answers replace these."""
+    """The person in charge confirmed the award conditions that the ledger cannot check itself.
+
+    A later answer on the same condition replaces the earlier answer.
+    """
 
     identity = ()
     sets = (Sets("condition", of="condition", to="applies", rows="answers"),)
@@ -584,11 +587,11 @@ class ConditionsConfirmed(
     reason: StatedText = None
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given: the conditions that apply."""
+        """Reconstruct the command's arguments, including the codes of the conditions that apply."""
         return super().asked() | {"applies": tuple(a.condition for a in self.answers if a.applies)}
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         parts = [
             f"{verb} trường hợp {', '.join(names)}"
             for applies, verb in ((True, "thuộc"), (False, "không thuộc"))

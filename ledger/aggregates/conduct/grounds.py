@@ -1,7 +1,10 @@
-"""Grounds (căn cứ): the facts of a conduct record, as the rulebook reads them.
+"""The state of a conduct record, and its fold.
 
-Each is immutable and names the positions of its events. `counts` tells whether it is still a ground
-for this unit; one that was annulled, withdrawn or attributed to another unit stays visible.
+To decide on a unit's awards, the rulebook needs the current status of each case: an inspection, a
+disciplinary measure, a prosecution and so on. Such a case is called a ground (căn cứ).
+
+Each ground is immutable and lists the positions of its events. A ground that was annulled,
+withdrawn or attributed to another unit stays visible, but its `counts` is False.
 """
 
 from collections.abc import Mapping
@@ -52,17 +55,17 @@ PARTY_FACTS = clause_about("party.rating")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Ground:
-    """A fact with its code and the positions of its events."""
+    """One case in a conduct record, with its code and the journal positions of its events."""
 
     code: str
     positions: tuple[int, ...]
     withdrawn: bool = False
     counts_for: str | None = None
-    """The other unit to which the council attributed it, if any."""
+    """The other unit to which the council attributed this case, if any."""
 
     @property
     def counts(self) -> bool:
-        """Tell whether it is currently a ground for this unit."""
+        """Return whether the case is neither withdrawn nor attributed to another unit."""
         return not self.withdrawn and self.counts_for is None
 
 
@@ -88,12 +91,12 @@ class InspectionState(Ground):
 
     @property
     def awaits_remediation(self) -> bool:
-        """Tell whether its conclusion asks for something that is not remedied yet."""
+        """Return whether the inspection required fixes that the unit has not completed yet."""
         return self.status == "REMEDIATION_PENDING"
 
     @property
     def may_be_excepted(self) -> bool:
-        """Tell whether it defers an award, and no exception was approved."""
+        """Return whether the inspection currently defers awards and has no approved exception."""
         return not self.exception and (
             self.awaits_remediation or (self.status == "OPEN" and self.signs_of_violation)
         )
@@ -101,7 +104,7 @@ class InspectionState(Ground):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DisciplineState(Ground):
-    """A discipline of one person."""
+    """A disciplinary measure against one person of the unit."""
 
     leader: bool
     form: DisciplineForm
@@ -119,7 +122,7 @@ class ProsecutionState(Ground):
 
     @property
     def is_investigated(self) -> bool:
-        """Tell whether it has neither ended nor led to prosecution."""
+        """Return whether the case is still under investigation: not ended and not prosecuted."""
         return not self.ended and self.stage != "PROSECUTED"
 
 
@@ -157,7 +160,7 @@ _CONCLUDED: dict[Outcome, InspectionStatus] = {
 
 @dataclass(frozen=True, kw_only=True)
 class Grounds(State):
-    """A unit's grounds by code, each kind in the order recorded, including those that ended."""
+    """All cases in a unit's conduct record, including ended ones, by code in recording order."""
 
     inspections: Mapping[str, InspectionState] = field(default_factory=dict)
     disciplines: Mapping[str, DisciplineState] = field(default_factory=dict)
@@ -166,16 +169,16 @@ class Grounds(State):
     deep_reviews: Mapping[str, DeepReview] = field(default_factory=dict)
     replacements: Mapping[str, Replacement] = field(default_factory=dict)
     confirmed: Mapping[str, tuple[bool, int]] = field(default_factory=dict)
-    """For each condition, whether it applies by the last answer, and that answer's position."""
+    """For each manually checked condition: the latest answer, and its journal position."""
 
     @property
     def unit(self) -> str:
-        """Return the unit whose record this is."""
+        """Return the code of the unit that this conduct record belongs to."""
         return self.code(2)
 
     @property
     def codes(self) -> frozenset[str]:
-        """Return every code in use."""
+        """Return the codes of all cases in this conduct record, of every kind."""
         return frozenset().union(
             self.inspections,
             self.disciplines,
@@ -187,22 +190,25 @@ class Grounds(State):
 
     @property
     def of_persons(self) -> Mapping[str, Ground]:
-        """Return the facts about persons, which can be attributed to another unit."""
+        """Return the disciplines and prosecutions: the cases attributable to another unit."""
         return {**self.disciplines, **self.prosecutions}
 
-    # Parts of decisions
+    # Guards and helpers for the commands
 
     def check_new(self, code: str, under: str) -> None:
-        """Refuse a code that is already used for another fact."""
+        """Raise Refused, citing the clause `under`, if another case already has this code."""
         if code in self.codes:
             raise Refused(f"mã {code} đã dùng cho một việc khác", under=under, field="code")
 
     def inspection(self, code: str) -> InspectionState:
-        """Return an inspection of this record."""
+        """Return the inspection with this code. Raises Refused if there is none."""
         return known(self.inspections, code, "cuộc thanh tra, kiểm tra", DEFERRAL)
 
     def running(self, code: str) -> ProsecutionState:
-        """Return a prosecution that has not ended."""
+        """Return the ongoing criminal case with this code.
+
+        Raises Refused if there is no such case, and WrongStage if it has ended.
+        """
         prosecution = known(self.prosecutions, code, "vụ việc khởi tố, truy tố", EXCLUSION)
         if prosecution.ended:
             raise WrongStage(f"vụ việc {code} đã kết thúc", under=EXCLUSION, field="code")
@@ -213,7 +219,7 @@ class Grounds(State):
     def after(  # noqa: C901, PLR0911, PLR0912 — one case per event
         self, recorded: AnyRecorded
     ) -> Self:
-        """Return the grounds after one more event."""
+        """Apply one event and return the new state."""
         at = recorded.position
         match recorded.facts:
             case InspectionOpened() as e:
@@ -298,16 +304,20 @@ class Grounds(State):
         at: int,
         **changes: Any,  # noqa: ANN401 — as in `moved`
     ) -> Self:
+        """Return a copy in which the event at position `at` has updated one inspection's fields."""
         return replace(self, inspections=moved(self.inspections, code, at, **changes))
 
 
 def counting(grounds: Mapping[str, G]) -> tuple[G, ...]:
-    """Return the grounds that count for this unit now, in the order they were recorded."""
+    """Return the cases not withdrawn or attributed to another unit, in recording order."""
     return tuple(g for g in grounds.values() if g.counts)
 
 
 def known(grounds: Mapping[str, G], code: str, kind: str, under: str) -> G:
-    """Return a ground by its code. Refused: the record has no such ground of that kind."""
+    """Return the conduct case with this code, or raise Refused citing the clause `under`.
+
+    `kind` names the type of case in the Vietnamese error message.
+    """
     if code not in grounds:
         raise Refused(f"không có {kind} mang mã {code}", under=under, field="code")
     return grounds[code]
@@ -319,7 +329,10 @@ def moved(
     position: int,
     **changes: Any,  # noqa: ANN401 — the fields of a ground
 ) -> Mapping[str, G]:
-    """Return the grounds after one more event about one of them; unknown ones are ignored."""
+    """Return a copy of `grounds` with one case's fields updated by the event at `position`.
+
+    The position is appended to that case's history. An unknown code changes nothing.
+    """
     if code not in grounds:
         return grounds
     ground = grounds[code]
@@ -328,14 +341,20 @@ def moved(
 
 
 def paper(document: DocumentRef | None, act: str, under: str) -> DocumentRef:
-    """Return the document that an act requires; refuse the act without it."""
+    """Return a required supporting document, or raise Unjustified if it is missing.
+
+    The error names the command (`act`, in Vietnamese) and cites the clause `under`.
+    """
     if document is None:
         raise Unjustified(f"{act} phải dẫn văn bản", under=under, field="document")
     return document
 
 
 def stated(reason: str | None, act: str, under: str) -> str:
-    """Return the reason that an act requires; refuse the act without it."""
+    """Return a required reason, or raise Unjustified if it is empty.
+
+    The error names the command (`act`, in Vietnamese) and cites the clause `under`.
+    """
     if not reason:
         raise Unjustified(f"{act} phải nêu lý do", under=under, field="reason")
     return reason

@@ -1,4 +1,4 @@
-"""Terms of conduct records: the codes of events and requests, and what each field is called."""
+"""Field types shared by conduct events and requests, with their Vietnamese labels."""
 
 from typing import Annotated, Literal
 
@@ -12,7 +12,7 @@ FactCode = Annotated[
     Called("Mã", "Mã đặt cho việc này trong sổ của đơn vị; viết liền, không dấu.", "KL-2024-01"),
     NEW_CODE,
 ]
-"""The code of an inspection, a discipline, a case or a finding, unique in the unit's record."""
+"""The code of an inspection, discipline, prosecution or finding, unique in a conduct record."""
 
 InspectionKind = Literal["INSPECTION", "CHECK", "AUDIT"]
 INSPECTIONS: dict[InspectionKind, str] = {
@@ -47,7 +47,7 @@ IsLeader = Annotated[
     bool, Called("Cán bộ lãnh đạo", "Người bị kỷ luật có giữ chức vụ lãnh đạo hay không.")
 ]
 Post = Literal["CHIEF", "OTHER"]
-"""Whether a leading official is the unit's chief or a deputy of the chief, or leads below them."""
+"""CHIEF is the unit's chief or a deputy chief; OTHER is any lower-ranking leading official."""
 POSTS: dict[Post, str] = {
     "CHIEF": "người đứng đầu hoặc cấp phó của người đứng đầu",
     "OTHER": "cán bộ lãnh đạo, quản lý khác",
@@ -85,7 +85,7 @@ GroundText = Annotated[
 ]
 
 Reviewed = Literal["ORGANISATION", "MEMBER"]
-"""Who was reviewed in depth."""
+"""The subject of an in-depth review: the unit's Party organisation, or one Party member."""
 REVIEWED: dict[Reviewed, str] = {
     "ORGANISATION": "tổ chức đảng của đơn vị",
     "MEMBER": "đảng viên của đơn vị",

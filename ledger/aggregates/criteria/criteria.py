@@ -1,15 +1,19 @@
 """Criteria set (bộ tiêu chí, thang điểm): the table by which a group of units is scored.
 
+The table can change during a season, but points must keep the meaning they had when given. So each
+version is immutable, and a score refers to the version under which it was given.
+
     CriteriaSetIssued (version 1) -> CriteriaSetReported*
       -> CriterionMarkedNotApplicable*
       -> CriteriaSetIssued (version 2, with the reason) -> …
 
-The Head decides its issue and reports it (B.I). A version is immutable, and a line keeps the
-version under which it was scored. Criteria that do not apply to a unit are recorded for each
-version. The points of a group are exactly the sum of its criteria, or its cap; base points, with
-the bonus if the set includes it, make the scale; penalties are in no sum. A version keeps the scale
-that the regulation gave it when it was issued. A cluster may have several groups of units, each
-with its own table.
+The cluster's head issues the table and reports it (B.I). A cluster may have several groups of
+units, each with its own table. A unit's exemptions from criteria are recorded per version.
+
+The table is a tree of headings and leaves; only leaves are scored. A heading is worth exactly the
+sum of its criteria, or its cap. The base points, plus the bonus if the set includes it, must add up
+to the scale; penalties are in no sum. A version retains the scale that the regulation prescribed
+when it was issued.
 Stream: `criteria/<season>/<cluster>/<group>`.
 """
 
@@ -54,9 +58,9 @@ NOTHING = Decimal("0.00")
 
 
 class CriteriaDraft(Value):
-    """A draft table (dự thảo) for the Head; only its issue is an event.
+    """A draft (dự thảo) of a criteria table; no event is recorded until the head issues it.
 
-    Without `bonus_inside`, the bonus is where the regulation puts it.
+    If `bonus_inside` is omitted, the regulation decides whether the scale includes bonus points.
     """
 
     criteria: TableRows
@@ -72,31 +76,40 @@ class CriteriaSet(
     key=("season", "cluster", "group"),
     called="bộ tiêu chí nhóm {2} của {1}, năm {0}",
 ):
-    """All versions of the table, and the criteria that do not apply to some units."""
+    """All versions of one group's criteria table, and the units' exemptions from criteria.
+
+    Attributes:
+        sets: The event that issued each version, by version number.
+        spared: By (version, unit), the criteria that do not apply and how each is scored instead.
+    """
 
     sets: Mapping[int, CriteriaSetIssued] = field(default_factory=dict)
     spared: Mapping[tuple[int, str], Mapping[str, Treatment]] = field(default_factory=dict)
 
     @property
     def latest(self) -> int:
-        """Return the number of the latest version; 0 when none was issued."""
+        """Return the latest version number of the criteria table, or 0 if none was issued."""
         return max(self.sets, default=0)
 
     @property
     def compares(self) -> bool:
-        """Return whether any version scores a criterion relative to the cluster's leader."""
+        """Return whether any version scores a criterion relative to the cluster's best result."""
         return any(leaf.compares for v in self.sets for leaf in self.leaves(version=v).values())
 
     def covers(self, unit: str, version: int | None = None) -> bool:
-        """Return whether a version, by default the latest, is for a unit of the cluster."""
+        """Return whether a version (default: the latest) of the table applies to this unit.
+
+        A version that names no units applies to the whole cluster.
+        """
         issued = self.sets.get(version or self.latest)
         return issued is not None and (not issued.units or unit in issued.units)
 
     def leaves(self, unit: str | None = None, version: int | None = None) -> dict[str, Leaf]:
-        """Return the leaves on which a unit is scored, in order; by default of the latest version.
+        """Return the criteria on which a unit is scored, by code in table order, without headings.
 
-        A criterion that does not apply to the unit is left out, or, if the set gives full marks for
-        it, can only have its maximum. Without a unit, every leaf of the table is returned.
+        `version` defaults to the latest; an unknown version gives an empty result. A criterion that
+        the unit is exempt from is omitted, or fixed at its maximum if the set gives full marks for
+        exemptions. Without `unit`, exemptions are ignored.
         """
         number = version or self.latest
         if number not in self.sets:
@@ -113,7 +126,7 @@ class CriteriaSet(
         return found
 
     def titles(self, unit: str | None = None, version: int | None = None) -> Titles:
-        """Return the name of each of these leaves, and that of the heading above it."""
+        """Return (name, parent heading's name) by code, for each criterion in `leaves()`."""
         issued = self.sets.get(version or self.latest)
         rows = {row.code: row for row in issued.criteria} if issued else {}
         return {
@@ -122,7 +135,10 @@ class CriteriaSet(
         }
 
     def applicable(self, unit: str, version: int | None = None) -> Decimal:
-        """Return how many points a unit can reach: the scale without criteria to be rescaled."""
+        """Return the most points that a unit can reach on the scale, before rescaling.
+
+        This is the table's total without the unit's exempt criteria whose treatment is RESCALE.
+        """
         number = self._issued(version)
         issued = self.sets[number]
         spared = self.spared.get((number, unit), {})
@@ -130,17 +146,20 @@ class CriteriaSet(
         return base + (bonus if issued.bonus_inside else NOTHING)
 
     def scale(self, version: int | None = None) -> Scale:
-        """Return the scale of a version, by default of the latest."""
+        """Return the points scale of a version (default: latest). Raises Refused if not issued."""
         return self.sets[self._issued(version)].scale or SHIPPED_SCALE
 
     def summing(self, unit: str, version: int | None = None) -> Summing:
-        """Return how a unit's lines become its total."""
+        """Return the rules for adding up a unit's points per criterion into its total score."""
         return Summing(
             self.scale(version), self.rescaling(unit, version), self.leaves(unit, version)
         )
 
     def rescaling(self, unit: str, version: int | None = None) -> Rescaling | None:
-        """Return how a unit's card is rescaled (R-10); None if all criteria apply."""
+        """Return how to scale a unit's total up to make up for its exempt criteria (R-10).
+
+        Return None if the unit has no exemption whose treatment is RESCALE.
+        """
         number = self._issued(version)
         if "RESCALE" not in self.spared.get((number, unit), {}).values():
             return None
@@ -159,9 +178,11 @@ class CriteriaSet(
         origin: Origin | None = None,
         assumed: tuple[str, ...] | None = None,
     ) -> CriteriaSetIssued:
-        """Issue the table as the next version; all its errors are reported together (B.I).
+        """Validate a draft criteria table and issue it as the next version (B.I).
 
-        `elsewhere` has the units that are already in another group, with that group.
+        `elsewhere` maps units that already belong to another group to that group; the draft must
+        not name them. Every version after the first needs a reason. Raises Refused with all errors
+        at once.
         """
         inside = regulation.scale.bonus_inside if draft.bonus_inside is None else draft.bonus_inside
         wrong = [*_faults(draft.criteria, inside, regulation)]
@@ -204,7 +225,7 @@ class CriteriaSet(
         version: int | None = None,
         document: DocumentRef | None = None,
     ) -> CriteriaSetReported:
-        """Report a version, or the latest, to the district, the council, or both."""
+        """Record that a version (default: the latest) was sent to the district, council or both."""
         number = self._issued(version)
         if not to or len(set(to)) != len(to):
             raise Refused("báo cáo phải ghi nơi nhận, mỗi nơi một lần", under=CRITERIA, field="to")
@@ -218,7 +239,11 @@ class CriteriaSet(
         reason: str | None,
         document: DocumentRef | None = None,
     ) -> CriterionMarkedNotApplicable:
-        """Record that a criterion of the latest version does not apply to a unit (R-10)."""
+        """Exempt a unit from one criterion of the latest version (R-10).
+
+        Raises Refused if the set does not say how exemptions are scored or does not cover the unit,
+        if the criterion cannot be exempted, or if the reason is missing.
+        """
         number = self._issued(None)
         issued = self.sets[number]
         if issued.not_applicable is None:
@@ -249,7 +274,11 @@ class CriteriaSet(
         )
 
     def _to_spare(self, unit: str, criterion: str, issued: CriteriaSetIssued) -> Leaf:
-        """Return a criterion of the latest version; refuse it if it must apply to the unit."""
+        """Return the definition of a criterion, after checking that the unit may be exempted.
+
+        Raises Refused if the criterion is unknown, a bonus or penalty, or already exempted, or if
+        no base points would be left to rescale.
+        """
         number = issued.version
         leaf = self.leaves(version=number).get(criterion)
         if leaf is None:
@@ -282,11 +311,12 @@ class CriteriaSet(
     def carried(
         self, issued: CriteriaSetIssued, marks: Iterable[CriterionMarkedNotApplicable]
     ) -> tuple[CriterionMarkedNotApplicable, ...]:
-        """Return the marks «does not apply» that the next version takes over from the latest.
+        """Return events that copy the latest version's exemptions to the new version `issued`.
 
-        `marks` are those recorded so far. A mark is kept if its criterion is still a leaf within
-        the scale, under whatever code, and its unit still in the group. The next version must then
-        say how such criteria are treated (R-10); otherwise it is refused.
+        `marks` are the exemptions recorded so far. An exemption is copied if its criterion still
+        gives base points, possibly under a new code, and its unit is still in the group. Raises
+        Refused if there is one to copy but the new version does not say how exemptions are scored
+        (R-10).
         """
         latest, state = self.latest, replace(self, sets={**self.sets, issued.version: issued})
         leaves = state.leaves(version=issued.version)
@@ -318,11 +348,13 @@ class CriteriaSet(
         return tuple(found)
 
     def _sparing(self, mark: CriterionMarkedNotApplicable) -> Self:
+        """Return a copy of the state with one more exemption of a unit from a criterion."""
         key = (mark.version, mark.unit)
         of_unit = {**self.spared.get(key, {}), mark.criterion: mark.treatment}
         return replace(self, spared={**self.spared, key: of_unit})
 
     def _issued(self, version: int | None) -> int:
+        """Return `version`, or the latest if None. Raises Refused if it has not been issued."""
         number = self.latest if version is None else version
         if number not in self.sets:
             which = f" lần {version}" if version is not None else ""
@@ -331,7 +363,7 @@ class CriteriaSet(
         return number
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the sets as one more event leaves them."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case CriteriaSetIssued() as e:
                 # A version number is used again if its first issue was declared an error.
@@ -344,9 +376,9 @@ class CriteriaSet(
 
 
 def totals(criteria: Sequence[Criterion], without: Collection[str] = ()) -> tuple[Decimal, Decimal]:
-    """Return the most base points and bonus points that the leaves give, but for those left out.
+    """Return a table's maximum (base points, bonus points), skipping the codes in `without`.
 
-    Penalties are in neither sum, and a capped group gives no more than its cap.
+    Penalties are in neither sum, and a capped heading contributes no more than its cap.
     """
     leaves = {
         c.code: Leaf(c.type, c.max, "")
@@ -359,14 +391,17 @@ def totals(criteria: Sequence[Criterion], without: Collection[str] = ()) -> tupl
 
 
 def scale_of(criteria: Sequence[Criterion], regulation: Regulation, *, bonus_inside: bool) -> Scale:
-    """Return the scale that a table has under a regulation."""
+    """Return the points scale for a criteria table, given the regulation and the table's caps."""
     base, bonus = totals(criteria)
     whole = base + (bonus if bonus_inside else NOTHING)
     return Scale.under(regulation.scale, whole, caps_of(_rows(criteria)))
 
 
 def with_tariff_line(criteria: Sequence[Criterion], rules: Regulation) -> tuple[Criterion, ...]:
-    """Return a table with the regulation's line of deductions, unless it has one or needs none."""
+    """Return the table with a penalty criterion added for the regulation's fixed deductions.
+
+    Nothing is added if the table already has a penalty criterion, or the regulation needs none.
+    """
     name = line_name(rules)
     if not name or any(row.type == "penalty" for row in criteria):
         return tuple(criteria)
@@ -376,7 +411,10 @@ def with_tariff_line(criteria: Sequence[Criterion], rules: Regulation) -> tuple[
 
 
 def with_limits(criteria: Sequence[Criterion]) -> tuple[Criterion, ...]:
-    """Return a table in which a deduction without a maximum can take all of its points."""
+    """Return the table with a default maximum for each penalty criterion that lacks one.
+
+    The default is the sum of all points that can be earned, up to `MOST_POINTS`.
+    """
     gains = (c.max or NOTHING for c in criteria if c.type not in {None, "penalty"})
     most = min(sum(gains, NOTHING), MOST_POINTS)
     return tuple(
@@ -386,18 +424,23 @@ def with_limits(criteria: Sequence[Criterion]) -> tuple[Criterion, ...]:
 
 
 def _rows(criteria: Sequence[Criterion]) -> list[CriterionRow]:
+    """Convert criteria to the row type that the rulebook's scale functions accept."""
     return [CriterionRow(c.code, c.parent, c.max or NOTHING, c.type, c.cap) for c in criteria]
 
 
 def problems(
     criteria: Sequence[Criterion], *, bonus_inside: bool, regulation: Regulation
 ) -> list[str]:
-    """Return in Vietnamese everything that prevents a table from being issued (B.I, R-10)."""
+    """Return a Vietnamese message for each error that blocks issuing a table (B.I, R-10)."""
     return [fault.says for fault in _faults(criteria, bonus_inside, regulation)]
 
 
 def cannot_reward(kind: str | None) -> str:
-    """Return in Vietnamese why a row of this type names no rewarded fact; nothing if it may."""
+    """Return a Vietnamese error if a row of this type may not set `rewards`, or "" if it may.
+
+    `rewards` cross-checks earned points against the ledger, so it is not allowed on headings
+    (`kind` is None) or penalties.
+    """
     if kind in {None, "penalty"}:
         return "việc để đối chiếu chỉ ghi ở tiêu chí được điểm, không ghi ở nhóm và điểm trừ"
     return ""
@@ -408,7 +451,7 @@ def _faults(
     bonus_inside: bool,  # noqa: FBT001 — a fact of the table
     regulation: Regulation,
 ) -> Iterator[Fault]:
-    """Yield everything that prevents a table from being issued, each at its criterion."""
+    """Yield each validation error in a criteria table, with the path of the offending field."""
     places = {c.code: n for n, c in reversed([*enumerate(criteria)])}
     for problem in scale_problems(_rows(criteria), regulation, bonus_inside=bonus_inside):
         at = places.get(problem.code or "")
@@ -433,7 +476,7 @@ def _faults(
                 yield Fault(says, CRITERIA, ("criteria", n, "rule"))
         surplus = isinstance(c.rule, Quantitative) and c.rule.surplus_percent
         if regulation.is_shipped and (surplus or c.cap is not None):
-            # Verifiers that outsiders kept know only plain sums under the shipped regulations.
+            # Verifiers already given to outsiders assume plain sums under the built-in regulations.
             says = (
                 f"tiêu chí {c.code}: quy định đang áp dụng không có mức tính tối đa của nhóm và "
                 "thưởng vượt chỉ tiêu; muốn dùng thì ban hành quy định riêng"

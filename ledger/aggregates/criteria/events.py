@@ -1,6 +1,6 @@
-"""Events of a criteria set (bộ tiêu chí), and the criterion inside them.
+"""Events of a criteria set (bộ tiêu chí), the table by which a group of units is scored.
 
-The order in which they can happen and the decisions are in `ledger.aggregates.criteria`.
+See `criteria.py` for their order and for the commands.
 """
 
 from typing import Annotated, Literal
@@ -38,7 +38,7 @@ VIET_TREATMENT: dict[Treatment, str] = {
 name_codes(Treatment, VIET_TREATMENT)
 
 RewardedFact = Literal["REGISTERED_IN_TIME", "ATTENDED", "PARTY_RATED"]
-"""A fact that the ledger records by itself, and that a criterion gives points for."""
+"""Something that a criterion gives points for, and that the ledger can check in its own records."""
 VIET_REWARDED: dict[RewardedFact, str] = {
     "REGISTERED_IN_TIME": "đăng ký thi đua đúng hạn",
     "ATTENDED": "dự đủ các cuộc họp",
@@ -57,14 +57,16 @@ CriterionType = Annotated[
 
 
 class Criterion(Value):
-    """One row of the table, in the table's order: a branch (nhóm) or a leaf (tiêu chí) with points.
+    """One row of a criteria table: a heading (nhóm, a branch) or a scored leaf (tiêu chí).
 
-    A leaf has a type, a maximum and `scored_by`: SELF, HEAD, STANDING_BODY or a body's code. A
-    penalty's maximum is the largest deduction. A branch has neither type nor `scored_by`; its
-    maximum is the sum of the criteria below it that are inside the scale, or None if there are
-    none. A leaf's `rule`, if it has one, computes the points from what was achieved. A branch with
-    a `cap` counts no more than that, whatever its leaves give, and so much in the sums above it.
-    `rewards` is the recorded fact that a leaf's points are compared with; it computes nothing.
+    A leaf has a type, a maximum and `scored_by`: SELF, HEAD, STANDING_BODY or an organisation's
+    code. A penalty's maximum is the largest deduction. A leaf's optional `rule` computes its points
+    from the unit's measured result. `rewards` names something in the ledger, such as attendance,
+    that the leaf's points are cross-checked against; it never changes them.
+
+    A heading has neither type nor `scored_by`. Its maximum is the sum of the criteria below it that
+    are inside the scale, or None if there are none. An optional `cap` limits what the heading
+    contributes to the sums above it, however many points its leaves have.
     """
 
     code: Annotated[Code, Called("Mã", "Mã của tiêu chí hoặc nhóm, mỗi mã dùng một lần.", "I.1")]
@@ -145,9 +147,10 @@ WhenNotApplicable = Annotated[
 
 
 class Origin(Value):
-    """The version of a criteria set that another was cloned from.
+    """The version of a criteria set that this set was cloned from.
 
-    With `issuer`, nobody issued the copy: that body's table, of `document`, was carried over.
+    If `issuer` is set, the copy was not issued anew: the table that this organisation issued in
+    `document` was carried over from another season.
     """
 
     criteria: CriteriaNamed
@@ -157,7 +160,7 @@ class Origin(Value):
     changed: Annotated[Literal[True] | None, Called("Có sửa")] = None
 
     def words(self) -> str:
-        """Return in Vietnamese whose table was carried over."""
+        """Describe in Vietnamese who originally issued the table that was carried over."""
         paper = f" theo {self.document.printed}" if self.document else ""
         changed = ", có sửa," if self.changed else ""
         return f"Dùng tiếp{changed} bộ tiêu chí do {self.issuer} ban hành{paper}"
@@ -166,9 +169,10 @@ class Origin(Value):
 class CriteriaSetIssued(
     Event, topic="criteria.set-issued.v1", about="criteria.scale", called="ban hành bộ tiêu chí"
 ):
-    """The Head issued a version of the table (ban hành); every change is a new version.
+    """The cluster's head issued (ban hành) a version of the criteria table.
 
-    `scale` is absent where it is the shipped one. The totals count capped groups at their caps.
+    Every change is a new version. `scale` is absent if it equals the built-in default. In the
+    totals, a capped heading counts at its cap.
     """
 
     identity = ("version",)
@@ -190,11 +194,11 @@ class CriteriaSetIssued(
 
     @property
     def called_in_short(self) -> str:
-        """Return what it is called; criteria that are carried over are not issued anew."""
+        """Return a short Vietnamese label, which distinguishes carrying over from issuing."""
         return "dùng tiếp bộ tiêu chí" if self.origin and self.origin.issuer else self.viet_name
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         leaves = sum(1 for c in self.criteria if c.type is not None and c.code != TARIFF_LINE)
         place = "trong" if self.bonus_inside else "ngoài"
         units = f"cho {', '.join(self.units)}" if self.units else "cho mọi đơn vị"
@@ -218,7 +222,7 @@ class CriteriaSetIssued(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units named; none when it is for every unit of the cluster."""
+        """Return the codes of the units that the table is for; empty means the whole cluster."""
         return self.units
 
 
@@ -228,7 +232,7 @@ _ISSUED = needs(CriteriaSetIssued, why="về bộ tiêu chí ban hành tại s�
 class CriteriaSetReported(
     Event, topic="criteria.set-reported.v1", about="criteria.scale", called="báo cáo bộ tiêu chí"
 ):
-    """The Head reported a version to the district and the council (B.I)."""
+    """The cluster's head reported a version of the table to the district or the council (B.I)."""
 
     follows = (CriteriaSetIssued,)
     identity = ("version",)
@@ -240,7 +244,7 @@ class CriteriaSetReported(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         to = ", ".join(COUNCIL_OR_DISTRICT[addressee] for addressee in self.to)
         paper = f", theo {self.document.printed}" if self.document else ""
         return f"Báo cáo bộ tiêu chí lần {self.version} với {to}{paper}"
@@ -268,7 +272,7 @@ class CriterionMarkedNotApplicable(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Tiêu chí {self.criterion} (tối đa {viet(self.max)} điểm, bộ tiêu chí lần "
             f"{self.version}) không áp dụng cho đơn vị {self.unit}: "
@@ -276,10 +280,13 @@ class CriterionMarkedNotApplicable(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit."""
+        """Return the code of the unit that is exempt from the criterion."""
         return (self.unit,)
 
 
 def line_names(issued: CriteriaSetIssued | None) -> dict[str, str]:
-    """Return by code the name of each line that a card scored under a set can have."""
+    """Return the name of every criterion and heading in a set, by code, for labelling scorecards.
+
+    It always includes the pseudo-criterion for a scorecard that has only a total.
+    """
     return {TOTAL_LINE: TOTAL_NAME} | {c.code: c.name for c in (issued.criteria if issued else ())}

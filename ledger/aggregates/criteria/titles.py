@@ -1,4 +1,8 @@
-"""A criterion is known by its name from one issue to the next: a new line shifts the codes."""
+"""Matching of criteria between two versions of a criteria table.
+
+Inserting a row shifts the codes after it, so that I.2 may become I.3. Criteria are therefore
+matched by name first.
+"""
 
 from collections import Counter
 from collections.abc import Mapping
@@ -8,10 +12,10 @@ Titles = Mapping[str, tuple[str, str]]
 
 
 def successors(then: Titles, now: Titles) -> dict[str, str]:
-    """Return the present code of each criterion that is still there.
+    """Map criterion codes in an old version of a table (`then`) to those in the new one (`now`).
 
-    That is the only one with its name and heading, or else the only one with its name, or else the
-    one with its code if no other criterion has become that.
+    Match by unique name and heading, then by unique name, then by the same code if no other
+    criterion has been matched to it. Criteria without a match are omitted.
     """
     found: dict[str, str] = {}
     for parts in (2, 1):

@@ -1,4 +1,4 @@
-"""Dispute (ý kiến khác nhau chưa thống nhất): one disagreement, from the cluster to the council."""
+"""Dispute (ý kiến khác nhau chưa thống nhất): a cluster's disagreement, up to its resolution."""
 
 from ledger.aggregates.dispute.dispute import Dispute, DisputeStage
 from ledger.aggregates.dispute.events import (

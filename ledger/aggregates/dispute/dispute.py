@@ -1,20 +1,24 @@
-"""Dispute (ý kiến khác nhau chưa thống nhất): one disagreement inside a cluster, up to the council.
+"""Dispute (ý kiến khác nhau chưa thống nhất): the state and commands of one disagreement.
+
+A unit may contest a result in its cluster, such as its points on a criterion or a nomination. If
+the cluster cannot agree, the dispute is escalated to the council, which decides.
 
     DisagreementRaised -> PositionStated*, OpinionReserved*
       -> DisagreementSettled                                      the cluster agreed after all
       -> DisagreementWithdrawn                                    the unit gave up
-      -> DisagreementEscalated, HearingFileFrozen                 what the council decides on
-           -> BallotRecorded* -> DisagreementSentBack -> …        the cluster finds out more
+      -> DisagreementEscalated, HearingFileFrozen                 the evidence for the council
+           -> BallotRecorded* -> DisagreementSentBack -> …        the cluster must clarify
            -> BallotRecorded* -> CouncilDecisionIssued -> CouncilDecisionNotified*
-      -> DisagreementReopened -> …                                a new round of the same
-      disagreement
+      -> DisagreementReopened -> …                                a new round of the same dispute
 
-Any member can raise it. The Head reports it for decision; the standing body may register the report
-if the Head has not, and its role is shown (R-04). The council's decision is binding, but never
-deletes what was disputed; the figures that it sets are recorded on the scorecards by events of
-their own in the same transaction. An opinion can be reserved at any time and stays on record. The
-statutory complaint (khiếu nại) is separate. Our reading: reopening continues the stream with a new
-round, whose event names the earlier result.
+Any member unit can raise a dispute. The cluster's head escalates it. If the head has not, the
+council's secretariat (standing body) may, and the event shows which role did so (R-04).
+
+The council's decision is binding, but never deletes what was disputed. The points that it sets are
+recorded on the scorecards by separate events in the same transaction. A unit can put its dissent on
+record ("reserve its opinion") at any time. The statutory complaint (khiếu nại) is a separate
+procedure. As we interpret the regulation, reopening continues the same stream with a new round,
+whose first event refers to the earlier result.
 Stream: `dispute/<season>/<code>`.
 """
 
@@ -61,7 +65,7 @@ from ledger.kernel.values import DocumentRef, viet_day
 
 
 class DisputeStage(StrEnum):
-    """How far a disagreement has come in its current round."""
+    """The stage that a dispute has reached in its current round."""
 
     EMPTY = "EMPTY"
     RAISED = "RAISED"
@@ -73,7 +77,7 @@ class DisputeStage(StrEnum):
 
     @property
     def viet(self) -> str:
-        """Return the stage in Vietnamese."""
+        """Return the stage's Vietnamese label."""
         return {
             "EMPTY": "chưa nêu",
             "RAISED": "đã nêu",
@@ -101,7 +105,16 @@ _NEEDED = {
 class Dispute(
     State, kind="dispute", key=("season", "dispute"), called="ý kiến khác nhau {1}, năm {0}"
 ):
-    """The current state of a disagreement; `result` is the position of its latest result."""
+    """The aggregate of one dispute: its current state and its commands.
+
+    Attributes:
+        matter: What is disputed, and who raised it. None until the dispute is raised.
+        figure: The disputed points when the dispute was raised.
+        claimed: The points that the unit asks for.
+        reserved: The units that put their dissent on record in this round.
+        result: The journal position of the latest settlement, withdrawal or decision.
+        notified: The units and organisations that were notified of the decision.
+    """
 
     of_members = True
 
@@ -120,35 +133,41 @@ class Dispute(
     decision: CouncilDecisionIssued | None = None
     notified: tuple[str, ...] = ()
     sent_back: DisagreementSentBack | None = None
-    """The council's question, until the cluster reports again."""
+    """The council's pending request for clarification, until the dispute is escalated or closed."""
     awaits: str | None = None
-    """The body to which a decision is referred, until it answers or the council decides anew."""
+    """The organisation that a decision was referred to, until it replies or a new one is made."""
 
     @property
     def is_with_cluster(self) -> bool:
-        """Tell whether the cluster can still report it, or settle it without a paper."""
+        """Return whether the dispute is open at cluster level, not waiting for the council.
+
+        The cluster can then escalate it, or settle it without a supporting document.
+        """
         return self.stage is DisputeStage.RAISED
 
     @property
     def is_with_council(self) -> bool:
-        """Tell whether it waits for the council's decision."""
+        """Return whether the dispute was escalated and awaits the council's decision."""
         return self.stage is DisputeStage.ESCALATED
 
     def is_decidable(self, *, needs_report: bool) -> bool:
-        """Tell whether the council can decide it; not every regulation asks for a report first."""
+        """Return whether the council may decide the dispute now.
+
+        `needs_report` is whether the regulation requires the dispute to be escalated first.
+        """
         return self.is_with_council or (self.is_with_cluster and not needs_report)
 
     @property
     def is_decided(self) -> bool:
-        """Tell whether the council has decided it."""
+        """Return whether the council has decided the current round of the dispute."""
         return self.stage in {DisputeStage.DECIDED, DisputeStage.NOTIFIED}
 
     @property
     def is_closed(self) -> bool:
-        """Tell whether it was settled, withdrawn or decided."""
+        """Return whether the current round has ended: settled, withdrawn or decided."""
         return self.stage in CLOSED
 
-    # Decisions of the members
+    # The member units' commands
 
     def raise_disagreement(
         self,
@@ -161,7 +180,11 @@ class Dispute(
         meeting: str | None = None,
         documents: Sequence[DocumentRef] = (),
     ) -> DisagreementRaised:
-        """Raise a differing opinion, with the fields that its kind needs."""
+        """Open a dispute. It needs a reason, and the fields that its kind of `matter` requires.
+
+        `figure` is the current points and `claimed` the points requested, which must differ.
+        `disputed` is the position of the contested event. Raises WrongStage if already raised.
+        """
         if self.stage is not DisputeStage.EMPTY:
             raise WrongStage("ý kiến này đã được nêu", under=COLLECTIVE)
         faults = Faults(COLLECTIVE)
@@ -196,9 +219,11 @@ class Dispute(
         points: Decimal | None = None,
         of_council: bool = False,
     ) -> PositionStated:
-        """State the position of a unit or body: before the decision, or in answer to it.
+        """Record a unit's or organisation's view of the dispute, optionally proposing `points`.
 
-        Somebody `of_council` may also confirm what a decision has carried out by itself.
+        Raises WrongStage on a closed dispute, with two exceptions. The organisation that a decision
+        was referred to may reply. An author from the council (`of_council`) may confirm a decision
+        that was carried out automatically.
         """
         confirms = of_council and self.decision and self.decision.carried_out
         is_answer = confirms or stated_by == self.awaits
@@ -214,7 +239,10 @@ class Dispute(
     def reserve(
         self, unit: str, *, reason: str | None = None, meeting: str | None = None
     ) -> OpinionReserved:
-        """Keep a unit's opinion on record, at any time after the first event; once a round."""
+        """Put a unit's dissent on record, which is allowed even after the dispute has closed.
+
+        Raises WrongStage if the dispute was not raised, or the unit already did so in this round.
+        """
         if self.matter is None:
             raise WrongStage(
                 "chưa có ý kiến nào để bảo lưu", under=COLLECTIVE, first_act="dispute.raise"
@@ -226,7 +254,11 @@ class Dispute(
     def withdraw(
         self, unit: str, *, reason: str | None = None, document: DocumentRef | None = None
     ) -> DisagreementWithdrawn:
-        """Withdraw it, until the council has voted. NotAllowed: somebody else brought it."""
+        """Withdraw the dispute on behalf of `unit`.
+
+        Raises WrongStage if it is closed or the council has passed a motion on its merits, and
+        NotAllowed if somebody else started the current round.
+        """
         matter = self._open("rút ý kiến")
         if not self.may_be_withdrawn:
             raise WrongStage("Hội đồng đã biểu quyết xong, nên không rút được", under=COLLECTIVE)
@@ -236,22 +268,25 @@ class Dispute(
 
     @property
     def may_be_withdrawn(self) -> bool:
-        """Tell whether it is open, and no motion on its merits was carried."""
+        """Return whether the dispute is not closed, and the council has not passed a motion on it.
+
+        A motion to send the dispute back to the cluster does not count.
+        """
         is_voted = self.ballot and self.ballot.ballot.carried and not self.ballot.sends_back
         return not (self.is_closed or is_voted)
 
     @property
     def brought_by(self) -> str | None:
-        """Return who reopened the current round, or else the unit that raised it."""
+        """Return the code of whoever raised the dispute or last reopened it; None if not raised."""
         if self.round > 1 and self.arose:
             return self.arose.author.body
         return self.matter.raised_by if self.matter else None
 
-    # Decisions of the cluster and its head
+    # Commands of the cluster and its head
 
     @property
     def may_be_settled(self) -> bool:
-        """Tell whether it is with the cluster, or with a council that has not voted on it."""
+        """Return whether the cluster may still settle the dispute: it is open, with no vote yet."""
         return self.is_with_cluster or (self.is_with_council and self.ballot is None)
 
     def settle(
@@ -262,7 +297,11 @@ class Dispute(
         points: Decimal | None = None,
         documents: Sequence[DocumentRef] = (),
     ) -> DisagreementSettled:
-        """Record that the cluster settled it; once it is reported, that needs a paper."""
+        """Record that the cluster resolved the dispute itself; `outcome` describes the agreement.
+
+        Raises WrongStage if the council has voted, or if the dispute is escalated and `documents`
+        is empty.
+        """
         matter = self._open("ghi nhận đã thống nhất")
         if not self.may_be_settled:
             raise WrongStage("Hội đồng đã biểu quyết, nay do Hội đồng quyết định", under=COLLECTIVE)
@@ -285,7 +324,11 @@ class Dispute(
         reason: str | None,
         document: DocumentRef | None = None,
     ) -> DisagreementEscalated:
-        """Report it for the council's decision; it is shown if the Head is itself a party."""
+        """Escalate the dispute to the council for a decision. A reason is required.
+
+        The event flags a conflict of interest if `escalated_by` is itself a party. Raises
+        WrongStage unless the dispute is open at cluster level.
+        """
         matter = self._open("báo cáo Hội đồng")
         if not self.is_with_cluster:
             raise WrongStage("ý kiến đã được báo cáo Hội đồng", under=COLLECTIVE)
@@ -299,11 +342,14 @@ class Dispute(
         )
 
     def freeze(self, file: HearingFile, sha256: str, *, escalated: int) -> HearingFileFrozen:
-        """Freeze the hearing file with the report; `escalated` is the report's position."""
+        """Record a snapshot of the evidence that the council will decide on, with its hash.
+
+        `escalated` is the journal position of the escalation that this hearing file accompanies.
+        """
         matter = self._open("chốt hồ sơ giải quyết")
         return HearingFileFrozen(matter=matter, escalated=escalated, file=file, sha256=sha256)
 
-    # Decisions of the council
+    # The council's commands
 
     def record_ballot(
         self,
@@ -316,7 +362,11 @@ class Dispute(
         motion: Motion | None = None,
         figure: Decimal | None = None,
     ) -> CouncilBallotRecorded:
-        """Record the ballot over all members, by member or by count, with its flaws."""
+        """Record the council's vote on the dispute, per member (`votes`) or as counts (`ballot`).
+
+        The vote is over all council members, and the event lists its procedural flaws. Raises
+        WrongStage unless the dispute is escalated, or was decided without a recorded ballot.
+        """
         if self.matter is None or self.stage not in VOTED_ON:
             raise WrongStage(
                 "Hội đồng chỉ biểu quyết về ý kiến đã được báo cáo",
@@ -348,7 +398,10 @@ class Dispute(
         meeting: str | None = None,
         document: DocumentRef | None = None,
     ) -> DisagreementSentBack:
-        """Send it back to the cluster, with a question and a day that is not before `on`."""
+        """Return an escalated dispute to the cluster, with a question that it must clarify.
+
+        `due` is the required deadline for the reply. It must not precede `on`, the effective date.
+        """
         if self.matter is None or not self.is_with_council:
             raise WrongStage(
                 "Hội đồng chỉ trả lại ý kiến đang chờ mình",
@@ -366,18 +419,24 @@ class Dispute(
 
     @property
     def votable(self) -> bool:
-        """Tell whether a ballot can be recorded: before the decision, or as the first after it."""
+        """Return whether a council vote can be recorded now.
+
+        It can while the dispute awaits the council, or after a decision if no vote is recorded yet.
+        """
         return self.is_with_council or (self.is_decided and self.ballot is None)
 
     @property
     def arose(self) -> AnyRecorded | None:
-        """Return the event that began the current round; None if nothing was raised."""
+        """Return the event that raised or last reopened the dispute, or None if not raised."""
         begins = (DisagreementRaised, DisagreementReopened)
         return next((r for r in reversed(self.past) if isinstance(r.facts, begins)), None)
 
     @property
     def flaws(self) -> tuple[Flaw, ...]:
-        """Return the flaws of the decision of the current round, other than those of its ballot."""
+        """Return the procedural flaws of the current decision, such as having no recorded vote.
+
+        Flaws of the vote itself are on the ballot event. Empty if there is no decision.
+        """
         if self.decision is None:
             return ()
         return decision_flaws(self.decision, self.ballot, self.notified)
@@ -401,12 +460,26 @@ class Dispute(
         chosen_level: str | None = None,
         applies_fact: bool = False,
     ) -> CouncilDecisionIssued:
-        """Decide the disagreement with the effect on each line; without effects, the figure stays.
+        """Record the council's binding decision on the dispute. It needs a document and reasons.
 
-        Without `outcome`, it is derived from the effects. `voters_from` are the units and bodies
-        whose members voted; it is shown if a party is among them. Unless the matter stands, it is
-        referred to `fact_of`, the body that must carry it out. A decision on points is complete in
-        itself, so it can be `unreferred`.
+        Args:
+            effects: The new points per unit and criterion. If empty, no points change.
+            document: The decision document.
+            reasons: The council's reasoning.
+            outcome: If None, it is derived from `effects`.
+            ballot: The vote counts, if they are given with the decision.
+            dissent: The minority's opinion.
+            meeting: The meeting that made the decision.
+            voters_from: The units and organisations whose members voted. A party to the dispute
+                among them is flagged as a conflict of interest.
+            needs_report: Whether the regulation requires the dispute to be escalated first.
+            fact_of: The organisation that must carry the decision out. The decision is referred
+                to it, unless the outcome is STANDS (nothing changes).
+            unreferred: Skip that referral. Only for disputes on points, which need no follow-up.
+            chosen: A nominee or leader that neither side proposed.
+            carried_out: Whether other events of the same command implement the decision.
+            chosen_level: The award that the contested nominee gets instead.
+            applies_fact: Whether the council upheld a fact that a rival cited against a unit.
         """
         if self.matter is None or not self.is_decidable(needs_report=needs_report):
             which = "đã được báo cáo" if needs_report else "chưa thống nhất"
@@ -454,7 +527,7 @@ class Dispute(
     def notify_decision(
         self, addressees: Sequence[str], *, document: DocumentRef | None = None
     ) -> CouncilDecisionNotified:
-        """Notify the addressees of the decision; further ones can be notified later."""
+        """Record that the council's decision was sent to `addressees`; more may be added later."""
         if self.matter is None or not self.is_decided:
             raise WrongStage(
                 "chưa có quyết định của Hội đồng để thông báo",
@@ -470,7 +543,7 @@ class Dispute(
     def reopen(
         self, *, reason: str | None, document: DocumentRef | None = None
     ) -> DisagreementReopened:
-        """Open a settled, withdrawn or decided disagreement again, as a new round."""
+        """Start a new round of a settled, withdrawn or decided dispute. A reason is required."""
         if self.matter is None or not self.is_closed:
             raise WrongStage(
                 "chỉ mở lại ý kiến đã thống nhất, đã rút hoặc đã có quyết định", under=COLLECTIVE
@@ -483,14 +556,21 @@ class Dispute(
             reason=_stated(reason, "mở lại phải nêu lý do"),
         )
 
-    # Parts of decisions
+    # Guards and helpers for the commands
 
     @property
     def _report_owed(self) -> str | None:
-        """Return the act that brings it before the council, while it is with the cluster."""
+        """Return the name of the escalation command while the dispute is at cluster level.
+
+        Errors suggest it as the command to run first. Return None at any other stage.
+        """
         return "dispute.escalate" if self.is_with_cluster else None
 
     def _open(self, act: str) -> Matter:
+        """Return the disputed matter. Raises WrongStage if the dispute is not raised or is closed.
+
+        `act` names the attempted command in the Vietnamese error message.
+        """
         if self.matter is None:
             raise WrongStage(
                 f"chưa {act} được: ý kiến chưa được nêu",
@@ -506,6 +586,11 @@ class Dispute(
         return self.matter
 
     def _outcome(self, effects: Sequence[Effect], named: Outcome | None) -> Outcome:
+        """Return the decision's outcome: `named` if given, otherwise derived from `effects`.
+
+        Raises Refused if `named` is STANDS but points change, or if it overturns a disputed score
+        but no points change.
+        """
         moves = any(e.before != e.after for e in effects)
         scored = self.matter is not None and self.matter.kind == "SCORE"
         if scored and named in {"ACCEPTED", "OTHERWISE"} and not moves:
@@ -521,12 +606,17 @@ class Dispute(
         return named or self.outcome_of(effects)
 
     def outcome_of(self, effects: Sequence[Effect]) -> Outcome:
-        """Return the outcome that follows from the decided points, where none is named."""
+        """Derive a decision's outcome from the points that it sets.
+
+        It is STANDS if no points change, ACCEPTED if the claimed points are granted, and OTHERWISE
+        for any other change.
+        """
         if all(e.before == e.after for e in effects):
             return "STANDS"
         return "ACCEPTED" if self._claim_met(effects) else "OTHERWISE"
 
     def _claim_met(self, effects: Sequence[Effect]) -> bool:
+        """Return whether the decision sets the disputed criterion to exactly the claimed points."""
         return self.matter is not None and any(
             (e.unit, e.criterion, e.after)
             == (self.matter.unit, self.matter.criterion, self.claimed)
@@ -536,19 +626,20 @@ class Dispute(
     # The fold
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the disagreement as one more event leaves it; without its raising, none counts."""
+        """Apply one event and return the new state; ignore events until the dispute is raised."""
         facts = recorded.facts
         if self.matter is None and not isinstance(facts, DisagreementRaised):
             return self
         state = self._moved(recorded)
-        if state.decision and not state.is_decided:  # also by a step whose reopening is void
+        if state.decision and not state.is_decided:  # reopened, even if that event is now void
             state = replace(state, decision=None, notified=())
-        # A sealed file keeps the matter as it was typed, also after a correction.
+        # A frozen hearing file still holds the uncorrected matter, so do not copy it from there.
         is_stated = isinstance(facts, DisputeEvent) and facts.nature != "DERIVED"
         matter = facts.matter if is_stated else self.matter
         return replace(state, matter=matter, positions=(*self.positions, recorded.position))
 
     def _moved(self, recorded: AnyRecorded) -> Self:  # noqa: C901, PLR0911 — one case per event
+        """Apply the state changes specific to this event type; `after` applies the common ones."""
         at = recorded.position
         match recorded.facts:
             case DisagreementRaised() as e:
@@ -595,6 +686,7 @@ class Dispute(
 
 
 def _stated(given: str | None, says: str, *, field: str = "reason") -> str:
+    """Return required text, or raise Refused with the message `says` if it is empty."""
     if not given:
         raise Refused(says, under=COLLECTIVE, field=field)
     return given

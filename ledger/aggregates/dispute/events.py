@@ -1,7 +1,7 @@
-"""Events of a disagreement (ý kiến khác nhau), and the records inside them.
+"""Events of a dispute (ý kiến khác nhau), and the value objects inside them.
 
-The order in which they can happen and the decisions are in `ledger.aggregates.dispute`. Every event
-repeats the matter, so that it can be read alone and is in the history of each unit it concerns.
+See `dispute.py` for their order and for the commands. Every event repeats what is disputed (the
+`Matter`), so that it can be read alone and appears in the history of each unit involved.
 """
 
 from typing import Annotated, Literal
@@ -56,9 +56,10 @@ from ledger.rulebook.regulation import NominatedLevel
 
 
 class Matter(Value):
-    """What a disagreement is about, and who raised it. `KINDS` has the fields of each kind.
+    """What a dispute is about, and who raised it. `KINDS` lists the fields that each kind needs.
 
-    In one on a nomination or on next year's leaders, `unit` was chosen and `instead` is asked for.
+    In a dispute on a nomination or on next year's leaders, `unit` is the unit that was chosen, and
+    `instead` is the proposed alternative.
     """
 
     raised_by: Annotated[UnitCode, Called("Đơn vị nêu ý kiến")]
@@ -72,19 +73,19 @@ class Matter(Value):
 
     @property
     def parties(self) -> tuple[str, ...]:
-        """Return the unit that raised it and the units it is about."""
+        """Return the codes of the unit that raised the dispute and the units it is about."""
         return tuple(dict.fromkeys(u for u in (self.raised_by, self.unit, self.instead) if u))
 
     @property
     def subject(self) -> str:
-        """Return in a few Vietnamese words what it is about, without the units."""
+        """Return a short Vietnamese label for what is disputed, without naming the units."""
         if self.role:
             return f"{VIET_LEADS[self.role]} năm {self.for_season}"
         line = {"SCORE": f" tiêu chí {self.criterion}", "CRITERION": f" {self.criterion}"}
         return KINDS[self.kind].name + line.get(self.kind, "")
 
     def words(self) -> str:
-        """Return the matter in plain Vietnamese."""
+        """Describe the dispute in Vietnamese: who raised it, and about what."""
         whose = f" của {self.unit}" if self.unit and self.kind != "CRITERION" else ""
         if self.kind == "RANKING":
             whose = whose or " trong cụm, khối"
@@ -96,7 +97,7 @@ class Matter(Value):
 
 
 class Effect(Value):
-    """A line as the council's decision sets it."""
+    """A unit's points on one criterion, before and after the council's decision."""
 
     unit: UnitCode
     criterion: CriterionCode
@@ -105,9 +106,9 @@ class Effect(Value):
 
 
 class Ballot(Value):
-    """The council's ballot over all its members; `in_writing` of the votes came from absentees.
+    """The counts of a council vote over all members; `in_writing` votes came from absentees.
 
-    A figure that the paper does not give is None.
+    A count is None if the source document does not give it.
     """
 
     members: Annotated[int, Called("Thành viên", "Tổng số thành viên Hội đồng.", 15), Field(ge=1)]
@@ -128,21 +129,21 @@ class Ballot(Value):
 
     @property
     def votes(self) -> int:
-        """Return how many members are known to have given their opinion."""
+        """Return the number of known votes, including abstentions; an unknown count adds 0."""
         return self.votes_for + (self.votes_against or 0) + (self.abstained or 0)
 
     @property
     def most_votes(self) -> int:
-        """Return how many can have voted: all members, if only the votes in favour are given."""
+        """Return the number of votes cast, or of all members if only votes in favour are known."""
         return self.members if self.votes_against is self.abstained is None else self.votes
 
     @property
     def carried(self) -> bool:
-        """Tell whether more than half of all members, present or not, are in favour."""
+        """Return whether the motion passed: over half of all members, present or not, voted yes."""
         return 2 * self.votes_for > self.members
 
     def words(self) -> str:
-        """Return the ballot in plain Vietnamese."""
+        """Describe the vote counts in plain Vietnamese."""
         return counts_said(
             {
                 "{} đồng ý": self.votes_for,
@@ -157,16 +158,17 @@ CouncilBallot = Annotated[Ballot, Called("Biểu quyết", "Số phiếu của t
 
 
 class DisputeEvent(Event):
-    """An event of a disagreement; it concerns the parties."""
+    """The base class of dispute events, each of which repeats the disputed matter."""
 
     matter: Annotated[Matter, Called("Vấn đề")]
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the parties."""
+        """Return the codes of the units that are parties to the dispute."""
         return self.matter.parties
 
 
 def _conflict(conflict: Conflicted) -> str:
+    """Return a Vietnamese suffix that notes a conflict of interest, or "" if there is none."""
     return " (có đơn vị trong cuộc tham gia)" if conflict else ""
 
 
@@ -176,9 +178,10 @@ class DisagreementRaised(
     about="dispute.council",
     called="nêu ý kiến khác nhau",
 ):
-    """A member raised a differing opinion (A.I.3), with the disputed and the claimed figure.
+    """A member unit raised a dispute (A.I.3), with the current and the claimed points, if any.
 
-    `disputed` is the position of the disputed event, `meeting` the session that left it unsettled.
+    `disputed` is the position of the contested event. `meeting` is the meeting that failed to
+    agree.
     """
 
     identity = ()
@@ -201,7 +204,7 @@ class DisagreementRaised(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         figure = f": hiện {viet(self.figure)} điểm" if self.figure is not None else ""
         claimed = f", đề nghị {viet(self.claimed)} điểm" if self.claimed is not None else ""
         event = f" (sự kiện số {self.disputed})" if self.disputed else ""
@@ -221,7 +224,7 @@ class PositionStated(
     about="dispute.council",
     called="nêu quan điểm",
 ):
-    """A unit or body stated its position on the disagreement."""
+    """A unit or organisation stated its view of the dispute."""
 
     follows = (DisagreementRaised,)
     identity = ("stated_by",)
@@ -234,12 +237,12 @@ class PositionStated(
     statement: Annotated[Statement | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         points = "" if self.points is None else f": đề xuất {viet(self.points)} điểm"
         return f"{self.stated_by} trình bày quan điểm về {self.matter.words()}{points}"
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the parties and the unit or body that stated its position."""
+        """Return the codes of the dispute's parties and of whoever stated this view."""
         return tuple(dict.fromkeys((*self.matter.parties, self.stated_by)))
 
 
@@ -249,7 +252,10 @@ class DisagreementSettled(
     about="dispute.council",
     called="cụm, khối tự thống nhất",
 ):
-    """The cluster settled it itself; an adjustment in the same act sets the agreed `points`."""
+    """The cluster resolved the dispute itself, without a council decision.
+
+    The same command records a scorecard adjustment that sets the agreed `points`.
+    """
 
     follows = (DisagreementRaised,)
     identity = ()
@@ -262,7 +268,7 @@ class DisagreementSettled(
     outcome: Annotated[Settlement | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         where = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         points = "" if self.points is None else f", tính {viet(self.points)} điểm"
         return f"Thống nhất được trong cụm, khối{where}: {self.matter.words()}{points}"
@@ -274,7 +280,7 @@ class DisagreementWithdrawn(
     about="dispute.council",
     called="rút ý kiến khác nhau",
 ):
-    """The unit that disagreed gave up; the result of an earlier round stays."""
+    """The unit withdrew its dispute; the result of any earlier round remains in force."""
 
     follows = (DisagreementRaised,)
     identity = ()
@@ -285,7 +291,7 @@ class DisagreementWithdrawn(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
         return f"Rút {self.matter.words()}{paper}"
 
@@ -296,7 +302,7 @@ class OpinionReserved(
     about="dispute.council",
     called="bảo lưu ý kiến",
 ):
-    """A unit kept its opinion on record (bảo lưu ý kiến), before or after the decision."""
+    """A unit put its dissent on record (bảo lưu ý kiến), before or after the decision."""
 
     follows = (DisagreementRaised,)
     identity = ("unit",)
@@ -308,12 +314,12 @@ class OpinionReserved(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         where = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         return f"{self.unit} bảo lưu ý kiến{where} đối với {self.matter.words()}"
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the parties and the unit that keeps its opinion."""
+        """Return the codes of the dispute's parties and of the dissenting unit."""
         return tuple(dict.fromkeys((*self.matter.parties, self.unit)))
 
 
@@ -323,7 +329,7 @@ class DisagreementEscalated(
     about="dispute.council",
     called="báo cáo xin ý kiến quyết định",
 ):
-    """The council was asked to decide: by the head, or by the standing body in its stead."""
+    """The cluster's head, or else the council's secretariat, asked the council to decide."""
 
     settles = True
     follows = (DisagreementRaised,)
@@ -338,7 +344,7 @@ class DisagreementEscalated(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
         matter = f"{self.matter.words()}{paper}{_conflict(self.conflict)}"
         if self.escalated_by_role == "HEAD":
@@ -352,7 +358,10 @@ class DisagreementSentBack(
     about="dispute.council",
     called="Hội đồng trả lại để làm rõ",
 ):
-    """The council wants more facts by a day. The round goes on, and the figure stays meanwhile."""
+    """The council returned the dispute to the cluster for clarification by a deadline.
+
+    The same round continues, and the disputed points are unchanged meanwhile.
+    """
 
     follows = (DisagreementRaised, DisagreementEscalated)
     identity = ()
@@ -365,7 +374,7 @@ class DisagreementSentBack(
     question: Annotated[Clarification | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Hội đồng trả lại để làm rõ {self.matter.words()}, hạn {viet_day(self.due)}"
 
 
@@ -375,16 +384,21 @@ class CouncilDecisionIssued(
     about="dispute.council",
     called="Hội đồng quyết định về ý kiến khác nhau",
 ):
-    """The council decided, by a document; `effects` has the lines that change, if any.
+    """The council decided the dispute in a document; `effects` lists any changes to points.
 
-    `outcome`: the disputed matter STANDS, the claim was ACCEPTED, or the council decided OTHERWISE.
-    `interested` are the parties that had a member among those who voted. `referred_to` is the body
-    that is to look again at its own fact, which the council cannot change. `unreferred`: the
-    council gave back a reprimand's points and did not ask its issuer to look at it again.
-    `chosen` is a nominee or leader that neither side asked for. `carried_out`: events of the same
-    act withdraw a finding, end a nomination or assign a leader. `chosen_level` is the award that
-    the contested nominee gets instead. `applies_fact`: a rival cited a fact against a unit, and
-    that stands; `referred_to` is then to look again at the unit's award.
+    Attributes:
+        outcome: STANDS if nothing changes, ACCEPTED if the claim is granted, or else OTHERWISE.
+        interested: The parties to the dispute that had a member among the voters.
+        referred_to: The organisation asked to reconsider something that it recorded, which the
+            council cannot change itself.
+        unreferred: The council restored points deducted for a reprimand, without asking its
+            issuer to reconsider the reprimand.
+        chosen: A nominee or leader that neither side proposed.
+        chosen_level: The award that the contested nominee gets instead.
+        applies_fact: The council upheld a fact that a rival cited against a unit. `referred_to`
+            must then reconsider that unit's award.
+        carried_out: Other events of the same command implement the decision: they withdraw a
+            finding, end a nomination or assign a leader.
     """
 
     follows = (DisagreementRaised, DisagreementEscalated)
@@ -416,7 +430,7 @@ class CouncilDecisionIssued(
     dissent: Annotated[Dissent | None, ERASABLE] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         moves = "; ".join(
             f"{e.unit} tiêu chí {e.criterion} từ {viet(e.before)} thành {viet(e.after)} điểm"
             for e in self.effects
@@ -433,7 +447,7 @@ class CouncilDecisionIssued(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the parties, the chosen unit, and every unit whose figures move."""
+        """Return the codes of the parties, the chosen unit, and each unit whose points are set."""
         others = filter(None, (self.chosen, *(e.unit for e in self.effects)))
         return tuple(dict.fromkeys((*self.matter.parties, *others)))
 
@@ -444,7 +458,7 @@ class CouncilDecisionNotified(
     about="dispute.notice",
     called="thông báo quyết định của Hội đồng",
 ):
-    """These units and bodies were notified of the decision; `told` is its position."""
+    """The addressees were notified of the council's decision; `told` is its journal position."""
 
     settles = True
     follows = (CouncilDecisionIssued,)
@@ -457,14 +471,14 @@ class CouncilDecisionNotified(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Thông báo quyết định của Hội đồng (sự kiện số {self.told}) về {self.matter.words()} "
             f"tới {', '.join(self.addressees)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the parties and the addressees."""
+        """Return the codes of the dispute's parties and of the notice's addressees."""
         return tuple(dict.fromkeys((*self.matter.parties, *self.addressees)))
 
 
@@ -474,7 +488,7 @@ class DisagreementReopened(
     about="dispute.council",
     called="mở lại ý kiến khác nhau",
 ):
-    """An ended disagreement was reopened; `decided` is the earlier result.
+    """A closed dispute was reopened; `decided` is the journal position of the earlier result.
 
     That result applies until the new round decides otherwise.
     """
@@ -490,7 +504,7 @@ class DisagreementReopened(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Mở lại lần {self.round} {self.matter.words()}, "
             f"sau kết quả tại sự kiện số {self.decided}"
