@@ -2,9 +2,10 @@
 
     ErasureOrdered*
 
-The database carries out the order in the transaction that records it (0007_erasure.sql): the part
-and its salt are deleted; the event, its figures and its place stay. The order is final, so it
-cannot be declared entered in error. Stream: `erasure/<council>`.
+The journal is append-only, but the law can require personal data to be erased. The database carries
+out an order in the transaction that records it (0007_erasure.sql). It deletes the event's erasable
+part and its salt; the event itself, its points and its position remain. An order is final, so it
+cannot be voided as entered in error. Stream: `erasure/<council>`.
 """
 
 from collections.abc import Collection, Sequence
@@ -22,7 +23,7 @@ _WITH_PERSONS = (
     "conduct.", "complaint.", "dispute.", "scorecard.", "year.", "name-register.", "inquiry.",
     "overruling.",
 )  # fmt: skip
-"""Begin the topics of events in which somebody may be named."""
+"""Topic prefixes of the events that may name a person."""
 ErasedAt = Annotated[
     tuple[Position, ...],
     Called("Sự kiện", "Số của từng sự kiện có phần phải xóa.", [412]),
@@ -37,9 +38,9 @@ Approver = Annotated[
 
 
 class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật"):
-    """Two persons ordered the erasable parts of events to be erased, based on a law and a document.
+    """Two people ordered the erasable parts of some events erased, citing a law and a document.
 
-    `units` are those that the events concern.
+    `units` lists the units that those events affect.
     """
 
     identity = ("positions",)
@@ -54,11 +55,11 @@ class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật
     with_copies: Annotated[Literal[True] | None, Called("Gồm mọi sự kiện chép lại lời đó")] = None
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units that the events concern."""
+        """Return the codes of the units that the erased events affect."""
         return self.units
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         which = ", ".join(map(str, self.positions))
         return (
             f"Xóa theo luật phần nội dung và người liên quan của sự kiện số {which}: theo "
@@ -71,7 +72,10 @@ class ErasureOrdered(Event, topic="erasure.ordered.v1", called="xóa theo luật
 class ErasureRegister(
     State, kind="erasure", key=("council",), called="sổ lệnh xóa của Hội đồng {0}"
 ):
-    """A council's orders. The caller reads from the journal which events have erasable parts."""
+    """A council's erasure orders. `ordered` holds the positions of the events already erased.
+
+    The caller must look up in the journal which events have erasable parts.
+    """
 
     final = "lệnh xóa theo luật không tuyên bố ghi nhầm, vì phần đã xóa không còn để lấy lại"
 
@@ -89,7 +93,12 @@ class ErasureRegister(
         by: Actor,
         with_copies: bool = False,
     ) -> ErasureOrdered:
-        """Order erasable parts to be erased; `erasable` are the positions that have one."""
+        """Order the legal erasure of the personal data and free text in the events at `positions`.
+
+        `erasable` holds the positions of the events that have such a part. Raises Refused if an
+        event has none or was already erased, if the law, document or approver is missing, or if the
+        approver is the person who gives the order (`by`).
+        """
         faults = Faults()
         for n, position in enumerate(positions):
             where, event = ("positions", n), f"sự kiện số {position}"
@@ -118,7 +127,7 @@ class ErasureRegister(
         )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the register after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case ErasureOrdered(positions=positions):
                 return replace(self, ordered=self.ordered.union(positions))

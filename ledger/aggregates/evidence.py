@@ -1,11 +1,12 @@
-"""Evidence (tài liệu phục vụ chấm điểm): other offices' documents on a unit's results.
+"""Evidence (tài liệu phục vụ chấm điểm): documents from other offices about a unit's results.
 
     EvidenceProvided*
 
-The office, the finance division and the inspectorate collect results together with the standing
-body (C.3-1, R-29). Their documents change no figure by themselves: those who score or adjust a
-criterion rely on them, and they are shown next to the criterion that they concern. Stream:
-`evidence/<season>/<unit>`.
+The administrative office, the finance division and the inspectorate collect results together with
+the council's secretariat (C.3-1, R-29). Their documents do not change any points. They are shown
+next to the criterion that they concern, for the people who score or adjust it.
+
+Stream: `evidence/<season>/<unit>`.
 """
 
 from dataclasses import dataclass, replace
@@ -27,7 +28,7 @@ class EvidenceProvided(
     about="evidence.provide",
     called="cơ quan khác cung cấp kết quả của đơn vị",
 ):
-    """A body (`source`) handed over a document on a unit's results, or on one criterion."""
+    """An organisation (`source`) supplied a document on a unit's results, or on one criterion."""
 
     identity = ("source", "criterion", "document")
     sets = ()
@@ -40,7 +41,7 @@ class EvidenceProvided(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         on = f", về tiêu chí {self.criterion}" if self.criterion else ""
         return f"{self.source} cung cấp {self.document.printed}{on}: {self.subject}"
 
@@ -52,7 +53,7 @@ class Evidence(
     key=("season", "unit"),
     called="tài liệu phục vụ chấm điểm của {1}, năm {0}",
 ):
-    """What was handed over on a unit: the criterion of each event, by position."""
+    """The evidence supplied about a unit in a season, as (event position, criterion) pairs."""
 
     provided: tuple[tuple[int, str | None], ...] = ()
 
@@ -65,7 +66,10 @@ class Evidence(
         criterion: str | None = None,
         content: str | None = None,
     ) -> EvidenceProvided:
-        """Hand over a document on the unit's results (C.3-1)."""
+        """Record a document that the organisation `source` supplied on the unit's results (C.3-1).
+
+        Raises Unjustified if `document` is None.
+        """
         if document is None:
             raise Unjustified(
                 "cung cấp kết quả của đơn vị phải dẫn văn bản", under=GATHERING, field="document"
@@ -75,7 +79,7 @@ class Evidence(
         )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the evidence after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case EvidenceProvided() as e:
                 paper = (recorded.position, e.criterion)

@@ -1,10 +1,10 @@
-"""Evidence bundle (gói chứng cứ): records that one was made of a unit's score or a disagreement.
+"""A record of each evidence bundle (gói chứng cứ) exported for a unit's score or a dispute.
 
     EvidenceBundleMade*
 
-The event is recorded before the bundle is created. It says where every stream ended then, so that
-nobody can later present a bundle without its last events. It is thus also on record who handed
-proofs to whom. Stream: `evidence-bundle/<season>/<unit>`.
+Somebody could present a bundle with its latest events cut off. To prevent that, this event is
+recorded before the bundle is created, and states where every stream ended at that moment. It also
+puts on record who handed proofs to whom. Stream: `evidence-bundle/<season>/<unit>`.
 """
 
 from collections.abc import Sequence
@@ -29,7 +29,7 @@ WITHOUT_REASONS = Called(
 
 
 class StreamHead(Value):
-    """The end of a stream: its last version, and the leaf hash of that event's entry."""
+    """The end of a stream: its last version, and the Merkle leaf hash of that event's log entry."""
 
     stream: Annotated[Text, Called("Chuỗi")]
     version: Annotated[int, Called("Lần"), Field(ge=1)]
@@ -37,7 +37,10 @@ class StreamHead(Value):
 
 
 class ShownOverride(Value):
-    """An event that overrides, the `earlier` one, and what had `rested` on the matter (ADR 57)."""
+    """An override shown in a bundle: `event` overrides the event at `earlier` (ADR 57).
+
+    `rested` is the position of an event that had already relied on the matter concerned.
+    """
 
     kind: Annotated[Code, Called("Cách ghi đè")]
     event: Annotated[Position, Called("Sự kiện")]
@@ -46,17 +49,18 @@ class ShownOverride(Value):
 
 
 class BundleStory(Value):
-    """The events that a bundle shows beside its whole streams, and the overrides among them all."""
+    """The extra events that a bundle shows besides whole streams, and all its overrides."""
 
     events: Annotated[tuple[Position, ...], Called("Sự kiện trích lẻ")]
     overrides: Annotated[tuple[ShownOverride, ...], Called("Ghi đè")]
 
 
 class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập gói chứng cứ"):
-    """A bundle was made on a unit's score in a season, from these streams up to their ends.
+    """An evidence bundle was made for a unit's score in a season, from the listed streams.
 
-    `dispute` is the code of the disagreement that it is about, if any. `without_reasons` says that
-    the parts that may lawfully be erased are not handed over. Before format 5 there was no `story`.
+    `streams` says where each stream ended. `dispute` is the code of the dispute that the bundle is
+    about, if any. `without_reasons` means that the legally erasable parts of events were left out.
+    `story` is None before bundle format 5.
     """
 
     identity = ()
@@ -73,7 +77,7 @@ class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập g
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         subject = f" về ý kiến khác nhau {self.dispute}" if self.dispute else ""
         kept = ", không kèm phần ghi lý do" if self.without_reasons else ""
         return (
@@ -86,7 +90,7 @@ class EvidenceBundleMade(Event, topic="evidence-bundle.made.v1", called="lập g
 class EvidenceBundles(
     State, kind="evidence-bundle", key=("season", "unit"), called="sổ gói chứng cứ của {1}, năm {0}"
 ):
-    """The bundles made on a unit in a season, by position."""
+    """The positions of the events that record a unit's evidence bundles in a season."""
 
     made: tuple[int, ...] = ()
 
@@ -99,7 +103,10 @@ class EvidenceBundles(
         reason: str | None = None,
         story: BundleStory | None = None,
     ) -> EvidenceBundleMade:
-        """Record that a bundle is made of streams that end there. Refused: no purpose was given."""
+        """Record that an evidence bundle is being exported, and where each of its streams ends.
+
+        Raises Unjustified if `reason`, the purpose of the bundle, is empty.
+        """
         if not reason:
             raise Unjustified("lập gói chứng cứ phải nêu lý do, mục đích", field="reason")
         return EvidenceBundleMade(
@@ -113,5 +120,5 @@ class EvidenceBundles(
         )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the state with one more bundle."""
+        """Apply one event and return the new state."""
         return replace(self, made=(*self.made, recorded.position))

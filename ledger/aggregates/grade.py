@@ -1,10 +1,10 @@
-"""Grade (xếp loại): the grade that the council gave a unit for a season.
+"""Grade (xếp loại): the performance grade that the council gave a unit for a season.
 
     GradeDecided+
 
-A decision is recorded even if the rules give another grade; the event says which one, and on which
-points. A later decision replaces the earlier one, and gives its reason.
-Stream: `grade/<season>/<unit>`.
+The council's grade can differ from the one that the rules compute. The decision is recorded anyway,
+along with the computed grade and the points behind it. A later decision replaces the earlier one,
+and must give a reason. Stream: `grade/<season>/<unit>`.
 """
 
 from dataclasses import dataclass, replace
@@ -29,15 +29,15 @@ GradeName = Annotated[Text, Called("Tên mức xếp loại")]
 
 
 def grade_stream(season: str, unit: str) -> str:
-    """Return the id of the stream of a unit's grade."""
+    """Return the id of the stream that holds a unit's grade for a season."""
     return UnitGrade.stream_id(season, unit)
 
 
 class GradeByRules(Value):
-    """The grade that the rules give a unit; None if they give none, or none yet.
+    """The grade that the rules compute for a unit. `grade` is None if they give none, or none yet.
 
-    `points` is the total of `layer`, and `positions` are the events relied on. `pending`: something
-    that is not known yet could still lower it.
+    `points` is the total in the scoring layer `layer`, and `positions` lists the events used.
+    `pending` means that missing information could still lower the grade.
     """
 
     grade: GradeCode | None = None
@@ -48,7 +48,7 @@ class GradeByRules(Value):
     positions: Annotated[tuple[Position, ...], Called("Sự kiện")] = ()
 
     def words(self) -> str:
-        """Return it in plain Vietnamese."""
+        """Describe the computed grade and its points in plain Vietnamese."""
         if self.points is None and (self.pending or self.name is None):
             return "chưa có điểm"
         points = "" if self.points is None else f"{viet(self.points)} điểm, "
@@ -60,7 +60,10 @@ class GradeByRules(Value):
         return f"{points}{grade}{', còn thiếu thông tin' if self.pending else ''}"
 
     def is_contradicted_by(self, grade: str, rules: Regulation) -> bool:
-        """Tell whether a grade is another one than this; while it is pending, a higher one."""
+        """Return whether `grade` conflicts with the grade that the rules compute.
+
+        While the computed grade is pending it can still fall, so only a higher grade conflicts.
+        """
         if not self.pending:
             return grade != self.grade
         return rules.grade_rank.get(grade, 0) < rules.grade_rank.get(self.grade or "", 0)
@@ -69,7 +72,7 @@ class GradeByRules(Value):
 class GradeDecided(
     Event, topic="grade.decided.v1", about="award.decide", called="quyết định xếp loại"
 ):
-    """A unit's grade was decided, on a document; `replaces` is the decision that it corrects."""
+    """The council decided a unit's grade. `replaces` is the position of the previous decision."""
 
     identity = ()
     sets = (Sets("grade", to="grade"),)
@@ -89,7 +92,7 @@ class GradeDecided(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         instead = f", thay xếp loại tại sự kiện số {self.replaces}" if self.replaces else ""
         against = "; TRÁI với kết quả xét theo quy định" if self.contradicts else ""
         return (
@@ -100,7 +103,7 @@ class GradeDecided(
 
 @dataclass(frozen=True, kw_only=True)
 class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loại của {1}, năm {0}"):
-    """The decision that stands, and its position; None and 0 before the first."""
+    """A unit's current grade decision and its position: None and 0 before the first decision."""
 
     of_members = True
     review_cause = "GRADE_MOVED"
@@ -119,9 +122,13 @@ class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loạ
         reason: str | None = None,
         too_many: bool = False,
     ) -> GradeDecided:
-        """Give the unit one of the regulation's grades, even if the rules give it another.
+        """Give the unit one of the regulation's grades, even if the rules compute a different one.
 
-        `too_many`: the unit tied for the grade's last place, and more units get it than may.
+        `too_many` means that the unit tied for the grade's last slot, and that more units get the
+        grade than are allowed. The decision is then marked as contradicting the rules.
+
+        Raises Refused if the grade is unknown or unchanged, if `document` is missing, or if an
+        earlier grade is replaced without a reason.
         """
         names, faults = {one.code: one.name for one in rules.grades}, Faults(DECISION)
         accepted = ", ".join(f"{code} ({name})" for code, name in names.items())
@@ -147,7 +154,7 @@ class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loạ
         )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the grade after one more event."""
+        """Apply one event and return the new state."""
         if isinstance(recorded.facts, GradeDecided):
             return replace(self, decided=recorded.facts, position=recorded.position)
         return self

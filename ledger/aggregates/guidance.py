@@ -1,12 +1,13 @@
-"""Annual guidance (hướng dẫn hằng năm) of the office: numbers of awards, documents, deadline.
+"""Annual guidance (hướng dẫn hằng năm): a season's award quotas, required documents and deadline.
 
     AnnualGuidanceIssued+, QuotaTieDecided*
 
-The guidance of 2024 leaves the number and structure of awards (B.III.2) and the files and days
-(B.III.3) to it. A later issue replaces the previous one completely; findings on what was done
-before remain. A quota forbids nothing: units above it are shown as such. If no rule decides between
-units for the last place of a quota, the council decides their order (R-25). Stream:
-`guidance/<season>`.
+The 2024 rules leave the number and mix of awards (B.III.2), and the application files and their
+dates (B.III.3), to guidance that the local government issues each year. A new issue replaces the
+previous one completely, but findings about earlier actions remain.
+
+A quota blocks nothing: units that exceed it are only marked. If no rule separates the units tied
+for a quota's last slot, the council decides their order (R-25). Stream: `guidance/<season>`.
 """
 
 from collections.abc import Mapping, Sequence
@@ -33,7 +34,7 @@ TIED_LEAST = 2
 
 
 class Quota(Value):
-    """How many units of a cluster may get an award."""
+    """How many units of a cluster may get an award of the given level."""
 
     cluster: ClusterCode
     level: AwardLevel
@@ -43,7 +44,7 @@ class Quota(Value):
 
 
 class DossierItem(Value):
-    """A document that an award file (hồ sơ) must contain."""
+    """A document that an award application file (hồ sơ) must contain."""
 
     code: Annotated[Code, Called("Mã", "Mã ngắn đặt cho giấy tờ này.", "TO-TRINH"), NEW_CODE]
     name: Annotated[Text, Called("Tên", "Tên giấy tờ.", "Tờ trình đề nghị khen thưởng")]
@@ -72,9 +73,10 @@ class AnnualGuidanceIssued(
     about="award.quota",
     called="ban hành hướng dẫn hằng năm",
 ):
-    """The office issued its guidance for the season; `replaces` is the previous issue.
+    """The local government issued its guidance on awards for the season.
 
-    `dossier_deadline` is the last day on which a file is on time.
+    `replaces` is the position of the previous issue. `dossier_deadline` is the last day on which an
+    application file counts as on time.
     """
 
     identity = ()
@@ -88,7 +90,7 @@ class AnnualGuidanceIssued(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         quotas = "; ".join(
             f"{q.cluster} {q.number} {self.said.award(q.level)}" for q in self.quotas
         )
@@ -112,7 +114,7 @@ class QuotaTieDecided(
     about="award.quota",
     called="Hội đồng quyết định thứ tự ở suất cuối",
 ):
-    """The council decided the order of units that were tied for the last place of a quota."""
+    """The council decided the order of the units tied for the last award slot of a quota."""
 
     follows = (AnnualGuidanceIssued,)
     identity = ("cluster", "level")
@@ -128,7 +130,7 @@ class QuotaTieDecided(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         return (
             "Hội đồng TĐKT quyết định thứ tự xét "
@@ -143,7 +145,11 @@ class QuotaTieDecided(
 
 @dataclass(frozen=True, kw_only=True)
 class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn khen thưởng năm {0}"):
-    """The current guidance, and the council's decisions on ties; `issued` is 0 before the first."""
+    """A season's current award guidance, and the council's decisions on ties.
+
+    `issued` is the position of the current issue, or 0 if there is none. `quotas` and `ties` are
+    keyed by (cluster, award level).
+    """
 
     issued: int = 0
     quotas: Mapping[tuple[str, str], int] = field(default_factory=dict)
@@ -153,7 +159,7 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
     ties: Mapping[tuple[str, str], tuple[str, ...]] = field(default_factory=dict)
 
     def missing(self, items: Sequence[str]) -> tuple[str, ...]:
-        """Return the documents that the guidance requires (B.III.3) but that are not given."""
+        """Return the codes of the required application documents (B.III.3) absent from `items`."""
         return tuple(item.code for item in self.items if item.code not in items)
 
     def issue(
@@ -165,7 +171,11 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
         document: DocumentRef | None,
         rules: Regulation | None = None,
     ) -> AnnualGuidanceIssued:
-        """Issue the guidance, replacing the current one."""
+        """Issue the season's award quotas, required documents and deadline, replacing older ones.
+
+        Raises Refused if `document` is missing, if a quota or item is listed twice, or if the
+        guidance sets nothing.
+        """
         faults = Faults()
         paper = faults.basis(
             document, "hướng dẫn hằng năm phải dẫn văn bản", under=STRUCTURE, field="document"
@@ -209,7 +219,11 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
         reason: str | None,
         rules: Regulation | None = None,
     ) -> QuotaTieDecided:
-        """Decide the order of tied units, replacing an earlier decision."""
+        """Rank the units tied for the last slot of an award quota, replacing any earlier ranking.
+
+        Raises Refused if the award has no quota or limit, if `units` has duplicates or fewer than
+        two entries, or if the document or reason is missing.
+        """
         faults, said = Faults(STRUCTURE), Wording.of(rules)
         award = rules.award(level) if rules else None
         faults.check(
@@ -236,7 +250,7 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
         )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the guidance after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case AnnualGuidanceIssued() as e:
                 return replace(

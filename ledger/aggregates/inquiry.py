@@ -1,10 +1,12 @@
-"""Inquiries (yêu cầu giải trình): what an inspector asked a unit or a head, and their answers.
+"""Inquiries (yêu cầu giải trình): an inspector's questions to a unit or a head, and the answers.
 
     InquiryPut -> InquiryAnswered, once or more
 
-A question is known by its position, and names no case of its inspector: every role reads the
-journal. The stream also holds the reasons that authors gave unasked, when a check page told them of
-a signal. Stream: `inquiry/<season>/<unit>`, of the unit that answers or that the signal is about.
+A question is identified by its journal position. It does not name the inspector's case, because
+every role can read the journal. The stream also holds the reasons that authors volunteered when a
+confirmation page warned that their command would raise a signal (a possible irregularity).
+
+Stream: `inquiry/<season>/<unit>`, for the unit that answers or that the signal is about.
 """
 
 from collections.abc import Mapping, Sequence
@@ -45,12 +47,15 @@ AskedAt = Annotated[
 
 
 def days_late(due: date | None, day: date) -> int:
-    """Return by how many days a day is after the one named for the answer."""
+    """Return how many days `day` is past the deadline `due`: 0 if on time or without a deadline."""
     return max((day - due).days, 0) if due else 0
 
 
 class InquiryPut(Event, topic="inquiry.put.v1", called="thanh tra yêu cầu giải trình"):
-    """An inspector asked the unit to explain; with `as_head`, as the head of the unit `about`."""
+    """An inspector asked a unit for an explanation.
+
+    With `as_head`, the unit is asked in its role as the cluster head over the unit `about`.
+    """
 
     identity = ("events",)
     sets = ()
@@ -69,14 +74,17 @@ class InquiryPut(Event, topic="inquiry.put.v1", called="thanh tra yêu cầu gi�
         return (self.about,)
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         whom = f"cụm, khối trưởng giải trình về đơn vị {self.about}"
         due = f", hạn {viet_day(self.due)}" if self.due else ""
         return f"Thanh tra yêu cầu {whom if self.as_head else 'đơn vị giải trình'}{due}"
 
 
 class InquiryAnswered(Event, topic="inquiry.answered.v1", called="giải trình với thanh tra"):
-    """The unit answered a question or added to its answer; `late` is the delay of the first."""
+    """A unit answered an inspector's question, or added to its answer.
+
+    `late` is the number of days past the deadline, and is set only on a late first answer.
+    """
 
     goes_back = ("inquiry",)
     identity = ("inquiry",)
@@ -94,7 +102,7 @@ class InquiryAnswered(Event, topic="inquiry.answered.v1", called="giải trình 
         return (self.about,)
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         late = f", muộn {self.late} ngày" if self.late else ""
         return f"Giải trình theo yêu cầu của thanh tra tại sự kiện số {self.inquiry}{late}"
 
@@ -102,7 +110,10 @@ class InquiryAnswered(Event, topic="inquiry.answered.v1", called="giải trình 
 class ReasonVolunteered(
     Event, topic="inquiry.reason-volunteered.v1", called="nêu lý do khi sổ báo trước dấu hiệu"
 ):
-    """The author of an act said why, on being told that it raises a signal; in the same command."""
+    """The author of a command explained it, after a warning that it raises an inspection signal.
+
+    The explanation is recorded as part of the same command.
+    """
 
     identity = ("signal",)
     sets = ()
@@ -113,12 +124,12 @@ class ReasonVolunteered(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Người ghi nêu lý do khi sổ báo trước dấu hiệu «{self.title}»"
 
 
 class Inquiry(NamedTuple):
-    """A question: the unit that it is about, its day, and the days of its answers by position."""
+    """An inspector's question: the unit it is about, its deadline, and answer dates by position."""
 
     about: str
     due: Day | None
@@ -126,11 +137,11 @@ class Inquiry(NamedTuple):
 
     @property
     def is_waiting(self) -> bool:
-        """Tell whether the unit still owes an answer."""
+        """Return whether the unit has yet to answer the inspector's question."""
         return not self.answers
 
     def late(self, today: date) -> int:
-        """Return by how many days the first answer came late, or is overdue."""
+        """Return how many days late the first answer was or, if there is none, is as of `today`."""
         return days_late(self.due, next(iter(self.answers.values()), today))
 
 
@@ -141,7 +152,7 @@ class Inquiries(
     key=("season", "unit"),
     called="sổ giải trình với thanh tra của {1}, năm {0}",
 ):
-    """The questions to a unit in a season, by position."""
+    """The questions that inspectors put to a unit in a season, by journal position."""
 
     asked: Mapping[int, Inquiry] = field(default_factory=dict)
 
@@ -155,7 +166,10 @@ class Inquiries(
         events: Sequence[int] = (),
         due: date | None = None,
     ) -> InquiryPut:
-        """Record a question; the day for its answer is not before its own."""
+        """Record an inspector's question, asked on the date `on`, concerning the unit `about`.
+
+        Raises Refused if the question is empty, or if the deadline `due` is before `on`.
+        """
         faults = Faults()
         faults.given(question, "phải nêu điều cần giải trình", field="question")
         says = f"hạn trả lời không được trước ngày hỏi {viet_day(on)}"
@@ -167,7 +181,10 @@ class Inquiries(
     def answer(
         self, inquiry: int, answer: str | None, *, on: date, document: DocumentRef | None = None
     ) -> InquiryAnswered:
-        """Record an answer, however late."""
+        """Record an answer to the inspector's question at position `inquiry`, even if it is late.
+
+        Raises Refused if that question was not put to this unit, or if the answer is empty.
+        """
         faults = Faults()
         says = f"sự kiện số {inquiry} không phải yêu cầu của thanh tra gửi đơn vị này"
         faults.check(inquiry in self.asked, says, field="inquiry")
@@ -180,11 +197,14 @@ class Inquiries(
         )
 
     def volunteer(self, signal: str, title: str, reason: str) -> ReasonVolunteered:
-        """Record the reason for an act that raises the signal with this key."""
+        """Record an author's unprompted explanation of a command that raises an inspection signal.
+
+        `signal` is the key of the possible irregularity, and `title` its display name.
+        """
         return ReasonVolunteered(signal=signal, title=title, reason=reason)
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the questions after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case InquiryPut(about=about, due=due):
                 return replace(

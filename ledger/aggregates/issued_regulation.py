@@ -1,10 +1,10 @@
-"""Issued regulation (quy định đã ban hành): an office's own rules, kept as their file.
+"""Issued regulation (quy định đã ban hành): an office's own rules, stored as the text of a file.
 
     RegulationIssued
 
-An id is used once. A correction is a regulation with a new id that names the one it replaces.
-A regulation of another office is taken over (tiếp nhận) by the same event, with its bytes and id.
-Stream: `regulation/<id>`.
+A regulation never changes, and its id is used only once. A correction is a new regulation, with a
+new id, that names the one it replaces. The same event records the adoption (tiếp nhận) of another
+office's regulation, whose bytes and id are preserved. Stream: `regulation/<id>`.
 """
 
 from dataclasses import dataclass, replace
@@ -20,11 +20,11 @@ from ledger.kernel.values import Code, DocumentRef, Text, Value
 from ledger.rulebook.regulation import SHIPPED, NamedBody, Regulation
 
 NO_PAPER = DocumentRef(printed="mẫu của sổ cái (cơ quan chưa có văn bản)")
-"""Stands for the document of a template that an office uses without having issued any."""
+"""The placeholder document for an office that uses a template without formally issuing it."""
 
 
 class OwnNames(Value):
-    """What an office calls its bodies, in place of the names in a file that it takes over."""
+    """An office's names for its organisations, replacing those in a regulation that it adopts."""
 
     district: Annotated[Text | None, Called("Cơ quan mình", "Như UBND phường …", "UBND xã Mẫu")] = (
         None
@@ -56,15 +56,16 @@ class OwnNames(Value):
     ] = None
 
     def by_body(self) -> dict[NamedBody, str]:
-        """Return the names that are given, as a regulation has them."""
+        """Return the names that are set, keyed by the organisation codes that a regulation uses."""
         return {body: name for body in get_args(NamedBody) if (name := getattr(self, body.lower()))}
 
 
 class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành quy định"):
-    """A regulation was issued. `text` is its file, and `digest` the SHA-256 of that in UTF-8.
+    """A regulation was issued, or adopted from another office.
 
-    Without a `council`, the seasons of any council can adopt it. One that was `taken_from` another
-    office is read with `own_names` and with this event's `replaces`, not with the file's.
+    `text` is the regulation file, and `digest` the SHA-256 of its UTF-8 bytes. If `council` is
+    None, any council's seasons can use it. If it was `taken_from` another office, this event's
+    `own_names` and `replaces` override the values in the file.
     """
 
     identity = ()
@@ -83,11 +84,11 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
 
     @property
     def stand_ins(self) -> frozenset[str]:
-        """Return the document, if there is none."""
+        """Return the names of placeholder fields: `document`, if no real document was issued."""
         return frozenset({"document"} if self.document == NO_PAPER else ())
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         old = f"quy định {self.replaces}" if self.replaces in SHIPPED else "bản đã ban hành trước"
         instead = f", thay thế {old}" if self.replaces else ""
         if self.taken_from:
@@ -99,13 +100,13 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
 
 @dataclass(frozen=True, kw_only=True)
 class IssuedRegulation(State, kind="regulation", key=("regulation",), called="quy định {0}"):
-    """What was issued under an id; None if nothing was, or if that was declared an error."""
+    """The regulation issued under one id. `issued` is None if there is none, or it was voided."""
 
     issued: RegulationIssued | None = None
 
     @property
     def council(self) -> str | None:
-        """Return the only council whose seasons can adopt it; None: those of any council can."""
+        """Return the only council whose seasons can use this regulation, or None if any can."""
         return self.issued.council if self.issued else None
 
     def issue(
@@ -118,7 +119,11 @@ class IssuedRegulation(State, kind="regulation", key=("regulation",), called="qu
         taken_from: str | None = None,
         own_names: OwnNames | None = None,
     ) -> RegulationIssued:
-        """Issue a regulation that was read from a text, under an id that was never used."""
+        """Issue the regulation `rules`, which was parsed from the file contents `text`.
+
+        Raises Refused if its id was ever used, even by a voided or built-in regulation, or if
+        `document` is missing.
+        """
         faults = Faults()
         faults.check(
             not self.version and rules.id not in SHIPPED,
@@ -141,7 +146,7 @@ class IssuedRegulation(State, kind="regulation", key=("regulation",), called="qu
         )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the state after one more event."""
+        """Apply one event and return the new state."""
         facts = recorded.facts
         return replace(self, issued=facts) if isinstance(facts, RegulationIssued) else self
 

@@ -1,12 +1,14 @@
-"""Log (nhật ký minh bạch): which key signs the entries of events, and which log publishes them.
+"""Transparency log (nhật ký minh bạch): which key signs events, and which log publishes them.
 
     EntriesBegun, AppKeyReplaced*, AppKeyRecovered*, SuccessorBegun*, ClockConfirmed*
 
-A new ledger has entries from its first event on. A ledger with older events gets an entry for each
-of them in one act. The entries prove that these events have not changed since that day, not that
-they were recorded when they say. Stream: `log/<number>`.
+Each event has a signed log entry, so that tampering can be detected. A new ledger has entries from
+its first event on. A ledger with older, unsigned events signs them all in one command. Those
+entries prove that the events have not changed since that day, not that their recording times are
+true.
 
-Signatures are judged by these events, so none of them can be declared entered in error.
+Signatures are verified against the events of this stream, so none of them can be voided as entered
+in error. Stream: `log/<number>`.
 """
 
 from collections.abc import Iterable, Sequence
@@ -41,9 +43,9 @@ LastDoubtful = Annotated[
 
 
 class Older(NamedTuple):
-    """The older events, all of which have entries now, and the Merkle tree over them.
+    """The events that predate signing and have now been signed, with the Merkle root over them.
 
-    `app` is the public key that signed (C2SP vkey); `root` is the RFC 6962 root of the leaves 1 to
+    `app` is the public key that signed them (C2SP vkey). `root` is the RFC 6962 root of leaves 1 to
     `last`, in base64.
     """
 
@@ -56,10 +58,10 @@ class Older(NamedTuple):
 class EntriesBegun(
     Event, topic="log.entries-begun.v1", called="ký mục cho các sự kiện ghi từ trước"
 ):
-    """Every older event got its signed entry, with the time at which it was recorded.
+    """Every event that predates signing got a signed log entry, with its original recording time.
 
-    If `root` is also in a signed checkpoint or in writing, it proves that none has changed since
-    then.
+    If `root` also appears in a signed checkpoint or on paper, it proves that none of these events
+    has changed since then.
     """
 
     identity = ()
@@ -72,10 +74,10 @@ class EntriesBegun(
     last: Annotated[Position, Called("Đến sự kiện")]
     root: Root
     by_itself: Annotated[bool, Called("Chương trình tự làm")] = False
-    """Whether the program did it at its start, in the administrator's name."""
+    """Whether the program did this automatically at startup, in the administrator's name."""
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         who = " (chương trình tự làm khi khởi động)" if self.by_itself else ""
         return (
             f"Ký mục cho {self.last - self.first + 1} sự kiện đã ghi từ trước, số {self.first} đến "
@@ -84,9 +86,10 @@ class EntriesBegun(
 
 
 class AppKeyReplaced(Event, topic="log.app-key-replaced.v1", called="thay khóa ký của ứng dụng"):
-    """Another key of the application signs from the next event on; the old one signed this event.
+    """The application's signing key was rotated, with effect from the next event.
 
-    `app` is the new public key (C2SP vkey), `before` the id of the key replaced: 8 hex digits.
+    The old key signed this event. `app` is the new public key (C2SP vkey), and `before` is the id
+    of the old key (8 hex digits).
     """
 
     identity = ()
@@ -99,7 +102,7 @@ class AppKeyReplaced(Event, topic="log.app-key-replaced.v1", called="thay khóa 
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Thay khóa ký của ứng dụng {self.before} bằng khóa {key_id(self.app)} từ sự kiện sau, "
             f"theo {self.document.printed}; khóa cũ ký việc thay này"
@@ -109,9 +112,9 @@ class AppKeyReplaced(Event, topic="log.app-key-replaced.v1", called="thay khóa 
 class AppKeyRecovered(
     Event, topic="log.app-key-recovered.v1", called="mất khóa ký, khóa mới tự công bố"
 ):
-    """The application's key was lost; the new one signs from this event on, this one included.
+    """The application's signing key was lost, and a new key signs this event and later ones.
 
-    Only the owner of the database can record it, since the old key cannot sign it.
+    Only the owner of the database can record this event, since the old key cannot sign it.
     """
 
     identity = ()
@@ -124,7 +127,7 @@ class AppKeyRecovered(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Mất khóa ký của ứng dụng {self.before}: khóa mới {key_id(self.app)} tự công bố qua "
             f"quyền chủ cơ sở dữ liệu, theo {self.document.printed}; không có chữ ký của khóa cũ"
@@ -132,7 +135,7 @@ class AppKeyRecovered(
 
 
 class Seen(Value):
-    """What someone has seen of a log: its size, and its root and the day if these are known."""
+    """What an observer has seen of a log: its size and, if known, its Merkle root and the date."""
 
     who: Annotated[Text, Called("Ai")]
     size: Annotated[Position, Called("Số sự kiện")]
@@ -143,13 +146,15 @@ class Seen(Value):
 class SuccessorBegun(
     Event, topic="log.successor-begun.v1", called="mở nhật ký mới nối tiếp nhật ký cũ"
 ):
-    """The ledger was restored from a copy behind its log, so another log follows that one.
+    """A new log succeeded the old one, because the ledger was restored from an older backup.
 
-    `before` is the name of the old log, `position` the last event that both have and `root` the
-    RFC 6962 root over the events up to it, in base64; `origin` and `log` are the name and the
-    public key of the new log. `seen` is all that is known of the events that this ledger lacks,
-    `copied_at` when the backup was made that it came from, where that is known. With neither,
-    nothing is missing, but a key of the old log is lost.
+    `before` is the name of the old log, and `position` the last event that both logs share. `root`
+    is the RFC 6962 root of the events up to that position, in base64. `origin` and `log` are the
+    new log's name and public key.
+
+    `seen` is all that is known about the events that this ledger lacks. `copied_at` is the time of
+    the backup, if known. If both are empty, no events are missing, but a key of the old log was
+    lost.
     """
 
     identity = ()
@@ -168,7 +173,7 @@ class SuccessorBegun(
 
     @property
     def lacks(self) -> str:
-        """Return in Vietnamese which events of the old log are missing here."""
+        """Describe in Vietnamese what was lost: events of the old log, or one of its keys."""
         copy = f"bản sao lưu lúc {self.copied_at}" if self.copied_at else "một bản cũ hơn"
         if not self.seen and not self.copied_at:
             return "khóa của nhật ký cũ hoặc của nhân chứng tại chỗ đã mất"
@@ -182,7 +187,7 @@ class SuccessorBegun(
         )
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Mở nhật ký mới {self.origin} nối tiếp nhật ký {self.before} từ sau sự kiện số "
             f"{self.position}, theo {self.document.printed}: {self.lacks}"
@@ -190,10 +195,10 @@ class SuccessorBegun(
 
 
 class ClockConfirmed(Event, topic="log.clock-confirmed.v1", called="xác nhận giờ của sổ"):
-    """The clock is right now; the events from `first` to `last` bear a doubtful time (ADR 60).
+    """The clock was confirmed correct, and events `first` to `last` have doubtful times (ADR 60).
 
-    `set_back_from` is the time of the event before, if this one is earlier. `apart` is how many
-    minutes the service's clock is ahead of the database's, if they differ.
+    `set_back_from` is the previous event's time, if this event's time is earlier. `apart` is how
+    many minutes the service's clock is ahead of the database's, if they differ.
     """
 
     identity = ()
@@ -208,25 +213,25 @@ class ClockConfirmed(Event, topic="log.clock-confirmed.v1", called="xác nhận 
 
     @property
     def doubtful(self) -> range:
-        """Return the positions of the events with a doubtful time."""
+        """Return the positions of the events whose recording time may be wrong."""
         return range(self.first, self.last + 1) if self.first and self.last else range(0)
 
     @property
     def consequences(self) -> list[str]:
-        """Return in Vietnamese what it says of the times of other events."""
+        """Return Vietnamese notes on which events have doubtful times, and any clock setback."""
         upto = f" đến số {self.last}" if self.last != self.first else ""
         doubtful = [f"sự kiện số {self.first}{upto} mang giờ không chắc"] if self.first else []
         back = [f"giờ của sổ được lùi lại từ {self.set_back_from}"] if self.set_back_from else []
         return [*doubtful, *back]
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         apart = [f"máy chạy dịch vụ lệch {abs(self.apart)} phút"] if self.apart else []
         return "; ".join(["Xác nhận đồng hồ của sổ đang đúng", *self.consequences, *apart])
 
 
 def viet_seen(seen: Iterable[Seen]) -> str:
-    """Return in Vietnamese who has seen how much of the log."""
+    """Describe in Vietnamese how many events of the transparency log each observer has seen."""
     return "; ".join(
         f"{one.who} có {one.size} sự kiện{f' ngày {viet_day(one.day)}' if one.day else ''}"
         for one in seen
@@ -234,15 +239,15 @@ def viet_seen(seen: Iterable[Seen]) -> str:
 
 
 def key_id(vkey: str) -> str:
-    """Return the id (8 hex digits) of a public key, which is also in the entries that it verifies.
+    """Return the id (8 hex digits) of a public key, or "" if `vkey` is not a public key.
 
-    Empty if the text is no public key.
+    The same id appears in the log entries that the key verifies.
     """
     return vkey.split("+")[1] if vkey.count("+") > 1 else ""
 
 
 class Behind(NamedTuple):
-    """A ledger that lacks events of its log, and what is known about them."""
+    """What is known about the events that the transparency log has and this ledger lacks."""
 
     before: str
     """The name of the log that has the missing events."""
@@ -255,12 +260,12 @@ class Behind(NamedTuple):
 
 @dataclass(frozen=True, kw_only=True)
 class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
-    """The keys that sign entries, and the log that publishes them.
+    """The state of the transparency log: the keys that sign entries, and the log's current name.
 
-    `begun` is the last position whose entry was added later. `app` is the public key announced
-    last, None while the first one signs; `retired` are the ids of replaced keys. `origin` is the
-    name of the latest successor, None while the first log continues. `doubtful` and `apart` are
-    what was said when the clock was confirmed.
+    `begun` is the position of the last event that was signed retroactively. `app` is the latest
+    announced public key, or None while the first key still signs. `retired` holds the ids of
+    replaced keys. `origin` is the name of the latest successor log, or None while the first log
+    continues. `doubtful` and `apart` come from the `ClockConfirmed` events.
     """
 
     final = (
@@ -279,7 +284,10 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
     def folded(
         cls, stream: str, history: Sequence[AnyRecorded], without: Iterable[int] = ()
     ) -> Self:
-        """Return the state that the history folds into; its events cannot be declared errors."""
+        """Rebuild the state from every event in `history`.
+
+        Ignores `without`, because the events of this stream cannot be voided.
+        """
         del without
         state = cls(stream=stream)
         for recorded in history:
@@ -289,7 +297,10 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
     def begin(
         self, older: Older, *, by_itself: Annotated[bool, Called("Chương trình tự làm")] = False
     ) -> EntriesBegun:
-        """Sign what was recorded before there were entries."""
+        """Record that the events which predate signing have now been given signed log entries.
+
+        `by_itself` means that the program did so at startup. Raises Refused if it was already done.
+        """
         if self.begun is not None:
             raise Refused("mục ký của các sự kiện từ trước đã được lập")
         return EntriesBegun(
@@ -310,9 +321,12 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         reason: str | None,
         has_signed: bool = False,
     ) -> AppKeyReplaced:
-        """Announce the key that signs from the next event on; `signing` is the current one.
+        """Rotate the signing key: `app` replaces the current key, `signing`, from the next event.
 
-        Both are public keys. `has_signed` says whether the new one has signed an event before.
+        Both are public keys. `has_signed` says whether the new key has ever signed an event.
+
+        Raises Refused if the current key was just replaced, if the new key is invalid or already
+        used, or if the document or reason is missing.
         """
         if self.app and key_id(self.app) != key_id(signing):
             raise Refused("khóa của ứng dụng vừa được thay; hãy xem lại rồi thử lại")
@@ -333,10 +347,11 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         reason: str | None,
         has_signed: bool = False,
     ) -> AppKeyRecovered:
-        """Announce a key that signs its own announcement, because the previous one is lost.
+        """Replace a lost signing key with the key `app`, which signs its own announcement.
 
-        `lost` is the id of that one; `has_signed` says whether the new one has signed an event
-        before.
+        `lost` is the id of the lost key. `has_signed` says whether the new key has ever signed an
+        event. Raises Refused if the new key is invalid, already used or the lost key itself, or if
+        the document or reason is missing.
         """
         if key_id(app) == lost:
             raise Refused("khóa đang dùng vẫn là khóa mà sổ biết; không có khóa nào mất")
@@ -357,7 +372,11 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         document: DocumentRef | None,
         reason: str | None,
     ) -> SuccessorBegun:
-        """Begin the log that follows one whose events this ledger lacks, or whose key is lost."""
+        """Start a new transparency log, after this ledger lost events of the old log or its key.
+
+        `origin` and `log` are the new log's name and public key. Raises Refused if the old log can
+        still continue, or if the document or reason is missing.
+        """
         lacks = any(one.size > behind.position for one in behind.seen)
         if not (lacks or behind.copied_at or behind.keyless):
             raise Refused(
@@ -388,10 +407,13 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         set_back_from: str | None = None,
         apart: int = 0,
     ) -> ClockConfirmed:
-        """Vouch for the clock, and name the events that were recorded while it was wrong.
+        """Confirm that the clock is now right, and mark the events recorded while it was wrong.
 
-        `head` is the last position. `ahead` are those of the events whose time has not come: they
-        are doubtful whether named or not, so that nothing can be dated before them unseen.
+        `first` and `last` bound those events; `last` defaults to `head`, the journal's last
+        position. `ahead` lists the positions of events with a time in the future. They are always
+        marked, so that nothing can be dated before them unnoticed.
+
+        Raises Refused if the reason is missing or the range is invalid.
         """
         faults = Faults()
         faults.basis(reason, "phải nêu lý do", field="reason")
@@ -412,10 +434,10 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         )
 
     def _new_key(self, app: str, signing: str | None, *, has_signed: bool) -> str:
-        """Return a public key in its normal form; refuse it if it cannot be announced.
+        """Validate the new signing public key `app`, and return it in its normal form.
 
-        A key that has already signed is refused, because its earlier signatures would count as
-        forged.
+        Raises Refused if it is malformed, is not an Ed25519 key with this ledger's key name, or was
+        used before. The earlier signatures of a reused key would count as forged.
         """
         try:
             key = VerifierKey.parse(app.strip())
@@ -433,7 +455,7 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         return key.text()
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the log after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case EntriesBegun(last=last):
                 return replace(self, begun=last)
@@ -448,7 +470,7 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
 
 
 def _grounds(document: DocumentRef | None, reason: str | None) -> DocumentRef:
-    """Return the document; refuse the act if it or the reason is missing."""
+    """Return the supporting document. Raise Refused if it or the reason is missing."""
     faults = Faults()
     faults.basis(reason, "phải nêu lý do", field="reason")
     paper = faults.basis(document, "phải dẫn văn bản quyết định", field="document")

@@ -1,11 +1,12 @@
-"""Matters (vụ việc đang xem xét): what is being verified about a unit and is not yet decided.
+"""Matters (vụ việc đang xem xét): undecided cases about a unit, which can defer its awards.
 
     MatterOpened -> MatterConcluded
 
-Inspections are recorded in `ledger.aggregates.conduct`. These are the other grounds for which a
-regulation may defer awards: discipline being considered, an investigation, a complaint or a report
-of the press being verified (NĐ 152/2025, Đ.4.4). Each regulation lists the kinds that defer, so the
-kind is a free code here. A concluded matter is not opened again; a new one is recorded instead.
+Inspections are recorded in `ledger.aggregates.conduct`. Matters are the other reasons for which a
+regulation may defer awards: pending discipline, an investigation, or a complaint or press report
+being verified (NĐ 152/2025, Đ.4.4). Each regulation lists the kinds that defer awards, so any code
+is accepted as a kind here. A concluded matter is never reopened; a new one is recorded instead.
+
 Stream: `matter/<season>/<unit>`.
 """
 
@@ -37,7 +38,7 @@ ViolationFound = Annotated[bool, Called("Có vi phạm", "Kết luận có vi ph
 class MatterOpened(
     Event, topic="matter.opened.v1", about="award.defer", called="vụ việc đang xem xét, xác minh"
 ):
-    """A body began to verify a matter about the unit; `name` is the name of its kind."""
+    """An organisation began to investigate a matter about the unit. `name` names its kind."""
 
     happened = "opened_on"
     identity = ("code",)
@@ -53,7 +54,7 @@ class MatterOpened(
     subject: Erasable[Subject] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"{self.body} xem xét vụ việc {self.code} từ {viet_day(self.opened_on)}: đơn vị "
@@ -64,7 +65,7 @@ class MatterOpened(
 class MatterConcluded(
     Event, topic="matter.concluded.v1", about="award.defer", called="kết luận vụ việc"
 ):
-    """The body concluded whether there was a violation; the matter no longer defers awards."""
+    """A matter was concluded, with or without a violation, and no longer defers awards."""
 
     follows = (MatterOpened,)
     identity = ("code",)
@@ -81,7 +82,7 @@ class MatterConcluded(
     conclusion: Erasable[Conclusion] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         found = "có vi phạm" if self.violation else "không vi phạm"
         return (
             f"{self.body} kết luận vụ việc {self.code} ({self.name}): {found}, "
@@ -90,7 +91,7 @@ class MatterConcluded(
 
 
 class Verified(NamedTuple):
-    """The current state of a matter; `violation` is None while it is open."""
+    """The current state of a matter under investigation. `violation` is None while it is open."""
 
     kind: str
     name: str
@@ -103,7 +104,7 @@ class Verified(NamedTuple):
 class Matters(
     State, kind="matter", key=("season", "unit"), called="sổ vụ việc đang xem xét của {1}, năm {0}"
 ):
-    """The matters of a unit in a season, by code."""
+    """The matters (investigations, complaints and the like) about a unit in a season, by code."""
 
     review_cause = "CONDUCT_MOVED"
 
@@ -120,7 +121,10 @@ class Matters(
         document: DocumentRef | None = None,
         subject: str | None = None,
     ) -> MatterOpened:
-        """Record that a body began to verify a matter, under a new code (B.III.1.2-4)."""
+        """Record that the organisation `body` began to investigate a matter (B.III.1.2-4).
+
+        Raises Refused if `code` is already in use.
+        """
         if code in self.matters:
             raise Refused(f"mã vụ việc {code} đã được dùng", under=DEFERRAL, field="code")
         return MatterOpened(
@@ -141,7 +145,11 @@ class Matters(
         document: DocumentRef | None,
         conclusion: str | None = None,
     ) -> MatterConcluded:
-        """Record the conclusion of an open matter, with its document (B.III.1.2-4)."""
+        """Close an open investigation, recording whether it found a violation (B.III.1.2-4).
+
+        Raises Refused if the matter is unknown, WrongStage if it is already concluded, and
+        Unjustified if `document` is missing.
+        """
         matter = self.matters.get(code)
         if matter is None:
             raise Refused(f"không có vụ việc mang mã {code}", under=DEFERRAL, field="matter")
@@ -162,9 +170,9 @@ class Matters(
         )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the matters after one more event.
+        """Apply one event and return the new state.
 
-        Conclusions of matters whose opening was declared an error are ignored.
+        A conclusion is ignored if the event that opened its matter was voided.
         """
         match recorded.facts:
             case MatterOpened() as e:

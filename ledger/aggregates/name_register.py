@@ -2,9 +2,9 @@
 
     PersonNamed | NameErased
 
-The name is kept outside the journal (`ledger.journal.names`); the person's code is in the erasable
-part of these events, as in all others. Erasure is final and needs a law, a reason and a document.
-Stream: `name-register/<council>`.
+Names must be erasable, so they are stored outside the journal (`ledger.journal.names`). The
+person's code is in the erasable part of these events, as in all other events. Erasure is final, and
+requires a law, a reason and a document. Stream: `name-register/<council>`.
 """
 
 from dataclasses import dataclass
@@ -31,7 +31,7 @@ class PersonNamed(Event, topic="name-register.person-named.v1", called="ghi tên
     person: Person = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         what = "Ghi lại" if self.again else "Ghi"
         return f"{what} tên của một người vào kho tên; tên không nằm trong sổ cái"
 
@@ -49,16 +49,19 @@ class NameErased(Event, topic="name-register.name-erased.v1", called="xóa tên 
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Xóa tên của một người khỏi kho tên theo {self.law}, theo {self.document.printed}"
 
 
 @dataclass(frozen=True, kw_only=True)
 class NameRegister(State, kind="name-register", key=("council",), called="sổ tên của Hội đồng {0}"):
-    """A council's register. The caller finds out whether the person has a stored name."""
+    """A council's name register. It has no state: the caller looks up whether a name is stored."""
 
     def name(self, person: str, *, known: bool, erased: bool) -> PersonNamed:
-        """Store a person's name. Refused: the name was erased by law."""
+        """Record that a person's name was stored. `known` means that one was stored before.
+
+        Raises Refused if the person's name was `erased` by law.
+        """
         if erased:
             raise Refused(
                 f"tên của người mang mã {person} {ERASED}, không ghi lại được", field="person"
@@ -75,7 +78,11 @@ class NameRegister(State, kind="name-register", key=("council",), called="sổ t
         reason: str | None,
         document: DocumentRef | None,
     ) -> NameErased:
-        """Erase a name, with the law, the reason and the document."""
+        """Record the legal erasure of a person's name.
+
+        Raises Refused if the name is already `erased` or was never stored (not `known`), or if the
+        law, reason or document is missing.
+        """
         if erased:
             raise Refused(f"tên của người mang mã {person} {ERASED}", field="person")
         if not known:
@@ -87,6 +94,6 @@ class NameRegister(State, kind="name-register", key=("council",), called="sổ t
         return NameErased(law=basis, document=paper, person=person, reason=why)
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the register unchanged, because no decision depends on its events."""
+        """Return the state unchanged, because no command depends on this stream's events."""
         del recorded
         return self

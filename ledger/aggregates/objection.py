@@ -1,9 +1,10 @@
-"""Objections (phản đối): a body contests an entry made for it, or an override that concerns it.
+"""Objections (phản đối): how an organisation contests what somebody else recorded.
 
     EntryObjected*
 
-An objection changes nothing by itself, and stays when the entry is declared an error. Only the body
-can take it back. Stream: `objection/<body>`.
+An organisation can object to an event entered on its behalf, or to an override that affects it. An
+objection changes nothing by itself, and remains if the contested event is voided. Only the
+organisation can withdraw it. Stream: `objection/<body>`.
 """
 
 from dataclasses import dataclass, replace
@@ -16,7 +17,10 @@ from ledger.kernel.values import Position
 
 
 class EntryObjected(Event, topic="objection.raised.v1", called="phản đối việc đã ghi"):
-    """The body objected to an entry for it, or to an override; `entry` is its first such event."""
+    """An organisation objected to an entry made on its behalf, or to an override.
+
+    `entry` is the position of the first contested event.
+    """
 
     identity = ("entry",)
     sets = ()
@@ -27,18 +31,21 @@ class EntryObjected(Event, topic="objection.raised.v1", called="phản đối vi
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Phản đối việc đã ghi tại sự kiện số {self.entry}"
 
 
 @dataclass(frozen=True, kw_only=True)
 class Objections(State, kind="objection", key=("body",), called="việc bị {0} phản đối"):
-    """The entries to which a body has objected."""
+    """The positions of the events to which an organisation has objected."""
 
     entries: frozenset[int] = frozenset()
 
     def object_to(self, entry: int, *, reason: str | None) -> EntryObjected:
-        """Record an objection, once for each entry."""
+        """Record the organisation's objection to the event at position `entry`.
+
+        Raises Refused if it has already objected to that event, or if the reason is missing.
+        """
         faults = Faults()
         faults.check(entry not in self.entries, "đã phản đối việc này", field="entry")
         faults.reason(reason, "phản đối")
@@ -46,13 +53,14 @@ class Objections(State, kind="objection", key=("body",), called="việc bị {0}
         return EntryObjected(entry=entry, reason=reason)
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the objections after one more."""
+        """Apply one event and return the new state."""
         return replace(self, entries=self.entries | {recorded.facts.entry})
 
 
 def is_objected_with(event: AnyRecorded, entry: AnyRecorded, body: str) -> bool:
-    """Tell whether a body's objection to an entry is also one to an event.
+    """Return whether the objection of the organisation `body` to `entry` also covers `event`.
 
-    It is to the whole act, except what that act entered for other bodies.
+    An objection covers every event of the same command. But if `entry` was entered on behalf of
+    `body`, it covers only the events entered on its behalf, not those for other organisations.
     """
     return event.act == entry.act and (entry.entered_for != body or event.entered_for == body)

@@ -1,11 +1,13 @@
-"""Organisation (tổ chức): what units and bodies share: dated names, an end, and successors.
+"""Organisation (tổ chức): the lifecycle that units and other organisations (bodies) share.
 
     Registered -> Renamed* -> Dissolved
       Divided, Inherited       parts given away or taken over; the organisation continues
 
-Names are dated; succession is many to many (NQ 1656/NQ-UBTVQH15 made five wards of parts of old
-ones). Dissolving is final; what an old organisation did is never relabelled with its successors,
-and its code is never used again. Units and bodies have topics, kinds and clauses of their own.
+Organisations are renamed, merged and split, but their history must stay as it was. Names have
+effective dates, and succession is many to many (NQ 1656/NQ-UBTVQH15 formed five wards from parts of
+old ones). Dissolution is final. A dissolved organisation's history is never attributed to its
+successors, and its code is never reused. Units and bodies each define their own event topics,
+stream kinds and clauses.
 """
 
 from collections.abc import Sequence
@@ -49,7 +51,7 @@ class Renamed(Event):
 class Dissolved(Event):
     """The organisation was dissolved (giải thể, sáp nhập, chia tách); `to_day` was its last day.
 
-    `shares` says what each successor got, if any of them got only a named part.
+    `shares` says what each successor received. It is None unless one of them received only a part.
     """
 
     noun: ClassVar[str]
@@ -60,7 +62,7 @@ class Dissolved(Event):
     shares: Shares | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         heirs = viet_shares(self.shares) if self.shares else ", ".join(self.successors)
         after = f"; kế thừa: {heirs}" if heirs else ""
         return (
@@ -70,7 +72,7 @@ class Dissolved(Event):
 
 
 class Divided(Event):
-    """The organisation gave named parts to others; `to_day` was the last day that it had them."""
+    """The organisation gave named parts to others; `to_day` was its last day with them."""
 
     noun: ClassVar[str]
     name: Name
@@ -79,7 +81,7 @@ class Divided(Event):
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.noun} {self.name} chuyển giao một phần sau ngày {viet_day(self.to_day)} và vẫn "
             f"hoạt động, theo {self.document.printed}; nhận: {viet_shares(self.shares)}"
@@ -87,7 +89,7 @@ class Divided(Event):
 
 
 class Inherited(Event):
-    """The organisation took over others, entirely or in part, from a date on (kế thừa)."""
+    """The organisation took over all or part of other organisations from `from_day` (kế thừa)."""
 
     noun: ClassVar[str]
     name: Name
@@ -96,7 +98,7 @@ class Inherited(Event):
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.noun} {self.name} kế thừa từ ngày {viet_day(self.from_day)}, "
             f"theo {self.document.printed}: {viet_shares(self.shares)}"
@@ -113,7 +115,7 @@ class Organisation(State):
     divided: ClassVar[type[Divided]]
     inherited: ClassVar[type[Inherited]]
     naming: ClassVar[tuple[str, ...]]
-    """The topics of the events that give it a name."""
+    """The topics of the events that set the organisation's name."""
 
     from_day: date | None = None
     names: Names = field(default_factory=Names)
@@ -121,7 +123,7 @@ class Organisation(State):
     successors: tuple[str, ...] = ()
 
     def exists(self, on: date) -> bool:
-        """Return whether it exists on a day."""
+        """Return whether the organisation exists on the date `on`."""
         begun = self.from_day is not None and self.from_day <= on
         return begun and (self.to_day is None or on <= self.to_day)
 
@@ -133,9 +135,12 @@ class Organisation(State):
         successors: Sequence[str] = (),
         shares: Sequence[Share] = (),
     ) -> Dissolved:
-        """Dissolve the organisation after its last day, naming the successors.
+        """Dissolve the organisation after its last day, `to_day`, and name its successors.
 
-        `shares` may be given instead of `successors`, to say which part each successor gets.
+        Pass `shares` instead of `successors` to say which part each successor receives.
+
+        Raises Refused if the organisation is unknown or already dissolved, `to_day` precedes its
+        first day, a successor is repeated or is the organisation itself, or `document` is missing.
         """
         successors = tuple(share.code for share in shares) or tuple(successors)
         first = self._there()
@@ -161,7 +166,12 @@ class Organisation(State):
         )
 
     def divide(self, *, to_day: date, shares: Sequence[Share], document: DocumentRef) -> Divided:
-        """Give named parts to others after a last day, and continue."""
+        """Transfer named parts to other organisations after `to_day`, while this one continues.
+
+        Raises Refused if the organisation is unknown, if `to_day` is before its first day or is not
+        before its last, or if `shares` does not give a named part to each of some distinct other
+        organisations.
+        """
         first = self._there()
         if self.to_day is not None and self.to_day <= to_day:
             raise self._over("continuing")
@@ -180,7 +190,11 @@ class Organisation(State):
     def inherit(
         self, *, from_day: date, shares: Sequence[Share], document: DocumentRef
     ) -> Inherited:
-        """Take over others, whole or in part, from a date on."""
+        """Take over all or part of other organisations, with effect from `from_day`.
+
+        Raises Refused if this organisation does not exist on that date, or if `shares` is empty,
+        names this organisation or names another twice.
+        """
         self._there()
         faults, there = Faults(self.clause), self.exists(from_day)
         with faults.at():
@@ -194,10 +208,13 @@ class Organisation(State):
             name=self.names.on(from_day), from_day=from_day, shares=tuple(shares), document=document
         )
 
-    # Parts of decisions
+    # Guards and helpers for the commands
 
     def _new(self, *, citys: bool = False) -> None:
-        """Refuse a code that was ever used; only the City may have the City's code."""
+        """Raise Refused unless this stream's code is free for registering a new organisation.
+
+        Codes are never reused. The code reserved for the City is allowed only if `citys` is true.
+        """
         if self.from_day is not None:
             raise Refused(
                 f"mã {self.code(1)} đã là của {self.names.last}, không dùng lại được",
@@ -208,6 +225,11 @@ class Organisation(State):
             must_not_be_the_citys(self.code(1), under=self.clause)
 
     def _may_be_named(self, name: str, from_day: date) -> None:
+        """Raise Refused unless the organisation can be renamed to `name` from `from_day`.
+
+        It must be registered and not dissolved. The new name must differ from the current name, and
+        take effect later.
+        """
         self._there()
         if self.to_day is not None:
             raise Refused(
@@ -219,6 +241,7 @@ class Organisation(State):
         self.names.must_move(name, from_day, under=self.clause, named_at=named_at)
 
     def _there(self) -> date:
+        """Return the organisation's first day. Raise Refused if it was never registered."""
         if self.from_day is None:
             raise Refused(
                 f"chưa có {self.noun} mang mã {self.code(1)}", under=self.clause, field="code"
@@ -226,6 +249,7 @@ class Organisation(State):
         return self.from_day
 
     def _over(self, where: str) -> Refused:
+        """Build the error that says the organisation is dissolved, for the input field `where`."""
         last = viet_day(self.to_day) if self.to_day else ""
         says = f"{self.noun} {self.names.last} đã kết thúc hoạt động sau ngày {last}"
         return Refused(says, under=self.clause, field=where)
@@ -233,7 +257,7 @@ class Organisation(State):
     # The fold
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the organisation after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case Renamed() as e:
                 return replace(self, names=self.names.borne(e.name, e.from_day))
@@ -248,4 +272,5 @@ class Organisation(State):
                 return self
 
     def _with(self, heirs: Sequence[str]) -> tuple[str, ...]:
+        """Return the current successors followed by `heirs`, without duplicates."""
         return tuple(dict.fromkeys((*self.successors, *heirs)))

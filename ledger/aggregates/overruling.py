@@ -1,9 +1,12 @@
-"""Overrulings (sửa cách đọc tệp): where an act departs from the file that it was read from.
+"""Overrulings (sửa cách đọc tệp): where a user changed how an imported file was interpreted.
 
     ReadingOverruled*
 
-Each is recorded in its act's own transaction, and caused by that act's first event. It is taken
-back with the last of that act's events. Stream: `overruling/<body>`, of the body that recorded it.
+They show where a command's data differs from the file that it was read from. Each is recorded in
+the command's own transaction, with the command's first event as its cause. It is voided when the
+last of the command's events is voided.
+
+Stream: `overruling/<body>`, for the organisation that recorded it.
 """
 
 from dataclasses import dataclass
@@ -16,11 +19,14 @@ from ledger.kernel.fields import Called
 from ledger.kernel.values import Text
 
 CHOSEN = "do người ghi chọn, không đọc từ tệp"
-"""Ends a ruling that only adds what the file does not have."""
+"""The suffix of a ruling that only adds a value which the file lacks."""
 
 
 class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách đọc tệp"):
-    """The sender of a file said what a column or a row is, or gave a cell or day; in the act."""
+    """The sender of a file said what a column or row means, or supplied a cell value or a date.
+
+    This is recorded as part of the command that imported the file.
+    """
 
     identity = ()
     sets = ()
@@ -34,7 +40,7 @@ class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách �
     ] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         if self.rulings and all(says.endswith(CHOSEN) for says in self.rulings):
             return "; ".join(self.rulings)
         return "Người gửi tệp đã sửa cách đọc tệp, hoặc thêm điều tệp không có, trước khi ghi"
@@ -42,8 +48,8 @@ class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách �
 
 @dataclass(frozen=True, kw_only=True)
 class Overrulings(State, kind="overruling", key=("body",), called="các lần {0} sửa cách đọc tệp"):
-    """What a body overruled in its files; no decision depends on it."""
+    """An organisation's manual changes to how its files were read. No command depends on them."""
 
     def after(self, recorded: AnyRecorded) -> Self:  # noqa: ARG002
-        """Return the same state."""
+        """Return the state unchanged, because no command depends on this stream's events."""
         return self

@@ -1,10 +1,12 @@
-"""The hearing file (hồ sơ giải quyết) of a disagreement, and the council's ballot on it.
+"""The hearing file (hồ sơ giải quyết) of a dispute, and the council's ballot on the dispute.
 
-The file is frozen in the same transaction as the report to the council, and contains what the
-council is asked to decide on. It contains references, not copies: free text and references to
-persons stay in their events, bound by commitments, so that they can still be erased. It can be
-computed again from the journal up to the position before the report
-(`ledger.questions.disagreements.hearing`). The order of events is in `ledger.aggregates.dispute`.
+When a dispute is escalated, it must remain provable what the council was asked to decide on. The
+hearing file is therefore frozen in the same transaction as the escalation. It contains references,
+not copies: free text and references to persons stay in their events, bound by hash commitments, so
+that they can still be erased. It can be recomputed from the journal up to the position before the
+escalation (`ledger.questions.disagreements.hearing`).
+
+`ledger.aggregates.dispute` describes the order of events.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -62,10 +64,10 @@ from ledger.rulebook.regulation import regulation
 COLLECTIVE = clause_about("dispute.council")
 
 BallotFlaw = Literal["NO_MEETING", "NO_QUORUM", "NOT_ALL_MEMBERS", "NOT_A_MEMBER", "OWN_UNIT"]
-"""The flaws of a ballot, which is recorded and shown with them."""
+"""Procedural flaws of a ballot. A flawed ballot is still recorded, and shown with its flaws."""
 
 Flaw = BallotFlaw | Literal["NO_BALLOT", "NOT_AS_VOTED", "PARTY_NOT_TOLD"]
-"""The flaws of a decision of the council, which is valid all the same."""
+"""Procedural flaws of a council decision. They do not invalidate the decision."""
 
 FLAWS: dict[Flaw, str] = {
     "NO_BALLOT": "quyết định không ghi kết quả biểu quyết của Hội đồng",
@@ -83,7 +85,7 @@ SelfPoints = Annotated[Points, Called("Tự chấm")]
 ReviewPoints = Annotated[Points, Called("Cụm, khối chấm")]
 AgreedPoints = Annotated[Points, Called("Thống nhất")]
 CouncilPoints = Annotated[Points, Called("Hội đồng")]
-"""The figures of a card or of a line in its four layers."""
+"""The points of a scorecard or of one criterion, in each of the four scoring layers."""
 
 EventAt = Annotated[Position, Called("Sự kiện")]
 StreamNamed = Annotated[Text, Called("Chuỗi"), STREAM]
@@ -91,7 +93,7 @@ TopicNamed = Annotated[Text, Called("Loại sự kiện"), FOR_PROGRAMS]
 
 
 class LineHeard(Value):
-    """A line of the card, with its points in each layer if known."""
+    """One criterion of the scorecard in a hearing file, with its points in each layer if known."""
 
     criterion: CriterionCode
     max: MaxPoints
@@ -102,7 +104,7 @@ class LineHeard(Value):
 
 
 class CardHeard(Value):
-    """The card at the time: its stream up to a version, its stage, its lines and totals."""
+    """A snapshot of the scorecard in a hearing file: stream version, stage, totals and criteria."""
 
     stream: StreamNamed
     version: Annotated[int, Called("Phiên bản của phiếu")]
@@ -117,7 +119,7 @@ class CardHeard(Value):
 
 
 class StepHeard(Value):
-    """A step of the disputed line: its event, and the points before and after."""
+    """An event that set the disputed criterion's points, with the points before and after."""
 
     position: EventAt
     layer: Annotated[Code, Called("Bước chấm"), Codes({**LAYERS})]
@@ -129,7 +131,10 @@ class StepHeard(Value):
 
 
 class EvidenceHeard(Value):
-    """A document shown for the disputed line or by a side: the nth of the event at `position`."""
+    """A reference to a document submitted for the disputed criterion or by a party.
+
+    It is the `nth` document, counting from 1, of the event at `position`.
+    """
 
     position: EventAt
     nth: Annotated[int, Called("Thứ tự"), Field(ge=1)]
@@ -137,7 +142,7 @@ class EvidenceHeard(Value):
 
 
 class SideHeard(Value):
-    """A position stated by a side; `commitment` binds its text, which may be erased."""
+    """A reference to a party's statement. `commitment` is a hash that binds its erasable text."""
 
     position: EventAt
     topic: TopicNamed
@@ -146,7 +151,7 @@ class SideHeard(Value):
 
 
 class AttributionHeard(Value):
-    """An event of the file that was typed for another body, corrected, or objected to."""
+    """An event in the file that was entered on another's behalf, corrected, or objected to."""
 
     position: EventAt
     body: Annotated[Code, Called("Nơi ghi")]
@@ -156,7 +161,7 @@ class AttributionHeard(Value):
 
 
 class SessionHeard(Value):
-    """A session that left the disagreement unsettled, with who came."""
+    """A meeting that failed to settle the dispute, with its attendance."""
 
     stream: StreamNamed
     position: EventAt
@@ -169,19 +174,19 @@ class SessionHeard(Value):
 
     @property
     def is_attendance_assumed(self) -> bool:
-        """Tell whether the minutes leave open who came."""
+        """Return whether the attendance was assumed because the minutes do not say who came."""
         return "present" in (self.assumed or ())
 
 
 class OpenHeard(Value):
-    """An unanswered request, or a flag on a locked line or on an award."""
+    """An open issue: an unanswered request, or a flag on a locked criterion or on an award."""
 
     position: EventAt
     topic: TopicNamed
 
 
 class FindingHeard(Value):
-    """A procedure finding at the time, with its rule, clause, events and first day."""
+    """A procedural irregularity known at the time, with its rule, clause, events and start date."""
 
     code: Annotated[Code, Called("Mã"), FOR_PROGRAMS]
     clause: Annotated[Text | None, Called("Điều khoản")] = None
@@ -195,10 +200,10 @@ class FindingHeard(Value):
 
 
 class ProcedureHeard(Value):
-    """The findings about the units in dispute, the card and the disagreement itself.
+    """The procedural findings about the units in dispute, the scorecard and the dispute itself.
 
-    They are those of the cluster's year, as known at the position `at` and evaluated on the day
-    `on`; `reading` is the version of the evaluation
+    They come from the cluster's findings for the year, as known at journal position `at` and
+    evaluated on the date `on`. `reading` is the version of the evaluation logic
     (`ledger.questions.working_year.findings.READING`).
     """
 
@@ -210,11 +215,11 @@ class ProcedureHeard(Value):
 
 
 class HearingFile(Value):
-    """Everything that the council is asked to decide on, as known just before the report.
+    """Everything that the council is asked to decide on, as known just before the escalation.
 
-    Files that were frozen before findings were included have no `procedure`. Older files, and
-    those with nothing to attribute, have no `attributions`. With `all_rounds`, `sides` and
-    `evidence` also have the earlier reports and results, and what reopened the matter.
+    `procedure` is None in files frozen before findings were included. `attributions` is None in
+    older files, and when there is nothing to attribute. If `all_rounds` is set, `sides` and
+    `evidence` also cover earlier escalations, their results, and what reopened the dispute.
     """
 
     round: Annotated[int, Called("Vòng"), Field(ge=1)]
@@ -236,7 +241,7 @@ class HearingFile(Value):
 
     @property
     def positions(self) -> set[int]:
-        """Return the events that it refers to, without those of its findings."""
+        """Return the positions of the events that the file cites, apart from its findings."""
         parts = self.steps, self.evidence, self.sides, self.sessions, self.open
         return {one.position for part in parts for one in part}
 
@@ -247,10 +252,10 @@ class HearingFileFrozen(
     about="dispute.council",
     called="chốt hồ sơ giải quyết",
 ):
-    """The hearing file was frozen with the report at `escalated`.
+    """The hearing file was frozen when the dispute was escalated to the council.
 
-    `sha256` is the hash of the canonical JSON of `file`, which has what was known before the
-    report.
+    `escalated` is the position of the escalation, and `file` holds what was known before it.
+    `sha256` is the hash of the canonical JSON of `file`.
     """
 
     identity = ()
@@ -265,11 +270,11 @@ class HearingFileFrozen(
 
     @property
     def because_of(self) -> int:
-        """Return the event that caused this one."""
+        """Return the position of the escalation that caused this event."""
         return self.escalated
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         f = self.file
         found = f", {len(f.procedure.findings)} phát hiện về trình tự" if f.procedure else ""
         return (
@@ -282,7 +287,7 @@ class HearingFileFrozen(
 
 
 class Vote(Value):
-    """A member's opinion; absentees give theirs in writing. `unit` is the member's own unit."""
+    """One council member's vote. Absent members vote in writing. `unit` is where they work."""
 
     member: Annotated[
         Code, Called("Thành viên", "Mã của thành viên Hội đồng.", "TV-01"), CodeOf("member")
@@ -295,7 +300,7 @@ class Vote(Value):
     reserves: Annotated[
         bool, Called("Bảo lưu ý kiến", "Có, nếu thành viên đề nghị ghi lại ý kiến của mình.")
     ] = False
-    """The member keeps the opinion on record (bảo lưu ý kiến)."""
+    """Whether the member asks for their opinion to be kept on record (bảo lưu ý kiến)."""
 
 
 MembersVotes = Annotated[
@@ -304,7 +309,7 @@ MembersVotes = Annotated[
 
 
 class Motion(Value):
-    """What the council voted on (phương án): points, an outcome, or sending it back."""
+    """What the council voted on (phương án): points, an outcome, or sending the dispute back."""
 
     points: Annotated[
         Points | None, Called("Mức điểm", "Số điểm của tiêu chí được đưa ra biểu quyết.", "73.00")
@@ -319,14 +324,18 @@ class Motion(Value):
     ] = None
 
     def words(self) -> str:
-        """Return the motion in plain Vietnamese."""
+        """Describe the motion in plain Vietnamese."""
         if self.back:
             return "trả lại để làm rõ"
         points = [] if self.points is None else [f"tính {viet(self.points)} điểm"]
         return ", ".join([OUTCOMES[self.outcome], *points] if self.outcome else points)
 
     def is_adopted_by(self, decision: CouncilDecisionIssued, standing: Decimal | None) -> bool:
-        """Tell whether a decision says the same; `standing` are the line's points before it."""
+        """Return whether the council's decision matches this motion.
+
+        Compares the points if the motion has any, and otherwise the outcome. `standing` is the
+        disputed criterion's points before the decision, used if the decision did not change them.
+        """
         line = (decision.matter.unit, decision.matter.criterion)
         decided = next(
             (e.after for e in decision.effects if (e.unit, e.criterion) == line), standing
@@ -350,12 +359,14 @@ class CouncilBallotRecorded(
     about="dispute.council",
     called="ghi kết quả biểu quyết của Hội đồng",
 ):
-    """The council's ballot over all its members: by member if known, always by count.
+    """The council voted on a dispute, and the result was counted against all its members.
 
-    `flaws` are its flaws; `interested` are the parties that had a member among those who voted.
-    `figure` are the disputed line's points when a motion on points was put. `quorum_of` is the
-    share that the session fell short of, unless it is that of the shipped regulations.
-    `from_session` are the members whose unit was taken from the roll call.
+    `ballot` always holds the totals, and `votes` the individual votes if they are known. `flaws`
+    lists procedural flaws. `interested` lists the parties to the dispute that had a member among
+    the voters. `figure` is the disputed criterion's points when a motion on points was put.
+    `quorum_of` is the quorum that the meeting missed, unless it is that of the built-in
+    regulations. `from_session` lists the members whose unit was filled in from the meeting's
+    attendance record.
     """
 
     settles = True
@@ -381,40 +392,50 @@ class CouncilBallotRecorded(
 
     @property
     def reserved_by(self) -> tuple[str, ...]:
-        """Return the members who keep their opinion on record."""
+        """Return the members who asked for their opinion to be kept on record."""
         return tuple(v.member for v in self.votes if v.reserves)
 
     @property
     def aside(self) -> tuple[Vote, ...]:
-        """Return the members who stood aside; the majority needed is still that of all members."""
+        """Return the entries of the members who recused themselves from the vote.
+
+        The motion still needs a majority of all members, including these.
+        """
         return tuple(v for v in self.votes if v.opinion == "ASIDE")
 
     @property
     def sends_back(self) -> bool:
-        """Tell whether it carried the motion to send the matter back."""
+        """Return whether the council passed a motion to send the dispute back for clarification."""
         return bool(self.motion and self.motion.back and self.ballot.carried)
 
     def hung_on(self, units: Collection[str | None]) -> tuple[str, ...]:
-        """Return those of some units without whose members' votes the motion had failed."""
+        """Return the units, among `units`, whose members' votes together decided the motion.
+
+        Empty if the motion failed, or would have passed without the votes of those members.
+        """
         theirs = [v.unit for v in self.votes if v.opinion == "FOR" and v.unit and v.unit in units]
         needed = 2 * (self.ballot.votes_for - len(theirs)) <= self.ballot.members
         return tuple(dict.fromkeys(theirs)) if self.ballot.carried and needed else ()
 
     def is_contradicted_by(self, decision: CouncilDecisionIssued) -> bool:
-        """Tell whether a decision departs from a carried motion, or adopts one that failed."""
+        """Return whether a decision departs from a passed motion, or adopts one that failed."""
         if self.motion is None:
             return False
         return self.motion.is_adopted_by(decision, self.figure) != self.ballot.carried
 
     def motion_words(self) -> str:
-        """Return the motion and whether it was carried, in Vietnamese; empty without a motion."""
+        """Describe the motion and whether it passed, in Vietnamese. Empty if there is no motion."""
         if self.motion is None:
             return ""
         result = "được" if self.ballot.carried else "không được"
         return f"phương án «{self.motion.words()}» {result} quá nửa số thành viên đồng ý"
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given: no count of the votes, and no units of the roll call."""
+        """Reconstruct the arguments of the command that produced this event, to run it again.
+
+        Derived values are cleared: totals counted from individual votes, and members' units filled
+        in from the meeting's attendance record.
+        """
         given = super().asked() | ({"ballot": None} if self.votes else {})
         if taken := self.from_session:
             given["votes"] = [
@@ -423,7 +444,7 @@ class CouncilBallotRecorded(
         return given
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         motion = f"; {self.motion_words()}" if self.motion else ""
         writing = f", {self.ballot.in_writing} bằng văn bản" if self.ballot.in_writing else ""
         writing += f", {len(self.aside)} không biểu quyết" if self.aside else ""
@@ -438,21 +459,21 @@ class CouncilBallotRecorded(
 
 
 def flaw_words(flaw: Flaw, ballot: CouncilBallotRecorded | None) -> str:
-    """Return a flaw in Vietnamese; that of the quorum with the share that the ballot tells."""
+    """Describe a procedural flaw in Vietnamese, naming the ballot's quorum if it was missed."""
     if flaw != "NO_QUORUM" or ballot is None:
         return FLAWS[flaw]
     return f"phiên họp {too_few(ballot.quorum_of)}"
 
 
 class CouncilSession(NamedTuple):
-    """A session of the council that was held, with what a ballot needs to know of it."""
+    """The details of a past council meeting that are needed to record a ballot held at it."""
 
     stream: str
     members: Sequence[str]
     quorate: bool
     quorum_of: tuple[int, int] | None = None
     units: Mapping[str, str] = {}
-    """By member, the unit at which they work."""
+    """The unit at which each member works, by member code."""
 
 
 def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
@@ -467,7 +488,11 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
     motion: Motion | None = None,
     figure: Decimal | None = None,
 ) -> CouncilBallotRecorded:
-    """Return the ballot over all members. Refused: it is not either by member or by count."""
+    """Build the event for a council ballot on a dispute, with its totals and procedural flaws.
+
+    Pass either the individual `votes` or the totals in `ballot`. Raises Refused if both or neither
+    are given, if a member votes twice, or if the totals are impossible.
+    """
     if bool(votes) == (ballot is not None):
         raise Refused(
             "ghi biểu quyết theo từng thành viên, hoặc theo số phiếu, một trong hai",
@@ -513,9 +538,10 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
 def decision_flaws(
     decision: CouncilDecisionIssued, ballot: CouncilBallotRecorded | None, notified: Sequence[str]
 ) -> tuple[Flaw, ...]:
-    """Return the flaws of a decision; `notified` are the units and bodies that know of it.
+    """Return the procedural flaws of a council decision, such as a missing ballot.
 
-    Whether its own session had a quorum is recorded only with that session.
+    `notified` lists the units and organisations that know of the decision. A missed quorum at the
+    decision's own meeting is not reported here: it is recorded only with that meeting.
     """
     count = decision.ballot
     found: list[tuple[Flaw, bool]] = [
@@ -530,7 +556,7 @@ def decision_flaws(
 
 
 def check_ballot(ballot: Ballot) -> None:
-    """Refuse a ballot with more votes than members, or more votes in writing than votes."""
+    """Raise Refused if a ballot has more votes than members, or more written votes than votes."""
     faults = Faults()
     faults.check(
         ballot.votes <= ballot.members,
@@ -548,6 +574,7 @@ def check_ballot(ballot: Ballot) -> None:
 
 
 def _counted(votes: Sequence[Vote], members: int) -> Ballot:
+    """Count individual votes into ballot totals, leaving out members who recused themselves."""
     opinions = [v.opinion for v in votes]
     return Ballot(
         members=members,
@@ -559,7 +586,7 @@ def _counted(votes: Sequence[Vote], members: int) -> Ballot:
 
 
 def figures_in_words(line: LineHeard | CardHeard) -> str:
-    """Return the figures of a line or card by layer, in Vietnamese.
+    """Describe the points of a criterion or scorecard in each scoring layer, in Vietnamese.
 
     >>> from decimal import Decimal
     >>> figures_in_words(LineHeard(criterion="I.1", max=Decimal(40), own=Decimal("39.5")))

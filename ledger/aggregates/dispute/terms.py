@@ -1,4 +1,4 @@
-"""Terms of a disagreement (ý kiến khác nhau): fields that its events and its acts share."""
+"""Field types and codes shared by the events and commands of a dispute (ý kiến khác nhau)."""
 
 from collections.abc import Mapping
 from typing import Annotated, Literal, NamedTuple
@@ -14,7 +14,7 @@ Kind = Literal["SCORE", "CRITERION", "ELIGIBILITY", "RANKING", "NOMINATION", "LE
 
 
 class KindOfMatter(NamedTuple):
-    """What a kind is called, how its form offers it, and the fields that it takes and needs."""
+    """A kind of dispute: its name, its label on the form, and its allowed and required fields."""
 
     name: str
     offered_as: str
@@ -72,7 +72,10 @@ OUTSIDE_FACTS = (
     "conduct.discipline-recorded", "conduct.shortcoming-found", "conduct.inspection-opened",
     "conduct.inspection-concluded", "conduct.prosecution-recorded",
 )  # fmt: skip
-"""Topic prefixes of disputable facts outside a card. Only their own bodies can change them."""
+"""Topic prefixes of disputable events outside a scorecard.
+
+Only the organisation responsible for such an event can change it.
+"""
 
 DisputeKind = Annotated[Kind, Called("Loại", "Ý kiến khác nhau về việc gì.")]
 InsteadUnit = Annotated[

@@ -1,4 +1,4 @@
-"""Meeting (kỳ họp, hội nghị): a session of a cluster or of the council, and who came to it."""
+"""Meeting (kỳ họp, hội nghị): a meeting of a cluster or of the council, and who attended it."""
 
 from ledger.aggregates.meeting.events import (
     AbsenceExplained,

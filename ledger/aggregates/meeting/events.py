@@ -1,6 +1,6 @@
-"""Events of a meeting (kỳ họp, hội nghị).
+"""The events of a meeting (kỳ họp, hội nghị).
 
-The order in which they can happen and the decisions are in `ledger.aggregates.meeting`.
+`ledger.aggregates.meeting.meeting` has the commands, and describes the order of the events.
 """
 
 from typing import Annotated, Any
@@ -49,7 +49,7 @@ class MeetingProposed(
     about="meeting.concurrence",
     called="báo cáo Hội đồng về cuộc họp",
 ):
-    """The Head reported to the council what a meeting is to be about, and on which day."""
+    """The cluster's head proposed a meeting's agenda and date to the council."""
 
     planned = "on_day"
     identity = ()
@@ -63,7 +63,7 @@ class MeetingProposed(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Báo cáo Hội đồng về {self.kind.viet}{_of(self.cluster)}, "
             f"dự kiến ngày {viet_day(self.on_day)}{_by(self.document)}"
@@ -79,7 +79,7 @@ class CouncilConcurrenceGiven(
     about="meeting.concurrence",
     called="Hội đồng thống nhất nội dung, thời gian",
 ):
-    """The council agreed to a meeting's content and to its day (thống nhất nội dung, thời gian)."""
+    """The council agreed to a meeting's agenda and date (thống nhất nội dung, thời gian)."""
 
     follows = (MeetingProposed,)
     identity = ()
@@ -91,7 +91,7 @@ class CouncilConcurrenceGiven(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Hội đồng thống nhất nội dung và ngày tổ chức {viet_day(self.on_day)}"
             f"{_by(self.document)}"
@@ -99,12 +99,13 @@ class CouncilConcurrenceGiven(
 
 
 class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called="đã họp"):
-    """A meeting was held; `members` is the roster of that day, `present` those of it who came.
+    """A meeting was held. `members` is the roster on that day, and `present` those who attended.
 
-    `ended_on` is the last day of a meeting that took several. Others who came are `guests`: they
-    may speak but do not count. The quorum is `quorum_of[0]` out of every `quorum_of[1]` units; a
-    unit is present if anyone represents it. Where the regulation sets no quorum, it is 0 out of 1.
-    An `assumed` attendance lists every member; it proves neither the quorum nor that anyone came.
+    `ended_on` is the last day of a meeting that lasted several days. `guests` are other attendees,
+    who may speak but do not count towards the quorum. The quorum is `quorum_of[0]` out of every
+    `quorum_of[1]` units, or 0 out of 1 if the regulation sets none. A unit is present if anyone
+    represents it. If the attendance is `assumed`, every member is listed as present, which proves
+    neither the quorum nor that anyone came.
     """
 
     follows = (MeetingProposed,)
@@ -136,28 +137,35 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
 
     @property
     def is_attendance_assumed(self) -> bool:
-        """Tell whether the minutes leave open who came."""
+        """Return whether the attendance was assumed because the minutes do not say who came."""
         return "present" in (self.assumed or ())
 
     @property
     def stand_ins(self) -> frozenset[str]:
-        """Return what is assumed, and what is counted from that, and a «no» that may be silence."""
+        """Return the names of the fields that pages must not present as facts.
+
+        These are the assumed fields, the values computed from an assumed attendance, and
+        `standing_body_present` when false, since the minutes may simply not mention it.
+        """
         counted = ("present_count", "quorate") if self.is_attendance_assumed else ()
         return super().stand_ins.union(
             counted, () if self.standing_body_present else ("standing_body_present",)
         )
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given; only the council's members are typed."""
+        """Reconstruct the arguments of the command that produced this event, to run it again.
+
+        `members` is cleared for a cluster's meeting: only the council's roster is entered by hand.
+        """
         return super().asked() | ({"members": None} if self.cluster else {})
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         until = f" đến ngày {viet_day(self.ended_on)}" if self.ended_on else ""
         part, whole = self.quorum_of
         enough = f", {'đủ' if self.quorate else 'không đủ'} {part}/{whole}" if part else ""
         appointed = f"; thành viên theo {self.appointment.printed}" if self.appointment else ""
-        of_council = self.kind is MeetingKind.COUNCIL  # there the standing body is at home
+        of_council = self.kind is MeetingKind.COUNCIL  # The secretariat is no guest there.
         came = self.standing_body_present and not of_council  # False also where minutes are silent
         standing = "; có đại diện Thường trực Hội đồng" if came else ""
         writing = (
@@ -174,7 +182,10 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the members of that day, present or not; council members are no units."""
+        """Return the member units on that day, present or not. Empty for a council meeting.
+
+        The council's members are people, not units.
+        """
         return () if self.kind is MeetingKind.COUNCIL else self.members
 
 
@@ -184,9 +195,9 @@ class ConcurrenceWithheld(
     about="meeting.concurrence",
     called="Hội đồng chưa thống nhất, đề nghị điều chỉnh",
 ):
-    """The council did not agree to a meeting as proposed: it refused, or asked for something else.
+    """The council did not agree to a meeting as proposed: it refused, or asked for changes.
 
-    `on_day` is the day it asked for, where it asked for another.
+    `on_day` is the alternative date that it asked for, if any.
     """
 
     follows = (MeetingProposed,)
@@ -201,7 +212,7 @@ class ConcurrenceWithheld(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         other = f", yêu cầu ngày {viet_day(self.on_day)}" if self.on_day else ""
         return (
             f"Hội đồng {VIET_OBJECTION[self.outcome]} nội dung, thời gian cuộc họp dự kiến ngày "
@@ -212,7 +223,7 @@ class ConcurrenceWithheld(
 class MeetingArranged(
     Event, topic="meeting.arranged.v1", about="meeting.guests", called="đơn vị đăng cai, khách mời"
 ):
-    """A meeting was prepared: which unit hosts it (đơn vị đăng cai), and who else is invited."""
+    """A meeting's host unit (đơn vị đăng cai) or additional guests were named."""
 
     identity = ()
     sets = (Sets("host", to="host"),)
@@ -225,7 +236,7 @@ class MeetingArranged(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         parts = [
             *([f"{self.host} đăng cai"] if self.host else []),
             *([f"mời thêm {', '.join(self.guests)}"] if self.guests else []),
@@ -235,15 +246,15 @@ class MeetingArranged(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the host and those invited."""
+        """Return the codes of the host and the guests."""
         return (*([self.host] if self.host else []), *self.guests)
 
 
 class UnitDelegates(Value):
-    """Who came from a unit (đại biểu); no one, if `came` is empty.
+    """The roles of a unit's delegates (đại biểu) at a meeting. `came` is empty if none attended.
 
-    `right` says whether they were the right people, as the recorder judged. `lacking` is who else
-    should have come by the clause.
+    `right` says whether they were the right people, in the judgement of whoever recorded them.
+    `lacking` lists the roles that the regulation requires but that were absent.
     """
 
     unit: UnitCode
@@ -252,7 +263,7 @@ class UnitDelegates(Value):
     lacking: Annotated[tuple[Part, ...], Called("Thành phần còn thiếu")] = ()
 
     def words(self) -> str:
-        """Return the delegates in plain Vietnamese."""
+        """Describe the unit's delegates in plain Vietnamese."""
         if not self.came:
             return f"{self.unit} vắng"
         who = ", ".join(VIET_PART[part] for part in self.came)
@@ -270,7 +281,7 @@ class AttendanceDetailed(
     about="meeting.attendance",
     called="thành phần đại biểu dự họp",
 ):
-    """It was recorded who came from each unit, and whether they were the right people."""
+    """Each unit's delegates at a meeting were recorded, and whether they were the right people."""
 
     follows = (MeetingHeld,)
     identity = ()
@@ -287,11 +298,11 @@ class AttendanceDetailed(
     document: Document | None = None
 
     def happens_under(self) -> str:
-        """Return the clause that says who comes to such a meeting."""
+        """Return the clause that says who must attend this kind of meeting."""
         return DELEGATES.get(self.kind.value, PARTICIPATION)
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         observer = "có" if self.council_observer else "không có"
         return (
             f"Thành phần dự {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}: "
@@ -300,14 +311,14 @@ class AttendanceDetailed(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units."""
+        """Return the codes of the units whose attendance was recorded."""
         return tuple(d.unit for d in self.delegates)
 
 
 class AbsenceExplained(
     Event, topic="meeting.absence-explained.v1", about="meeting.attendance", called="lý do vắng họp"
 ):
-    """A member gave the reason why it did not come to a meeting (lý do vắng)."""
+    """A member unit gave its reason for missing a meeting (lý do vắng)."""
 
     identity = ("unit",)
     sets = ()
@@ -321,14 +332,14 @@ class AbsenceExplained(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Đơn vị {self.unit} nêu lý do vắng {self.kind.viet}{_of(self.cluster)} "
             f"ngày {viet_day(self.held_on)}{_by(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit."""
+        """Return the code of the absent unit."""
         return (self.unit,)
 
 
@@ -338,7 +349,7 @@ class ContentRecorded(
     about="cluster.quorum",
     called="nội dung, kết quả cuộc họp",
 ):
-    """The items and the results of a meeting were recorded (nội dung, kết quả)."""
+    """The agenda items and results of a meeting were recorded (nội dung, kết quả)."""
 
     follows = (MeetingHeld,)
     identity = ("items",)
@@ -354,11 +365,11 @@ class ContentRecorded(
     content: StatedContent = None
 
     def happens_under(self) -> str:
-        """Return the clause that says what such a meeting covers."""
+        """Return the clause that sets the agenda of this kind of meeting."""
         return CONTENTS.get(self.kind.value, self.kind.clause)
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         items = "; ".join(VIET_ITEM[item] for item in self.items)
         return (
             f"Nội dung {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}: "
@@ -366,13 +377,15 @@ class ContentRecorded(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the members of that day."""
+        """Return the codes of the units that were members on the day of the meeting."""
         return self.units
 
 
 def _of(cluster: str | None) -> str:
+    """Return the Vietnamese phrase " of <cluster>", or "" if there is no cluster."""
     return f" của {cluster}" if cluster else ""
 
 
 def _by(document: DocumentRef | None) -> str:
+    """Return the Vietnamese phrase ", according to <document>", or "" if there is no document."""
     return f", theo {document.printed}" if document else ""

@@ -1,14 +1,16 @@
-"""Meeting (kỳ họp, hội nghị): a session of a cluster or of the council, and who came to it.
+"""The aggregate for a meeting (kỳ họp, hội nghị) of a cluster or of the council.
 
     MeetingProposed* -> (CouncilConcurrenceGiven | ConcurrenceWithheld)*    before (A.II.3.N-3)
       -> MeetingHeld                                with attendance and quorum (A.I.3)
       -> AttendanceDetailed*, AbsenceExplained*, ContentRecorded*
     MeetingArranged* at any time: the host and the guests (A.II.3.2.c-2, A.II.3.N-2)
 
-A meeting may be proposed again for another day, or be held without a proposal: late or missing
-agreement of the council is a finding, not an obstacle. A meeting without quorum is recorded too;
-decisions that need the quorum are refused. A meeting is held once. Stream:
-`meeting/<season>/<code>`.
+The ledger records meetings as they happened, even irregular ones. A meeting may be proposed again
+for another date, or be held without a proposal. If the council's agreement is late or missing, that
+is reported as a finding but blocks nothing. A meeting without a quorum is recorded too, but
+decisions that need the quorum are refused. A meeting is held only once.
+
+Stream: `meeting/<season>/<code>`.
 """
 
 from collections.abc import Sequence
@@ -59,7 +61,7 @@ GUESTS = clause_about("meeting.guests")
 
 
 class Attendance(NamedTuple):
-    """Who was to come, and who came: codes of units, or of persons in a session of the council."""
+    """A meeting's roster and attendees: unit codes, or person codes for a council meeting."""
 
     members: Sequence[str]
     present: Sequence[str]
@@ -71,7 +73,7 @@ class Attendance(NamedTuple):
 
 
 class Delegates(NamedTuple):
-    """Who came from a unit, if anyone, and whether the recorder says they were the right people."""
+    """The roles that attended for a unit, and whether they were judged to be the right people."""
 
     unit: str
     came: Sequence[Part] = ()
@@ -80,7 +82,7 @@ class Delegates(NamedTuple):
 
 @dataclass(frozen=True, kw_only=True)
 class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc họp {1}, năm {0}"):
-    """The meeting as proposed, agreed to, and held."""
+    """The state of one meeting: its proposal, the council's agreement, and its attendance."""
 
     kind: MeetingKind | None = None
     cluster: str | None = None
@@ -101,7 +103,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
 
     @property
     def absent(self) -> set[str]:
-        """Return the members that did not come; there are none before it is held."""
+        """Return the members that did not attend. Empty until the meeting is held."""
         return {*self.members} - {*self.present}
 
     def propose(
@@ -113,7 +115,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         content: str | None = None,
         document: DocumentRef | None = None,
     ) -> MeetingProposed:
-        """Report a meeting's content and day to the council; do so again if the day changes."""
+        """Propose a meeting's agenda and date to the council. Call again if the date changes.
+
+        Raises Refused if the cluster is missing for a cluster's meeting, or if the kind or cluster
+        differs from what was recorded earlier.
+        """
         self._same(kind, cluster, CONCURRENCE)
         return MeetingProposed(
             kind=kind, cluster=cluster, on_day=on_day, document=document, content=content
@@ -122,7 +128,10 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     def concur(
         self, *, on_day: date, content: str | None = None, document: DocumentRef | None = None
     ) -> CouncilConcurrenceGiven:
-        """Agree, as the council, to a proposed meeting's content and to a day."""
+        """Record the council's agreement to a proposed meeting's agenda and to the date `on_day`.
+
+        Raises WrongStage if the meeting was not proposed.
+        """
         if self.proposed_for is None:
             raise WrongStage(
                 "chưa có báo cáo về nội dung, thời gian cuộc họp để Hội đồng thống nhất",
@@ -139,7 +148,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         on_day: date | None = None,
         document: DocumentRef | None = None,
     ) -> ConcurrenceWithheld:
-        """Withhold the council's agreement to a meeting as proposed, or ask for changes."""
+        """Record that the council rejects a meeting as proposed, or asks for changes.
+
+        `on_day` is the date that it asks for instead, if any. Raises WrongStage if the meeting was
+        not proposed, and Unjustified if the reason is missing.
+        """
         if self.proposed_for is None:
             raise WrongStage(
                 "chưa có báo cáo về nội dung, thời gian cuộc họp để Hội đồng cho ý kiến",
@@ -167,7 +180,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         guests: Sequence[str] = (),
         document: DocumentRef | None = None,
     ) -> MeetingArranged:
-        """Name the unit that hosts the meeting, and who is invited in addition to the members."""
+        """Name the unit that hosts the meeting, and the guests invited besides the members.
+
+        Raises WrongStage if the meeting was neither proposed nor held. Raises Refused if there is
+        neither a host nor a guest, or if a host is named for a meeting without a cluster.
+        """
         if self.kind is None:
             raise WrongStage(
                 "cuộc họp chưa được báo cáo hay ghi nhận",
@@ -201,10 +218,15 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         appointment: DocumentRef | None = None,
         assumed: Sequence[NotInMinutes] = (),
     ) -> MeetingHeld:
-        """Record a meeting with its attendance; members of its day count for the quorum (A.I.3).
+        """Record that the meeting was held, who attended, and whether it had a quorum (A.I.3).
 
-        The three conferences of a year are those of A.II.3.1, A.II.3.2 and A.II.3.3.
-        Where a member is absent, somebody has stated the attendance, so it is not `assumed`.
+        The quorum is the fraction `quorum_of` of the members on that day. The year's three
+        conferences are defined in A.II.3.1, A.II.3.2 and A.II.3.3. `assumed` names what the minutes
+        do not state. If any member is absent, somebody must have stated the attendance, so it is
+        not marked as assumed.
+
+        Raises WrongStage if the meeting was already held, and Refused if the details are
+        inconsistent.
         """
         self._same(kind, cluster, kind.clause)
         if self.held_on is not None:
@@ -255,7 +277,12 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         document: DocumentRef | None = None,
         rules: Regulation | None = None,
     ) -> AttendanceDetailed:
-        """Record who came from each unit; who else should have come is computed from the clause."""
+        """Record each unit's delegates at a past meeting, and compute the required roles missing.
+
+        `head` is the unit that heads the cluster. Raises WrongStage if the meeting was not held.
+        Raises Refused if it has no cluster, a unit is repeated or contradicts the recorded
+        attendance, or `right` is missing for a unit that attended.
+        """
         kind, cluster, held_on = self._was_held(PARTICIPATION)
         under = DELEGATES.get(kind.value, PARTICIPATION)
         faults = Faults()
@@ -295,7 +322,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     def explain_absence(
         self, unit: str, *, reason: str | None, document: DocumentRef | None = None
     ) -> AbsenceExplained:
-        """Record why a member did not come (A.II.2.3.d)."""
+        """Record why a member unit missed its cluster's meeting (A.II.2.3.d).
+
+        Raises WrongStage if the meeting was not held. Raises Refused if the unit was not a member,
+        is recorded as present, or gives no reason.
+        """
         kind, cluster, held_on = self._was_held(PARTICIPATION)
         faults, member = Faults(PARTICIPATION), unit in self.members
         faults.check(member, f"đơn vị {unit} không phải là thành viên ngày họp", field="unit")
@@ -319,7 +350,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         content: str | None,
         document: DocumentRef | None = None,
     ) -> ContentRecorded:
-        """Record the items and the results of the meeting (A.II.3.1.b, A.II.3.2.b, A.II.3.3.b)."""
+        """Record the agenda items that the meeting discussed, and its results.
+
+        See A.II.3.1.b, A.II.3.2.b and A.II.3.3.b. Raises WrongStage if the meeting was not held,
+        and Refused if neither `content` nor `document` gives the results.
+        """
         kind = self.kind
         under = kind and CONTENTS.get(kind.value, kind.clause)
         if kind is None or self.held_on is None:
@@ -345,7 +380,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         )
 
     def _was_held(self, under: str) -> tuple[MeetingKind, str, date]:
-        """Return kind, cluster and day of a cluster's meeting. Refused: it was not held."""
+        """Return the kind, cluster and date of a cluster's meeting that has been held.
+
+        Raises WrongStage if it was not held, and Refused if it has no cluster. `under` is the
+        clause that the error cites.
+        """
         if self.kind is None or self.held_on is None:
             raise WrongStage(
                 "cuộc họp chưa được ghi nhận đã họp", under=under, first_act="meeting.hold"
@@ -355,17 +394,26 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         return self.kind, self.cluster, self.held_on
 
     def _as_in_minutes(self, unit: str, came: Sequence[Part], under: str) -> None:
+        """Raise Refused unless `unit` was a member and its delegates match the minutes.
+
+        The delegates, `came`, must be empty exactly when the unit is recorded as absent.
+        """
         if unit not in self.members:
             raise Refused(f"đơn vị {unit} không phải là thành viên ngày họp", under=under)
         if bool(came) != (unit in self.present):
             raise Refused(self._in_minutes(unit), under=under)
 
     def _in_minutes(self, unit: str) -> str:
+        """Return a Vietnamese error message stating what the minutes say of a unit's presence."""
         if self.attendance_assumed:
             return f"{NO_ATTENDANCE}; hãy sửa sai cuộc họp để ghi đơn vị {unit} vắng"
         return f"biên bản ghi đơn vị {unit} {'có' if unit in self.present else 'không'} dự họp"
 
     def _same(self, kind: MeetingKind, cluster: str | None, under: str) -> None:
+        """Raise Refused unless `kind` and `cluster` match what is already recorded, if anything.
+
+        Every kind of meeting except the council's must also name a cluster.
+        """
         if cluster is None and kind is not MeetingKind.COUNCIL:
             raise Refused(f"{kind.viet} phải ghi cụm, khối thi đua", under=under, field="cluster")
         if self.kind is not None and (self.kind, self.cluster) != (kind, cluster):
@@ -376,7 +424,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             )
 
     def after(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one case per event
-        """Return the meeting after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case MeetingProposed() as e:
                 return replace(self, kind=e.kind, cluster=e.cluster, proposed_for=e.on_day)
@@ -412,7 +460,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
 
 
 def _one_place_each(attendance: Attendance) -> None:
-    """Refuse an attendance without members, or with someone twice, or both present and absent."""
+    """Raise Refused if a meeting's attendance is inconsistent.
+
+    The roster must not be empty, and no list may repeat a code. Only absent members may send
+    written opinions. The chair must be present, and so must a secretary who is a member.
+    """
     members, came, chair, in_writing, _, secretary, _ = attendance
     if not members:
         raise Refused("danh sách thành viên ngày họp để trống", under=COLLECTIVE, field="members")
@@ -442,4 +494,5 @@ def _one_place_each(attendance: Attendance) -> None:
 
 
 def _of(cluster: str | None) -> str:
+    """Return the Vietnamese phrase " of <cluster>", or "" if there is no cluster."""
     return f" của {cluster}" if cluster else ""

@@ -1,4 +1,4 @@
-"""Terms of meetings: the codes of their events and requests, and what each field is called."""
+"""Codes and field types, with their labels, shared by the events and commands of a meeting."""
 
 from enum import StrEnum
 from typing import Annotated, Literal
@@ -30,12 +30,12 @@ class MeetingKind(StrEnum):
 
     @property
     def viet(self) -> str:
-        """Return the name of the kind."""
+        """Return the Vietnamese name of this kind of meeting."""
         return _KINDS[self][0]
 
     @property
     def gathering(self) -> str:
-        """Return the name as a noun, for a sentence that says where something happened.
+        """Return the Vietnamese name as a noun, for phrases such as "at the preparatory meeting".
 
         >>> MeetingKind.PREPARATORY.gathering, MeetingKind.MIDYEAR.gathering
         ('cuộc họp trừ bị', 'hội nghị sơ kết')
@@ -44,7 +44,7 @@ class MeetingKind(StrEnum):
 
     @property
     def clause(self) -> str:
-        """Return the clause under which it is held."""
+        """Return the clause of the regulation that governs this kind of meeting."""
         return _KINDS[self][1]
 
 
@@ -173,12 +173,14 @@ ItemsTreated = Annotated[
 
 
 def member_code(number: int) -> str:
-    """Return the code that pages give to a person who sits in the council; it says nothing."""
+    """Return the code that web pages assign to a council member. It reveals nothing about them."""
     return f"TVHD-{number:02d}"
 
 
 def member_called(code: str) -> str | None:
-    """Return what such a code is called for those who may not see names; None for other codes.
+    """Return an anonymous Vietnamese label for a council member, for users who may not see names.
+
+    Returns None if `code` does not have the form that `member_code` produces.
 
     >>> member_called(member_code(3)), member_called("PA")
     ('Thành viên số 3', None)
