@@ -1,4 +1,4 @@
-"""Terms (từ dùng chung): fields that many events and acts share, each with its words.
+"""Field types that many events and commands share (từ dùng chung), with their labels and help text.
 
 A field that is used in one place only is declared there, as described in `ledger.kernel.fields`.
 """
@@ -60,12 +60,12 @@ MeetingCode = Annotated[
 NewCode = Annotated[
     Code, Called("Mã", "Mã mới, chưa dùng ở đâu; viết liền, không dấu.", "MOI-01"), NEW_CODE
 ]
-"""The code that an act gives to what it creates."""
+"""The code that a command assigns to the entity it creates."""
 MeetingNamed = Annotated[Text, Called("Cuộc họp"), STREAM]
 CriteriaNamed = Annotated[Text, Called("Bộ tiêu chí"), STREAM]
 DisputeNamed = Annotated[Text, Called("Ý kiến khác nhau"), STREAM]
 BatchNamed = Annotated[Text, Called("Đợt văn bản phê bình, nhắc nhở"), STREAM]
-"""Other streams, as events name them."""
+"""The four `...Named` types hold the id of another stream that an event refers to."""
 
 Name = Annotated[OneLine, Called("Tên", "Tên đầy đủ, như trong văn bản.", "Trường Tiểu học Mẫu")]
 NameBefore = Annotated[OneLine, Called("Tên cũ")]
@@ -177,7 +177,7 @@ BecauseOf = Annotated[
     Link("đánh dấu xem xét lại do sự kiện số {}"),
 ]
 NotifiedOf = Annotated[Position, Called("Theo sự kiện")]
-"""The event of whose content the addressees were notified."""
+"""The position of the event that the addressees were notified about."""
 
 CouncilOrDistrict = Literal["COUNCIL", "DISTRICT"]
 COUNCIL_OR_DISTRICT: dict[CouncilOrDistrict, str] = {
@@ -206,17 +206,20 @@ SCORECARD_STAGES = {
     "VERIFIED": "đã thẩm định",
     "CLOSED": "đã đóng",
 }
-"""How far a scorecard has come, as people say it."""
+"""The Vietnamese display name of each scorecard stage."""
 
 Conflict = Literal["OWN_UNIT"]
 name_codes(Conflict, {"OWN_UNIT": "người quyết định thuộc chính đơn vị"})
 Conflicted = Annotated[Conflict | None, Called("Xung đột lợi ích")]
 """OWN_UNIT if someone acts on a matter of their own unit; accepted, but always shown (R-12)."""
 FromMinutes = Annotated[Literal[True] | None, Called("Theo biên bản cuộc họp")]
-"""A meeting did it that the ledger has no record of, because the regulation has no such meeting."""
+"""True if done by a meeting that the ledger omits, because the regulation does not define it."""
 Assumed = Annotated[
     tuple[str, ...] | None,
     Called("Văn bản không ghi", "Các mục mà văn bản không ghi, nên sổ tạm lấy.", ["on"]),
     FOR_PROGRAMS,
 ]
-"""The fields whose values no paper states; `on` is the event's day. Never empty."""
+"""Fields whose values were assumed because no source document states them.
+
+`on` means the event's effective date. The tuple is never empty.
+"""

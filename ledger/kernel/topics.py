@@ -1,7 +1,7 @@
-"""Topics (nội dung quy định): what a rule is about, and the regulation's clause for it.
+"""Stable names for the subjects of rules (nội dung quy định), whose clause numbers can vary.
 
-Acts, events and rules name a topic in the code, such as `score.review`. The table in `topics.toml`
-gives its clause in the shipped regulations, and `Regulation.cite` that in any other.
+Commands, events and rules refer to a topic, such as `score.review`. `topics.toml` maps it to a
+clause of the built-in regulations, and `Regulation.cite` to a clause of any other regulation.
 """
 
 import tomllib
@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 
 class Topic(NamedTuple):
-    """The subject of a clause."""
+    """The subject of a rule: its clause id in the built-in regulations, and a description."""
 
     clause: str
     says: str
@@ -19,7 +19,7 @@ class Topic(NamedTuple):
 
 @cache
 def topics() -> dict[str, Topic]:
-    """Return every topic by its name."""
+    """Load all topics from `topics.toml`, keyed by dotted name such as `score.review`."""
     parts = tomllib.loads(files(__package__).joinpath("topics.toml").read_text("utf-8"))
     return {
         f"{part}.{name}": Topic(**topic) for part, of in parts.items() for name, topic in of.items()
@@ -27,9 +27,9 @@ def topics() -> dict[str, Topic]:
 
 
 class ClauseAbout(str):  # noqa: SLOT000 — a subclass of str cannot have slots with content
-    """The id of a clause in the shipped regulations, which remembers its topic.
+    """A clause id of the built-in regulations that also carries the name of its topic.
 
-    Pydantic models and format strings keep only the id, so call `Regulation.cite` before them.
+    Pydantic models and format strings drop the topic, so call `Regulation.cite` before using them.
     """
 
     topic: str
@@ -37,7 +37,7 @@ class ClauseAbout(str):  # noqa: SLOT000 — a subclass of str cannot have slots
 
 @cache
 def clause_about(topic: str) -> str:
-    """Return the clause for a topic. KeyError: there is no such topic.
+    """Return a topic's clause id in the built-in regulations. Raises KeyError if it is unknown.
 
     >>> clause_about("score.review"), clause_about("conduct.exclude")
     ('B.II.2', 'B.III.1.2-5+2')

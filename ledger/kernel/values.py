@@ -27,12 +27,12 @@ from ledger.kernel.refusals import Invalid
 _ZERO = Decimal("0.00")
 _CENT = Decimal("0.01")
 SCALE = Decimal("1000.00")
-"""The scale of the shipped regulations, and so of every scorecard that names no other."""
+"""The maximum total under the built-in regulations, and the default for a scorecard."""
 MOST_POINTS = Decimal("9999.99")
-"""The most that any figure can be, on whatever scale; the read models have room for no more."""
+"""The upper limit of any points value, on any scale. The read models' columns hold no more."""
 
 VIETNAM = ZoneInfo("Asia/Ho_Chi_Minh")
-"""The time zone of all times in the guidance."""
+"""The time zone of all times in the official guidance."""
 
 TEXT_LENGTH = 4_000
 """The longest free text, in characters; longer texts belong in an attached document."""
@@ -59,7 +59,7 @@ _INVISIBLE = re.compile(r"[\u061c\u200b-\u200f\u2060\ufeff]")
 """Invisible characters without meaning, which often come with pasted text; they are removed."""
 
 
-# Pydantic builds records under one lock. A rebuild forks, and must not inherit it from a thread.
+# Pydantic builds models under a lock. A forked rebuild worker must not inherit that lock held.
 if _building := getattr(pydantic.main, "_rebuild_lock", None):
     os.register_at_fork(
         before=_building.acquire,
@@ -69,20 +69,20 @@ if _building := getattr(pydantic.main, "_rebuild_lock", None):
 
 
 class Value(BaseModel):
-    """An immutable record that refuses unknown fields."""
+    """An immutable model that rejects unknown fields."""
 
     model_config = ConfigDict(
         frozen=True,
         extra="forbid",
         ser_json_inf_nan="strings",
-        defer_build=True,  # a command uses few of the many hundred records
+        defer_build=True,  # one run uses only a few of the hundreds of models
     )
 
     @classmethod
     def __get_pydantic_json_schema__(
         cls, schema: CoreSchema, handler: GetJsonSchemaHandler
     ) -> dict[str, Any]:
-        """Return the schema with the words of its fields and the names of their codes."""
+        """Return the JSON schema, adding field labels and the meaning of each enumerated code."""
         described = handler(schema)
         properties = handler.resolve_ref_schema(described).get("properties", {})
         describe_fields(cls, properties)
@@ -96,10 +96,11 @@ class Value(BaseModel):
 def _by_source(
     handler: GetCoreSchemaHandler, stored: CoreSchema, checked: CoreSchema
 ) -> CoreSchema:
-    """Return a schema that trusts JSON only in a field of a record.
+    """Return a pydantic schema that uses `stored` for JSON input and `checked` for Python input.
 
-    A bare value is never stored. It may be a route's parameter, which FastAPI reads with
-    `validate_strings`; pydantic treats that as JSON.
+    JSON is trusted only in a model's field. A value outside a model is never stored, and always
+    uses `checked`: it may be a route parameter, which FastAPI reads with `validate_strings`, and
+    pydantic treats that as JSON.
     """
     if handler.field_name is None:
         return checked
@@ -107,7 +108,7 @@ def _by_source(
 
 
 class _From:
-    """Makes a type use `judged` for Python values, and only check the type for canonical JSON."""
+    """An annotation that parses Python input with `judged`, and only type-checks stored JSON."""
 
     def __init__(
         self, judged: Callable[[Any], Any], typed: CoreSchema, example: dict[str, Any]
@@ -132,7 +133,7 @@ class _From:
 
 
 class _Judged:
-    """Does the same, but validates values from Python after converting them to the type."""
+    """An annotation that converts input to its type, then validates it unless it is stored JSON."""
 
     def __init__(self, judge: Callable[[Any], Any]) -> None:
         self._judge = judge
@@ -146,18 +147,18 @@ class _Judged:
 
 
 class WholeNumber(int):
-    """A whole number as written in JSON.
+    """An integer that was parsed from a JSON number.
 
-    For positions and counts, never for points, which are text there.
+    It is valid for positions and counts, but never for points, which must be JSON strings.
     """
 
 
 def points(given: object) -> Decimal:
-    """Return points with exactly two decimals.
+    """Validate a points value and return it as a Decimal with exactly two decimal places.
 
-    Accepts Decimal, int and text of ASCII digits with a dot and at most two decimals, up to
-    `MOST_POINTS` either way, or with a comma if it can only be a decimal comma. Floats are refused
-    because they are inexact; more decimals are refused and never rounded.
+    Accepts a Decimal, an int or a string of ASCII digits, within ±`MOST_POINTS`. The decimal
+    separator is a dot, or a comma if that is unambiguous. Raises Invalid for anything else,
+    including floats, which are inexact, and extra decimal places, which are never rounded.
 
     >>> points("900.5"), points(0), points("380,5"), points("1.000,00")
     (Decimal('900.50'), Decimal('0.00'), Decimal('380.50'), Decimal('1000.00'))
@@ -166,7 +167,7 @@ def points(given: object) -> Decimal:
     ledger.kernel.refusals.Invalid: điểm «899.995» có quá hai chữ số thập phân
     """
     if isinstance(given, Decimal) and given.same_quantum(_CENT) and abs(given) <= MOST_POINTS:
-        return given + _ZERO  # the form that the ledger computes: most points of a large act
+        return given + _ZERO  # fast path for points that the ledger computed itself
     if isinstance(given, bool | WholeNumber) or not isinstance(given, str | int | Decimal):
         raise Invalid('điểm phải là chuỗi số như "12.50"')
     text = with_point(str(given))
@@ -181,7 +182,7 @@ def points(given: object) -> Decimal:
 
 
 def with_point(written: str) -> str:
-    """Return a number with a hyphen for its minus sign, and a point for a sure decimal comma.
+    """Normalise a number's minus sign to a hyphen, and an unambiguous decimal comma to a dot.
 
     >>> with_point("1.000,50"), with_point("380,5"), with_point("380,500")
     ('1000.50', '380.5', '380,500')
@@ -194,9 +195,10 @@ def with_point(written: str) -> str:
 
 
 def typed_points(written: str) -> str:
-    """Return a form's points as programs write them; the inverse of `viet` and `viet_whole`.
+    """Convert points typed in Vietnamese format to a plain decimal string.
 
-    Points have at most two decimals, so a dot before three digits separates thousands.
+    This is the inverse of `viet` and `viet_whole`. Points have at most two decimals, so a dot
+    before three digits separates thousands.
 
     >>> typed_points("1.000"), typed_points("− 2,5"), typed_points("0.125")
     ('1000', '-2.5', '0.125')
@@ -206,9 +208,9 @@ def typed_points(written: str) -> str:
 
 
 def text(given: object) -> str:
-    """Return text in NFC without invisible characters and surrounding spaces.
+    """Normalise free text to Unicode NFC, without invisible characters or surrounding spaces.
 
-    Control characters and empty text are refused.
+    Raises Invalid if it is not a string, is empty or too long, or has control characters.
     """
     if not isinstance(given, str):
         raise Invalid("cần một chuỗi chữ")
@@ -226,7 +228,9 @@ def text(given: object) -> str:
 
 
 def line(given: object) -> str:
-    r"""Return a text of one line, such as a name. More lines would forge some in mail and terminal.
+    r"""Validate and normalise a single-line text, such as a name.
+
+    Raises Invalid on a line break or tab, which could forge lines in email or terminal output.
 
     >>> line("Phường A\nPhường B")
     Traceback (most recent call last):
@@ -239,7 +243,7 @@ def line(given: object) -> str:
 
 
 def on_one_line(given: str) -> str:
-    r"""Return a text with a space in the place of line feeds and tabs.
+    r"""Replace each run of line feeds and tabs with a single space.
 
     >>> on_one_line("Cụm 1 \n\t(khu vực Bắc)")
     'Cụm 1 (khu vực Bắc)'
@@ -248,7 +252,7 @@ def on_one_line(given: str) -> str:
 
 
 def is_code(given: str) -> bool:
-    """Tell whether a text has the form of a code, without spaces or accents.
+    """Return whether a string is a valid identifier code, which has no spaces or accents.
 
     >>> is_code("TTT"), is_code("Thanh tra quận")
     (True, False)
@@ -257,9 +261,10 @@ def is_code(given: str) -> bool:
 
 
 def code(given: object) -> str:
-    """Return an opaque code: 1 to 64 of A–Z, a–z, 0–9, dot, dash, underscore.
+    """Validate an identifier code and return it. Raises Invalid if it is malformed.
 
-    The first a letter or digit.
+    A code has 1 to 64 ASCII letters, digits, dots, dashes or underscores, and starts with a letter
+    or digit.
     """
     if not isinstance(given, str) or not _CODE.fullmatch(given):
         raise Invalid(
@@ -270,7 +275,7 @@ def code(given: object) -> str:
 
 
 def day(given: date) -> date:
-    """Return a date between 2000 and 2100; any other must be a typing error."""
+    """Return the date, or raise a validation error if it is outside 2000–2100 and so a typo."""
     if not 2000 <= given.year <= 2100:  # noqa: PLR2004 — the two years are the rule itself
         raise PydanticCustomError(
             "invalid", "{says}", {"says": f"ngày {given.isoformat()} nằm ngoài các năm 2000–2100"}
@@ -290,21 +295,21 @@ PointsLeftOut = Annotated[
 Text = Annotated[str, _From(text, core_schema.str_schema(), _TEXT_SCHEMA)]
 _STORED_LINE = core_schema.no_info_after_validator_function(on_one_line, core_schema.str_schema())
 OneLine = Annotated[str, _From(line, _STORED_LINE, _TEXT_SCHEMA)]
-"""A name. One that was stored with several lines is read as one line; its bytes stay."""
+"""A single-line text, such as a name. Stored line breaks become spaces on reading only."""
 Code = Annotated[str, _From(code, core_schema.str_schema(), _CODE_SCHEMA)]
 Day = Annotated[date, _Judged(day)]
 
 
 class DayMark:
-    """Says which dates a request may contain; every date of an act has one of the two marks."""
+    """An annotation for whether a date may be in the future. Every command date has one."""
 
     def __init__(self, *, may_lie_ahead: bool) -> None:
-        """Take whether the date may be in the future."""
+        """Store whether the date may be in the future."""
         self.may_lie_ahead = may_lie_ahead
 
 
 PastDay = Annotated[Day, DayMark(may_lie_ahead=False)]
-"""The date of something that has happened; acts refuse one in the future."""
+"""The date of something that has happened. Commands reject a future date."""
 EffectiveDay = Annotated[Day, DayMark(may_lie_ahead=True)]
 """The first or last date of an effect, a deadline or a plan; it may be in the future."""
 Position = Annotated[int, Field(ge=1), EVENT]
@@ -312,7 +317,7 @@ Position = Annotated[int, Field(ge=1), EVENT]
 
 
 def position_written(text: str) -> int | None:
-    """Return the position in a text of ASCII digits; None if it has other characters.
+    """Parse a journal position. Return None if it is not ASCII digits, or is too large to store.
 
     >>> position_written("125"), position_written("9" * 5_000), position_written("x")
     (125, None, None)
@@ -333,7 +338,7 @@ class _KeptFile:
 
 
 KEPT_FILE = _KeptFile()
-"""Acts are refused if they name a file that is not stored."""
+"""A command is rejected if a field with this annotation refers to a file that is not stored."""
 
 
 Sha256 = Annotated[str, Field(pattern="^[0-9a-f]{64}$")]
@@ -341,11 +346,11 @@ _DIGEST = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
 
 
 class DocumentRef(Value):
-    """A document (văn bản) that an act is based on, as it is printed.
+    """A reference to the official document (văn bản) that a command is based on.
 
     Document numbers have no single pattern (NĐ 30/2020, 05-HD/VPTW), so they are not validated.
-    `file` is the signed document, which the ledger stores; `sha256` is the hash of the unsigned
-    original, which it need not store.
+    `file` is the hash of the signed document, which the ledger stores; `sha256` is the hash of the
+    unsigned original, which it need not store.
     """
 
     printed: Annotated[
@@ -385,9 +390,9 @@ class DocumentRef(Value):
     ] = None
 
     def key(self) -> tuple[str, str, str, int] | None:
-        """Return issuer, symbol, number and year in normalised form; None if one is missing.
+        """Return the normalised (issuer, symbol, number, year), or None if any is missing.
 
-        Together they are unique (NĐ 30/2020 Đ.15.1).
+        Together they identify a document uniquely (NĐ 30/2020 Đ.15.1).
 
         >>> DocumentRef(printed="05/UBND-VP", number="05", symbol="UBND-VP",
         ...     issuer="Ủy ban nhân dân quận", date="2024-11-05").key()
@@ -406,22 +411,26 @@ TYPED_DAY = re.compile(
     r"(?:ngày\s*)?([0-9]{1,2})\s*(?:[/.-]|tháng)\s*([0-9]{1,2})\s*(?:[/.-]|năm)\s*([0-9]{4})",
     re.IGNORECASE,
 )
-"""A day in a form's field, as pages or papers print it: day, month, year."""
+"""A date typed into a form the way pages and documents print it: day, month, year."""
 PRINTED_SUBJECT = re.compile(r"\b(?:về việc|v/v)\b.+", re.IGNORECASE)
-"""The subject in a document's title; it may name other documents and days."""
+"""The subject part of a document's title ("về việc ..."). It may cite other documents and dates."""
 _PRINTED_NUMBER = re.compile(
     r"(?<![\w/.-])(?P<number>\d+[a-z]?)[/-](?P<symbol>(?:\d{4}/)?[A-ZĐ]\w*(?:[/&.-]\w+)*)"
 )
 
 
 def printed_number(title: str) -> dict[str, str]:
-    """Return `number` and `symbol` in a document's title, if one pair stands before the subject."""
+    """Extract a document's `number` and `symbol` from its title, as in "77/QĐ-UBND".
+
+    The title's subject part ("về việc ...") is ignored. Returns an empty dict unless exactly one
+    such pair is found.
+    """
     numbers = [*_PRINTED_NUMBER.finditer(PRINTED_SUBJECT.sub("", title))]
     return numbers[0].groupdict() if len(numbers) == 1 else {}
 
 
 def numbers_cited(text: str) -> list[str]:
-    """Return the numbers of the documents that a text names.
+    """Return the document numbers cited in a text, normalised as "number/SYMBOL".
 
     >>> numbers_cited("Trừ 5 điểm: Công văn 04/UBND-VP ngày 18/9/2026 và số 7/TB")
     ['4/UBND-VP', '7/TB']
@@ -431,7 +440,9 @@ def numbers_cited(text: str) -> list[str]:
 
 
 def printed_day(title: str) -> date | None:
-    """Return the day in a document's title, if exactly one stands before the subject.
+    """Extract a document's date from its title, or return None unless there is exactly one.
+
+    The title's subject part ("về việc ...") is ignored.
 
     >>> printed_day("Báo cáo ngày 2 tháng 12 năm 2024 về việc hội thi ngày 01/11/2024")
     datetime.date(2024, 12, 2)
@@ -444,17 +455,17 @@ def printed_day(title: str) -> date | None:
 
 
 def total(lines: Iterable[Decimal]) -> Decimal:
-    """Return the exact sum, limited to the shipped scale."""
+    """Return the sum of points, clamped between 0 and the default maximum, `SCALE`."""
     return min(max(sum(lines, _ZERO), _ZERO), SCALE)
 
 
-@lru_cache(maxsize=1024)  # few issuers and symbols name all documents
+@lru_cache(maxsize=1024)  # most documents share a few issuers and symbols
 def _plain(issuer: str, symbol: str) -> tuple[str, str]:
     return fold_marks(issuer), fold_marks(symbol)
 
 
 def fold_marks(given: str) -> str:
-    """Return text for searching: without accents, đ as d, in lower case.
+    """Normalise text for searching: remove accents, replace đ with d, and use lower case.
 
     >>> fold_marks("Ủy ban Đống Đa")
     'uy ban dong da'
@@ -468,7 +479,7 @@ _THOUSAND = len("1000.00")
 
 
 def counted(number: int) -> str:
-    """Return a whole number with dots between the thousands.
+    """Format an integer the Vietnamese way, with dots between the thousands.
 
     >>> counted(1509)
     '1.509'
@@ -491,12 +502,12 @@ def viet(number: Decimal | None) -> str:
 
 
 def viet_whole(points: Decimal | None) -> str:
-    """Return points without decimals that are noughts."""
+    """Format points in Vietnamese style, omitting the decimals if they are ",00"."""
     return viet(points).removesuffix(",00")
 
 
 def viet_count(count: int) -> str:
-    """Return a count as in a sentence: in words up to ten.
+    """Format a count for a Vietnamese sentence: as a word up to ten, then as digits.
 
     >>> viet_count(6), viet_count(12)
     ('sáu', '12')
@@ -506,12 +517,12 @@ def viet_count(count: int) -> str:
 
 
 def viet_day(given: date) -> str:
-    """Return a date as in official documents: 05/02/2025."""
+    """Format a date as in official documents: DD/MM/YYYY."""
     return f"{given.day:02d}/{given.month:02d}/{given.year}"
 
 
 def viet_clause(clause: str) -> str:
-    """Return a clause's id as people write it; one without dashes is unchanged.
+    """Spell out a regulation's clause id in Vietnamese. An id without a dash is unchanged.
 
     >>> viet_clause("B.III.1.2-5+2"), viet_clause("B.II.2")
     ('mục B.III.1.2, gạch đầu dòng thứ 5, dấu cộng thứ 2', 'B.II.2')
@@ -537,7 +548,7 @@ def end_of_day(day: date) -> datetime:
 
 
 def viet_moment(at: datetime) -> str:
-    """Return an instant in Vietnam's time, as text.
+    """Format a timestamp as Vietnamese text, in Vietnam's time zone.
 
     >>> from datetime import UTC
     >>> viet_moment(datetime(2024, 12, 20, 3, 4, 5, tzinfo=UTC))

@@ -1,1 +1,1 @@
-"""The transparency log of the journal: events become entries of a tree that witnesses cosign."""
+"""The journal's transparency log: events are leaves of a Merkle tree that witnesses cosign."""

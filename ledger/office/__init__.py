@@ -1,1 +1,1 @@
-"""What an office works with beside the journal: forms, lists of units, files, cases, keys."""
+"""An office's working tools around the journal: forms, unit lists, files, cases and keys."""

@@ -1,4 +1,4 @@
-"""Read model of awards: nominated, proposed, decided, cancelled, with the steps between."""
+"""Read model of each award's progress: nomination, proposal, decision and cancellation."""
 
 from collections.abc import Mapping
 from datetime import date
@@ -56,12 +56,12 @@ _COLUMNS = AWARD.names[AWARD.key : -1]
 
 
 class AwardDraft(StateDraft[Award]):
-    """A row for each level that a unit was nominated or proposed for, or that was decided.
+    """Builds one row per award level that a unit was nominated, proposed or decided for.
 
-    Ballots, publication, standards and files stand in it too; what came before a nomination or
-    proposal makes a row of its own, with the status PREPARED.
+    The row also covers ballots, publication, checks of standards and the award file. If any of
+    these precedes a nomination or proposal, it creates the row with the status PREPARED.
 
-    Without a status: whatever was recorded of it was entered in error.
+    A null status means that all of the row's events were voided.
     """
 
     kind = Award
@@ -69,12 +69,12 @@ class AwardDraft(StateDraft[Award]):
     blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(AWARD)
 
     def __init__(self, stream: str) -> None:
-        """Start without levels."""
+        """Start with no award rows."""
         super().__init__(stream)
         self.levels: dict[str, dict[str, Any]] = {}
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return the present row of every level."""
+        """Update the award rows with an event, and return the current row of every award level."""
         facts = recorded.facts
         if isinstance(facts, AwardNominated):
             self._put(facts, nominated_on=recorded.on)
@@ -128,7 +128,10 @@ class AwardDraft(StateDraft[Award]):
 
 
 def _step(facts: Any) -> dict[str, Any]:  # noqa: ANN401, PLR0911 — one return for each event
-    """Return the columns that an event on a step of the procedure sets; none for other events."""
+    """Return the award columns that an event sets, or an empty dict if it sets none.
+
+    Only intermediate events count: council ballot, check of standards, publication and award file.
+    """
     match facts:
         case AwardBallotRecorded(voters="COUNCIL"):
             return {"ballot_met": facts.met}

@@ -13,11 +13,15 @@ from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.regulation import Regulation
 
 LAYER_FIELDS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL": "council"}
-"""The field of a score or an answer that holds a layer's points, by the code of the layer."""
+"""For each layer code, the field of a `Score` or query result that holds the layer's points."""
 
 
 class Score(NamedTuple):
-    """A card's totals, and the last layer that lacks no figure with the sum of its lines."""
+    """A scorecard's total in each scoring layer.
+
+    `whole_layer` is the last layer that has points for every criterion, and `whole_sum` is the
+    uncapped sum of those points.
+    """
 
     stage: str
     own: Decimal | None
@@ -29,11 +33,11 @@ class Score(NamedTuple):
     whole_sum: Decimal | None
     position: int | None
     scale: Decimal | None = None
-    """The card's points in all."""
+    """The scorecard's maximum total. None means the default scale."""
 
     @property
     def figure(self) -> Decimal | None:
-        """Return the total of the last complete layer."""
+        """Return the total of the last fully scored layer, or None if no layer is fully scored."""
         if self.whole_sum is None or self.whole_layer is None:
             return None
         if self.scale is None:  # on the shipped scale
@@ -43,11 +47,17 @@ class Score(NamedTuple):
 
     @property
     def uncut(self) -> Decimal | None:
-        """Return the sum of the lines if the total was limited to the scale; else None."""
+        """Return the raw sum of the criteria's points if the total differs from it, else None.
+
+        They differ when the total was limited to the scorecard's scale.
+        """
         return None if self.whole_sum == self.figure else self.whole_sum
 
     def ranks_by(self, rules: Regulation) -> Decimal | None:
-        """Return the points by which a regulation ranks the unit; None: no layer is complete."""
+        """Return the points to rank the unit by: the capped total or the raw sum, as `rules` say.
+
+        Returns None if no layer is fully scored.
+        """
         return self.figure if rules.scale.ranked == "CAPPED" else self.whole_sum
 
 
@@ -57,12 +67,12 @@ NO_SCORE = Score("EMPTY", None, None, None, None, 0, None, None, None)
 
 @reckoned
 def unit_scores(read: Reckoning, season: str, units: tuple[str, ...]) -> Scores:
-    """Return the scores of those units that have a card in a season."""
+    """Return the season's scorecard totals by unit, omitting units that have no scorecard."""
     return scores_of(read.histories([Scorecard.stream_id(season, unit) for unit in units]).items())
 
 
 def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[str, Score]:
-    """Return the scores of each card that these histories give, by unit."""
+    """Fold (stream id, events) pairs of scorecards into their totals, keyed by unit code."""
     return {
         unit: score_in(row)
         for stream, history in histories
@@ -71,6 +81,6 @@ def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[st
 
 
 def score_in(row: Sequence[Any]) -> Score:
-    """Return the scores in a row of the read model, without its key."""
+    """Convert a row of the `score` table, without its key columns, to a `Score`."""
     card = SCORE.by_name(row)
     return Score(*(card["self" if name == "own" else name] for name in Score._fields))

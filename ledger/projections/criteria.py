@@ -1,4 +1,4 @@
-"""Read model of criteria sets: the criteria of every version, and the version each card is on.
+"""Read model of every version of each criteria set, and of the version that each scorecard uses.
 
 A set is named `<cluster>/<group>`, which is unique within a season.
 """
@@ -42,7 +42,10 @@ CARD_CRITERIA = Table(
     ),
     key=2,
 )
-"""`full_marks` are the criteria that do not apply to the unit and count in full, between blanks."""
+"""`full_marks` lists the criteria that do not apply to the unit and so earn full points.
+
+Each code has a space on both sides.
+"""
 
 
 def _set_of(stream: str) -> str:
@@ -50,14 +53,14 @@ def _set_of(stream: str) -> str:
 
 
 class CriterionDraft(StateDraft[CriteriaSet]):
-    """The rows of a set's versions; without a name: the version was issued by error."""
+    """Builds the rows of all versions of a criteria set. A null name marks a voided version."""
 
     kind = CriteriaSet
     tables: ClassVar[tuple[Table, ...]] = (CRITERION,)
     blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(CRITERION)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return every criterion and heading of every version."""
+        """Return a row for each criterion and heading in every version of the criteria set."""
         del recorded
         rows: dict[tuple[Any, ...], tuple[Any, ...]] = {}
         of_set = self.path[1], _set_of(self.stream)
@@ -71,16 +74,16 @@ class CriterionDraft(StateDraft[CriteriaSet]):
 
 
 class CardCriteriaDraft(RowBuilder):
-    """The version of the set on which a card was last submitted."""
+    """Builds the row with the criteria set version of a scorecard's latest self-score."""
 
     tables: ClassVar[tuple[Table, ...]] = (CARD_CRITERIA,)
 
     def submitted(self, recorded: AnyRecorded, e: SelfScoreSubmitted) -> None:
-        """Note the version, and the criteria that do not apply."""
+        """Store a self-score's criteria set version, and the criteria that do not apply."""
         full_marks = " ".join(line.criterion for line in e.lines if line.full_marks)
         rows, key = self.rows[CARD_CRITERIA.name], (self.path[1], self.path[2])
         row = [_set_of(e.criteria), e.criteria_version, f" {full_marks} "]
-        # When this row moves, the feeds deliver every earlier change of the card again.
+        # A new position here makes the feeds redeliver all of the scorecard's earlier changes.
         if rows.get(key, [])[:-1] != row:
             rows[key] = [*row, recorded.position]
 

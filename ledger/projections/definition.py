@@ -20,7 +20,7 @@ MAKES_ROWS = (
 
 @cache
 def definition(package: Path = PACKAGE) -> str:
-    """Return the fingerprint: 16 hexadecimal digits."""
+    """Return a 16-digit hex hash of the source files that the read models depend on."""
     digest = sha256()
     for file in _files(package):
         text = file.read_bytes()

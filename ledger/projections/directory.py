@@ -88,40 +88,40 @@ NAME = Table(
     (("code", "text"), ("from_day", "date"), ("name", "text"), ("position", "int8")),
     key=2,
 )
-"""Every name a unit, body or cluster ever bore, with its first day; codes are of one series."""
+"""Every name that a unit, body or cluster has had, with its start date. Their codes never clash."""
 
 
 def nothing_of(table: Table) -> Mapping[str, tuple[Any, ...]]:
-    """Return the empty content of a row whose facts are all gone."""
+    """Return a table's tombstone for `StateDraft.blank`: None for each data column."""
     return {table.name: (None,) * (len(table.columns) - table.key - 1)}
 
 
 def borne(code: str, names: Names) -> Contents:
-    """Return the rows of all names of a code."""
+    """Return the `name` table's rows for a unit, body or cluster: one per name it has had."""
     return {(code, since): (name,) for since, name in names.rows}
 
 
 class StateDraft(RowBuilder, Generic[S]):
-    """Rows computed from the state of a stream.
+    """A row builder that derives its rows from the aggregate's state after each event.
 
     The position of a row is that of the event that last changed its content.
     """
 
     kind: type[S]
     blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {}
-    """By table, the content a row keeps when nothing is left to be said under its key.
+    """For each table, the tombstone content that replaces a row which no longer exists.
 
-    Where rows are fed to others by position, one that goes would go unnoticed. The rows of other
-    tables go.
+    Feed consumers read rows by position, and would not notice a deletion. In tables without a
+    tombstone, rows are simply deleted.
     """
 
     def __init__(self, stream: str) -> None:
-        """Begin with the empty state."""
+        """Start with the aggregate's empty state."""
         super().__init__(stream)
         self.state: S = self.kind(stream=stream)
 
     def fold(self, recorded: AnyRecorded) -> None:
-        """Fold the event and compare the rows."""
+        """Apply an event to the state, and update the rows whose content has changed."""
         self.state = self.state.after(recorded)
         for table, contents in self.contents(recorded).items():
             rows = self.rows[table]
@@ -135,26 +135,29 @@ class StateDraft(RowBuilder, Generic[S]):
                     rows[key] = [*content, recorded.position]
 
     def succeed(self, before: RowBuilder, position: int) -> None:
-        """Keep an empty row in the place of a deleted one."""
+        """Take over from the builder `before` after an event was voided at `position`.
+
+        Rows that have disappeared become tombstones, in tables that define one.
+        """
         for name, blank in self.blank.items():
             for key in before.rows[name]:
                 self.rows[name].setdefault(key, [*blank, position])
         super().succeed(before, position)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return every row, by table and key, without its position, as the state now is."""
+        """Return all rows for the current state, by table and key, without the position column."""
         raise NotImplementedError(type(self).__name__)
 
 
 class SeasonDraft(StateDraft[Season]):
-    """A season's row; without days: it was opened by error."""
+    """Builds a season's row. Null dates mean that the season's opening was voided."""
 
     kind = Season
     tables: ClassVar[tuple[Table, ...]] = (SEASON,)
     blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(SEASON)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return the season with the regulation in force at its end."""
+        """Return the season's row, which names the regulation in force on its last day."""
         del recorded
         s = self.state
         last = s.regulation(s.ends_on) if s.ends_on else None
@@ -177,16 +180,16 @@ class CouncilDraft(StateDraft[Council]):
     tables: ClassVar[tuple[Table, ...]] = (COUNCIL,)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return the council."""
+        """Return the council's row, which holds its name."""
         del recorded
         return {"council": {(self.path[1],): (self.state.name,)}}
 
 
 class ClusterDraft(StateDraft[Cluster]):
-    """A cluster and its members, each membership under the event that began it.
+    """Builds the rows of a cluster and its memberships, keyed by the admitting event's position.
 
-    A membership ends with the cluster at the latest. One without days was entered in error, or
-    would have begun only after the cluster's end.
+    A membership ends with the cluster at the latest. Null dates mean that it was voided, or would
+    have begun only after the cluster's end.
     """
 
     kind = Cluster
@@ -199,7 +202,7 @@ class ClusterDraft(StateDraft[Cluster]):
         self.admitted: list[int] = []
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return the cluster and every membership it ever had."""
+        """Return the rows for the cluster, and for every membership and name that it has had."""
         c = self.state
         code = self.path[1]
         if isinstance(recorded.facts, MemberAdmitted):
@@ -223,7 +226,7 @@ class UnitDraft(StateDraft[Unit]):
     tables: ClassVar[tuple[Table, ...]] = (UNIT, NAME)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return the unit under the name it bore last."""
+        """Return the unit's row with its latest name, and a row for each name it has had."""
         del recorded
         name = self.state.names.last
         code = self.path[1]
@@ -234,13 +237,13 @@ class UnitDraft(StateDraft[Unit]):
 
 
 class BodyDraft(StateDraft[Body]):
-    """A body's row."""
+    """Builds the rows of an organisation ("body")."""
 
     kind = Body
     tables: ClassVar[tuple[Table, ...]] = (BODY, NAME)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return the body under the name it bore last."""
+        """Return the organisation's row with its latest name, and a row for each name it had."""
         del recorded
         b = self.state
         code = self.path[1]
@@ -264,7 +267,7 @@ DIRECTORY = Projection(
 
 
 class Membership(NamedTuple):
-    """A unit in a cluster by date."""
+    """The period during which a unit belongs to a cluster."""
 
     cluster: str
     unit: str
@@ -273,7 +276,7 @@ class Membership(NamedTuple):
 
 
 def memberships(connection: Connection[Any], unit: str) -> list[Membership]:
-    """Return a unit's memberships, earliest first."""
+    """Return a unit's cluster memberships from the read model, earliest first."""
     rows = connection.execute(
         "select cluster, unit, from_day, to_day from reading.member"
         " where unit = %s and from_day is not null order by from_day, cluster, admitted",
@@ -283,7 +286,11 @@ def memberships(connection: Connection[Any], unit: str) -> list[Membership]:
 
 
 def belongs_to(known: Sequence[Membership], on: date, season: Season | None) -> str | None:
-    """Return the cluster that a unit belongs to by its memberships, the earliest first."""
+    """Return the code of the cluster that a unit belongs to on a date, or None.
+
+    `known` holds the unit's memberships, earliest first. With a season, the date is clamped to the
+    season, and if no membership covers it, the last membership in that season is used.
+    """
     day = on if season is None else season.within(on)
     if now := [m for m in known if _covers(m, day, day)]:
         return now[-1].cluster
@@ -317,7 +324,10 @@ def names_borne(connection: Connection[Any]) -> dict[str, Names]:
 
 
 def all_names(connection: Connection[Any]) -> tuple[dict[str, str], dict[str, Names]]:
-    """Return the same, and all names that units, clusters and bodies ever had, by code."""
+    """Return (current names, name histories), both keyed by code, using one query.
+
+    Both cover units, clusters and organisations. Councils have only a current name.
+    """
     now: dict[str, str] = {}
     borne: dict[str, Names] = {}
     for code, since, name in connection.execute(f"{_NAMES} union all {_BORNE} order by 1, 2"):

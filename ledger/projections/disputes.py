@@ -53,9 +53,9 @@ _DAYS: dict[type, int] = {
 
 
 class DisputeDraft(StateDraft[Dispute]):
-    """A disagreement's row; its days are of the present round, but for the one it was raised on.
+    """Builds a dispute's row. All dates except `raised_on` belong to the current round.
 
-    Without a stage: it was raised by error.
+    A null stage means that the event which raised the dispute was voided.
     """
 
     kind = Dispute
@@ -69,7 +69,7 @@ class DisputeDraft(StateDraft[Dispute]):
         self.settled_by: str | None = None
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return the present row of the disagreement."""
+        """Update the dispute's dates with an event, and return its current row."""
         d = self.state
         if d.matter is None:
             return {DISPUTE.name: {}}

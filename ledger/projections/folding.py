@@ -28,9 +28,9 @@ from ledger.projections.tables import SHADOW, TableSet
 FLUSH_ROWS = 12_000
 """How many rows of a table one COPY writes."""
 FETCH = 400
-"""How many events are read at a time: few enough for the processor's cache."""
+"""How many events are fetched at a time: few enough to fit in the CPU cache."""
 SAMPLED = 1_000
-"""How many events are looked at to divide the streams into spans."""
+"""How many events are sampled to divide the streams into spans."""
 
 
 class StreamSpan(NamedTuple):
@@ -41,13 +41,13 @@ class StreamSpan(NamedTuple):
 
 
 EVERYTHING = StreamSpan("", "\U0010ffff")
-"""From before the id of every stream to after it."""
+"""The span that covers every stream id."""
 
 
 def divided(connection: Connection[TupleRow], upto: int, many: int) -> tuple[StreamSpan, ...]:
-    """Return spans with about the same number of events, which together cover all streams.
+    """Partition all stream ids into at most `many` ranges with similar numbers of events.
 
-    They divide a sample of evenly spaced positions. Few streams give fewer than `many` spans.
+    The boundaries come from a sample of the events up to position `upto`.
     """
     rows = connection.execute(
         "select originator_id from ledger.events where notification_id = any(%s) order by 1",
@@ -59,9 +59,9 @@ def divided(connection: Connection[TupleRow], upto: int, many: int) -> tuple[Str
 
 
 def estimated(connection: Connection[TupleRow], upto: int, kinds: Sequence[str]) -> int:
-    """Return about how many events up to a position streams of some kinds have, by the sample.
+    """Estimate by sampling how many events up to position `upto` are in streams of these kinds.
 
-    To count them all takes as long as folding a twentieth of them.
+    An exact count would take a twentieth as long as folding them.
     """
     sample = _sample(upto)
     row = connection.execute(
@@ -73,19 +73,19 @@ def estimated(connection: Connection[TupleRow], upto: int, kinds: Sequence[str])
 
 
 def _sample(upto: int) -> range:
-    """Return evenly spaced positions; all positions if there are few."""
+    """Return about `SAMPLED` evenly spaced positions up to `upto`, or all if there are few."""
     step = max(upto // SAMPLED, 1)
     return range(step, upto + 1, step)
 
 
 class Spans:
-    """At most 256 spans that processes take one by one: a pipe holds a byte for each not yet taken.
+    """A work queue of at most 256 stream ranges, shared by forked processes.
 
-    A process whose parent has ended takes no more of them.
+    A pipe holds one byte for each unclaimed range. A worker whose parent has exited claims no more.
     """
 
     def __init__(self, spans: Sequence[StreamSpan]) -> None:
-        """Offer all spans to the processes."""
+        """Put all the stream ranges in the queue."""
         self._spans = spans
         self._made_by = os.getpid()
         self._waiting, write_end = os.pipe()
@@ -93,12 +93,12 @@ class Spans:
         os.close(write_end)
 
     def __iter__(self) -> Iterator[StreamSpan]:
-        """Take spans until none is left."""
+        """Claim and yield stream ranges until the shared queue is empty."""
         while self._made_by in {os.getpid(), os.getppid()} and (taken := os.read(self._waiting, 1)):
             yield self._spans[taken[0]]
 
     def __enter__(self) -> Self:
-        """Begin."""
+        """Return the queue itself."""
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -107,7 +107,7 @@ class Spans:
 
 
 class Copies:
-    """Rows on their way into tables, by COPY in batches."""
+    """Buffers read-model rows and writes them to their tables in batches, using COPY."""
 
     def __init__(
         self,
@@ -115,22 +115,22 @@ class Copies:
         tables: Sequence[Table],
         place: TableSet,
     ) -> None:
-        """Take an open connection."""
+        """Create a buffer for each table. `place` selects the live or the shadow tables."""
         self._copies = {table.name: _Copy(connection, table, place) for table in tables}
 
     def add(self, table: Table, rows: Rows) -> None:
-        """Add the rows of one stream."""
+        """Buffer one stream's rows for a table, and write the buffer if it is full."""
         if rows:
             self._copies[table.name].add([[*key, *row] for key, row in rows.items()])
 
     def close(self) -> None:
-        """Write the remaining rows."""
+        """Write all rows that are still buffered."""
         for copy in self._copies.values():
             copy.flush()
 
 
 class _Copy:
-    """The rows that wait for one table. They wait as text, so their events can be freed."""
+    """One table's COPY buffer. Rows are held as text, so that their events can be freed."""
 
     def __init__(self, connection: Connection[TupleRow], table: Table, place: TableSet) -> None:
         self._connection = connection
@@ -169,9 +169,10 @@ def streams_of(
     span: StreamSpan,
     read: ReadHistories | None = None,
 ) -> Histories:
-    """Return the streams of some kinds with their events up to a position, a few at a time.
+    """Yield (stream id, events up to position `upto`) for each stream of these kinds in `span`.
 
-    The connection must be in a transaction, which the cursor lives in.
+    Events are fetched in batches by a server-side cursor, so the connection must be in a
+    transaction.
     """
     connection.execute("set local enable_sort = off; set local jit = off")
     with connection.cursor(name="streams", binary=True) as cursor:
@@ -194,7 +195,11 @@ def fold_spans(
     done: Callable[[int], None],
     read: ReadHistories | None = None,
 ) -> None:
-    """Fold spans of streams into tables; `done` is called with the number of events folded."""
+    """Run the projections over the streams in `spans`, and write the rows through `copies`.
+
+    Events after position `upto` are ignored. `done` reports progress: it receives the number of
+    events folded since its last call.
+    """
     drafts: dict[str, list[type[RowBuilder]]] = defaultdict(list)
     for projection in projections:
         for kind, draft in projection.drafts.items():
@@ -223,12 +228,12 @@ def fold_into_shadows(
     done: Callable[[int], None],
     read: ReadHistories | None = None,
 ) -> None:
-    """Fold spans of streams into the shadow tables, over two connections of its own."""
+    """Project the streams in `spans` into a rebuild's shadow tables, using two new connections."""
     with (
         connect(conninfo) as reading,
         connect(conninfo, autocommit=True) as writing,
     ):
-        # Nothing counts before the swap, whose own commit makes durable all that came before it.
+        # These rows matter only after the swap, whose commit makes earlier writes durable too.
         writing.execute("set synchronous_commit = off")
         tables = [t for p in projections for t in p.tables]
         copies = Copies(writing, tables, SHADOW)

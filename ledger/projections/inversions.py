@@ -1,7 +1,7 @@
-"""Inversions: events that set a thing after another event of a later day had set it (ADR 66).
+"""Inversions: events that overwrite a value set by an event with a later date (ADR 66).
 
-Folds go by the stored order, so the older paper then overrules the later one. Acts refuse that
-where it is certain, and findings name the rest.
+Folds apply events in recorded order, so an older document that is entered late overrides a newer
+one. Commands reject this when it is certain, and findings report the remaining cases.
 """
 
 from collections import defaultdict
@@ -16,7 +16,7 @@ from ledger.kernel.values import DocumentRef, printed_day
 
 
 def stated_day(recorded: AnyRecorded) -> date | None:
-    """Return the day that an event's author gave; None if the ledger filled it in."""
+    """Return the effective date that an event's author entered, or None if it was defaulted."""
     facts = recorded.facts
     own: date | None = getattr(facts, facts.happened) if facts.happened else None
     if own and own != recorded.on:
@@ -25,7 +25,10 @@ def stated_day(recorded: AnyRecorded) -> date | None:
 
 
 def day_on_paper(recorded: AnyRecorded) -> date | None:
-    """Return the date of an event's own document, or else its stated day."""
+    """Return the date of an event's source document, falling back to `stated_day`.
+
+    The document is ignored for event types that may cite an old one (see `Sets.by_paper`).
+    """
     facts = recorded.facts
     paper: DocumentRef | None = facts.__dict__.get("document") or recorded.source
     if paper is None or (facts.sets and not facts.sets[0].by_paper):
@@ -34,20 +37,22 @@ def day_on_paper(recorded: AnyRecorded) -> date | None:
 
 
 def days_of(recorded: AnyRecorded) -> tuple[date, ...]:
-    """Return those of the two days that are known."""
+    """Return an event's author-entered date and its document's date, omitting unknown ones."""
     return (*filter(None, (stated_day(recorded), day_on_paper(recorded))),)
 
 
 def happened_after(recorded: AnyRecorded, day: date) -> bool:
-    """Tell whether an event is known not to have happened by a day."""
+    """Return whether all of an event's known dates are after `day`. False if none is known."""
     return min(days_of(recorded), default=day) > day
 
 
 @dataclass
 class Inversion:
-    """An `older` event that overrules `later` ones, the latest last.
+    """An event (`older`) that overwrote a value set by later-dated events (`later`, by date).
 
-    `is_impossible`: both days were stated, and it is no change of a card. `ended_by` set it anew.
+    `is_impossible` means that the authors entered both dates, and that the value is not a
+    scorecard's points. `ended_by` is the event that resolved the inversion by setting the value
+    again.
     """
 
     older: AnyRecorded
@@ -59,7 +64,7 @@ class Inversion:
 
     @property
     def days(self) -> tuple[date, date]:
-        """The two days that are out of order."""
+        """The conflicting dates: that of `older`, and that of the last event in `later`."""
         pairs = ((day(self.older), day(self.later[-1])) for day in (stated_day, day_on_paper))
         return next((one, other) for one, other in pairs if one and other and one < other)
 
@@ -73,7 +78,10 @@ class _Setting(NamedTuple):
 
 
 def inversions(valid: Sequence[AnyRecorded]) -> list[Inversion]:
-    """Return the inversions among the valid events of one stream, with those that have ended."""
+    """Find the events in one stream that overwrote a value set by an event with a later date.
+
+    `valid` holds the stream's non-voided events. Inversions since resolved are included.
+    """
     days = [day for r in valid if r.facts.sets for day in sorted(days_of(r))]
     if days == sorted(days):
         return []
@@ -88,7 +96,7 @@ def inversions(valid: Sequence[AnyRecorded]) -> list[Inversion]:
                 if later and value != earlier[-1].value:
                     is_impossible = is_stated and not how.is_line
                     found.append(Inversion(recorded, later, thing, how.is_line, is_impossible))
-                # A line that is confirmed as it stands may cite the older paper again.
+                # An event that confirms a criterion's points may cite the older document again.
                 elif not how.adds and (not later or (how.is_line and not is_stated)):
                     for inversion in (one for one in found if one.thing == thing):
                         inversion.ended_by = inversion.ended_by or recorded
@@ -97,7 +105,11 @@ def inversions(valid: Sequence[AnyRecorded]) -> list[Inversion]:
 
 
 def _overruled(new: _Setting, earlier: Sequence[_Setting]) -> tuple[list[AnyRecorded], bool]:
-    """Return the events of later days unless the latest agrees, and whether stated days tell so."""
+    """Return the already recorded events that `new` overrides although they are dated after it.
+
+    The list is empty if the latest of them set the same value. The flag is True if the conflict is
+    between author-entered dates, and False if it is between document dates.
+    """
     facts = [one.event.facts for one in earlier]
     rivals = [
         one

@@ -1,7 +1,7 @@
-"""Read model of the streams in which a unit's grounds may conflict (ADR 66).
+"""Read model that flags ("marks") streams where a unit's eligibility data may conflict (ADR 66).
 
-The question on eligibility reads events only where such a mark says so. A mark has periods: those
-in which a party organisation covers the unit, or the time until the last recall of a document.
+The eligibility query reads a stream's events only if the stream is marked. A mark can have periods:
+those in which a party organisation covers the unit, or the time until a document's last recall.
 """
 
 from collections import defaultdict
@@ -33,9 +33,9 @@ MARK = Table(
     ),
     key=3,
 )
-"""A mark that has ended keeps its row, without periods, so that feeds notice."""
+"""A cleared mark keeps its row, with null periods, so that feed consumers see the change."""
 EVERY = ""
-"""The unit or season of a mark that is on all of them."""
+"""The wildcard unit or season, for a mark that applies to all of them."""
 
 Periods = Sequence[tuple[date, date]]
 _Marked = dict[tuple[str, str], Periods]
@@ -43,12 +43,16 @@ _Marked = dict[tuple[str, str], Periods]
 
 @lru_cache(maxsize=4_096)
 def periods_in(text: str) -> Periods:
-    """Return the periods of a mark."""
+    """Parse the JSON in a mark's `periods` column into (first day, last day) pairs."""
     return json.decode(text, type=list[tuple[date, date]])
 
 
 def still_open(valid: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
-    """Yield the openings of one stream's inspections that defer awards, or of its open matters."""
+    """Yield the opening event of each unresolved inspection or matter in one stream.
+
+    An inspection counts if it defers an award and has no approved exception. A matter counts until
+    it is decided whether there was a violation.
+    """
     for r in valid:
         if type(r.facts) is InspectionOpened:
             inspection = Conduct.folded(r.stream, valid).inspections[r.facts.code]
@@ -59,7 +63,10 @@ def still_open(valid: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
 
 
 class _Marks(RowBuilder):
-    """Marks the units of an open inversion. A mark moves with each event of its stream."""
+    """Marks the units affected by an unresolved inversion (events recorded out of date order).
+
+    Every event in the stream updates the position of the stream's marks.
+    """
 
     tables: ClassVar[tuple[Table, ...]] = (MARK,)
 
@@ -88,7 +95,7 @@ class _Marks(RowBuilder):
             rows.setdefault(key, [None, 0])[1] = position
 
     def marked(self) -> _Marked:
-        """Return the marks as they are now, by unit and season."""
+        """Return the periods of this stream's current conflict marks, keyed by (unit, season)."""
         return {(unit, self.path[1]): () for unit in self._inverted} if self._inverted else {}
 
 

@@ -1,4 +1,4 @@
-"""The documents that events name, with the code and the words by which they are found."""
+"""Extracts the documents that events cite, so that events can be searched by document."""
 
 from functools import cache
 from typing import Any, NamedTuple, get_args
@@ -12,18 +12,18 @@ from ledger.projections.search import vector
 
 
 class IndexedDocument(NamedTuple):
-    """A document with the code and the words by which it is found."""
+    """A document reference with its identifying code and its search terms."""
 
     code: str
     document: DocumentRef
     folded: str
-    """The text as printed, as `fold_marks` gives it."""
+    """The document's printed title, in lower case and without accents."""
     words: str
     """The words of all its fields, with `#code` and `#file`, as a text search vector."""
 
 
 def papers_of(facts: Event, source: DocumentRef | None = None) -> dict[str, IndexedDocument]:
-    """Return all documents that an event names, and the one it was entered from, by their codes."""
+    """Return the documents that an event cites, and its `source`, indexed and keyed by code."""
     found: dict[str, IndexedDocument] = {}
     for paper in map(_paper, every_paper(facts, source)):
         found.setdefault(paper.code, paper)
@@ -31,16 +31,17 @@ def papers_of(facts: Event, source: DocumentRef | None = None) -> dict[str, Inde
 
 
 def every_paper(facts: Event, source: DocumentRef | None = None) -> list[DocumentRef]:
-    """Return an event's documents and its source, also those that share a title."""
+    """Return every document reference in an event, then `source`, without removing duplicates."""
     found: list[DocumentRef] = []
     _add_papers((facts, source), found)
     return found
 
 
 def cited(facts: Event, source: DocumentRef | None = None) -> tuple[str | None, str | None]:
-    """Return the texts of all documents that an event names, each on a line, and their words.
+    """Return (titles, search vector) for indexing the documents an event cites, and `source`.
 
-    The words are one text search vector. Both are None if it names none.
+    The titles are normalised for searching, one per line. Both values are None if there are no
+    documents.
     """
     fields = facts.__dict__
     named: list[object] = [source] if source else []
@@ -66,7 +67,7 @@ def cited(facts: Event, source: DocumentRef | None = None) -> tuple[str | None, 
 
 
 _PAPERS: dict[tuple[object, ...], IndexedDocument] = {}
-"""The last documents by their fields: many events name the same ones."""
+"""A cache of indexed documents, keyed by field values. Many events cite the same documents."""
 _MOST = 4_096
 
 
@@ -97,7 +98,7 @@ def _add_papers(value: object, found: list[DocumentRef]) -> None:
 
 @cache
 def _with_papers(model: type[BaseModel]) -> tuple[str, ...]:
-    """Return the fields of a model that can hold documents; none that may be erased."""
+    """Return the names of a model's fields that can hold documents, except erasable fields."""
     erasable = getattr(model, "erasable", ())
     fields = model.model_fields.items()
     return tuple(n for n, f in fields if n not in erasable and _holds_papers(f.annotation))

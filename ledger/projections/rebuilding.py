@@ -1,8 +1,8 @@
-"""Rebuilding: read models are built in shadow tables, which then replace the live ones.
+"""Rebuilds the read models in shadow tables, which then replace the live ones.
 
-Several processes fold spans of the streams in parallel. Readers see the old tables until the
-exchange commits. Writers wait only during the exchange, which first applies the few events that
-were recorded during the rebuild.
+Several processes fold ranges of streams in parallel. Readers see the old tables until the swap
+commits. Writers wait only during the swap, which first applies the few events that were recorded
+during the rebuild.
 """
 
 import multiprocessing
@@ -39,27 +39,26 @@ from ledger.projections.tables import (
 from ledger.projections.writing import Difference, ReadModelsInStep
 
 WORTH_HELP = 4_000
-"""Below this number of events a second process is not worth its start."""
+"""Below this number of events, starting a second process costs more than it saves."""
 SPANS_EACH = 32
 TAIL_SHORT = 200
-"""So few events may be left for the swap itself; while there are more, they are applied before the
-lock is taken."""
+"""The most events left for the swap to apply. A larger backlog is applied before locking."""
 TURN_MILLISECONDS = 200
 PAUSE_SECONDS = 0.5
-"""How long the exchange waits for readers at a time, and how long it then lets others read."""
+"""The swap waits `TURN_MILLISECONDS` for its lock, then pauses this long to let others read."""
 _LOCK = 7_271_900_002
 _INDEXING = {
-    # The commit of the swap makes durable all that came before it.
+    # The swap's commit makes all earlier writes durable.
     "synchronous_commit": "off",
-    # Tables are indexed side by side, which keeps the processors busy already.
+    # Tables are indexed in parallel, which already keeps the CPUs busy.
     "max_parallel_maintenance_workers": "0",
-    # Rough statistics do until the server collects its own, as it does for any newly filled table.
+    # Rough statistics suffice until the server analyses the newly filled tables itself.
     "default_statistics_target": "10",
 }
 
 
 class Progress(NamedTuple):
-    """How far a rebuild has come: how many events are done, of about how many, in which time."""
+    """A rebuild's progress: `done` events out of an estimated total (`of`), after `seconds`."""
 
     name: str
     done: int
@@ -73,7 +72,7 @@ class Progress(NamedTuple):
 
     @property
     def seconds_left(self) -> int:
-        """Return how long it will take at this rate."""
+        """Return the estimated seconds remaining, or 0 if there is no rate yet."""
         return int((self.of - self.done) / self.rate) if self.rate else 0
 
 
@@ -82,24 +81,27 @@ Report = Callable[[Progress], None]
 
 @dataclass
 class Rebuild:
-    """Rebuild read models over the owner's connection."""
+    """A rebuild of read models, which connects as the database owner."""
 
     conninfo: str
     projections: Sequence[Projection]
     workers: int = 2
     checked: CheckedReads = field(default_factory=CheckedReads)
     without_damaged: bool = False
-    """Leave damaged streams out. Otherwise only those are left out whose loss was accepted."""
+    """Skip all damaged streams. By default only those whose loss was accepted are skipped."""
 
     def run(self, report: Report = lambda _: None) -> int:
-        """Rebuild the read models and put them in place; return their position.
+        """Rebuild the read models, swap them in, and return the journal position they reflect.
 
-        The live tables stay if this raises Damaged, which names all damaged streams, or
-        ViewsInTheWay: somebody's views cannot move to the new tables.
+        On either of these errors the live tables are unchanged.
+
+        Raises:
+            Damaged: Stored events are damaged. The message names all affected streams.
+            ViewsInTheWay: Someone's SQL views cannot be moved to the new tables.
         """
         try:
             return self._run(report)
-        except (Damaged, RuntimeError):  # the latter is all that is known of a helper's failure
+        except (Damaged, RuntimeError):  # a failed worker surfaces only as RuntimeError
             with connect(self.conninfo) as owner:
                 damages = damaged_events(self.checked, owner)
             if not (damages := [*filter(self._stops, damages)]):
@@ -162,7 +164,7 @@ class Rebuild:
         report(Progress(name, folded, folded, time.monotonic() - began))
 
     def _index(self, waiting: Iterator[Table]) -> None:
-        """Take shadow tables until none is left, and give each its key and indexes."""
+        """Create keys, indexes and statistics for each shadow table from the shared iterator."""
         with connect(self.conninfo, autocommit=True, session=_INDEXING) as owner:
             for table in waiting:
                 for statement in index(table, place=SHADOW):
@@ -170,7 +172,7 @@ class Rebuild:
                 owner.execute(analyze(table, place=SHADOW))
 
     def _catch_up(self, cursor: Cursor[TupleRow], upto: int, head: int) -> None:
-        """Apply the events of (upto, head] to the shadow tables."""
+        """Apply the events after position `upto`, through `head`, to the shadow tables."""
         connection = cursor.connection
         self.checked.expect_no_gaps(connection, upto + 1, head, self._on_damage)
         rows = cursor.execute(
@@ -188,10 +190,11 @@ class Rebuild:
         difference.write(cursor, place=SHADOW)
 
     def _swap(self, owner: Connection[TupleRow], upto: int) -> int:
-        """Put the shadow tables in place, once no reader holds the old ones, under the append lock.
+        """Replace the live tables with the shadow tables, and return the position they reflect.
 
-        A long reader is waited for in short turns, between which others read on; writers wait only
-        for the exchange itself.
+        Events after `upto` are applied first, under the journal's append lock. Waiting for a slow
+        reader uses short lock timeouts and retries, so other readers can proceed in between.
+        Writers wait only for the swap itself.
         """
         while True:
             try:
@@ -219,7 +222,7 @@ class Rebuild:
 
 
 def _largest_first(owner: Connection[TupleRow], tables: Sequence[Table]) -> list[Table]:
-    """Return tables by size: when the last one is begun, little is left to wait for."""
+    """Sort tables by their shadow table's size, largest first, to balance parallel indexing."""
     names = [SHADOW.of(table).as_string() for table in tables]
     rows = owner.execute("select pg_relation_size(t::regclass) from unnest(%s::text[]) t", (names,))
     sizes = {table: size for table, (size,) in zip(tables, rows, strict=True)}
@@ -227,14 +230,14 @@ def _largest_first(owner: Connection[TupleRow], tables: Sequence[Table]) -> list
 
 
 class Helper:
-    """Another process that does a share of the work, and how much of it is done."""
+    """A worker process of a rebuild, with a shared counter of the events that it has folded."""
 
     def __init__(self, work: Callable[[Callable[[int], None]], None]) -> None:
-        """Begin it as a copy of this process, which knows all that there is to know.
+        """Fork a process that runs `work`, passing it a callback to report progress.
 
-        It keeps this process's connections open without using them. So the lock of a rebuild that
-        was killed is held until its helpers, too, are gone, and none can write into the tables of
-        the next one.
+        The child keeps this process's connections open without using them. So if a rebuild is
+        killed, its lock is held until its workers exit too, and none can write into the tables of
+        the next rebuild.
         """
         context = multiprocessing.get_context("fork")
         self._folded = context.RawValue("q", 0)
@@ -243,7 +246,7 @@ class Helper:
 
     @property
     def folded(self) -> int:
-        """Return how many events it has folded."""
+        """Return how many events the worker has folded so far."""
         return int(self._folded.value)
 
     def _run(self, work: Callable[[Callable[[int], None]], None]) -> None:
@@ -258,7 +261,10 @@ class Helper:
 
 @contextmanager
 def helper(work: Callable[[Callable[[int], None]], None]) -> Iterator[Helper]:
-    """Run another process in parallel, and wait for it at the end; RuntimeError if it failed."""
+    """Run `work` in a forked process during the `with` block, and wait for it at the end.
+
+    Raises RuntimeError if the process failed. If the block raises, the process is killed.
+    """
     helps = Helper(work)
     try:
         yield helps
@@ -266,5 +272,5 @@ def helper(work: Callable[[Callable[[int], None]], None]) -> Iterator[Helper]:
         if helps.process.exitcode != 0:
             raise RuntimeError("a worker of the rebuild failed; the read models stand as they were")
     finally:
-        helps.process.kill()  # nothing, once it has ended
+        helps.process.kill()  # no effect if it has already exited
         helps.process.join()

@@ -1,8 +1,8 @@
-"""Account of a reprimand (điểm trừ theo văn bản): what it costs one unit, by line (ADR 68).
+"""Works out how many points each reprimand costs a unit, by criterion (điểm trừ theo văn bản).
 
-The account is folded from a card's statement when it is read. A step that names its paper and its
-amount is exact. Where a step leaves that open, the account gives the least and the most that the
-paper can still hold, and never guesses. Disciplines use the same fold.
+A reprimand's account is folded on demand from the scorecard's list of point changes (ADR 68). It is
+exact if each event names the document and the amount. Otherwise it gives lower and upper bounds on
+the points still deducted, and never guesses. Disciplinary decisions use the same fold.
 """
 
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
@@ -41,9 +41,10 @@ name_codes(DeductedBy, DEDUCTED_BY)
 
 @dataclass(unsafe_hash=True, kw_only=True)
 class LineCost:
-    """What a paper still holds of one line: at `least` and at `most`, and what came back.
+    """The points that one document still costs on one criterion, and the points `returned`.
 
-    `lost` lies between the two. It counts doubtful points once, for the earliest paper.
+    `least` and `most` are the bounds, and `lost` lies between them. `lost` counts points of
+    uncertain cause only once, against the earliest document.
     """
 
     criterion: str
@@ -55,10 +56,11 @@ class LineCost:
 
 @dataclass(kw_only=True)
 class Deduction:
-    """One event's deduction from one line for a paper: at `least` and at `most`.
+    """The points (`least` to `most`) that one event deducted from one criterion for a document.
 
-    `earlier` is a deduction for the same paper that stood then. `given_back` is the event after
-    which raises may have covered it; `unreturned` is what they have not.
+    `earlier` is a deduction for the same document that was still in effect at the time.
+    `given_back` is the position of the event after which increases may have fully offset this
+    deduction. `unreturned` is the part that they have not offset.
     """
 
     event: AnyRecorded
@@ -69,13 +71,13 @@ class Deduction:
     most: Decimal
     unreturned: Decimal
     is_applied: bool
-    """Whether its event names the paper by its place in a batch."""
+    """Whether the event refers to the document by its key in a reprimand batch."""
     earlier: "Deduction | None" = None
     given_back: int | None = None
 
     @property
     def by(self) -> DeductedBy:
-        """Whose act it was."""
+        """The party that made the deduction."""
         match self.event.facts:
             case SelfScoreSubmitted(unsent=None):
                 return "UNIT"
@@ -90,12 +92,15 @@ class Deduction:
 
 @dataclass(kw_only=True)
 class Account:
-    """A paper's deductions on a card since its last self-score, and what it holds by line.
+    """One document's deductions on a scorecard since the last self-score, and their current cost.
 
-    `ended_by` is the event since which it holds nothing. `is_wiped`: nobody decided so; either an
-    adjustment that named no paper took its points away, or all of them are `unpaid`. That is the
-    part of its amount which the line's floor stopped, as far as the line has risen since.
-    `course` has, by line and position, its `lost` after each event that set the line.
+    Attributes:
+        ended_by: The event since which the document costs nothing.
+        is_wiped: The cost vanished although nobody decided so. Either an adjustment that cited no
+            document restored the points, or all of them are `unpaid`.
+        unpaid: The part of the deduction that the criterion's minimum blocked, limited to how much
+            the criterion has risen since.
+        course: The history of `LineCost.lost`, by criterion and event position.
     """
 
     deductions: list[Deduction] = field(default_factory=list)
@@ -107,16 +112,16 @@ class Account:
 
     @property
     def least(self) -> Decimal:
-        """The points that it holds for certain."""
+        """The lower bound on the points that the document still costs, over all criteria."""
         return sum((line.least for line in self.lines.values()), NOTHING)
 
     @property
     def most(self) -> Decimal:
-        """The points that it may hold."""
+        """The upper bound on the points that the document still costs, over all criteria."""
         return sum((line.most for line in self.lines.values()), NOTHING)
 
     def of_lines(self, criteria: Collection[str]) -> "Account":
-        """Return what remains of it when all lines but some begin anew."""
+        """Return a copy limited to `criteria`, for when a new self-score resets all the others."""
         if not (lines := {code: cost for code, cost in self.lines.items() if code in criteria}):
             return Account()
         deductions = [one for one in self.deductions if one.criterion in criteria]
@@ -124,17 +129,17 @@ class Account:
         return replace(self, deductions=deductions, lines=lines, course=course)
 
     def most_of(self, criterion: str) -> Decimal:
-        """Return the points that it may hold of one line."""
+        """Return the upper bound on the points that the document still costs on one criterion."""
         return self.lines[criterion].most if criterion in self.lines else NOTHING
 
     @property
     def held(self) -> list[LineCost]:
-        """The lines of which it may hold points."""
+        """The costs on those criteria where points may still be deducted for the document."""
         return [line for line in self.lines.values() if line.most]
 
     @property
     def application(self) -> list[Deduction]:
-        """The deductions of the first event whose points stand, or else of the last one."""
+        """The deductions of the first event that still costs points, else of the last event."""
         standing = (one for one in self.deductions if one.unreturned)
         first = next(standing, None) or next(reversed(self.deductions), None)
         return [one for one in self.deductions if first and one.event is first.event]
@@ -144,9 +149,10 @@ Accounts = Mapping[ScoreGround, Account]
 
 
 def accounts(card: Scorecard, grounds: Iterable[ScoreGround]) -> Accounts:
-    """Return the account of each paper on a card; `grounds` come with the earliest first.
+    """Work out how many points each reprimand or disciplinary document costs on a scorecard.
 
-    A paper that the card applies and `grounds` lack gets an account too, under its place alone.
+    `grounds` lists the documents, earliest first. A reprimand that was applied to the scorecard but
+    is not in `grounds` also gets an account, identified only by its key in its batch.
     """
     papers = dict.fromkeys(grounds)
     known = {place for ground in papers for place in ground.places}
@@ -154,7 +160,7 @@ def accounts(card: Scorecard, grounds: Iterable[ScoreGround]) -> Accounts:
     books = {ground: Account() for ground in papers}
     cited = {r.position: named for r in card.past if (named := citations(r.facts, books))}
     lines: dict[str, _Line] = {}
-    decided = set[str]()  # the lines of early decisions, which a new self-score keeps
+    decided = set[str]()  # early council decisions on these criteria survive a new self-score
     for _, (*postings,) in groupby(
         statement(card.past) if cited else (), lambda p: p.event.position
     ):
@@ -192,9 +198,10 @@ def accounts(card: Scorecard, grounds: Iterable[ScoreGround]) -> Accounts:
 
 
 def owed(card: Scorecard, account: Account, withdrawals: Iterable[int]) -> list[LineCost]:
-    """Return the lines that a withdrawn paper holds, and for which nobody has answered.
+    """Return the deductions of a withdrawn reprimand that still await a decision on reversal.
 
-    A reversal answers for its own line, and the council for all.
+    `withdrawals` holds the positions of its withdrawal events. A reversal resolves only its own
+    criterion, and a council decision resolves them all.
     """
     answers = {card.answered.get(position) for position in withdrawals} - {None}
     if any(type(r.facts) is CouncilScoreDetermined for r in card.past if r.position in answers):
@@ -208,7 +215,10 @@ def owed(card: Scorecard, account: Account, withdrawals: Iterable[int]) -> list[
 
 
 def unattributed(card: Scorecard, criterion: str, others: Iterable[Account]) -> Decimal:
-    """Return what a line lacks of its full points, less what some papers hold for certain."""
+    """Return the points missing from a criterion's full score that `others` do not explain.
+
+    Only the points that those documents certainly cost are subtracted. The result is at least 0.
+    """
     leaf = card.leaves[criterion]
     now = {**card.own, **card.figures(Layer.COUNCIL)}.get(criterion, leaf.full)
     held = (one.lines[criterion].least for one in others if criterion in one.lines)
@@ -221,10 +231,11 @@ def _on(criterion: str, named: Sequence[Citation]) -> list[Citation]:
 
 @dataclass
 class _Line:
-    """One line of a card, with the accounts that it posts to.
+    """Tracks one criterion's points, and attributes each change to the documents' accounts.
 
-    `peak` is its highest figure, plus what was raised for other reasons or was deducted before its
-    first figure. `pool` is the most that all papers hold together; it never exceeds `peak - now`.
+    `peak` is the highest value so far, plus increases made for other reasons and deductions made
+    before the first value. `pool` is the most that all documents together can still cost. It never
+    exceeds `peak - now`.
     """
 
     code: str
@@ -239,7 +250,10 @@ class _Line:
         return {g: a.lines[self.code] for g, a in self.books.items() if self.code in a.lines}
 
     def begin(self, event: AnyRecorded, points: Decimal, named: Sequence[Citation]) -> None:
-        """Take the line's first figure. Only a penalty line tells what its papers cost."""
+        """Set the criterion's initial points, and attribute any shortfall to the cited documents.
+
+        The attributed amount is exact only for a penalty criterion.
+        """
         full = self.leaf.full
         self.now = self.peak = points
         applies = any(one.applies for one in named)
@@ -250,7 +264,10 @@ class _Line:
         self._settle(event)
 
     def post(self, posting: Posting, named: Sequence[Citation], *, is_alone: bool) -> None:
-        """Take a change. `is_alone`: its event cuts no other line."""
+        """Attribute a change in the criterion's points to documents, as deductions or refunds.
+
+        `is_alone` means that the event lowers no other criterion, so its deduction here is exact.
+        """
         event = posting.event
         figures = None if posting.is_first else posting.before, posting.after
         facts: Event = event.facts
@@ -262,7 +279,7 @@ class _Line:
         stated = [c for c in taking if c.amount is not None]
         unstated = [c for c in taking if c.amount is None]
 
-        # One step can return for one paper and take for another, so the raise is worked out gross.
+        # One event can refund one document and deduct for another, so compute the gross increase.
         cut, due = -posting.amount, sum((c.amount or NOTHING for c in stated), NOTHING)
         raised = max(due - cut if returning else -cut, NOTHING)
         cut += raised
@@ -285,7 +302,7 @@ class _Line:
                     self.books[one.ground].unpaid = amount - taken
         hidden = {one.ground: costs[one.ground] for one in returning}
         doubtful = sum((cost.most for cost in hidden.values()), NOTHING)
-        if unstated and doubtful:  # what one paper gave back, another may have taken
+        if unstated and doubtful:  # a refund may hide another document's deduction
             self._doubt(event, hidden, doubtful)
             self._share(event, figures, unstated, cut + doubtful, is_exact=False)
             self.pool -= doubtful
@@ -304,7 +321,11 @@ class _Line:
         *,
         is_exact: bool,
     ) -> None:
-        """Take points for some papers; if they are several, any of them may have all or none."""
+        """Record a deduction of `points` in the account of each cited document.
+
+        If there are several documents, or `is_exact` is false, only their upper bounds rise: each
+        may have caused all of the deduction or none. `figures` holds the points before and after.
+        """
         least = points if is_exact and len(named) == 1 else NOTHING
         self.pool += points
         for one in named:
@@ -313,7 +334,7 @@ class _Line:
             cost.least += least
             cost.most += points
             standing = [d for d in account.deductions if d.unreturned and d.event is not event]
-            # What the floor had stopped, or the council knowingly adds, is no second deduction.
+            # Points that the minimum blocked, or that the council knowingly adds, are no duplicate.
             adds = points <= account.unpaid or (one.includes and one.amount is not None)
             account.ended_by, account.is_wiped, account.unpaid = None, False, NOTHING
             own = (d for d in standing if d.is_applied and d.criterion == self.code)
@@ -338,12 +359,15 @@ class _Line:
         amount: Decimal,
         taken: Decimal,
     ) -> None:
-        """Post a paper's amount: `taken` is cut now, and the rest was deducted earlier."""
+        """Record that a document costs `amount`, of which only `taken` is deducted now.
+
+        The rest was already included in the criterion's earlier points.
+        """
         full, costs = self.leaf.full, self.costs
         own = costs.pop(ground, None)
         others = sum((cost.least for cost in costs.values()), NOTHING)
         amount = max(min(amount, full - self.now - others), taken)
-        if own and own.most:  # this only says how much an earlier step took
+        if own and own.most:  # this only states the size of an earlier deduction
             own.least = own.most = amount
             self.pool = max(self.pool + taken, others + amount)
         else:
@@ -353,7 +377,7 @@ class _Line:
         )
 
     def _give_back(self, event: AnyRecorded, named: Sequence[Citation], points: Decimal) -> Decimal:
-        """Give a raise back to the papers that it names; return the points left over."""
+        """Credit an increase of `points` to the cited documents, and return the unused points."""
         costs = self.costs
         unstated = [one for one in named if one.amount is None]
         exact = [one for one in named if one.amount is not None] + unstated * (len(unstated) == 1)
@@ -378,7 +402,10 @@ class _Line:
     def _doubt(
         self, event: AnyRecorded, costs: Mapping[ScoreGround, LineCost], points: Decimal
     ) -> None:
-        """Lower each paper's least by a raise that may be its own, latest deduction first."""
+        """Lower each document's minimum cost, because an increase of `points` may have refunded it.
+
+        The increase offsets each document's latest deductions first.
+        """
         for ground, cost in costs.items() if points else ():
             cost.least, left = max(cost.least - points, NOTHING), points
             for one in reversed(self.books[ground].deductions):
@@ -390,9 +417,11 @@ class _Line:
     def _settle(
         self, event: AnyRecorded, wiped: Container[ScoreGround] = (), *, is_open: bool = False
     ) -> None:
-        """Bound each paper by what the line has fallen, and count the doubtful points once.
+        """Recompute each document's cost after an event, and end accounts that now cost nothing.
 
-        `is_open`: the event raised the line without saying for whom.
+        Costs are capped by how far the criterion is below its peak, and points of uncertain cause
+        are counted once. `is_open` means that the event raised the points without saying for which
+        document. `wiped` holds the documents that a manual adjustment did not cite.
         """
         costs = self.costs
         self.peak = max(self.peak, self.now)

@@ -1,9 +1,9 @@
-"""Citations (văn bản được dẫn): which papers a step of a scorecard names (C.3-2, R-28).
+"""Finds the reprimand documents that a scorecard event cites (văn bản được dẫn; C.3-2, R-28).
 
-The Head and the council can apply a document by its place in a batch. But a step names it just as
-well if it only cites it: as evidence for a line of the self-score, as the document of a score, an
-adjustment or a decision of the council, also before any batch has brought it. Its number and symbol
-are enough to cite it.
+The cluster's head and the council can apply a document by its key in a reprimand batch. A plain
+citation counts too, even before the document arrives in a batch: as evidence in the self-score, or
+as the basis of a score, an adjustment or a council decision. The document's number and symbol are
+enough to cite it.
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -26,13 +26,14 @@ from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.values import DocumentRef, fold_marks
 
 _NUMBERED = re.compile(r"(?<![\w/])0*(\d+[a-z]?)(?:/\d{4})? ?[/-] ?([a-z]\w*(?:[-/&]\w+)*)")
-"""A number with its symbol, in text without marks: 436/ubnd-vp, 12/2024/qd-ubnd, 88-tb/qu."""
+"""A document number and symbol in unaccented text: 436/ubnd-vp, 12/2024/qd-ubnd, 88-tb/qu."""
 
 
 class ScoreGround(NamedTuple):
-    """A paper that may cost points, with its places in batches and all its withdrawals ever.
+    """A document that may cost points, with its batch keys and the positions of all withdrawals.
 
-    Without `document` only its places name it: numbers begin anew every year.
+    If `document` is None, it is matched only by its batch keys (`places`), because document numbers
+    restart every year.
     """
 
     document: DocumentRef | None
@@ -41,10 +42,12 @@ class ScoreGround(NamedTuple):
 
 
 class Citation(NamedTuple):
-    """A paper that a step names, with the line and the amount if it states them.
+    """An event's reference to a document, with the criterion and amount if the event states them.
 
-    `applies`: by its place, which counts even if no points move. `returns`: the step answers its
-    withdrawal. `includes`: the line's earlier figure may have the amount already.
+    Attributes:
+        applies: The event applies the document by its batch key. This counts even at zero points.
+        returns: The event responds to the document's withdrawal.
+        includes: The criterion's previous points may already reflect the amount.
     """
 
     ground: ScoreGround
@@ -56,10 +59,10 @@ class Citation(NamedTuple):
 
 
 def citations(facts: Event, grounds: Collection[ScoreGround]) -> list[Citation]:
-    """Return those of some papers that a step names, each once for a line."""
+    """Return a scorecard event's citations of the documents in `grounds`, once per criterion."""
     named = [*_by_place(facts, grounds)]
     placed = {one.ground for one in named}
-    if named and type(facts) is ReprimandApplied:  # its title may mention other papers
+    if named and type(facts) is ReprimandApplied:  # its title may cite other documents
         return named
     for criterion, documents in _documents(facts):
         named += (
@@ -72,7 +75,7 @@ def citations(facts: Event, grounds: Collection[ScoreGround]) -> list[Citation]:
 
 
 def rests_on(recorded: AnyRecorded, paper: DocumentRef) -> bool:
-    """Tell whether a step of a card cites a document as a ground of its points."""
+    """Return whether a scorecard event cites the document `paper` as a basis for its points."""
     return bool(citations(recorded.facts, [ScoreGround(paper)]))
 
 
@@ -100,7 +103,10 @@ def _by_place(facts: Event, grounds: Collection[ScoreGround]) -> Iterator[Citati
 
 
 def _documents(facts: Event) -> Iterator[tuple[str | None, Sequence[DocumentRef]]]:
-    """Yield the documents that a step cites for a line; without a line, for all that it sets."""
+    """Yield (criterion, documents cited for it) for a scorecard event.
+
+    A criterion of None means that the documents apply to every criterion that the event sets.
+    """
     match facts:
         case SelfScoreSubmitted(lines=lines):
             yield from (
@@ -116,10 +122,10 @@ def _documents(facts: Event) -> Iterator[tuple[str | None, Sequence[DocumentRef]
 
 
 def cites(cited: DocumentRef, paper: DocumentRef) -> bool:
-    """Tell whether a reference is to a document, or names it in its own title.
+    """Return whether `cited` refers to the document `paper`, or mentions it in its own title.
 
-    People often type no more than what is printed, so number and symbol are enough, unless the
-    issuer or the year is another one.
+    People often type only the printed title, so a matching number and symbol are enough, unless the
+    issuer or the year differs.
 
     >>> paper = DocumentRef(printed="Văn bản số 436/UBND-VP phê bình", date="2024-11-28")
     >>> typed = ("CV 436/ubnd-vp", "Văn bản số 436", "QĐ 9/QĐ-HĐ, trừ điểm theo số 436/UBND-VP")
@@ -140,7 +146,10 @@ def cites(cited: DocumentRef, paper: DocumentRef) -> bool:
 
 
 def _told_apart(one: DocumentRef, other: DocumentRef) -> bool:
-    """Tell whether two references name different years or issuers; «UBND quận» may go on."""
+    """Return whether two document references state different years or different issuers.
+
+    Issuers match if one name is a prefix of the other, since «UBND quận» may be a shortened name.
+    """
     if one.date and other.date and one.date.year != other.date.year:
         return True
     short, long = sorted((_plain(one.issuer or ""), _plain(other.issuer or "")), key=len)
@@ -148,7 +157,7 @@ def _told_apart(one: DocumentRef, other: DocumentRef) -> bool:
 
 
 def _numbers(document: DocumentRef) -> list[tuple[str, str]]:
-    """Return a document's own number and symbol, then those of documents that its title names."""
+    """Return normalised (number, symbol) pairs: the document's own, then others in its title."""
     given = f"{document.number}/{document.symbol}" if document.number and document.symbol else ""
     return _NUMBERED.findall(_plain(f"{given}; {document.printed}"))
 

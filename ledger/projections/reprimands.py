@@ -31,14 +31,14 @@ REPRIMAND = Table(
 
 
 class ReprimandDraft(StateDraft[ReprimandBatch]):
-    """The rows of a batch; without a kind: the batch was forwarded by error."""
+    """Builds the rows of a batch of reprimands. A null `kind` means that the batch was voided."""
 
     kind = ReprimandBatch
     tables: ClassVar[tuple[Table, ...]] = (REPRIMAND,)
     blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(REPRIMAND)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
-        """Return each document with each of its units."""
+        """Return a row for each pair of a reprimand in the batch and a unit that it names."""
         del recorded
         batch = self.state
         rows: Contents = {

@@ -1,4 +1,4 @@
-"""Who is in which cluster in a season, and which streams of the season bear on a cluster."""
+"""Which units are in each cluster during a season, and which streams are relevant to a cluster."""
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
@@ -16,16 +16,16 @@ from ledger.projections.history import units_of
 
 
 class MemberPlace(NamedTuple):
-    """A unit of the cluster in the season, and the last day of its membership when it left."""
+    """A cluster's member in a season. `left_on` is its last day as a member, if it left early."""
 
     unit: str
     left_on: date | None
 
 
 def places(cluster: Cluster, season: Season, on: date | None = None) -> list[MemberPlace]:
-    """Return the units that were members on any day of the season, and who left before its end.
+    """Return the cluster's members at any time in the season, with the date of any early exit.
 
-    With a day within the season: members up to that day, and who had left by then.
+    If `on` is given, the season is treated as ending on that date.
     """
     if season.starts_on is None or season.ends_on is None:
         return []
@@ -44,7 +44,10 @@ def places(cluster: Cluster, season: Season, on: date | None = None) -> list[Mem
 def rosters(
     read: Reckoning, season: str, on: date | None = None
 ) -> Mapping[str, list[MemberPlace]]:
-    """Return the `places` of each cluster of the season's council that has any, by code."""
+    """Return the season's members of each cluster under its council, keyed by cluster code.
+
+    Clusters without members are omitted. If `on` is given, later membership changes are ignored.
+    """
     year = read.state(Season, season, undated=True)
     return {
         code: members
@@ -54,28 +57,29 @@ def rosters(
 
 
 def last_clusters(members: Mapping[str, Sequence[MemberPlace]]) -> dict[str, str]:
-    """Return by unit the cluster in which it stays, or which it left last."""
+    """Map each unit to the cluster that it is still in, or else to the one that it left last."""
     stays = ((left or date.max, unit, code) for code, of in members.items() for unit, left in of)
     return {unit: cluster for _, unit, cluster in sorted(stays)}
 
 
 def moved_on(members: Mapping[str, Sequence[MemberPlace]], cluster: str) -> frozenset[str]:
-    """Return the units that left a cluster for another: their awards count only there."""
+    """Return the units that left `cluster` for another one, where alone their awards count."""
     homes = last_clusters(members)
     return frozenset(unit for unit, _ in members.get(cluster, ()) if homes[unit] != cluster)
 
 
 @reckoned
 def clusters_by_unit(read: Reckoning, season: str) -> Mapping[str, str]:
-    """Return the `last_clusters` of a season, on the reckoning's day."""
+    """Map each unit to its latest cluster in the season, as of the date `read.valid_on`."""
     return last_clusters(rosters(read, season, read.valid_on))
 
 
 @reckoned
 def bearing_on(read: Reckoning, cluster: str, prefix: str) -> tuple[str, ...]:
-    """Return a season's meetings, disagreements or ratings, but for those of other clusters alone.
+    """Return the ids of the streams under `prefix` that may be relevant to a cluster.
 
-    A unit that was ever named as a member counts as the cluster's.
+    `prefix` selects a season's meetings, disputes or ratings. Streams that concern only other
+    clusters are omitted. A unit counts as the cluster's if it was ever named as a member.
     """
     stream, naming = Cluster.stream_id(cluster), _naming(read, prefix)
     units = {u for r in read.histories([stream], undated=True)[stream] for u in r.facts.concerns()}
@@ -84,9 +88,10 @@ def bearing_on(read: Reckoning, cluster: str, prefix: str) -> tuple[str, ...]:
 
 @reckoned
 def _naming(read: Reckoning, prefix: str) -> Mapping[str | None, list[str]]:
-    """Return streams by the units or the cluster that they name.
+    """Index the ids of the streams under `prefix` by the unit and cluster codes that they mention.
 
-    Under None are those that name none, and those with errors, which any cluster may have to tell.
+    The key None holds streams that mention neither, and streams with voided events, which any
+    cluster may have to report.
     """
     naming: dict[str | None, list[str]] = defaultdict(list)
     for stream, history in read.below(prefix).items():

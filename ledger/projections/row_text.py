@@ -1,8 +1,8 @@
-"""Many rows at once in PostgreSQL's text formats: CSV for COPY, and array literals.
+"""Fast bulk encoding of rows in PostgreSQL's text formats: CSV for COPY, and array literals.
 
-The driver converts one value after the other, which takes about as long as computing the rows. A
-JSON encoder converts them all in one call, and JSON differs from both formats only in its brackets
-and escapes.
+The driver converts values one by one, which takes about as long as computing the rows. A JSON
+encoder converts them all in one call, and JSON differs from both formats only in its brackets and
+escapes.
 """
 
 import json
@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from msgspec.json import Encoder
 
 CSV = "(format csv, null 'null', encoding 'UTF8')"
-"""The options of COPY for `as_csv`. A text is always quoted, so the text "null" stays a text."""
+"""The COPY options for `as_csv`. Strings are always quoted, so "null" is not read as NULL."""
 
 _SUPPORTED = re.compile(r"text|tsvector|date|bool|int[48]|numeric\(\d+,\d+\)")
 _JSON = Encoder()
@@ -21,12 +21,12 @@ _IN_CSV = {rb"\"": b'""'}
 
 
 def supported(sql_type: str) -> bool:
-    """Return whether values of a type can be written here; others are left to the driver."""
+    """Return whether this module can encode an SQL type. Other types are left to the driver."""
     return _SUPPORTED.fullmatch(sql_type) is not None
 
 
 def as_csv(rows: Iterable[Sequence[object]]) -> bytes:
-    r"""Return one or more rows as lines for COPY.
+    r"""Encode one or more rows as CSV for PostgreSQL's COPY.
 
     >>> as_csv([(1, 'a "b" c'), (2, None)])
     b'1,"a ""b"" c"\n2,null\n'
@@ -35,7 +35,7 @@ def as_csv(rows: Iterable[Sequence[object]]) -> bytes:
 
 
 def as_csv_rows(rows: Iterable[Sequence[object]]) -> list[bytes]:
-    r"""Return what `as_csv` returns, cut after each row.
+    r"""Encode rows as CSV for PostgreSQL's COPY, returning one bytes object per row.
 
     >>> as_csv_rows([(1, "a\nb"), (2, None)])
     [b'1,"a\nb"\n', b'2,null\n']
@@ -51,7 +51,7 @@ def _escaped_lines(rows: Iterable[Sequence[object]]) -> bytes:
 
 
 def as_array(values: Sequence[object]) -> str:
-    """Return values as an array literal.
+    """Encode values as a PostgreSQL array literal.
 
     >>> as_array(["a, b", None, "null"])
     '{"a, b",null,"null"}'
@@ -61,7 +61,7 @@ def as_array(values: Sequence[object]) -> str:
 
 
 def _unescaped(text: bytes, special: Mapping[bytes, bytes]) -> bytes:
-    """Replace each escape of JSON by its character, or by what `special` gives for it."""
+    """Decode the JSON escape sequences in `text`, using the replacements in `special` first."""
     if b"\\" not in text:
         return text
     return _ESCAPE.sub(lambda m: special.get(m[0]) or json.loads(b'"%b"' % m[0]).encode(), text)

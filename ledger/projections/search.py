@@ -1,8 +1,8 @@
-"""Read model of the search: what can be found, by the words that name it.
+"""The full-text search index of units, organisations, people, disputes and criteria.
 
-Each event adds rows for the things that it names, such as a unit by its new name. Documents are
-found through the read model of events. Nothing that may have to be erased is here, so a person is
-found by code and role, never by name.
+Each event adds a row for each entity that it names, such as a unit under its new name. Documents
+are searched through the read model of events instead. The index holds no erasable personal data, so
+a person is found by code and role, never by name.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -37,11 +37,13 @@ FINDABLE = Table(
     key=2,
     indexes=("code", "words"),
 )
-"""`n` counts the things that an event names. `of` is the unit, body or cluster that the thing
-belongs to, `says` the text in which it is named. `words` also holds the kind, as `=unit`."""
+"""`n` numbers an event's rows. `of` is the unit, body or cluster that the entity belongs to.
+
+`says` is the display text. `words` also holds the entity's kind, such as `=unit`.
+"""
 
 NAMED = frozenset({"unit", "body", "cluster", "council"})
-"""The kinds of streams whose things have names and one code."""
+"""The kinds of streams whose entities have a name and are identified by a single code."""
 _WORD = re.compile(r"[^\W_]+")
 _WORD_LENGTH = 64
 _SHORT = {
@@ -49,11 +51,11 @@ _SHORT = {
     "mat tran to quoc": "mttq", "quyet dinh": "qd", "cong van": "cv", "bien ban": "bb",
     "to trinh": "ttr", "bao cao": "bc", "thong bao": "tb", "ke hoach": "kh", "huong dan": "hd",
 }  # fmt: skip
-"""What offices write short, in names and in the symbols of documents."""
+"""Abbreviations that offices use in names and in document symbols."""
 
 
 class Named(NamedTuple):
-    """One thing that an event names."""
+    """A searchable entity that an event names."""
 
     kind: str
     code: str
@@ -61,11 +63,11 @@ class Named(NamedTuple):
     of: str | None
     says: str
     besides: str = ""
-    """More words by which it is found."""
+    """Additional search terms, which are not displayed."""
 
 
 def words_of(text: str) -> list[str]:
-    """Return the words of a text for searching: without marks, numbers without leading zeros.
+    """Split text into search terms: lower case, without accents or leading zeros.
 
     >>> words_of("Số 05/QĐ-UBND")
     ['so', '5', 'qd', 'ubnd']
@@ -74,19 +76,22 @@ def words_of(text: str) -> list[str]:
 
 
 _LONGEST = 1_000
-"""So much of a text is searched; a document's subject can be a whole paragraph."""
+"""How many characters of a text are indexed. A document's subject can be a whole paragraph."""
 
 
 @lru_cache(maxsize=1_024)  # clusters and seasons have much the same criteria
 def vector(text: str, *marks: str) -> str:
-    """Return the words of a text, and marks, as PostgreSQL writes a text search vector."""
+    """Return a PostgreSQL tsvector literal of a text's words, their abbreviations and `marks`.
+
+    `marks` are extra tokens, such as `=unit`, which are added unchanged.
+    """
     words = words_of(text)
     found = {*marks, *(word[:_WORD_LENGTH] for word in (*words, *shortened(words)))}
     return " ".join(f"'{word}'" for word in sorted(found, key=str.encode))
 
 
 def shortened(words: list[str]) -> list[str]:
-    """Return words with those that offices write short in their short form.
+    """Replace common administrative phrases in a list of words with their abbreviations.
 
     >>> shortened(["quyet", "dinh", "5"])
     ['qd', '5']
@@ -98,13 +103,13 @@ def shortened(words: list[str]) -> list[str]:
 
 
 class SearchDraft(RowBuilder):
-    """The rows of what the events of one stream name."""
+    """Builds the search index rows for one stream."""
 
     tables: ClassVar[tuple[Table, ...]] = (FINDABLE,)
     append_only = True
 
     def fold(self, recorded: AnyRecorded) -> None:
-        """Add a row for each thing that the event names."""
+        """Add a search index row for each entity that the event names."""
         facts, position = recorded.facts, recorded.position
         name_things = _NAMING.get(type(facts))
         if self.path[0] in NAMED and facts.__dict__.get("name"):
@@ -150,9 +155,9 @@ _NAMING: dict[type[Event], Callable[[Sequence[str], Any], Iterator[Named]]] = {
     DisagreementRaised: _dispute,
     CriteriaSetIssued: _criteria,
 }
-"""By the class of the event, what it names."""
+"""For each event class, the function that yields its searchable entities."""
 _OTHERS = ("role", "dispute", "criteria")
-"""The kinds of streams with these events, besides those that have names themselves."""
+"""The kinds of streams that hold the events in `_NAMING`, other than those in `NAMED`."""
 
 
 SEARCH = Projection("search", (FINDABLE,), dict.fromkeys([*NAMED, *_OTHERS], SearchDraft))

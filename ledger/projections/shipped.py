@@ -31,7 +31,7 @@ PROJECTIONS: tuple[Projection, ...] = (
 
 
 def projections(names: Sequence[str] = ()) -> tuple[Projection, ...]:
-    """Return the named read models, or all; ValueError names one that does not exist."""
+    """Return the named projections, or all if none is named. Raises ValueError if unknown."""
     known = {p.name: p for p in PROJECTIONS}
     if strange := [name for name in names if name not in known]:
         raise ValueError(f"không có bảng đọc {', '.join(strange)}; có: {', '.join(known)}")

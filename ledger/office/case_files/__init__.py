@@ -1,6 +1,7 @@
-"""Case files (hồ sơ kiểm tra): what inspectors pin, note and conclude, outside the journal.
+"""Case files (hồ sơ kiểm tra): inspectors' evidence, notes and conclusions, outside the journal.
 
-`contents` has the types and `reading` returns them. `cases` opens a case and says who sees it,
-`pinning` takes snapshots, `remarks` stores notes and closings, and `questioning` asks.
-Each function takes a person, and raises Unknown for a case that is not theirs (ADR 46).
+`contents` defines the types and `reading` loads them. `cases` opens a case and controls access,
+`pinning` takes snapshots of ledger data, `remarks` stores notes and closes signals, and
+`questioning` records inspectors' questions. Each function takes a person, and raises Unknown if
+that person has no access to the case (ADR 46).
 """

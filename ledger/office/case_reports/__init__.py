@@ -1,5 +1,6 @@
-"""The report of a case (báo cáo kiểm tra), and the archive that proves its recorded figures.
+"""The report on an inspection case (báo cáo kiểm tra), and an archive of proofs for its data.
 
-`sections` gathers what is said of each matter; `report_paper` words it as a paper, and
-`proof_archive` finds the bundles for the same events. Nothing is stored: both are made on request.
+`sections` gathers the content for each matter in the case, `report_paper` renders it as a document,
+and `proof_archive` collects proof bundles for the same events. Report and archive are generated on
+request and never stored.
 """

@@ -1,4 +1,4 @@
-"""The desk (bàn làm việc): what people keep in the database while they work, besides the ledger.
+"""Users' work in progress (bàn làm việc), stored in the database but outside the ledger.
 
-It is stored in a schema of its own. It proves nothing and may be changed and removed.
+It has its own database schema. It is not evidence, and may be changed or deleted.
 """

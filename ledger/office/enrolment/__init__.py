@@ -1,6 +1,6 @@
-"""Enrolment (ghi danh): bring an office's units and officials into the ledger in one step.
+"""Enrolment (ghi danh): register an office's units and officials in one operation.
 
-- `officials`: name, role and invitation of one person or many, and handing over to a successor
-- `unit_list`: the office's list of units as a table, and its template
-- `unit_changes`: what such a list adds to the ledger, planned and then recorded as a whole
+- `officials`: the name, role and invitation of one or many people, and handover to a successor
+- `unit_list`: the table that lists the office's units, and its template
+- `unit_changes`: plans the changes that such a list requires, then records them all together
 """

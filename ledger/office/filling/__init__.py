@@ -1,8 +1,8 @@
-"""Fill forms from spreadsheets (nạp từ bảng tính) that offices keep anyway.
+"""Prefill forms from the spreadsheets that offices already use (nạp từ bảng tính).
 
-    file -> sheets -> tables under known headings -> fields of the act's own form
+    file -> sheets -> tables with recognised headings -> fields of the command's usual form
 
-Nothing is recorded here: the form is checked and recorded like one that was typed.
+Nothing is recorded here: the form is then validated and submitted as if it had been typed.
 """
 
 from ledger.office.filling import (

@@ -1,5 +1,5 @@
-"""Passes: how programs are let in, to read (khóa đọc số liệu) or to act (khóa ghi sổ); ADR 48.
+"""API keys ("passes") that let programs read (khóa đọc số liệu) or write (khóa ghi sổ); ADR 48.
 
-`secret` makes a pass and recognises it; `tenure` says whether an acting pass still has its person
-and role; `overview` lists and revokes passes.
+`secret` creates and authenticates a key. `tenure` checks that the person and role behind a write
+key are still valid. `overview` lists and revokes keys.
 """

@@ -1,5 +1,5 @@
-"""Drafts of regulations (soạn quy định): a clerk states an office's rules, topic by topic.
+"""Regulation drafts (soạn quy định): a clerk enters an office's rules, one topic at a time.
 
-`outline` says what is asked, `draft` holds what was typed, and `written` makes the file of it and
-has it checked.
+`outline` defines the questions, `draft` holds the answers, and `written` generates the regulation
+file and validates it.
 """

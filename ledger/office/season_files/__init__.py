@@ -1,4 +1,4 @@
-"""Read, check and record a season from an office's own files (tệp của cơ quan).
+"""Import a season from an office's own files (tệp của cơ quan): read, validate and record it.
 
 files -> cells and tables -> all errors at once -> a plan of decisions -> one transaction
 """

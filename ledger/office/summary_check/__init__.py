@@ -1,5 +1,5 @@
-"""Check the summary that an office has (soát bảng tổng hợp); no ledger is needed.
+"""Check an office's existing summary table of results (soát bảng tổng hợp), without a ledger.
 
-`checking` is the way in. It adds the rows up (`sums`), compares ranks with totals (`order`), awards
-with totals and with rules (`awards`), and a table with an earlier one (`versions`).
+`checking` is the entry point. It verifies the sums (`sums`), and compares ranks with totals
+(`order`), awards with totals and rules (`awards`), and the table with an earlier one (`versions`).
 """

@@ -1,4 +1,4 @@
-"""The composition root: the only place that combines clock, addresses and parts of a ledger."""
+"""The composition root: the only place that wires the clock, addresses and ledger components."""
 
 import ledger.aggregates  # noqa: F401 — registers every topic
 from ledger.ledger import Ledger

@@ -1,5 +1,5 @@
-"""The first start of an office (mở sổ lần đầu): one address, one form, then a checklist.
+"""Initial setup of an empty ledger (mở sổ lần đầu): a one-time URL, a form, then a checklist.
 
-`address` keeps the one-time address, `usual_bodies` proposes bodies, `office_founding` records
-them with the first administrator, and `checklist` says what is still missing.
+`address` manages the one-time URL, `usual_bodies` suggests the usual organisations,
+`office_founding` records them with the first administrator, and `checklist` lists what remains.
 """

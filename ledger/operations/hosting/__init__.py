@@ -1,5 +1,5 @@
-"""Many ledgers under one operator (THIDUA_LEDGERS); each is an ordinary ledger. See ADR 50.
+"""Hosting of many ordinary ledgers by one operator (THIDUA_LEDGERS). See ADR 50.
 
-`register` lists them and gives each its settings; `adding` makes one, `moving` takes one in or out,
-`state` tells the operator how each is, and `needs` what to do about it.
+`register` lists the ledgers and their settings, `adding` creates one, and `moving` moves one in or
+out. `state` reports each ledger's health, and `needs` lists what the operator should do.
 """

@@ -1,1 +1,1 @@
-"""What a row is in each kind of file that can be sent again, and how its entry is corrected."""
+"""Re-uploaded files: what a row means in each file type, and how to correct its ledger entry."""
