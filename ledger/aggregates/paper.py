@@ -1,11 +1,12 @@
-"""Document register (sổ theo dõi văn bản): documents replaced, corrected or recalled.
+"""Document register (sổ theo dõi văn bản): which cited documents are no longer valid as issued.
 
     DocumentReplaced, DocumentCorrected*, DocumentRecalled       of any document that an event cites
 
-Issued documents are never edited. One with an error of content is replaced by one of equivalent
-form, an error of form is corrected by an official letter (công văn), and a document issued by
-mistake is recalled (NĐ 30/2020 Đ.18.3). Decisions based on the document stay as recorded; the
-register says what happened to it. Stream: `paper/<season>`.
+Issued documents are never edited. A document with an error of content is replaced by another of
+equivalent form, an error of form is corrected by an official letter (công văn), and a document
+issued by mistake is recalled (NĐ 30/2020 Đ.18.3). Decisions based on the document stay as recorded;
+the register records what happened to it. People cite one document in many ways, so this module
+also decides whether two references mean the same document. Stream: `paper/<season>`.
 """
 
 from collections.abc import Iterable, Sequence
@@ -76,7 +77,7 @@ class DocumentReplaced(Event, topic="paper.replaced.v1", called="văn bản đư
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.document.printed} được thay thế bằng {self.replacement.printed}, "
             f"cùng hình thức {FORMS[self.form]}"
@@ -100,7 +101,7 @@ class DocumentCorrected(Event, topic="paper.corrected.v1", called="văn bản đ
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"{self.document.printed} được đính chính bằng công văn {self.letter.printed}"
 
     def concerns(self) -> tuple[str, ...]:
@@ -121,7 +122,7 @@ class DocumentRecalled(Event, topic="paper.recalled.v1", called="văn bản bị
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"{self.document.printed} bị thu hồi theo {self.recall.printed}"
 
     def concerns(self) -> tuple[str, ...]:
@@ -130,7 +131,7 @@ class DocumentRecalled(Event, topic="paper.recalled.v1", called="văn bản bị
 
 
 class Noted(NamedTuple):
-    """What happened to a document, by which other document and at which event."""
+    """A register entry: `document` was replaced, corrected or recalled by the document `by`."""
 
     document: DocumentRef
     fate: Fate
@@ -139,7 +140,7 @@ class Noted(NamedTuple):
     season: str = ""
 
     def words(self) -> str:
-        """Return it in plain Vietnamese."""
+        """Describe the register entry in plain Vietnamese."""
         return f"{self.document.printed} {_FATES[self.fate]} {self.by.printed}"
 
 
@@ -151,9 +152,10 @@ _FATES: dict[Fate, str] = {
 
 
 def fate_of(document: DocumentRef, known: Iterable[Noted], season: str) -> Noted | None:
-    """Return the recall or replacement of a document of a season; None while it is in force.
+    """Return the register entry that recalled or replaced a document, or None if it is in force.
 
-    Numbers begin anew every year, so without both years only that season's register counts.
+    Document numbers restart every year. So unless both references state a year, an entry matches
+    only if it is in the register of `season`.
     """
     for noted in known:
         has_years = _identity(document).when[1] and _identity(noted.document).when[1]
@@ -164,20 +166,21 @@ def fate_of(document: DocumentRef, known: Iterable[Noted], season: str) -> Noted
 
 
 def number_of(document: DocumentRef) -> str:
-    """Return a document's number and symbol in a plain form; empty if it has none."""
+    """Return a document's normalised "number/symbol", or an empty string if either is unknown."""
     return _identity(document).number
 
 
 def same_numbered(one: DocumentRef, other: DocumentRef) -> bool:
-    """Tell whether two references mean the same document, and a number makes that sure."""
+    """Return whether two references have the same, non-empty number and mean the same document."""
     return number_of(one) == number_of(other) != "" and same_paper(one, other)
 
 
 def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
-    """Tell whether two references mean the same document.
+    """Return whether two references, which may be incomplete, mean the same document.
 
-    They do if issuer, number, symbol and year agree. Many give less. Number and symbol then decide,
-    or else the title, unless the two name other days or issuers; «UBND quận» may go on.
+    They do if issuer, number, symbol and year agree. With less information, the number and symbol
+    or the title must match, and the dates and issuers must not conflict. A shortened issuer, such
+    as «UBND quận», matches a longer name that contains it.
     """
     mine, its = _identity(one), _identity(other)
     key, also = one.key(), other.key()
@@ -188,20 +191,23 @@ def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
     if not (same_day and f" {short}" in f" {long}"):
         return False
     same_title = one.printed.casefold() == other.printed.casefold()
-    if not (mine.number and its.number):  # issued papers share a title until they are numbered
+    if not (mine.number and its.number):  # documents can share a title until they are numbered
         return same_title and len({one.sha256, other.sha256} - {None}) <= 1
     return same_title or mine.number == its.number
 
 
 def paper_marks(document: DocumentRef) -> set[object]:
-    """Return keys for an index: references that `same_paper` accepts have one in common."""
+    """Return index keys for finding a document without comparing it with every other.
+
+    Any two references that `same_paper` matches share at least one key.
+    """
     key = document.key()
     marks = document.printed.casefold(), number_of(document), key and key[1:]
     return {mark for mark in marks if mark}
 
 
 def distinct_papers(documents: Iterable[DocumentRef]) -> list[DocumentRef]:
-    """Return each document once, as it was first written."""
+    """Remove repeated references to the same document, keeping the first reference to each."""
     first: list[DocumentRef] = []
     for document in documents:
         if not any(same_paper(document, earlier) for earlier in first):
@@ -210,11 +216,11 @@ def distinct_papers(documents: Iterable[DocumentRef]) -> list[DocumentRef]:
 
 
 class _Identity(NamedTuple):
-    """What a reference says of its document, in its fields or else in its title."""
+    """The normalised details that identify a document, from a reference's fields or its title."""
 
     number: str
     when: tuple[date | None, int | None]
-    """Its day and its year."""
+    """The date and the year of issue, each None if unknown."""
     issuer: str
 
 
@@ -226,11 +232,11 @@ _AFTER_SYMBOL = re.compile(
 
 
 _SPACED = re.compile(r"(?<=[\dA-ZĐ]) ?([/-]) ?(?=[A-ZĐ]{2,}(?: ?[/-]|,| ngày| của|$))")
-"""A stroke or hyphen inside a number and symbol, with spaces around it: «204 - TB/QU»."""
+"""A slash or hyphen inside a number and symbol, with spaces around it: «204 - TB/QU»."""
 _LONG_NAMES = re.compile(
     r"\b(?:(?:uy ban|hoi dong) nhan dan|van phong|thanh pho|thi dua khen thuong)\b"
 )
-"""Parts of issuers' names that are as often written by their initials."""
+"""Parts of issuers' names that are often abbreviated to their initials."""
 
 
 @lru_cache(maxsize=4096)  # lists compare each document with all others
@@ -251,9 +257,10 @@ def _identity(document: DocumentRef) -> _Identity:
 
 
 def paper_code(document: DocumentRef) -> str:
-    """Return the code under which a document is found, the same for all who cite it alike.
+    """Return a short hash that serves as the lookup code of a cited document.
 
-    It is made from issuer, number, symbol and year, or else from the text as printed.
+    It is computed from issuer, number, symbol and year, or from the printed title if any is
+    missing.
     """
     key = document.key() or (document.printed.casefold(),)
     return sha256("\n".join(map(str, key)).encode()).hexdigest()[:16]
@@ -261,7 +268,7 @@ def paper_code(document: DocumentRef) -> str:
 
 @dataclass(frozen=True, kw_only=True)
 class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi văn bản năm {0}"):
-    """What happened to documents, in the order in which it was recorded."""
+    """A season's replacements, corrections and recalls of documents, in recording order."""
 
     noted: tuple[Noted, ...] = ()
 
@@ -275,7 +282,11 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         units: Sequence[str] = (),
         reason: str | None,
     ) -> DocumentReplaced:
-        """Record that another document of equivalent form replaced this one."""
+        """Record that a document was replaced by another of equivalent form.
+
+        Raises Refused if either is no longer in force, if they are the same document or differ in
+        form, or if the replacement or the reason is missing.
+        """
         faults = Faults()
         with faults.at():
             self._in_force(document)
@@ -330,7 +341,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
         units: Sequence[str] = (),
         reason: str | None,
     ) -> DocumentRecalled:
-        """Record that the document was recalled."""
+        """Record that `document`, which must still be in force, was recalled by `recall`."""
         faults = Faults()
         with faults.at():
             self._in_force(document)
@@ -349,7 +360,7 @@ class PaperRegister(State, kind="paper", key=("season",), called="sổ theo dõi
             )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the register after one more event."""
+        """Apply one event and return the new state."""
         at = recorded.position, self.code(1)
         match recorded.facts:
             case DocumentReplaced(document=document, replacement=by):

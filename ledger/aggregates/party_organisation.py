@@ -2,9 +2,10 @@
 
     PartyOrganisationRegistered -> UnitCovered -> UnitCoverageEnded -> UnitCovered …
 
-A unit's flags depend on the rating of the organisation that covers it (B.III.1.2-2). A unit without
-one of its own is covered by another's only with a certificate of the competent party body (R-18).
-Without it, the unit is not covered and its flags stay pending. Stream: `party-organisation/<code>`.
+A unit's eligibility for a flag award depends on the rating of the party organisation that covers
+it (B.III.1.2-2). A unit without its own organisation can be covered by another unit's, but only
+with a certificate from the competent party committee (R-18). Without that certificate, the unit is
+not covered and its eligibility stays pending. Stream: `party-organisation/<code>`.
 """
 
 from dataclasses import dataclass, field, replace
@@ -61,7 +62,7 @@ class PartyOrganisationRegistered(
     unstated_as = _UNSTATED
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Đăng ký tổ chức đảng {self.name} từ ngày {viet_day(self.from_day)}"
             f"{_ASSUMED if self.assumed else ''}, do {self.managed_by} quản lý, đánh giá, xếp loại"
@@ -74,7 +75,10 @@ class UnitCovered(
     about="party.condition",
     called="xếp loại tính cho đơn vị",
 ):
-    """The organisation's rating counts for a unit: its own, or another's by certificate (R-18)."""
+    """A party organisation began to cover a unit, so that its rating applies to the unit.
+
+    Either it is the unit's own organisation (`own`), or a certificate confirms the coverage (R-18).
+    """
 
     identity = ("unit",)
     sets = ()
@@ -89,7 +93,7 @@ class UnitCovered(
     unstated_as = _UNSTATED
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         tie = "là tổ chức riêng của" if self.own else "được xác nhận bao gồm"
         paper = f", theo {self.certificate.printed}" if self.certificate else ""
         return (
@@ -98,7 +102,7 @@ class UnitCovered(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit covered."""
+        """Return the code of the unit that is now covered."""
         return (self.unit,)
 
 
@@ -108,7 +112,7 @@ class UnitCoverageEnded(
     about="party.condition",
     called="xếp loại thôi tính cho đơn vị",
 ):
-    """The organisation's rating no longer counts for a unit; `to_day` was the last day it did."""
+    """The party organisation's rating stopped applying to a unit after `to_day`."""
 
     identity = ("unit",)
     sets = ()
@@ -120,7 +124,7 @@ class UnitCoverageEnded(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"Tổ chức đảng này không còn bao gồm đơn vị {self.unit} "
@@ -128,7 +132,7 @@ class UnitCoverageEnded(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit."""
+        """Return the code of the unit that is no longer covered."""
         return (self.unit,)
 
 
@@ -136,7 +140,7 @@ class UnitCoverageEnded(
 class PartyOrganisation(
     State, kind="party-organisation", key=("organisation",), called="tổ chức đảng {0}"
 ):
-    """The organisation and the units it covers by date."""
+    """A party organisation, and the periods in which its rating applies to each unit."""
 
     name: str = ""
     managed_by: str = ""
@@ -144,7 +148,7 @@ class PartyOrganisation(
     coverages: Bindings[str] = field(default_factory=Bindings)
 
     def units(self, on: date) -> tuple[str, ...]:
-        """Return the units covered on a day."""
+        """Return the codes of the units to which this organisation's rating applies on a date."""
         return self.coverages.on(on)
 
     def register(
@@ -156,7 +160,7 @@ class PartyOrganisation(
         document: DocumentRef | None = None,
         assumed: tuple[str, ...] | None = None,
     ) -> PartyOrganisationRegistered:
-        """Register the organisation under its code, which is never used again."""
+        """Register the party organisation. Raises Refused if its code has already been used."""
         if self.name:
             raise Refused(
                 f"mã {self.code(1)} đã là của {self.name}, không dùng lại được",
@@ -178,9 +182,11 @@ class PartyOrganisation(
         elsewhere: str | None = None,
         assumed: tuple[str, ...] | None = None,
     ) -> UnitCovered:
-        """Let the organisation's rating count for a unit.
+        """Make this party organisation's rating apply to a unit for a period.
 
-        `elsewhere` is an organisation that already covers the unit on one of these days, if any.
+        `elsewhere` names another organisation that covers the unit during that period, if any.
+        Raises Refused if the unit is already covered then, or if this is not the unit's `own`
+        organisation and there is no certificate.
         """
         self._registered()
         faults = Faults(PARTY_RATING)
@@ -225,7 +231,10 @@ class PartyOrganisation(
         reason: str | None = None,
         document: DocumentRef | None = None,
     ) -> UnitCoverageEnded:
-        """End the coverage of a unit after its last day."""
+        """Stop this party organisation's rating from applying to a unit after `to_day`.
+
+        Raises Refused if the unit is not covered on that date, or its coverage already ends then.
+        """
         self._registered()
         if not self.coverages.running(unit, to_day):
             raise Refused(
@@ -242,7 +251,7 @@ class PartyOrganisation(
             )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the organisation after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case PartyOrganisationRegistered() as e:
                 return replace(self, name=e.name, managed_by=e.managed_by, from_day=e.from_day)

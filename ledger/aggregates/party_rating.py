@@ -4,12 +4,15 @@
       -> PartyRatingRevised*, PartyRatingCoverageCertified*
       -> PartyRatingCancelled -> PartyRatingRecorded …     rated again (Quy định 366-QĐ/TW Đ.15.3)
 
-The flags need «Hoàn thành xuất sắc nhiệm vụ» (B.III.1.2-2), «Hoàn thành nhiệm vụ» or lower excludes
-(B.III.1.2-5+1), no rating at all leaves the question open. A rating is of the organisation and says
-which units it covers; a competent party body may certify later that it covers another (R-18).
-`as_of` is the day whose state the rating describes (C.4: up to the end of 30/11), not the day it
-arrived: a late rating is recorded like any other. Nothing is overwritten: what was known on a day
-is what was recorded by then.
+The rating affects a unit's eligibility for awards. A flag award requires «Hoàn thành xuất sắc
+nhiệm vụ» (excellent, B.III.1.2-2). «Hoàn thành nhiệm vụ» (satisfactory) or lower excludes the unit
+(B.III.1.2-5+1). With no rating, eligibility stays undecided.
+
+A rating belongs to the organisation and lists the units that it covers. A competent party
+committee may later certify that it covers another unit too (R-18). `as_of` is the date that the
+rating describes (C.4: up to the end of 30/11), not the date it arrived: a late rating is recorded
+like any other. Nothing is overwritten: what was known on a date is what was recorded by then.
+
 Stream: `party-rating/<season>/<party organisation>`.
 """
 
@@ -67,10 +70,11 @@ Covers = Annotated[UnitsCovered, Field(min_length=1)]
 class PartyRatingRecorded(
     Event, topic="party-rating.recorded.v1", about="party.rating", called="xếp loại tổ chức đảng"
 ):
-    """The organisation was rated; `before` is the provisional level that an official one replaces.
+    """A party organisation received a provisional or official rating.
 
-    `rated_by` is the rating party body as printed, `rated_by_body` its code where the ledger knows
-    it, `evaluator` what that body is to the organisation, where that is known (B.III.1.2-2).
+    `before` is the provisional level that an official rating replaces. `rated_by` is the printed
+    name of the committee that gave the rating, and `rated_by_body` is its code if it is registered.
+    `evaluator` is that committee's relation to the organisation, if known (B.III.1.2-2).
     """
 
     identity = ()
@@ -90,18 +94,22 @@ class PartyRatingRecorded(
     unstated_as = _UNSTATED
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given: no day, if the paper's stands in for it."""
+        """Reconstruct the command's arguments, with None for an `as_of` date that was assumed."""
         return super().asked() | dict.fromkeys(self.stand_ins)
 
     def prevails_over(self, other: Event, replaced: Event | None) -> bool:
-        """Tell whether it is official, and the other event gave or cancelled a provisional one."""
+        """Return whether this rating overrides the event `other`, regardless of their dates.
+
+        An official rating overrides an event that recorded or cancelled a provisional rating, but
+        never a revision. If `other` is a cancellation, `replaced` is the rating that it cancelled.
+        """
         if type(other) is PartyRatingRevised:
             return False
         rated = replaced if type(other) is PartyRatingCancelled else other
         return self.status == "OFFICIAL" and getattr(rated, "status", None) == "PROVISIONAL"
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         instead = f", thay mức dự kiến «{PARTY_LEVELS[self.before]}»" if self.before else ""
         as_of = "" if self.assumed else f", tính đến {viet_day(self.as_of)}"
         return (
@@ -112,14 +120,14 @@ class PartyRatingRecorded(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units it covers."""
+        """Return the codes of the units to which the rating applies."""
         return self.covers
 
 
 class PartyRatingRevised(
     Event, topic="party-rating.revised.v1", about="party.rating", called="điều chỉnh xếp loại"
 ):
-    """The competent party body replaced a published level by another."""
+    """The competent party committee changed the level of a published rating."""
 
     follows = (PartyRatingRecorded,)
     identity = ()
@@ -141,7 +149,7 @@ class PartyRatingRevised(
     unstated_as = _UNSTATED
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.rated_by} điều chỉnh xếp loại {_STATUSES[self.status]} của tổ chức đảng: "
             f"từ «{PARTY_LEVELS[self.before]}» thành «{PARTY_LEVELS[self.after]}», "
@@ -149,7 +157,7 @@ class PartyRatingRevised(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units it covers."""
+        """Return the codes of the units to which the revised rating applies."""
         return self.covers
 
 
@@ -162,7 +170,7 @@ class PartyRatingCoverageCertified(
     about="party.condition",
     called="xác nhận xếp loại dùng cho đơn vị",
 ):
-    """A competent party body certified that the rating also counts for these units (R-18)."""
+    """A competent party committee certified that the rating also applies to these units (R-18)."""
 
     identity = ("units",)
     sets = ()
@@ -174,21 +182,21 @@ class PartyRatingCoverageCertified(
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"{self.certified_by} xác nhận xếp loại «{PARTY_LEVELS[self.level]}» của tổ chức đảng "
             f"áp dụng cho {', '.join(self.units)}, theo {self.document.printed}"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units it now covers too."""
+        """Return the codes of the units to which the rating was extended."""
         return self.units
 
 
 class PartyRatingCancelled(
     Event, topic="party-rating.cancelled.v1", about="party.rating", called="hủy kết quả xếp loại"
 ):
-    """The competent party body withdrew the rating; there is none until a new one is recorded."""
+    """The competent party committee cancelled the rating, leaving the organisation unrated."""
 
     follows = (PartyRatingRecorded,)
     identity = ()
@@ -201,22 +209,23 @@ class PartyRatingCancelled(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Hủy xếp loại «{PARTY_LEVELS[self.before]}» của tổ chức đảng, "
             f"theo {self.document.printed}; liên quan {', '.join(self.covers)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units it covered."""
+        """Return the codes of the units to which the cancelled rating applied."""
         return self.covers
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Rating:
-    """The current rating, with the positions of the events it rests on.
+    """A party organisation's current rating.
 
-    `order` is that of the last of them. Of two ratings, it tells the later one.
+    `positions` are the journal positions of the events that produced it. `order` is the sort key of
+    the last of those events, used to decide which of two ratings is later.
     """
 
     level: PartyLevel
@@ -238,22 +247,25 @@ class PartyRating(
     key=("season", "organisation"),
     called="xếp loại tổ chức đảng {1}, năm {0}",
 ):
-    """The current rating of an organisation; None before the first one and after a cancellation."""
+    """The rating of one party organisation for one season.
+
+    `rating` is None before the first rating and after a cancellation.
+    """
 
     review_cause = "PARTY_RATING_MOVED"
 
     rating: Rating | None = None
     certified: Mapping[str, int] = field(default_factory=dict)
-    """By unit, the position of its certificate, until the rating is cancelled."""
+    """The position of each unit's coverage certificate. Cleared when the rating is cancelled."""
 
     @property
     def dropped(self) -> list[str]:
-        """Return the certified units that a later rating left out."""
+        """Return the units that were added by a certificate but that the current rating omits."""
         return [unit for unit in self.certified if self.rating and unit not in self.rating.covers]
 
     @property
     def first_rated(self) -> AnyRecorded | None:
-        """Return the event since which there has been a rating without a break."""
+        """Return the first rating event since the last cancellation, or None if unrated."""
         since = takewhile(lambda r: type(r.facts) is not PartyRatingCancelled, self.past[::-1])
         return next(reversed([*since]), None)
 
@@ -271,7 +283,11 @@ class PartyRating(
         evaluator: Rater | None = None,
         as_of_assumed: bool = False,
     ) -> PartyRatingRecorded:
-        """Record a rating; an official one replaces the provisional one its author saw (`seen`)."""
+        """Record a first rating, or replace a provisional rating with the official rating.
+
+        `seen` is the current level as the author saw it (optimistic concurrency). Raises WrongStage
+        if an official rating exists, or if both the existing and the new rating are provisional.
+        """
         if self.rating and self.rating.status == "OFFICIAL":
             raise WrongStage(
                 "đã có xếp loại chính thức; muốn đổi thì điều chỉnh hoặc hủy", under=PROVIDED
@@ -312,7 +328,10 @@ class PartyRating(
         rated_by_body: str | None = None,
         evaluator: Rater | None = None,
     ) -> PartyRatingRevised:
-        """Replace the current level by another one; it stays provisional or official."""
+        """Change the level of the current rating, keeping its provisional or official status.
+
+        Raises WrongStage if there is no rating, and Conflict if `seen` is not the current level.
+        """
         standing = self._standing("điều chỉnh")
         faults = Faults(PROVIDED)
         with faults.at():
@@ -341,7 +360,7 @@ class PartyRating(
     def certify_coverage(
         self, units: Sequence[str], *, certified_by: str, document: DocumentRef | None
     ) -> PartyRatingCoverageCertified:
-        """Record a certificate that the current rating covers further units."""
+        """Extend the current rating to more units, citing a party committee's certificate."""
         standing = self._standing("xác nhận đơn vị áp dụng")
         faults = Faults(RATED)
         paper = faults.paper(document, "xác nhận đơn vị áp dụng")
@@ -355,7 +374,7 @@ class PartyRating(
         )
 
     def cancel(self, *, document: DocumentRef | None, reason: str | None) -> PartyRatingCancelled:
-        """Cancel the current rating."""
+        """Cancel the current rating, citing a document. Raises WrongStage if unrated."""
         standing = self._standing("hủy")
         paper, why = resting_on(document, reason, "hủy xếp loại", PROVIDED)
         return PartyRatingCancelled(
@@ -365,7 +384,11 @@ class PartyRating(
     def _rater(
         self, name: str, body: str | None, evaluator: Rater | None
     ) -> tuple[str | None, Rater | None]:
-        """Return what is said of a rating body; if nothing is, what its last rating said."""
+        """Return the code of the rating committee and its relation to the rated organisation.
+
+        If the command gives neither, and `name` is the committee that gave the current rating, both
+        are copied from that rating.
+        """
         was = self.rating
         if was and not (body or evaluator) and was.rated_by.casefold() == name.casefold():
             return was.rated_by_body, was.evaluator
@@ -399,7 +422,7 @@ class PartyRating(
     # The fold
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the rating after one more event."""
+        """Apply one event and return the new state."""
         certified = self.certified
         match recorded.facts:
             case PartyRatingRecorded() as e:

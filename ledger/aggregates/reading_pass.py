@@ -1,10 +1,10 @@
-"""Reading pass (khóa đọc số liệu): the secret with which a program reads feeds and reports.
+"""Reading pass (khóa đọc số liệu): an API key with which a program reads feeds and reports.
 
     PassIssued -> PassRevoked
 
-The ledger gets only the secret's SHA-256. A reading pass belongs to the office, not to the
-administrator who issued it. An acting pass (khóa ghi sổ) acts as the author of its event. Passes
-are numbered from 1, and revoking is final. One stream: `reading-pass/1`.
+The ledger receives only the secret's SHA-256. A reading pass belongs to the office, not to the
+administrator who issued it. An acting pass (khóa ghi sổ) runs commands as the author of the event
+that issued it. Passes are numbered from 1, and revoking is final. One stream: `reading-pass/1`.
 """
 
 from collections.abc import Iterator
@@ -20,7 +20,7 @@ from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.values import EffectiveDay, OneLine, Sha256, viet_day
 
 LONGEST = timedelta(days=731)
-"""A pass lasts two years at most, so that one that was forgotten ends by itself."""
+"""A pass lasts two years at most, so that a forgotten pass expires by itself."""
 
 PassNumber = Annotated[
     int, Called("Khóa số", "Số của khóa trong danh sách.", 1), Field(ge=1, le=1_000_000)
@@ -46,7 +46,7 @@ def _called(number: int, acting: _Acting) -> str:
 
 
 class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa cho chương trình"):
-    """A program may read feeds and reports, or act as the author, until a day."""
+    """An API key was issued that lets a program read feeds and reports, or act as the issuer."""
 
     identity = ("number",)
     sets = ()
@@ -61,14 +61,14 @@ class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa cho 
     on_trial: Annotated[Literal[True] | None, Called("Cấp khi chưa phải đăng nhập")] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         verb = "Người vận hành cấp" if self.by_operator else "Cấp"
         called = _called(self.number, self.acting)
         return f"{verb} {called}, dùng đến hết ngày {viet_day(self.until)}"
 
 
 class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khóa của chương trình"):
-    """A pass was revoked."""
+    """An API key (pass) was permanently revoked."""
 
     identity = ("number",)
     sets = ()
@@ -78,7 +78,7 @@ class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khó
     acting: _Acting = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Thu hồi {_called(self.number, self.acting)}"
 
 
@@ -86,7 +86,7 @@ class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khó
 class ReadingPasses(
     State, kind="reading-pass", key=("number",), called="các khóa của chương trình"
 ):
-    """All passes that were ever issued, and the numbers of those that were revoked."""
+    """All API keys (passes) ever issued, and the numbers of the revoked keys."""
 
     final = "việc cấp, thu hồi khóa không tuyên bố ghi nhầm; hãy thu hồi hoặc cấp khóa khác"
 
@@ -94,17 +94,20 @@ class ReadingPasses(
 
     @property
     def issued(self) -> list[Recorded[PassIssued]]:
-        """Return the events that issued a pass, in order."""
+        """Return the `PassIssued` event of every API key, in order, even if expired or revoked."""
         return [recorded for recorded in self.past if isinstance(recorded.facts, PassIssued)]
 
     def valid(self, today: date) -> Iterator[Recorded[PassIssued]]:
-        """Yield the events of the passes that have neither ended nor been revoked."""
+        """Yield the `PassIssued` event of each API key that is neither expired nor revoked."""
         for recorded in self.issued:
             if recorded.facts.number not in self.revoked and today <= recorded.facts.until:
                 yield recorded
 
     def issue(self, pass_sha256: str, *, name: str, until: date, today: date) -> PassIssued:
-        """Issue a pass with a secret that was never used before."""
+        """Issue a read-only API key, given the hash of its secret.
+
+        Raises Refused if the secret was used before, or `until` is past or over two years away.
+        """
         faults, latest = Faults(), today + LONGEST
         faults.check(
             today <= until <= latest,
@@ -121,13 +124,13 @@ class ReadingPasses(
         return PassIssued(number=number, pass_sha256=pass_sha256, until=until, name=name)
 
     def revoke(self, number: int) -> PassRevoked:
-        """Revoke a pass."""
+        """Revoke an API key. Raises Refused if it does not exist or is already revoked."""
         if number in self.revoked or number > len(self.issued):
             raise Refused(f"khóa số {number} không có hoặc đã thu hồi", field="pass_number")
         return PassRevoked(number=number, acting=self.issued[number - 1].facts.acting)
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the passes after one more event."""
+        """Apply one event and return the new state."""
         if isinstance(recorded.facts, PassRevoked):
             return replace(self, revoked=self.revoked | {recorded.facts.number})
         return self

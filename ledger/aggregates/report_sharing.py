@@ -1,8 +1,9 @@
-"""Report sharing (gửi số liệu): whether the ledger's rows go to the operator's reporting database.
+"""Report sharing (gửi số liệu): consent to copy the ledger's data to a shared reporting database.
 
     SharingAgreed -> SharingWithdrawn -> SharingAgreed …
 
-One stream: `report-sharing/1`. Its last event is the answer; before the first, a setting decides.
+The operator runs that database, and the office that owns the ledger gives or withdraws consent.
+The latest event decides. Before the first event, a setting does. One stream: `report-sharing/1`.
 """
 
 from dataclasses import dataclass, replace
@@ -27,7 +28,7 @@ class SharingAgreed(Event, topic=AGREED, called="đồng ý gửi số liệu"):
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Đồng ý gửi số liệu của sổ sang kho báo cáo chung{_resting_on(self.document)}"
 
 
@@ -41,7 +42,7 @@ class SharingWithdrawn(Event, topic="report-sharing.withdrawn.v1", called="thôi
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Thôi gửi số liệu của sổ sang kho báo cáo chung{_resting_on(self.document)}"
 
 
@@ -49,26 +50,29 @@ class SharingWithdrawn(Event, topic="report-sharing.withdrawn.v1", called="thôi
 class ReportSharing(
     State, kind="report-sharing", key=("number",), called="việc gửi số liệu sang kho báo cáo chung"
 ):
-    """Whether the office agrees now; None: it has not said."""
+    """Whether the office consents to sharing its data. `agreed` is None until it has decided."""
 
     final = "việc đồng ý, thôi gửi số liệu không tuyên bố ghi nhầm; hãy ghi việc ngược lại"
 
     agreed: bool | None = None
 
     def agree(self, document: DocumentRef | None = None) -> SharingAgreed:
-        """Agree that the rows are shared."""
+        """Consent to copying the ledger's reporting tables to the shared reporting database.
+
+        Raises WrongStage if consent is already given.
+        """
         if self.agreed:
             raise WrongStage("sổ đã đồng ý gửi số liệu từ trước")
         return SharingAgreed(document=document)
 
     def withdraw(self, document: DocumentRef | None = None) -> SharingWithdrawn:
-        """Withdraw the agreement."""
+        """Withdraw consent to sharing the ledger's data. Raises WrongStage if already withdrawn."""
         if self.agreed is False:
             raise WrongStage("sổ đã thôi gửi số liệu từ trước")
         return SharingWithdrawn(document=document)
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the state after one more event."""
+        """Apply one event and return the new state."""
         return replace(self, agreed=isinstance(recorded.facts, SharingAgreed))
 
 

@@ -1,17 +1,19 @@
-"""Reprimand batch (đợt chuyển văn bản phê bình, nhắc nhở): the documents of one month.
+"""Reprimand batch (đợt chuyển văn bản phê bình, nhắc nhở): one month's reprimands against units.
 
     ReprimandBatchForwarded -> ReprimandDocumentWithdrawn*
 
-Every month, on the 20th to 25th, the office collects the district's documents of criticism (phê
-bình) and reminder (nhắc nhở) and forwards them to the standing body (C.3-2). A batch without
-documents states that there were none, which is not the same as no batch. A late batch is a finding,
-not an error. A document stays in its batch; if its issuer recalls it, another document withdraws
-it. A document belongs to the season of its own date, whichever batch contains it (R-28).
-One that criticises some units and reminds others stands in its batch once for each kind.
-Where no office forwards them, the standing body enters the documents themselves (`direct`).
+A reprimand is a document of criticism (phê bình) or reminder (nhắc nhở), and can cost a unit
+points. Every month, on the 20th to 25th, the office collects the district's reprimands and forwards
+them to the council's secretariat (C.3-2). Where no office forwards them, the secretariat enters the
+documents itself (`direct`). An empty batch states that there were none, which differs from a
+missing batch. A late batch is accepted and reported as a finding.
 
-Before the cluster's lock the Head decides how many points a document costs, after it the council.
-What it costs now is folded in `ledger.projections.reprimand_account`.
+A document stays in its batch, even after its issuer withdraws it by another document. It belongs
+to the season of its own date, whichever batch contains it (R-28). A document that criticises some
+units and reminds others is listed in its batch twice, once for each kind.
+
+The cluster's head decides how many points a document costs until the cluster's scores are locked;
+after that, the council decides. `ledger.projections.reprimand_account` computes the current cost.
 
 Stream: `reprimand/<season>/<batch>`, the batch named as `2024-11`, or `2024-11-2` for a second one.
 """
@@ -57,7 +59,7 @@ NoPapers = Annotated[
 
 
 def batch_named(code: str) -> str:
-    """Return a batch as people call it; a code that names no month is unchanged.
+    """Return a batch's Vietnamese display name, or the code itself if it names no month.
 
     >>> batch_named("2024-11"), batch_named("2024-11-2")
     ('tháng 11/2024', 'tháng 11/2024, đợt 2')
@@ -76,8 +78,8 @@ Key = tuple[str, str, str, int]
 class ReprimandDocument(Value):
     """A document of criticism or reminder in a batch, with every unit that it names.
 
-    `code` is unique in the batch. A document that is not the district's is kept, but changes no
-    points.
+    `code` is unique within the batch. A document that the district did not issue is stored, but
+    cannot change any points.
     """
 
     code: PaperCode
@@ -99,7 +101,7 @@ class ReprimandDocument(Value):
     ] = True
 
     def words(self, *, with_issuer: bool = False) -> str:
-        """Return the document in plain Vietnamese."""
+        """Describe the reprimand in plain Vietnamese: its title, kind and units."""
         kind = _KINDS[self.kind]
         foreign = "" if self.issued_by_district else " (văn bản của nơi khác)"
         about = f" {kind} {', '.join(self.units)}"
@@ -121,7 +123,7 @@ class ReprimandBatchForwarded(
     about="reprimand.batch",
     called="chuyển văn bản phê bình, nhắc nhở của tháng",
 ):
-    """The office forwarded the documents of a month, or stated that there are none (`nil`)."""
+    """The office forwarded a month's reprimand documents, or stated that there are none (`nil`)."""
 
     happened = "sent_on"
     identity = ()
@@ -133,33 +135,39 @@ class ReprimandBatchForwarded(
     nil: NoPapers = False
     documents: PapersForwarded = ()
     direct: Annotated[Literal[True] | None, Called("Ghi theo chính văn bản")] = None
-    """Nobody forwarded the documents; `sent_on` is then only the day from which they count."""
+    """Nobody forwarded the documents; `sent_on` is then only the date from which they apply."""
     listing: Listing | None = None
     assumed: Assumed = None
     unstated_as = names_of(NotInList)
 
     @property
     def called_in_short(self) -> str:
-        """Return what it is called."""
+        """Return a short Vietnamese label, which differs if the documents were entered directly."""
         return "ghi văn bản phê bình, nhắc nhở" if self.direct else self.viet_name
 
     @property
     def stand_ins(self) -> frozenset[str]:
-        """Return what is assumed, and the day of sending if nothing was sent."""
+        """Return the names of the fields that hold assumed or placeholder values.
+
+        They include `sent_on` if the documents were entered directly, because nothing was sent.
+        """
         return super().stand_ins.union({"sent_on"} if self.direct else ())
 
     @property
     def is_day_assumed(self) -> bool:
-        """Tell whether its day is assumed, or lies outside an assumed month."""
+        """Return whether the event's date is a guess rather than stated by a source document.
+
+        It also counts as a guess if the month was assumed and `sent_on` lies outside that month.
+        """
         is_guess = "month" in self.stand_ins and f"{self.sent_on:%Y-%m}" != self.month
         return super().is_day_assumed or is_guess
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given."""
+        """Reconstruct the command's arguments, with None for a `sent_on` that is a placeholder."""
         return super().asked() | dict.fromkeys(self.stand_ins & {"sent_on"})
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         if self.direct:
             return "; ".join(d.words(with_issuer=True) for d in self.documents)
         marks, month = self.stand_ins, f"tháng {self.month[5:]}/{self.month[:4]}"
@@ -181,10 +189,11 @@ class ReprimandDocumentWithdrawn(
     about="reprimand.batch",
     called="thu hồi văn bản phê bình, nhắc nhở",
 ):
-    """The issuer withdrew a document by another one; a separate act gives the points back.
+    """The issuer of a reprimand withdrew it by another document.
 
-    The withdrawal may be older than the month's batch, which contains the document anyway. Without
-    `only` it covers every unit, in every copy of the document.
+    A separate command restores the points. The withdrawal may predate the month's batch, which
+    lists the reprimand anyway. Unless `only` names units, the withdrawal applies to every unit, in
+    every batch that lists the reprimand.
     """
 
     identity = ("code", "only")
@@ -199,20 +208,20 @@ class ReprimandDocumentWithdrawn(
     reason: StatedText = None
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given: units only if it named some."""
+        """Reconstruct the command's arguments, with empty `units` unless it named some."""
         return super().asked() | {"units": self.only or ()}
 
     def covers(self, unit: str) -> bool:
-        """Tell whether it withdraws the document for a unit."""
+        """Return whether this withdrawal of a reprimand applies to the given unit."""
         return self.only is None or unit in self.only
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         whom = f"{'riêng ' if self.only else ''}đối với {', '.join(self.units)}"
         return f"Thu hồi {self.withdrawn.printed} {whom}, theo {self.document.printed}"
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units that the document named."""
+        """Return the codes of the units for which the reprimand was withdrawn."""
         return self.units
 
 
@@ -223,9 +232,12 @@ class ReprimandBatch(
     key=("season", "batch"),
     called="đợt văn bản phê bình, nhắc nhở {1}, năm {0}",
 ):
-    """A batch of documents, with the position of each withdrawal.
+    """One batch of reprimand documents, and the withdrawals recorded against them.
 
-    `withdrawn` has those for all units, by code; `spared` the others, by code and unit.
+    Attributes:
+        position: The journal position of the event that forwarded the batch, or 0 if none did.
+        withdrawn: The position of each withdrawal for all units, by document code.
+        spared: The position of each withdrawal for specific units, by (document code, unit).
     """
 
     position: int = 0
@@ -237,23 +249,30 @@ class ReprimandBatch(
     withdrawn: Mapping[str, int] = field(default_factory=dict)
     spared: Mapping[tuple[str, str], int] = field(default_factory=dict)
 
-    # Questions
+    # Queries
 
     @property
     def standing(self) -> tuple[ReprimandDocument, ...]:
-        """Return the documents that still stand against some unit."""
+        """Return the batch's reprimands that have not been withdrawn for all of their units."""
         return tuple(d for code, d in self.documents.items() if self.still_named(code))
 
     def withdrawal(self, code: str, unit: str) -> int | None:
-        """Return the position at which this batch withdrew a document for a unit."""
+        """Return the position of the event that withdrew the reprimand `code` for a unit, or None.
+
+        Only withdrawals recorded in this batch are considered.
+        """
         return self.spared.get((code, unit)) or self.withdrawn.get(code)
 
     def still_named(self, code: str) -> tuple[str, ...]:
-        """Return the units against which a document still stands in this batch."""
+        """Return the units for which the reprimand `code` is not withdrawn in this batch."""
         return tuple(u for u in self.documents[code].units if not self.withdrawal(code, u))
 
     def applicable(self, code: str, unit: str) -> ReprimandDocument:
-        """Return the document if it may change this unit's points. Refused says why it may not."""
+        """Return the reprimand `code`, after checking that it can cost this unit points.
+
+        Raises Refused if the reprimand is unknown, was withdrawn, was not issued by the district,
+        or does not name the unit.
+        """
         paper = self._paper(code)
         if self.withdrawal(code, unit):
             raise Refused(
@@ -273,7 +292,7 @@ class ReprimandBatch(
             )
         return paper
 
-    # Decisions
+    # Commands
 
     def forward(
         self,
@@ -286,7 +305,11 @@ class ReprimandBatch(
         listing: DocumentRef | None = None,
         assumed: Iterable[NotInList] = (),
     ) -> ReprimandBatchForwarded:
-        """Forward a month's documents, or state with `nil` that there are none."""
+        """Record a month's reprimand documents, or state with `nil` that there are none.
+
+        Raises WrongStage if this batch was already forwarded, and Refused if a document is invalid
+        or listed twice.
+        """
         if self.position:
             raise WrongStage(
                 "đợt này đã được chuyển; văn bản gửi thêm là một đợt khác", under=MONTHLY_BATCH
@@ -331,9 +354,10 @@ class ReprimandBatch(
         on: date | None = None,
         units: Sequence[str] = (),
     ) -> ReprimandDocumentWithdrawn:
-        """Record that the issuer withdrew a document, no earlier than the document's own date.
+        """Record that the issuer withdrew the reprimand `code`, by the later `document`.
 
-        With `units`, only for these.
+        If `units` is not empty, the withdrawal applies only to those units. Raises Refused if the
+        reprimand is already withdrawn, or if `on` is before its date of issue.
         """
         paper = self._paper(code)
         if not (named := self.still_named(code)):
@@ -392,7 +416,7 @@ class ReprimandBatch(
     # The fold
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the batch after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case ReprimandBatchForwarded() as e:
                 return replace(
@@ -416,7 +440,11 @@ class ReprimandBatch(
 
 
 def batch_known(stream: str, history: Sequence[AnyRecorded]) -> ReprimandBatch:
-    """Return a batch with its documents, even if the batch was entered in error."""
+    """Rebuild a reprimand batch from its events, keeping its documents even if it was voided.
+
+    If no forwarding event is valid, the last voided one is used. With none at all, the batch is
+    empty.
+    """
     state = ReprimandBatch.folded(stream, history)
     if state.position:
         return state
@@ -426,7 +454,10 @@ def batch_known(stream: str, history: Sequence[AnyRecorded]) -> ReprimandBatch:
 
 
 def duplicates(batches: Iterable[ReprimandBatch]) -> Mapping[Key, tuple[tuple[str, str], ...]]:
-    """Return each document that is in several places, with the stream and code of each."""
+    """Find the reprimands that are listed more than once, ignoring fully withdrawn entries.
+
+    Returns the (batch stream, document code) of every entry, keyed by the document's identity.
+    """
     places: dict[Key, list[tuple[str, str]]] = {}
     for batch in batches:
         for paper in batch.standing:
@@ -438,9 +469,9 @@ def duplicates(batches: Iterable[ReprimandBatch]) -> Mapping[Key, tuple[tuple[st
 def places_of(
     batches: Iterable[ReprimandBatch], document: DocumentRef
 ) -> tuple[tuple[str, str], ...]:
-    """Return every place where a document is, withdrawn or not: the batch's stream and the code.
+    """Return the (batch stream, document code) of every entry for a document, withdrawn or not.
 
-    Empty if the reference has no number, because the document cannot be identified then.
+    The result is empty if the reference has no number, because it cannot be identified then.
     """
     return tuple(
         (batch.stream, code)
@@ -451,7 +482,11 @@ def places_of(
 
 
 def _repeatable(documents: Iterable[ReprimandDocument]) -> Iterator[object]:
-    """Yield what no two documents of a batch may share: one stands again only for other units."""
+    """Yield a key for each reprimand, such that a repeated key reveals a duplicate in the batch.
+
+    A document may be listed a second time if that entry has the other kind (criticism or reminder)
+    and names different units. The key is None if the document cannot be identified.
+    """
     first: dict[Key, ReprimandDocument] = {}
     for paper in documents:
         key = paper.document.key()
@@ -461,7 +496,10 @@ def _repeatable(documents: Iterable[ReprimandDocument]) -> Iterator[object]:
 
 
 def _check(paper: ReprimandDocument, sent_on: date, *, direct: bool) -> None:
-    """Refuse a document without a date, which decides its season, or with a duplicate unit."""
+    """Raise Refused if a reprimand is undated, is dated after `sent_on`, or names a unit twice.
+
+    The date is required because it determines the season.
+    """
     faults, printed, issued = Faults(MONTHLY_BATCH), paper.document.printed, paper.document.date
     faults.check(
         issued,

@@ -1,9 +1,9 @@
-"""Results (thành tích): what a unit received in years that no season of the ledger decides.
+"""Results (thành tích): a unit's awards and ratings in years outside the ledger's seasons.
 
     (ResultRecorded -> ResultCancelled?)*
 
-They are taken from papers, and no verdict reads them. A result belongs to the year of the
-achievement, not to that of its decision.
+These results are copied from source documents, and no eligibility verdict uses them. A result
+belongs to the year of the achievement, not to the year of the decision that recognised it.
 Stream: `results/<unit>`.
 """
 
@@ -53,14 +53,14 @@ _YEAR = re.compile(r"(?:nam (?:hoc )?)?(20[0-9]{2})(?: ?[-–—/] ?(20[0-9]{2})
 
 
 class ResultYear(NamedTuple):
-    """A calendar year, or the school year that begins in September of it."""
+    """A calendar year, or a school year that begins in September of the year `first`."""
 
     first: int
     is_school: bool = False
 
     @classmethod
     def read(cls, written: str) -> "ResultYear":
-        """Return the year that a text names. Refused: it names none, or a longer period.
+        """Parse a calendar or school year. Raises Refused for other text, or for a longer period.
 
         >>> ResultYear.read("Năm học 2024 – 2025").label, ResultYear.read("2023").ends_on.month
         ('2024-2025', 12)
@@ -75,27 +75,30 @@ class ResultYear(NamedTuple):
 
     @property
     def label(self) -> str:
-        """Return it as people write it."""
+        """Return the year for display: "2023", or "2022-2023" for a school year."""
         return f"{self.first}-{self.first + 1}" if self.is_school else str(self.first)
 
     @property
     def starts_on(self) -> date:
-        """Return its first day."""
+        """Return the year's first day: 1 January, or 1 September for a school year."""
         return date(self.first, 9 if self.is_school else 1, 1)
 
     @property
     def ends_on(self) -> date:
-        """Return its last day."""
+        """Return the year's last day: 31 December, or 31 August for a school year."""
         return date(self.first + 1, 8, 31) if self.is_school else date(self.first, 12, 31)
 
 
 def same_name(one: str | None, other: str | None) -> bool:
-    """Tell whether two names of results differ only in marks, case and signs."""
+    """Return whether two names of results are equal, ignoring diacritics, case and punctuation."""
     return re.findall(r"\w+", fold_marks(one or "")) == re.findall(r"\w+", fold_marks(other or ""))
 
 
 class ResultRecorded(Event, topic="results.recorded.v1", called="ghi thành tích theo văn bản"):
-    """A unit's result of one year was taken from a paper; `code` is the regulation's, if any."""
+    """A unit's award or rating for one year was copied from a source document.
+
+    `code` is the regulation's code for that result, if it has one.
+    """
 
     identity = ("year", "kind", "name")
     sets = ()
@@ -112,18 +115,18 @@ class ResultRecorded(Event, topic="results.recorded.v1", called="ghi thành tíc
     listing: Listing | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         name = f" «{self.name}»" if self.name else ""
         paper = f", theo {self.document.printed}" if self.document else ""
         return f"Thành tích năm {self.year} của {self.unit}: {RESULT_KINDS[self.kind]}{name}{paper}"
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit."""
+        """Return the code of the unit that received the result."""
         return (self.unit,)
 
 
 class ResultCancelled(Event, topic="results.cancelled.v1", called="hủy thành tích"):
-    """A paper cancelled a result that was taken from another paper."""
+    """A document cancelled a unit's previously recorded award or rating."""
 
     goes_back = ("result",)
     identity = ("result",)
@@ -138,16 +141,16 @@ class ResultCancelled(Event, topic="results.cancelled.v1", called="hủy thành 
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Hủy «{self.name}» năm {self.year} của {self.unit}, theo {self.document.printed}"
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit."""
+        """Return the code of the unit whose result was cancelled."""
         return (self.unit,)
 
 
 class KeptResult(NamedTuple):
-    """A result with its position, and that of its cancellation."""
+    """A recorded result, with the journal positions of its event and of any cancellation."""
 
     facts: ResultRecorded
     position: int = 0
@@ -156,7 +159,7 @@ class KeptResult(NamedTuple):
 
 @dataclass(frozen=True, kw_only=True)
 class UnitResults(State, kind="results", key=("unit",), called="thành tích các năm của {0}"):
-    """A unit's results from papers, in the order in which they were recorded."""
+    """A unit's awards and ratings copied from source documents, in recording order."""
 
     kept: tuple[KeptResult, ...] = ()
 
@@ -166,7 +169,7 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
         return [facts for facts in valid if (facts.year, facts.kind) == (year.label, kind)]
 
     def has(self, year: ResultYear, kind: ResultKind, name: str | None) -> bool:
-        """Tell whether the same result stands already."""
+        """Return whether the unit already has an uncancelled result of this year, kind and name."""
         return any(kind == "NOTHING" or same_name(e.name, name) for e in self._of(year, kind))
 
     def record(
@@ -179,7 +182,12 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
         on: date,
         code: str | None = None,
     ) -> ResultRecorded:
-        """Record a result of a year that has begun `on` that day; a year has one grade."""
+        """Record a unit's award or rating for a year, or (kind NOTHING) that it won no award.
+
+        Raises Refused if the year has not begun by the date `on`, if the document predates the
+        year, or if the result conflicts with an existing one. A year has at most one grade and one
+        party rating, and NOTHING cannot follow an award.
+        """
         faults = Faults()
         faults.check(year.starts_on <= on, f"năm {year.label} chưa bắt đầu", field="year")
         if kind == "NOTHING":
@@ -212,7 +220,10 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
     def cancel(
         self, result: int, *, document: DocumentRef | None, reason: str | None = None
     ) -> ResultCancelled:
-        """Cancel the result that was recorded at a position."""
+        """Cancel the award or rating that was recorded at the journal position `result`.
+
+        Raises Refused if there is no such result, it is already cancelled, or no document is cited.
+        """
         meant = next((one for one in self.kept if one.position == result), None)
         if meant is None:
             raise Refused(f"sự kiện số {result} không ghi thành tích nào", field="result")
@@ -230,7 +241,7 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
         )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the results after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case ResultRecorded() as e:
                 return replace(self, kept=(*self.kept, KeptResult(e, recorded.position)))

@@ -1,10 +1,10 @@
-"""Role binding (phân quyền): in which roles a person may act, for which body, from when to when.
+"""Role binding (phân quyền): which roles a person holds, in which organisation, and when.
 
     RoleGranted -> RoleEnded -> RoleGranted …
 
-The person is an opaque id; names are stored elsewhere. HEAD and DEPUTY are never granted: the
-cluster assigns a unit, and the persons who are MEMBER of that unit act as its Head or Deputy
-(A.I.2). What was done in a role stays valid after the role ends. Stream: `role/<person>`.
+The person is an opaque id; names are stored elsewhere. HEAD and DEPUTY are never granted directly:
+a cluster assigns them to a unit, and each MEMBER of that unit then acts as the cluster's head or
+deputy (A.I.2). What was done in a role stays valid after the role ends. Stream: `role/<person>`.
 """
 
 from dataclasses import dataclass, field, replace
@@ -41,16 +41,16 @@ RoleOfPerson = Annotated[
 
 
 class Held(NamedTuple):
-    """A role of a body."""
+    """A role, and the code of the organisation or unit (`body`) in which it is held."""
 
     body: str
     role: Role
 
 
 class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
-    """The person may act in a role of a body, or as MEMBER of a unit.
+    """The person was granted a role in an organisation, or made a MEMBER of a unit.
 
-    `to_day` is None while no last day is known.
+    `to_day` is None if the role has no end date yet.
     """
 
     identity = ("body", "role")
@@ -64,7 +64,7 @@ class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"Giao vai trò {self.role.viet} của {self.body} "
@@ -72,7 +72,7 @@ class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit whose member the person became."""
+        """Return the unit that the person joined, or nothing if the role is not MEMBER."""
         return (self.body,) if self.role is Role.MEMBER else ()
 
 
@@ -89,18 +89,18 @@ class RoleEnded(Event, topic="role.ended.v1", called="thôi vai trò"):
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Kết thúc vai trò {self.role.viet} của {self.body} sau ngày {viet_day(self.to_day)}"
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit whose member the person was."""
+        """Return the unit that the person left, or nothing if the role is not MEMBER."""
         return (self.body,) if self.role is Role.MEMBER else ()
 
 
 class AdministratorAppointed(
     Event, topic="role.administrator-appointed.v1", called="chủ cơ sở dữ liệu chỉ định quản trị"
 ):
-    """The owner of the database, and no administrator, gave the role that the next event grants."""
+    """The database's owner, rather than an administrator, granted the role in the next event."""
 
     identity = ("body",)
     sets = ()
@@ -111,7 +111,7 @@ class AdministratorAppointed(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         paper = f", theo {self.document.printed}" if self.document else ""
         return f"Chủ cơ sở dữ liệu chỉ định người quản trị của {self.body}{paper}"
 
@@ -123,11 +123,11 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
     bindings: Bindings[Held] = field(default_factory=Bindings)
 
     def held(self, on: date) -> tuple[Held, ...]:
-        """Return the roles held on a day, earliest granted first."""
+        """Return the person's (organisation, role) pairs on a date, earliest granted first."""
         return self.bindings.on(on)
 
     def holds(self, body: str, role: Role, on: date) -> bool:
-        """Return whether the person held a role of a body on a day."""
+        """Return whether the person held `role` in the organisation `body` on a date."""
         return Held(body, role) in self.held(on)
 
     def grant(
@@ -139,7 +139,11 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
         to_day: date | None = None,
         document: DocumentRef | None = None,
     ) -> RoleGranted:
-        """Let the person act in a role of a body, or as member of a unit."""
+        """Grant the person a role in an organisation or unit for a period.
+
+        Raises Refused if the role is HEAD or DEPUTY, if the dates are out of order, or if the
+        person already holds the role there during that period.
+        """
         faults = Faults()
         faults.check(
             role not in LEADS,
@@ -160,7 +164,10 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
         )
 
     def end(self, body: str, role: Role, *, to_day: date, reason: str | None = None) -> RoleEnded:
-        """End a role after its last day."""
+        """End the person's role in an organisation, with `to_day` as its last day.
+
+        Raises Refused if the person does not hold the role on that date, or it already ends then.
+        """
         if not self.bindings.running(Held(body, role), to_day):
             raise Refused(
                 f"ngày {viet_day(to_day)} người này không đang giữ vai trò {role.viet} của {body}",
@@ -169,7 +176,7 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
         return RoleEnded(body=body, role=role, to_day=to_day, reason=reason)
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the roles after one more event."""
+        """Apply one event and return the new state."""
         match recorded.facts:
             case RoleGranted() as e:
                 held = Held(e.body, e.role)

@@ -1,6 +1,8 @@
-"""Events of a scorecard (phiếu chấm điểm), and the records inside them.
+"""The events of a scorecard (phiếu chấm điểm), and the value objects inside them.
 
-The order in which they can happen and the decisions are in `ledger.aggregates.scorecard`.
+A unit scores itself, the cluster's head reviews the points, the cluster agrees them, and the
+council verifies or changes them. The commands that produce these events, and the order in which
+they are allowed, are in `ledger.aggregates.scorecard`.
 """
 
 from decimal import Decimal
@@ -81,10 +83,10 @@ class SelfScored(Value):
 
 
 class Line(SelfScored):
-    """A criterion of a self-score together with its rule, so that a card can be read alone.
+    """One criterion of a self-score, with its scoring rule, so that the event is self-contained.
 
-    `full_marks` is true if the criterion does not apply to the unit and gives it full marks. Later
-    decisions cannot change these (R-10).
+    `full_marks` is true if the criterion does not apply to the unit, which gets full marks for it.
+    Later decisions cannot change those points (R-10).
     """
 
     points: CriterionPoints
@@ -97,7 +99,7 @@ class Line(SelfScored):
 
 
 class LineNote(Value):
-    """Free text of a unit on one of its lines."""
+    """A unit's free-text note on one criterion of its self-score."""
 
     criterion: CriterionCode
     note: Annotated[
@@ -120,7 +122,7 @@ class Figure(Value):
 _SCORERS = {"HEAD": "Cụm trưởng, khối trưởng", "STANDING_BODY": "Thường trực Hội đồng TĐKT"}
 
 NoHead = Annotated[Literal[True] | None, Called("Không có cụm, khối trưởng")]
-"""True where the regulation has no head, so that the standing body did the head's work."""
+"""True where the regulation has no cluster head, so the council's secretariat did that work."""
 
 
 def _reviewer(no_head: NoHead) -> str:
@@ -142,22 +144,22 @@ _CRITERIA = cites(
 _CHAIR_RAISED = " (nâng điểm của đơn vị chủ trì)"
 ByMeeting = Annotated[Literal[True] | None, Called("Do cuộc họp chấm")]
 THE_MEETING = "Cuộc họp"
-"""Begins the sentence of every figure that is `by_meeting`."""
+"""The first words of the description of every event that has `by_meeting` set."""
 Implied = Annotated[Literal[True] | None, Called("Bước do sổ tự thêm")]
-"""The ledger added the step to reach the next one; no paper says that anybody took it."""
+"""The ledger added this event to reach the next stage; no source document records it."""
 THE_LEDGER = "Sổ tự thêm"
 RaisedForOther = Annotated[Literal[True] | None, Called("Nâng điểm vì lý do khác")]
-"""The raise returns no points that a reprimand cost."""
+"""The increase does not restore points that were deducted for a reprimand."""
 
 
 class SelfScoreSubmitted(
     Event, topic="scorecard.self-score-submitted.v1", about="score.self", called="gửi điểm tự chấm"
 ):
-    """The unit sent its self-score (tự chấm điểm), all lines at once, to head unit and council.
+    """The unit sent its complete self-score (tự chấm điểm) to the cluster's head and the council.
 
-    `rescaling` is given if some criteria do not apply to the unit and the set rescales the others
-    to the scale. `scale` is given if it is not the shipped one. Both apply to every total of the
-    card.
+    `rescaling` is set if some criteria do not apply to the unit and the criteria set scales the
+    others up to compensate. `scale` is set if it is not the default scale. Both apply to every
+    total of the scorecard.
     """
 
     identity = ()
@@ -176,9 +178,9 @@ class SelfScoreSubmitted(
     rescaling: Annotated[Rescaling | None, Called("Quy đổi về thang điểm")] = None
     scale: Annotated[Scale | None, Called("Thang điểm")] = None
     entered_by: Scorer | None = None
-    """Who gave these first points, where units do not score themselves or this one did not."""
+    """Who gave these initial points, if the unit did not score itself."""
     unsent: Annotated[Literal[True] | None, Called("Đơn vị không gửi điểm tự chấm")] = None
-    """The unit owed a self-score and sent none, so these points are the review's."""
+    """The unit owed a self-score and sent none, so these points belong to the REVIEW layer."""
     by_meeting: ByMeeting = None
     notes: Annotated[Notes, ERASABLE] = ()
     document: Document | None = None
@@ -186,21 +188,21 @@ class SelfScoreSubmitted(
 
     @property
     def layer(self) -> Literal["SELF", "REVIEW"]:
-        """Return the layer in which its points stand."""
+        """Return the layer that these points belong to: SELF, or REVIEW if the unit sent none."""
         return "REVIEW" if self.unsent else "SELF"
 
     @property
     def is_total_only(self) -> bool:
-        """Return whether its paper gives a total and no points by criterion."""
+        """Return whether the source document gives only a total, and no points by criterion."""
         return bool(self.unsent) and is_total_only([line.criterion for line in self.lines])
 
     @property
     def called_in_short(self) -> str:
-        """Return what it is called; points that another body gave are no self-score."""
+        """Return a short Vietnamese label: "initial scoring" if someone else scored the unit."""
         return "chấm điểm ban đầu" if self.entered_by else self.viet_name
 
     def summing(self) -> Summing:
-        """Return how the card's lines become its total."""
+        """Return the rules for totalling this scorecard: its scale, rescaling and criteria."""
         leaves = {
             line.criterion: Leaf(
                 line.type, line.max, line.scored_by, "", bool(line.full_marks), line.rule
@@ -211,23 +213,26 @@ class SelfScoreSubmitted(
 
     @property
     def gives_surplus(self) -> bool:
-        """Return whether a line gives bonus for exceeding its plan."""
+        """Return whether a criterion can score above its maximum, for exceeding its target."""
         computed = [line for line in self.lines if line.rule]
         return any(highest_points(line.max, line.rule) > line.max for line in computed)
 
     def totalling(self) -> Summing:
-        """Return `summing` for working out totals only: a plain sum needs no leaves."""
+        """Return the rules for totalling this scorecard, for callers that need only totals.
+
+        This is a cheaper `summing`: it omits the criteria when the total is a plain sum.
+        """
         bare = Summing(self.scale or SHIPPED_SCALE, self.rescaling)
         return bare if bare.is_plain else self.summing()
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given, each line with its note."""
+        """Reconstruct the command's arguments, with each note attached to its criterion."""
         notes = {one.criterion: one.note for one in self.notes or ()}
         lines = [{**dict(one), "note": notes.get(one.criterion)} for one in self.lines]
         return super().asked() | {"lines": lines}
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         again = f" lần {self.submission}" if self.submission > 1 else ""
         of = f" (thang {viet(self.scale.total)})" if self.scale else ""
         scaled = f", quy đổi trên {viet(self.rescaling.reach)} điểm" if self.rescaling else ""
@@ -243,7 +248,7 @@ class SelfScoreSubmitted(
 
 ON_THE_SELF_SCORE = needs(SelfScoreSubmitted, why="trên điểm tự chấm gửi tại sự kiện số {}")
 _AFTER_A_DECISION = mentions("scorecard.council-score-determined")
-"""The council's decision may have reopened a closed card, and so made this step possible."""
+"""The council's decision may have reopened a closed scorecard, making this event possible."""
 
 
 class SelfScoreMissing(
@@ -262,8 +267,8 @@ class SelfScoreMissing(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
-        # Head, deputy and standing body may each record it; the envelope says who did.
+        """Describe the event in plain Vietnamese."""
+        # The head, deputy or secretariat may record it; the event's metadata shows who did.
         who = f"{_reviewer(self.no_head)} ghi" if self.no_head else "Ghi"
         return f"{who} nhận đơn vị không gửi điểm tự chấm"
 
@@ -271,7 +276,7 @@ class SelfScoreMissing(
 class ScorecardReturned(
     Event, topic="scorecard.returned.v1", about="score.review", called="trả lại phiếu"
 ):
-    """The head sent the card back to the unit, before reviewing it."""
+    """The cluster's head returned the scorecard to the unit for rescoring, before the review."""
 
     follows = (SelfScoreSubmitted,)
     identity = ()
@@ -283,7 +288,7 @@ class ScorecardReturned(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         who = _reviewer(self.no_head)
         return f"{who} trả lại phiếu (lần gửi {self.submission}) để đơn vị chấm lại"
 
@@ -291,7 +296,7 @@ class ScorecardReturned(
 class ReviewOpened(
     Event, topic="scorecard.review-opened.v1", about="score.review", called="mở rà soát"
 ):
-    """The head with the deputy began the review.
+    """The cluster's head and deputy began to review the scorecard.
 
     From now on the unit cannot change its self-score.
     """
@@ -307,11 +312,11 @@ class ReviewOpened(
 
     @property
     def called_in_short(self) -> str:
-        """Return what it is called; a step that the ledger added is nobody's review."""
+        """Return a short Vietnamese label, which says so if the ledger added this event itself."""
         return "bước do sổ tự thêm" if self.implied else self.viet_name
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         if self.implied:
             return f"{THE_LEDGER} để ghi bước sau: mở phiếu"
         return f"Mở rà soát phiếu (lần gửi {self.submission})"
@@ -323,7 +328,7 @@ class CriterionScored(
     about="score.review",
     called="cơ quan được giao chấm tiêu chí",
 ):
-    """A criterion that the unit does not score itself got its first points, from the body named."""
+    """The assigned scorer gave the first points for a criterion that the unit does not score."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     identity = ("criterion",)
@@ -345,7 +350,7 @@ class CriterionScored(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         scorer = THE_MEETING if self.by_meeting else _SCORERS.get(self.scored_by, self.scored_by)
         first = "dự kiến" if self.no_self_score else "đơn vị tự chấm"
         is_unsent = self.no_self_score and self.self_scored is None
@@ -357,7 +362,7 @@ class CriterionScored(
 class CriterionAdjusted(
     Event, topic="scorecard.criterion-adjusted.v1", about="score.review", called="điều chỉnh điểm"
 ):
-    """Other points were set on one criterion (điều chỉnh), in the review or at the meeting."""
+    """A criterion's points were adjusted (điều chỉnh), in the review or at a meeting."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     goes_back = ("explanation",)
@@ -386,15 +391,19 @@ class CriterionAdjusted(
 
     @property
     def is_of_meeting(self) -> bool:
-        """Return whether a meeting changed the review; a head can also change an agreed layer."""
+        """Return whether the cluster's meeting made this adjustment to the reviewed points.
+
+        The layer alone does not show that, because the cluster's head can also change AGREED
+        points.
+        """
         return self.layer == "AGREED" and bool(self.meeting or self.by_meeting)
 
     def happens_under(self) -> str | None:
-        """Return the clause: at a meeting, that of the agreement."""
+        """Return the governing clause, which is the clause on agreement if at a meeting."""
         return clause_about("score.agree") if self.is_of_meeting else super().happens_under()
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         if self.by_meeting:
             own = _CHAIR_RAISED if self.conflict else ""
             moved = f"từ {viet(self.before)} thành {viet(self.after)} điểm"
@@ -408,7 +417,7 @@ class CriterionAdjusted(
 
 
 def _cited(batch: str, code: str) -> dict[str, str]:
-    """Return a reprimand document as acts name it."""
+    """Return the command arguments that identify the reprimand `code` in the stream `batch`."""
     _, season, batch_code = batch.split("/")
     return {"batch": batch_code, "batch_season": season, "document": code}
 
@@ -419,10 +428,11 @@ class ReprimandApplied(
     about="reprimand.batch",
     called="trừ điểm theo văn bản phê bình, nhắc nhở",
 ):
-    """Points were taken from a criterion for a reprimand or reminder document (C.3-2).
+    """Points were deducted from a criterion because of a reprimand or reminder document (C.3-2).
 
-    `amount` is stored only if it differs from `before - after`: at the floor, if the line had
-    `included` it already, or if a table's figure was kept under a correction.
+    `amount` is stored only if it differs from `before - after`. That happens if the points hit
+    their minimum, if they already `included` the deduction, or if a correction preserved the points
+    stated in a table of scores.
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -455,28 +465,37 @@ class ReprimandApplied(
     included: Annotated[Literal[True] | None, Called("Đã trừ trong điểm trước")] = None
     from_table: Annotated[Literal[True] | None, Called("Điểm theo bảng")] = None
     again: Annotated[int | None, Called("Lần áp dụng lại")] = None
-    """How many times it was applied before; each time its points came back."""
+    """How many times this reprimand was applied before, and its points then restored."""
     reason: StatedText = None
 
     @property
     def size(self) -> Decimal | None:
-        """Return what the document was to cost; None if its author saw no points on the line."""
+        """Return the intended deduction, which can differ from the actual change in points.
+
+        Returns None if no amount was stored and the criterion had no points before.
+        """
         if self.amount is not None or self.before is None:
             return self.amount
         return self.before - self.after
 
     @property
     def keeps_figure(self) -> bool:
-        """Return whether its paper states the line's figure, rather than an amount."""
+        """Return whether the source states the resulting points, rather than an amount to deduct.
+
+        If so, a replay after a correction preserves the resulting points instead of the amount.
+        """
         return bool(self.from_table or self.by_meeting or self.before is None) and not self.included
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given: the document by its code, and the amount."""
+        """Reconstruct the command's arguments, including the reprimand's codes and the deduction.
+
+        `points` is None unless the source stated the resulting points.
+        """
         sized = {"amount": self.size, "points": self.after if self.keeps_figure else None}
         return super().asked() | _cited(self.reprimand, self.reprimand_code) | sized
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         applied = f"{THE_MEETING} áp dụng" if self.by_meeting else "Áp dụng"
         moved = f"từ {viet(self.before)} thành {viet(self.after)} điểm"
         if self.included:
@@ -495,9 +514,10 @@ class ReprimandReversed(
     about="reprimand.batch",
     called="trả lại điểm khi văn bản bị thu hồi",
 ):
-    """Points were given back before the cluster's lock, because a document was withdrawn (R-28).
+    """Points were restored before the scores were locked, as a reprimand was withdrawn (R-28).
 
-    `application` is the position of the event that took them, `withdrawal` that of the withdrawal.
+    `application` is the position of the event that deducted the points, and `withdrawal` is the
+    position of the event that withdrew the reprimand.
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -524,11 +544,11 @@ class ReprimandReversed(
     reason: StatedText = None
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given: the amount."""
+        """Reconstruct the command's arguments, with the restored amount, not the new points."""
         return super().asked() | {"amount": self.after - self.before, "points": None}
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Trả lại điểm do {self.withdrawn.printed} bị thu hồi (sự kiện số {self.withdrawal}, "
             f"theo {self.document.printed}): tiêu chí {self.criterion} "
@@ -540,9 +560,9 @@ class ReprimandReversed(
 class ReviewCompleted(
     Event, topic="scorecard.review-completed.v1", about="score.review", called="hoàn thành rà soát"
 ):
-    """The head with the deputy closed the review with this total.
+    """The cluster's head and deputy completed the review of the scorecard.
 
-    None while lines still lack a figure.
+    `total` is None if some criteria still have no points.
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -560,11 +580,11 @@ class ReviewCompleted(
 
     @property
     def called_in_short(self) -> str:
-        """Return what it is called; a step that the ledger added is nobody's review."""
+        """Return a short Vietnamese label, which says so if the ledger added this event itself."""
         return "bước do sổ tự thêm" if self.implied else self.viet_name
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         lacking = f", còn thiếu điểm {', '.join(self.lacking)}" if self.lacking else ""
         own = _own(self.conflict, "rà soát")
         did = f"{THE_LEDGER} để ghi bước sau" if self.implied else "Hoàn thành rà soát"
@@ -576,7 +596,7 @@ name_codes(AddresseeKind, {"UNIT": "đơn vị", "COUNCIL": "Hội đồng"})
 
 
 class Addressee(Value):
-    """A unit or a council that a result is made known to."""
+    """A unit or council that is notified of a scorecard's result."""
 
     kind: Annotated[AddresseeKind, Called("Loại", "Nơi nhận là đơn vị hay Hội đồng.")]
     code: Annotated[
@@ -596,9 +616,9 @@ ResultAddressees = Annotated[
 class ResultNotified(
     Event, topic="scorecard.result-notified.v1", about="score.notice", called="thông báo kết quả"
 ):
-    """The result was made known to these addressees.
+    """The addressees were notified of the scorecard's result.
 
-    `told` is the position of the event whose figures they received.
+    `told` is the position of the last event that set the points which they received.
     """
 
     settles = True
@@ -613,7 +633,7 @@ class ResultNotified(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         to = ", ".join(a.code for a in self.addressees)
         return f"Thông báo kết quả {viet(self.total)} điểm (theo sự kiện số {self.told}) tới {to}"
 
@@ -624,7 +644,7 @@ class ExplanationRequested(
     about="score.review",
     called="yêu cầu giải trình",
 ):
-    """The head asked the unit to explain one line (giải trình)."""
+    """The cluster's head asked the unit to explain its points for one criterion (giải trình)."""
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     identity = ("criterion",)
@@ -636,14 +656,17 @@ class ExplanationRequested(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Yêu cầu đơn vị giải trình tiêu chí {self.criterion}"
 
 
 class ExplanationGiven(
     Event, topic="scorecard.explanation-given.v1", about="score.review", called="giải trình"
 ):
-    """The unit explained a line; `request` is the position of what it answers, if it was asked."""
+    """The unit explained its points for one criterion.
+
+    `request` is the position of the request that it answers, or None if nobody asked.
+    """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
     goes_back = ("request",)
@@ -657,7 +680,7 @@ class ExplanationGiven(
     explanation: Annotated[Explanation | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Đơn vị giải trình tiêu chí {self.criterion}"
 
 
@@ -667,9 +690,9 @@ class ExplanationAnswered(
     about="score.review",
     called="trả lời giải trình",
 ):
-    """The head answered an explanation: accepted, or not, with the reason.
+    """The cluster's head accepted or rejected a unit's explanation, with the reason.
 
-    A changed figure is an adjustment of its own.
+    Any resulting change of points is a separate `CriterionAdjusted` event.
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -685,13 +708,13 @@ class ExplanationAnswered(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         verdict = "chấp nhận" if self.accepted else "không chấp nhận"
         return f"{_reviewer(self.no_head)} {verdict} giải trình tiêu chí {self.criterion}"
 
 
 class ConfirmedChange(Value):
-    """A change of the Head that the Deputy confirmed: its event, and the points it moved."""
+    """A change of points by the cluster's head that the deputy confirmed."""
 
     position: Annotated[Position, Called("Thay đổi tại sự kiện")]
     criterion: CriterionCode
@@ -712,9 +735,9 @@ class ChangesConfirmed(
     about="score.review",
     called="xác nhận cùng rà soát",
 ):
-    """The Deputy confirmed changes that the Head had recorded alone (cùng rà soát).
+    """The cluster's deputy confirmed changes that the head had recorded alone (cùng rà soát).
 
-    A document that both signed may stand for the Deputy's own confirmation.
+    A document that both signed can replace the deputy's own confirmation.
     """
 
     follows = (SelfScoreSubmitted, ReviewOpened)
@@ -726,7 +749,7 @@ class ChangesConfirmed(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         by = (
             f"{self.document.printed}, do cả hai cùng ký, xác nhận"
             if self.document
@@ -742,9 +765,10 @@ class ScoresAgreed(
     about="score.agree",
     called="thống nhất điểm",
 ):
-    """The cluster agreed the card: at a preparatory meeting (họp trừ bị), its conference, or none.
+    """The cluster agreed the scorecard's points.
 
-    Lines in `unsettled` are reserved for the council.
+    It did so at a preparatory meeting (họp trừ bị), at its year-end conference, or without a
+    meeting. The criteria in `unsettled` were not agreed, and are left for the council to decide.
     """
 
     settles = True
@@ -764,7 +788,7 @@ class ScoresAgreed(
     at_conference: Annotated[Literal[True] | None, Called("Tại hội nghị tổng kết")] = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         rest = f", còn ý kiến khác nhau ở {', '.join(self.unsettled)}" if self.unsettled else ""
         meeting = "Hội nghị tổng kết" if self.at_conference else "Họp trừ bị"
         who = meeting if self.meeting else "Cụm, khối"
@@ -777,7 +801,7 @@ class ScoreVerified(
     about="score.council",
     called="Hội đồng thẩm định, giữ nguyên",
 ):
-    """The council or its standing body verified (thẩm định) the figures as they stood."""
+    """The council or its secretariat verified (thẩm định) the points without changing them."""
 
     settles = True
     follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
@@ -797,18 +821,18 @@ class ScoreVerified(
 
     @property
     def called_in_short(self) -> str:
-        """Return what it is called, whichever of the two verified."""
+        """Return a short Vietnamese label that fits verification by council or secretariat."""
         return "thẩm định điểm"
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return f"Thẩm định điểm, xác nhận tổng {viet(self.total)} điểm"
 
 
 class ReprimandCited(Value):
-    """A reprimand document for which the council took points after the cluster's lock (R-28).
+    """A reprimand for which the council deducted points after the scores were locked (R-28).
 
-    On a line that it raises, the council gives the points back.
+    If the council raises the criterion's points instead, it is restoring that deduction.
     """
 
     batch: BatchNamed
@@ -823,10 +847,11 @@ class CouncilScoreDetermined(
     about="score.council",
     called="Hội đồng quyết định điểm",
 ):
-    """The council determined lines on a document, or its standing body did in verifying them.
+    """The council decided the points of some criteria, or its secretariat did while verifying.
 
-    `dispute` names the disagreement it decided. An `early` one came before the cluster was done:
-    it leaves the card's stage alone, and rests on none of the cluster's steps.
+    `dispute` names the dispute that the decision resolved. An `early` decision came before the
+    cluster had finished: it leaves the scorecard's stage unchanged, and does not depend on the
+    cluster's review or agreement.
     """
 
     follows = (SelfScoreSubmitted, ScoresAgreed, ReviewCompleted)
@@ -862,31 +887,38 @@ class CouncilScoreDetermined(
     reprimands: Annotated[tuple[ReprimandCited, ...], Called("Văn bản phê bình")] = ()
     relies_on: ReliedOn = ()
     verifies: Annotated[Literal[True] | None, Called("Giữ nguyên các tiêu chí khác")] = None
-    """True where no agreement has locked the card: the decision then settles all of it."""
+    """True if no agreement had locked the scorecard, so the decision makes all its points final."""
     by_standing_body: Annotated[Literal[True] | None, Called("Do Thường trực thẩm định")] = None
     cited_numbers: Annotated[tuple[Text, ...] | None, Called("Trừ theo văn bản số")] = None
-    """Reprimands that no batch need have yet."""
+    """The numbers of cited reprimand documents, which need not be in any batch yet."""
     for_other: RaisedForOther = None
     early: Annotated[Literal[True] | None, Called("Trước khi cụm, khối chấm xong")] = None
     reason: StatedText = None
 
     def comes_after(self) -> tuple[type[Event], ...]:
-        """Return what it follows. An early one that only keeps lines may precede a resubmission."""
+        """Return the event types that this decision cannot be dated before.
+
+        An early decision need only follow the self-score. If it changes no points it has no such
+        limit, so it may precede a resubmission.
+        """
         if not self.early:
             return self.follows
         return (SelfScoreSubmitted,) if any(f.after != f.before for f in self.lines) else ()
 
     def happens_under(self) -> str | None:
-        """Return the clause: where a disagreement was decided, that of disagreements."""
+        """Return the governing clause, which is the clause on disputes if it decided one."""
         return clause_about("dispute.council") if self.dispute else super().happens_under()
 
     @property
     def called_in_short(self) -> str:
-        """Return what it is called; the standing body's change is no decision of the council."""
+        """Return a short Vietnamese label, which differs if the secretariat changed the points."""
         return "đổi điểm khi thẩm định" if self.by_standing_body else self.viet_name
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given: documents by their codes."""
+        """Reconstruct the command's arguments, with reprimands identified by their codes.
+
+        The reason and the citations appear both at the top level and on each criterion.
+        """
         of_each = {
             "reason": self.reason,
             "reprimands": [dict(one) | _cited(one.batch, one.code) for one in self.reprimands],
@@ -898,7 +930,7 @@ class CouncilScoreDetermined(
         return super().asked() | of_each | {"lines": lines}
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         moves = "; ".join(
             f"{f.criterion} từ {viet(f.before)} thành {viet(f.after)}" for f in self.lines
         )
@@ -910,10 +942,10 @@ class CouncilScoreDetermined(
 class ScorecardClosed(
     Event, topic="scorecard.closed.v1", about="score.council", called="đóng phiếu"
 ):
-    """The card ended.
+    """The scorecard was closed.
 
-    The unit left the cluster (NOT_ASSESSED), its card was carried to a successor, or the season
-    closed.
+    The unit left the cluster (NOT_ASSESSED), the scorecard was transferred to a successor unit
+    (CARRIED), or the season closed (SEASON_CLOSED).
     """
 
     follows = (SelfScoreSubmitted,)
@@ -927,7 +959,7 @@ class ScorecardClosed(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return {
             "NOT_ASSESSED": "Đóng phiếu: đơn vị không thuộc diện xét trong năm",
             "CARRIED": f"Đóng phiếu: chuyển sang đơn vị {self.successor}",
@@ -935,5 +967,5 @@ class ScorecardClosed(
         }[self.outcome]
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the successor."""
+        """Return the successor unit to which the scorecard was transferred, if any."""
         return (self.successor,) if self.successor else ()

@@ -1,7 +1,8 @@
-"""Joint changes (cùng rà soát): which changes of a card the Head made without the Deputy (B.II.2).
+"""Joint changes (cùng rà soát): finds the changes that a cluster's head made without the deputy.
 
-The Head's change stands at once. The Deputy may confirm it later, or close the review together with
-the Head. A paper that both signed stands for the confirmation.
+The head and the deputy must review a scorecard together (B.II.2), but the head's change takes
+effect at once. The deputy may confirm it later, or complete the review together with the head. A
+document that both signed also counts as confirmation.
 """
 
 from collections.abc import Iterable
@@ -17,24 +18,28 @@ from ledger.kernel.events import AnyRecorded
 
 
 class HeadAlone(NamedTuple):
-    """The changes that the Head made alone, and the events by which they became joint ones."""
+    """The changes that a cluster's head made alone, and the events that confirmed them."""
 
     changes: tuple[AnyRecorded, ...]
     joined_by: tuple[AnyRecorded, ...]
-    """Empty while a change still waits for the Deputy."""
+    """Empty while a change still awaits the deputy's confirmation."""
     waiting: tuple[AnyRecorded, ...]
     """The changes that nobody confirmed yet."""
 
 
 def head_alone(events: Iterable[AnyRecorded]) -> HeadAlone:
-    """Return what the Head changed alone in a card's review, from the card's valid events."""
+    """Find the changes of points that the cluster's head made without the deputy.
+
+    `events` are one scorecard's valid events. The result also shows which changes still await the
+    deputy's confirmation.
+    """
     alone: list[AnyRecorded] = []
     waiting: dict[int, AnyRecorded] = {}
     joined_by: list[AnyRecorded] = []
     for recorded in sorted(events, key=lambda r: r.position):
         match recorded.facts:
             case CriterionAdjusted(meeting=None) | ReprimandApplied() as moved:
-                # The Head's own word that a meeting decided does not replace the Deputy.
+                # The head's own claim that a meeting decided still needs the deputy's confirmation.
                 if moved.by_meeting and recorded.by.role != "HEAD":
                     continue
                 if recorded.author.role == "HEAD" and not moved.with_deputy:

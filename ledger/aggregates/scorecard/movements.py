@@ -1,7 +1,8 @@
-"""Movements (thay đổi điểm): which lines of a scorecard an event sets, and in which layer.
+"""Movements (thay đổi điểm): which points an event sets on a scorecard, and in which layer.
 
-Explanations, hearing files, reprimands and scenarios read them here, so that all name the same
-steps. What the card then holds is folded in `figures`.
+Several event types set points, each with different fields. This module converts them to one form,
+so that explanations, hearing files, reprimands and scenarios all report the same changes. The
+scorecard's resulting state is computed in `figures`.
 """
 
 from collections.abc import Callable, Container, Iterator, Sequence
@@ -23,7 +24,7 @@ from ledger.rulebook.formulas import Computed
 
 
 class LineMovement(NamedTuple):
-    """One line's points as an event sets them; `before` is None for its first points."""
+    """An event's change to one criterion's points. `before` is None for its first points."""
 
     layer: str
     criterion: str
@@ -33,36 +34,43 @@ class LineMovement(NamedTuple):
 
 
 def lines_set(facts: Event, settled: Container[str] = ()) -> Sequence[LineMovement]:
-    """Return the lines that an event sets; none for an event that sets no points.
+    """Return the event's change of points for each criterion, or nothing if it sets no points.
 
-    A reprimand, or its reversal, sets a line in the agreed layer once a meeting has settled the
-    line, and in the review before. `settled` are the criteria that a meeting has settled.
+    `settled` holds the criteria whose points the cluster's meeting has set. A reprimand or its
+    reversal changes the AGREED layer for those criteria, and the REVIEW layer for the others.
     """
     read = _LINES_SET.get(type(facts))
     return read(facts, settled) if read else ()
 
 
 def starts_from(facts: Event, other: Event) -> bool:
-    """Tell whether an event goes by points that another sets: on the same line, or in its total."""
+    """Return whether the event `facts` depends on points that the event `other` sets.
+
+    It does if both set the same criterion, or if `facts` confirms the total and `other` sets any
+    points.
+    """
     lines = {line.criterion for line in lines_set(other)}
     own = {line.criterion for line in lines_set(facts)}
     return bool(lines & own or (lines and facts.goes_by_total))
 
 
 def moves_by_amount(facts: Event) -> bool:
-    """Tell whether an event was given the points that it moves, and not its line's new figure."""
+    """Return whether an event changes points by a relative amount, rather than to a stated value.
+
+    Only the deduction for a reprimand, or its reversal, can do so.
+    """
     if isinstance(facts, ReprimandApplied):
         return not (facts.keeps_figure or facts.included)
     return isinstance(facts, ReprimandReversed)
 
 
 def is_early(facts: Event) -> bool:
-    """Tell whether an event is a determination made before the cluster was done."""
+    """Return whether an event is a council decision on points made before the cluster finished."""
     return type(facts) is CouncilScoreDetermined and bool(facts.early)
 
 
 def is_set_after(card: Scorecard, criterion: str, event: AnyRecorded) -> bool:
-    """Tell whether a line was set anew after an event, even to the points that it had."""
+    """Return whether any event after `event` set the criterion's points, even to the same value."""
     later = (line for r in card.past if r.order > event.order for line in lines_set(r.facts))
     return any(line.criterion == criterion for line in later)
 
@@ -99,19 +107,20 @@ _LINES_SET: dict[type[Event], Callable[[Any, Container[str]], Sequence[LineMovem
     ReprimandReversed: _reprimanded,
     CouncilScoreDetermined: _decided,
 }
-"""By the class of the event: a read model asks this of every event of a card."""
+"""Keyed by event class for speed: a read model looks up every event of a scorecard here."""
 SETTING_TOPICS = tuple(kind.topic for kind in _LINES_SET)
-"""The topics of the events that set lines."""
+"""The topics of the events that set points."""
 
 
 def movements(
     stream: str, history: Sequence[AnyRecorded]
 ) -> Iterator[tuple[AnyRecorded, Sequence[LineMovement]]]:
-    """Yield every event of a card with the lines it sets, those entered in error included.
+    """Yield each event of a scorecard, including voided events, with the points that it sets.
 
-    A recomputation sets nothing if the card no longer takes it: see `Figures.takes`. A line that a
-    meeting has settled counts as settled for the rest of the history, also where the self-score is
-    sent again: frozen hearing files were made by this rule and are worked out again by it.
+    A recomputation sets nothing if it no longer applies: see `Figures.takes`. Once a meeting has
+    set a criterion's points, the criterion counts as agreed for the rest of the history, even if
+    the self-score is resubmitted. Frozen hearing files were built by this rule, and are rebuilt by
+    it.
     """
     counting = {recorded.position for recorded in standing(history)}
     idle = _idle(stream, history) if any(map(_recomputed, history)) else set()
@@ -129,7 +138,11 @@ def _recomputed(recorded: AnyRecorded) -> bool:
 
 
 def _idle(stream: str, history: Sequence[AnyRecorded]) -> set[int]:
-    """Return the positions of recomputations that the card no longer takes."""
+    """Return the positions of the recomputation events that have no effect on replay.
+
+    This happens when, after an earlier event is voided, the formula may no longer update the
+    points.
+    """
     found = set()
     card = Scorecard(stream=stream)
     for recorded in standing(history):

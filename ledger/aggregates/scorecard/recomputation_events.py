@@ -1,7 +1,7 @@
-"""Events of lines that are scored relative to the cluster's leading unit.
+"""Events for criteria that are scored relative to the best unit of the cluster.
 
-A new result of one unit changes the points of others. Each change is an event on the card that it
-changes; the decisions are in `ledger.aggregates.scorecard.computing`.
+One unit's new result can change the points of other units. Each change is an event on the affected
+scorecard. The logic that produces these events is in `ledger.aggregates.scorecard.computing`.
 """
 
 from typing import Annotated, Literal
@@ -44,10 +44,11 @@ class LineRecomputed(
     about="criteria.scale",
     called="tính lại tiêu chí theo số liệu của cụm, khối",
 ):
-    """A line that is scored relative to the cluster's leader was recomputed (tính lại).
+    """A criterion that is scored relative to the cluster's best unit was recomputed (tính lại).
 
-    `because_of` is the event that caused it, on the card of `moved_by` or on the cluster. Before
-    the review, the self layer changes; after it has begun, the review layer does.
+    `because_of` is the position of the event that caused it, on the scorecard of the unit
+    `moved_by` or on the cluster. The SELF layer changes before the review begins, and the REVIEW
+    layer after that.
     """
 
     identity = ("criterion",)
@@ -66,7 +67,7 @@ class LineRecomputed(
     moved_by: MovedBy | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         return (
             f"Tính lại tiêu chí {self.criterion} của đơn vị {self.unit}: "
             f"từ {viet(self.before)} thành {viet(self.after)} điểm, "
@@ -74,7 +75,7 @@ class LineRecomputed(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit whose figure caused it."""
+        """Return the unit whose result caused the recomputation, if any."""
         return (self.moved_by,) if self.moved_by else ()
 
 
@@ -84,9 +85,9 @@ class RecomputationFlagged(
     about="criteria.scale",
     called="tính lại tiêu chí đã khóa, chờ Hội đồng",
 ):
-    """A line of a locked card would now have another figure, if the council decides so.
+    """A formula now gives different points on a locked scorecard, for the council to decide.
 
-    If the computed figure equals the current one again, there is nothing left to decide.
+    If the computed points equal the current points again, there is nothing left to decide.
     """
 
     identity = ("criterion",)
@@ -102,7 +103,7 @@ class RecomputationFlagged(
     moved_by: MovedBy | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese."""
         line = f"Tiêu chí {self.criterion} của đơn vị {self.unit}"
         because = _because(self.because_of, self.moved_by)
         if self.computed.points == self.standing:
@@ -117,5 +118,5 @@ class RecomputationFlagged(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit whose figure caused it."""
+        """Return the unit whose result changed the formula's output, if any."""
         return (self.moved_by,) if self.moved_by else ()

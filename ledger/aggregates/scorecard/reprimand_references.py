@@ -1,21 +1,24 @@
-"""Reprimand documents on a scorecard: where they are recorded, what they changed, if withdrawn."""
+"""Value types with which a scorecard refers to reprimand documents and their withdrawals.
+
+Several batches can list the same document, so a reference includes all of its entries (`places`).
+"""
 
 from decimal import Decimal
 from typing import NamedTuple
 
 Paper = tuple[str, str]
-"""The place of a reprimand document: the stream of its batch, and its code in the batch."""
+"""The key of a reprimand document: the stream of its batch, and its code in the batch."""
 
 
 class Applied(NamedTuple):
-    """The event by which a reprimand document changed a card, and the criteria it changed."""
+    """The position of the event that applied a reprimand, and the criteria that it changed."""
 
     position: int
     criteria: tuple[str, ...]
 
 
 class PaperCited(NamedTuple):
-    """A reprimand document that a decision cites, with all its places, the cited one first."""
+    """A reprimand that a decision cites, with all its batch entries, the cited entry first."""
 
     printed: str
     places: tuple[Paper, ...]
@@ -24,9 +27,10 @@ class PaperCited(NamedTuple):
 
 
 class Withdrawal(NamedTuple):
-    """The withdrawal of a reprimand document, which counts for all batches that contain it.
+    """The withdrawal of a reprimand document, which applies in every batch that lists it.
 
-    `positions` are those of all events that recorded it, the cited one first.
+    `positions` holds the journal position of every event that recorded the withdrawal, the cited
+    event first. `places` holds the document's batch entries.
     """
 
     positions: tuple[int, ...]
@@ -34,5 +38,5 @@ class Withdrawal(NamedTuple):
 
     @property
     def position(self) -> int:
-        """Return the position of the withdrawal that is cited."""
+        """Return the journal position of the withdrawal event that the command cited."""
         return self.positions[0]

@@ -1,6 +1,7 @@
-"""Stages (giai đoạn) of a scorecard, and the layers in which its figures stand.
+"""The stages (giai đoạn) of a scorecard's workflow, and the layers that hold its points.
 
-A stage says how far the card has come, and thus who may change it; a layer says who set a figure.
+Several parties score a unit in turn. The stage shows how far the scorecard has come, and so who may
+change it. The layer shows which party set the points.
 """
 
 from collections.abc import Collection
@@ -12,7 +13,7 @@ from ledger.rulebook.regulation import Regulation
 
 
 class Layer(StrEnum):
-    """One of the four layers of figures, in the order of the year."""
+    """One of a scorecard's four layers of points, in the order in which they are scored."""
 
     SELF = "SELF"
     REVIEW = "REVIEW"
@@ -52,21 +53,28 @@ class CardStage(StrEnum):
 OPEN_FOR_UNIT = frozenset(
     {CardStage.EMPTY, CardStage.MISSING, CardStage.RETURNED, CardStage.SUBMITTED}
 )
-"""The stages in which the unit may send its self-score, also once more."""
+"""The stages in which the unit may submit or resubmit its self-score."""
 WITH_RESULT = frozenset({CardStage.REVIEWED, CardStage.AGREED, CardStage.VERIFIED})
-"""The stages of which the addressees are notified."""
+"""The stages in which the scorecard has a result to notify."""
 OPEN_FOR_HEAD = frozenset({CardStage.REVIEW, CardStage.REVIEWED})
 TAKES = frozenset({CardStage.SUBMITTED, *OPEN_FOR_HEAD})
 LOCKED = frozenset({CardStage.AGREED, CardStage.VERIFIED})
 
 
 def before_agreement(rules: Regulation) -> frozenset[CardStage]:
-    """Return the stages in which the review is over, or need not be, as where there is no head."""
+    """Return the stages in which a scorecard is ready for the cluster to agree its points.
+
+    Normally the review must be complete. If the regulation has no review, as when clusters have no
+    head, a submitted self-score is enough.
+    """
     return frozenset({CardStage.REVIEWED}) if rules.scoring.review else TAKES
 
 
 def before_council(rules: Regulation) -> frozenset[CardStage]:
-    """Return the stages in which a card waits for the council."""
+    """Return the stages in which a scorecard is ready for the council's verification.
+
+    That is AGREED, and also the stages just before it if the regulation requires no agreement.
+    """
     earlier = () if rules.scoring.agreed else before_agreement(rules)
     return frozenset({CardStage.AGREED, *earlier})
 
@@ -84,7 +92,9 @@ _LEFT_BY = {
 def act_towards(
     stage: CardStage, wanted: Collection[CardStage], rules: Regulation | None = None
 ) -> str | None:
-    """Return the next act on a card's way to one of some stages; None if it is past them.
+    """Return the name of the next command that advances a scorecard towards a `wanted` stage.
+
+    Returns None if the scorecard has already reached or passed the earliest wanted stage.
 
     >>> act_towards(CardStage.SUBMITTED, OPEN_FOR_HEAD), act_towards(CardStage.AGREED, TAKES)
     ('scorecard.open-review', None)
@@ -97,17 +107,18 @@ def act_towards(
 
 
 def only_council_changes(rules: Regulation) -> bool:
-    """Tell whether a regulation forbids the standing body's verification to change points."""
+    """Return whether the secretariat is forbidden to change points when verifying (R-27)."""
     return any(reading.rule == "R-27" for reading in rules.readings)
 
 
 def after_determination(
     stage: CardStage, closed_from: CardStage | None, *, verifies: bool | None = None
 ) -> CardStage:
-    """Return a card's stage after the council has determined lines: locked, but not verified by it.
+    """Return a scorecard's stage after the council has decided some of its points.
 
-    The decision opens a closed card again. `verifies`: no agreement has locked the card, so the
-    decision settles all of it.
+    The decision locks the scorecard (AGREED), and reopens it if it was closed. The stage is
+    VERIFIED only if the scorecard was verified before, or if `verifies` is set. That flag means
+    that no agreement had locked the scorecard, so the decision makes all of its points final.
     """
     before = closed_from if stage is CardStage.CLOSED else stage
     return CardStage.VERIFIED if verifies or before is CardStage.VERIFIED else CardStage.AGREED
@@ -121,17 +132,25 @@ SCORERS = {
 
 
 def scorer_of(by: Actor) -> str:
-    """Return by what name the criteria of a card know somebody who scores some of them."""
+    """Return the code that identifies this actor in a criterion's `scored_by` field.
+
+    It is HEAD for a cluster's head or deputy, STANDING_BODY for the council's secretariat, and the
+    code of the actor's organisation otherwise.
+    """
     leads = by.role in {Role.HEAD, Role.DEPUTY}
     return "HEAD" if leads else by.role.value if by.role is Role.STANDING_BODY else by.body
 
 
 def scores_as(by: Actor, rules: Regulation) -> frozenset[str]:
-    """Return whose lines somebody scores; without a head, the standing body scores the head's."""
+    """Return the `scored_by` codes of the criteria that this actor is assigned to score.
+
+    If the regulation has no review by a cluster's head, the council's secretariat also scores the
+    head's criteria.
+    """
     stands_in = by.role is Role.STANDING_BODY and not rules.scoring.review
     return frozenset({scorer_of(by), by.body, *(("HEAD",) if stands_in else ())})
 
 
 def scorer_named(scored_by: str) -> str:
-    """Return who scores a criterion, in Vietnamese; a body by its code."""
+    """Return the Vietnamese name of a criterion's scorer, or its code if it has none."""
     return SCORERS.get(scored_by, scored_by)
