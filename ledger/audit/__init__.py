@@ -1,1 +1,1 @@
-"""What an inspector checks with: signals, evidence bundles, and the verification of a ledger."""
+"""Tools for inspectors: warning signals, evidence bundles, and verification of a ledger."""

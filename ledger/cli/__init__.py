@@ -1,8 +1,8 @@
-"""The command line `thidua`, for offices, inspectors and operators without a browser.
+"""The `thidua` command line, for offices, inspectors and operators without a browser.
 
-With `--json`, reading commands print the body of the corresponding API route. If the ledger
-refuses, does not allow or does not know something, the reason goes to standard error and the exit
-status is 1. Wrong usage and failures to run the command exit with 2.
+With `--json`, read-only commands print the response body of the corresponding API route. If the
+ledger refuses a request, denies permission or cannot find something, the reason goes to standard
+error and the exit status is 1. Usage errors, and failures to run the command, exit with 2.
 """
 
 import os
@@ -45,7 +45,10 @@ def _run() -> None:
 
 @contextmanager
 def _environment_kept() -> Iterator[None]:
-    """Undo what `--ledger` sets, but only after errors were told without that ledger's secrets."""
+    """Restore the environment variables on exit, undoing what the `--ledger` option set.
+
+    This must wrap the error reporting, which needs those variables to hide that ledger's secrets.
+    """
     before = dict(os.environ)
     try:
         yield
@@ -57,7 +60,7 @@ def _environment_kept() -> Iterator[None]:
 
 @_environment_kept()
 def main() -> None:
-    """Run the command line."""
+    """Run the command line, and turn expected errors into messages and an exit status."""
     try:
         _run()
     except LedgerError as answer:
@@ -76,6 +79,7 @@ def main() -> None:
 
 
 def _fail(*reasons: str) -> NoReturn:
+    """Print why the command could not run to standard error, and exit with status 2."""
     if is_english():
         complain("The command could not run. The reason, in Vietnamese:")
     for reason in reasons:
@@ -84,7 +88,10 @@ def _fail(*reasons: str) -> NoReturn:
 
 
 def _why_not_run(error: Exception) -> str | None:
-    """Return what kept a command from running; None if the error is a fault of the program."""
+    """Return a Vietnamese message for an operational failure, such as an unreachable database.
+
+    Return None for any other exception, which indicates a bug.
+    """
     # These load the whole ledger, which not every command needs.
     from ledger.journal.checked_reads import Damaged  # noqa: PLC0415
     from ledger.journal.clock import ClockWrong  # noqa: PLC0415
@@ -112,12 +119,13 @@ def _why_not_run(error: Exception) -> str | None:
 
 
 def _remedy(error: OSError) -> str:
+    """Return advice on fixing the data directory's ownership, or "" if that does not apply."""
     with suppress(ValidationError):
         return given_back(error, Settings().data)
     return ""
 
 
 def _with_notes(error: BaseException) -> str:
-    """Return an error's message with its notes, which a recording command adds."""
+    """Return an exception's message followed by its notes, which a writing command may add."""
     says = in_words(error) if isinstance(error, OSError) else str(error).strip()
     return ". ".join([says, *getattr(error, "__notes__", ())])

@@ -1,1 +1,1 @@
-"""Old names, kept for programs that were written against earlier releases."""
+"""Old names, preserved for programs that were written against earlier releases."""

@@ -1,11 +1,14 @@
-"""The demo (dữ liệu mẫu): two seasons of six invented clusters, recorded with the ledger's acts.
+"""Demo data (dữ liệu mẫu): two seasons of six invented clusters, recorded by real commands.
 
-places, tables -> directory (an office's files); persons (who acts); year, reviews, awards (five
-clusters); story, story_end (the sixth: seven wards, each with a case of its own) -> steps ->
-seeding. The season that is under way:
-running_rules -> running -> running_end, running_signs.
+    places, tables -> directory                      an office's input files
+    persons                                          the people who issue the commands
+    year, reviews, awards                            five of the clusters
+    story, story_end                                 the sixth: seven wards, each a different case
+    steps -> seeding                                 record all of the above
+    running_rules -> running -> running_end, running_signs     the season still in progress
 
-`example/` is a smaller season in an office's files, also reached as `examples/season`.
+`example/` holds an office's input files for a smaller season. It is also available as
+`examples/season`.
 """
 
 from ledger.demo.directory import write, write_example, write_workbooks

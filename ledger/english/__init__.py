@@ -1,7 +1,7 @@
-"""English for programmers: the one catalogue of our fixed Vietnamese texts (ADR 76).
+"""The English translation catalogue of the fixed Vietnamese texts, for programmers (ADR 76).
 
-It has descriptions, the names of codes and events, and help. It never has a sentence of an answer.
-`python -m ledger.docs` keeps `en.po` and compiles it to `en.mo`.
+It covers descriptions, help, and the names of codes and events, but never the sentences in a query
+result. `python -m ledger.docs` updates `en.po` and compiles it to `en.mo`.
 """
 
 from collections.abc import Callable, Iterator
@@ -17,14 +17,17 @@ _INSTEAD: ContextVar[Translate | None] = ContextVar("instead of the catalogue", 
 
 
 def english(text: str) -> str:
-    """Return a fixed text in English; unchanged if the catalogue does not have it."""
+    """Translate a fixed Vietnamese text to English. Return it unchanged if not in the catalogue."""
     translate = _INSTEAD.get() or _compiled().gettext
     return translate(text) if text else text
 
 
 @contextmanager
 def translated_by(translate: Translate) -> Iterator[None]:
-    """Use another source than the compiled catalogue, as the program that compiles it does."""
+    """Make `english` use `translate` instead of the compiled catalogue, within this context.
+
+    The program that builds the catalogue uses this.
+    """
     token = _INSTEAD.set(translate)
     try:
         yield
@@ -34,5 +37,6 @@ def translated_by(translate: Translate) -> Iterator[None]:
 
 @cache
 def _compiled() -> GNUTranslations:
+    """Load the compiled gettext catalogue, once."""
     with (files(__name__) / "en.mo").open("rb") as compiled:
         return GNUTranslations(compiled)

@@ -1,1 +1,1 @@
-"""What leaves the ledger as a file or a table: papers, workbooks, reports."""
+"""Exports of the ledger's data as files or tables: documents, workbooks and reports."""

@@ -1,6 +1,6 @@
-"""Evidence bundles (gói chứng cứ): a file with which anyone can verify a score offline.
+"""Evidence bundles (gói chứng cứ): files with which anyone can verify a score offline.
 
-The verifier uses only the standard library, `ledger.proofs.merkle` and one Ed25519 function, so
-that it can also be included in the bundle as a single file (`single`). Creating a bundle reads the
-journal (`bundle`).
+The module `bundle` creates a bundle from the journal. The verifier uses only the standard library,
+`ledger.proofs.merkle` and one Ed25519 function, so that the module `single` can pack it into one
+file for inclusion in the bundle.
 """

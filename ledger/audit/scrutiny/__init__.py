@@ -1,1 +1,1 @@
-"""Where to look in a season (soát xét): `matters` groups what the checks say, unit by unit."""
+"""Scrutiny of a season (soát xét): the results of the checks, grouped by unit in `matters`."""

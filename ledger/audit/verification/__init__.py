@@ -1,4 +1,4 @@
-"""Verification (kiểm tra sổ): whether the ledger is what was recorded, and its figures add up."""
+"""Verification (kiểm tra sổ): check that the ledger is unaltered and that its points add up."""
 
 from ledger.audit.verification.documents import check_bundles
 from ledger.audit.verification.files import check_named_files

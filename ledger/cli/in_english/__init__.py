@@ -1,5 +1,5 @@
-"""Answers in English, worded from their fields and codes; no Vietnamese sentence is read.
+"""English output for the command line, built from the fields and codes of query results.
 
-Names, reasons and documents stay as they were typed. The names of codes and events come from the
-catalogue `ledger.english`.
+No Vietnamese sentence is parsed or translated. Names, reasons and documents appear as they were
+typed. The names of codes and events come from the translation catalogue, `ledger.english`.
 """

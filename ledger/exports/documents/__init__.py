@@ -1,5 +1,5 @@
-"""Papers (văn bản, biểu mẫu) of an emulation cluster: drafts to sign, as PDF and as Word files.
+"""Generated documents (văn bản, biểu mẫu) of a cluster: drafts to sign, as PDF or Word files.
 
-Each paper has one function, which turns answers of the ledger into its parts. `printing` and `word`
-draw the parts of any paper.
+Each document has one function, which turns query results into the document's parts. The modules
+`printing` and `word` render the parts of any document.
 """

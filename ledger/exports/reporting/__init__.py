@@ -1,1 +1,1 @@
-"""For reporting systems: requests for feeds, and the feeds as plain tables for SQL (ADR 47)."""
+"""Support for external reporting systems: feed requests, and feeds as SQL tables (ADR 47)."""

@@ -1,1 +1,1 @@
-"""Spreadsheets (bảng tính) of what pages show, for people who go on working with the figures."""
+"""Spreadsheets (bảng tính) of the data on the web pages, for people who process it further."""
