@@ -1,12 +1,12 @@
-"""Season (năm thi đua): the period that is scored, its council and its regulation.
+"""The season aggregate (năm thi đua): the period that is scored, its council and its regulation.
 
     SeasonOpened -> RegulationAdopted+ -> SeasonClosed
     ResultsAggregated*                    reports to the district (C.2-2, B.II.3)
 
-A season need not be a calendar year: schools have their own (R-32), and rules count days from the
-start of the season. A regulation is identified by its digest. A later one is adopted by a new
-event, effective from a date; earlier decisions stay valid. Closing is final. Stream:
-`season/<id>`.
+A season need not be a calendar year: schools have their own year (R-32), so rules count days from
+the start of the season. A regulation is identified by the hash of its content. A new regulation is
+adopted by another event, effective from a date, and earlier decisions stay valid. Closing a season
+is final. Stream: `season/<id>`.
 """
 
 from collections.abc import Sequence
@@ -38,7 +38,7 @@ from ledger.rulebook.validity import Ended, replacement
 
 AGGREGATING = clause_about("council.results")
 LONGEST_YEARS = 2
-"""The longest season; a longer one must be a typing error."""
+"""The maximum length of a season in years. A longer season must be a typo."""
 
 SeasonKind = Literal["CALENDAR", "SCHOOL"]
 _KINDS: dict[SeasonKind, str] = {"CALENDAR": "năm công tác", "SCHOOL": "năm học"}
@@ -62,7 +62,7 @@ RecipientBody = Annotated[
 
 
 class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua"):
-    """A season was opened under a council; it includes both days."""
+    """A season was opened under a council; its first and last dates are inclusive."""
 
     happened = named_from = "starts_on"
     identity = ()
@@ -78,7 +78,7 @@ class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua")
     council: CouncilCode
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         return (
             f"Mở {self.name} ({_KINDS[self.kind]}), {viet_days(self.starts_on, self.ends_on)}, "
             f"thuộc Hội đồng {self.council}"
@@ -86,16 +86,17 @@ class SeasonOpened(Event, topic="season.opened.v1", called="mở năm thi đua")
 
 
 def _named(regulation: str, title: str | None) -> str:
+    """Return how Vietnamese messages refer to a regulation: by title, or else by code."""
     return f"«{title}»" if title else f"quy định {regulation}"
 
 
 class RegulationAdopted(
     Event, topic="season.regulation-adopted.v1", about="council.adopt", called="áp dụng quy định"
 ):
-    """A regulation (quy định) applies to the season from a date; `digest` identifies its content.
+    """A regulation (quy định) was adopted for the season, effective from a date.
 
-    If the regulation expires before the season ends, `served_until` is its last day and `instead`
-    the regulation that replaces it.
+    `digest` is the hash of its content. If the regulation expires before the season ends,
+    `served_until` is its last valid date and `instead` is the regulation that replaces it.
     """
 
     identity = ()
@@ -109,10 +110,10 @@ class RegulationAdopted(
     served_until: Annotated[Day | None, Called("Quy định áp dụng đến hết ngày")] = None
     instead: Annotated[Code | None, Called("Quy định thay thế")] = None
     title: Annotated[Text | None, Called("Tên quy định")] = None
-    """The title of an issued regulation; shipped ones are known by their ids."""
+    """The title of a regulation issued in this ledger. Built-in regulations go by their ids."""
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"Áp dụng {_named(self.regulation, self.title)} từ ngày {viet_day(self.from_day)}"
@@ -120,6 +121,7 @@ class RegulationAdopted(
         )
 
     def _out_of_date(self) -> str:
+        """Return a warning if the regulation expires before the season ends, else ""."""
         if self.served_until is None:
             return ""
         until = self.served_until
@@ -142,7 +144,7 @@ class SeasonClosed(Event, topic="season.closed.v1", called="kết thúc năm thi
     reason: StatedText = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         paper = f", theo {self.document.printed}" if self.document else ""
         return f"Kết thúc năm thi đua{paper}"
 
@@ -153,7 +155,7 @@ class ResultsAggregated(
     about="council.results",
     called="báo cáo tổng hợp kết quả",
 ):
-    """The council, by its standing body, reported the clusters' results to the district (C.2-2)."""
+    """The council's secretariat reported the clusters' results to the district (C.2-2)."""
 
     identity = ()
     sets = ()
@@ -167,7 +169,7 @@ class ResultsAggregated(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         return (
             f"Tổng hợp kết quả thi đua của {', '.join(self.clusters)}, báo cáo {self.to} "
             f"ngày {viet_day(self.sent_on)}, theo {self.document.printed}"
@@ -179,7 +181,7 @@ class ResultsAggregated(
 
 
 class Adopted(NamedTuple):
-    """A regulation and the day from which it applies to the season."""
+    """A regulation and the date from which it applies to the season."""
 
     from_day: date
     regulation: str
@@ -189,7 +191,7 @@ class Adopted(NamedTuple):
 
 @dataclass(frozen=True, kw_only=True)
 class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
-    """The season's days, council and regulations, earliest first."""
+    """The state of a season: its dates, its council and its regulations, earliest first."""
 
     name: str = ""
     kind: str = ""
@@ -200,12 +202,15 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
     closed: bool = False
 
     def regulation(self, on: date) -> Adopted | None:
-        """Return the regulation in force on a day; before the first one's day, the first."""
+        """Return the regulation in force on a date, or None if the season has adopted none.
+
+        For a date before any regulation applies, return the earliest regulation.
+        """
         begun = [r for r in self.regulations if r.from_day <= on]
         return next(iter(reversed(begun)), next(iter(self.regulations), None))
 
     def within(self, on: date) -> date:
-        """Return the day of the season nearest to a day."""
+        """Clamp a date to the season's date range. If the season was never opened, return `on`."""
         if self.starts_on is None or self.ends_on is None:
             return on
         return min(max(on, self.starts_on), self.ends_on)
@@ -213,7 +218,11 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
     def open(
         self, name: str, *, kind: SeasonKind, starts_on: date, ends_on: date, council: str
     ) -> SeasonOpened:
-        """Open a season under a code that is never used again."""
+        """Open the season under a council. A season's code can never be reused.
+
+        Raises Refused if the code is in use, the dates are out of order, or the season is longer
+        than two years.
+        """
         faults = Faults()
         faults.check(
             self.starts_on is None, f"mã {self.code(1)} đã là của {self.name}", field="season"
@@ -241,10 +250,13 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         ended: Ended | None = None,
         title: str | None = None,
     ) -> RegulationAdopted:
-        """Adopt the regulation that applies to the season from a date on.
+        """Adopt a regulation for the season, effective from `from_day`.
 
-        It is valid from `valid_from`. One that expires (`ended`) before the season does can be
-        adopted too; the event says so.
+        `valid_from` and `ended` give the regulation's own period of validity. A regulation that
+        expires before the season ends can still be adopted, and the event records its expiry.
+
+        Raises Refused if the season is not open, or if the regulation is already in force. Also if
+        `from_day` is before `valid_from`, after the season, or the date of another adoption.
         """
         last = self._open()
         if valid_from and from_day < valid_from:
@@ -281,7 +293,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         )
 
     def close(self, *, reason: str | None, document: DocumentRef | None = None) -> SeasonClosed:
-        """End the season for good."""
+        """Close the season permanently. Raises Refused if it is not open or no reason is given."""
         self._open()
         if not reason:
             raise Unjustified("kết thúc năm thi đua phải nêu lý do", field="reason")
@@ -297,7 +309,11 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         document: DocumentRef | None,
         content: str | None = None,
     ) -> ResultsAggregated:
-        """Report the aggregated results of clusters to the district, in or after the season."""
+        """Record that the clusters' aggregated results were reported to the district.
+
+        This is allowed even after the season has closed. Raises Refused if no document or no
+        cluster is given.
+        """
         faults = Faults(AGGREGATING)
         paper = faults.basis(
             document, "báo cáo tổng hợp phải dẫn văn bản báo cáo", field="document"
@@ -314,6 +330,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         )
 
     def _open(self) -> date:
+        """Check that the season is open, and return its last date. Raises Refused otherwise."""
         if self.ends_on is None:
             raise Refused(f"chưa mở năm thi đua mang mã {self.code(1)}", field="season")
         if self.closed:
@@ -321,7 +338,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         return self.ends_on
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the season after one more event."""
+        """Apply one event and return the season's new state."""
         match recorded.facts:
             case SeasonOpened() as e:
                 return replace(

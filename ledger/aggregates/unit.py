@@ -1,12 +1,12 @@
-"""Unit (đơn vị): a member of clusters that is scored — a ward, an office, a school.
+"""The unit aggregate (đơn vị): an organisation that is scored, such as a ward, office or school.
 
     UnitRegistered -> UnitRenamed* -> UnitDissolved
       UnitDivided, UnitInherited       parts given away or taken over; the unit continues
 
-Names are dated; a unit can have several successors and several predecessors (NQ 1656/NQ-UBTVQH15
-made five wards of parts of old ones). Dissolving is final, the old unit keeps its history, and its
-code is never used again. The cluster, not the unit, records who its members are. Stream:
-`unit/<code>`.
+Units get renamed, merged and split. So each name has an effective date, and a unit can have several
+successors and predecessors (NQ 1656/NQ-UBTVQH15 made five wards from parts of old ones).
+Dissolution is final: the old unit's history is preserved, and its code is never reused. Membership
+of a cluster is recorded by the cluster, not by the unit. Stream: `unit/<code>`.
 """
 
 from dataclasses import dataclass, replace
@@ -33,7 +33,7 @@ MEMBERS = clause_about("cluster.members")
 
 
 class UnitKind(StrEnum):
-    """The kinds of units that the guidance letter names among its recipients."""
+    """The kinds of units, as listed among the recipients of the official guidance letter."""
 
     WARD = "WARD"
     OFFICE = "OFFICE"
@@ -45,7 +45,7 @@ class UnitKind(StrEnum):
 
     @property
     def viet(self) -> str:
-        """Return the name of the kind."""
+        """Return the Vietnamese name of this kind of unit."""
         return _VIET[self]
 
 
@@ -74,10 +74,10 @@ name_codes(
 
 
 class OrganisationCode(Value):
-    """The unit's code in a public scheme (mã định danh).
+    """The unit's identifier in a government coding scheme (mã định danh).
 
-    It is not used as a key, since both schemes are still in use. QD_20_2020 reads left to right,
-    QCVN_102_2016 right to left; neither is checked by a pattern.
+    It is not used as a key, because two schemes are still in use. QD_20_2020 reads left to right,
+    and QCVN_102_2016 right to left. The format of neither is validated.
     """
 
     scheme: Annotated[CodeScheme, Called("Loại mã", "Quy định mà mã này theo.")]
@@ -108,7 +108,7 @@ class UnitRegistered(Event, topic="unit.registered.v1", called="đăng ký đơn
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         return f"Đăng ký đơn vị {self.name} ({self.kind.viet}) từ ngày {viet_day(self.from_day)}"
 
 
@@ -122,7 +122,7 @@ class UnitRenamed(Renamed, topic="unit.renamed.v1", called="đổi tên đơn v�
     document: Document
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         return (
             f"Đổi tên đơn vị {self.before} thành {self.name} từ ngày {viet_day(self.from_day)}, "
             f"theo {self.document.printed}"
@@ -143,7 +143,7 @@ class UnitDissolved(
     rests_on = ()
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the successors."""
+        """Return the codes of the units that succeed the dissolved unit."""
         return self.successors
 
 
@@ -153,7 +153,7 @@ class UnitDivided(
     about="cluster.members",
     called="đơn vị chuyển giao một phần, vẫn hoạt động",
 ):
-    """The unit gave named parts to others and continues."""
+    """The unit transferred some of its parts to other units, and continues to exist."""
 
     noun = "Đơn vị"
     identity = ()
@@ -161,14 +161,14 @@ class UnitDivided(
     rests_on = ()
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the successors."""
+        """Return the codes of the units that received the transferred parts."""
         return tuple(share.code for share in self.shares)
 
 
 class UnitInherited(
     Inherited, topic="unit.inherited.v1", about="cluster.members", called="đơn vị kế thừa"
 ):
-    """The unit took over from others."""
+    """The unit took over all or part of other units."""
 
     noun = "Đơn vị"
     identity = ()
@@ -176,13 +176,13 @@ class UnitInherited(
     rests_on = ()
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the predecessors."""
+        """Return the codes of the units that were taken over, wholly or in part."""
         return tuple(share.code for share in self.shares)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
-    """The unit and its names by date."""
+    """The state of a unit: its kind, its government identifier and its names over time."""
 
     noun = "đơn vị"
     clause = MEMBERS
@@ -203,14 +203,17 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
         organisation: OrganisationCode | None = None,
         document: DocumentRef | None = None,
     ) -> UnitRegistered:
-        """Register the unit under its code, which is never used again."""
+        """Register a new unit. Raises Refused if its code is reserved or was ever used."""
         self._new()
         return UnitRegistered(
             name=name, kind=kind, from_day=from_day, organisation=organisation, document=document
         )
 
     def register_earlier(self, name: str, *, from_day: date) -> UnitRegistered:
-        """Record that a registered unit existed, under this name, before its first recorded day."""
+        """Extend a registered unit's existence back to `from_day`, with the name it had then.
+
+        Raises Refused if the unit is not registered, or is already known to exist on that date.
+        """
         if self._there() <= from_day:
             raise Refused(
                 f"sổ cái đã có đơn vị {self.names.last} từ ngày {viet_day(self._there())}",
@@ -220,7 +223,10 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
         return UnitRegistered(name=name, kind=self.kind or UnitKind.OTHER, from_day=from_day)
 
     def rename(self, name: str, *, from_day: date, document: DocumentRef | None) -> UnitRenamed:
-        """Rename the unit from a date on, by a document."""
+        """Rename the unit, effective from `from_day`.
+
+        Raises Refused if no document is cited, or if the unit is unregistered or dissolved.
+        """
         faults = Faults(MEMBERS)
         with faults.at():
             self._may_be_named(name, from_day)
@@ -229,7 +235,7 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
         return UnitRenamed(before=self.names.last, name=name, from_day=from_day, document=paper)
 
     def must_be_succeeded_by(self, successor: str) -> None:
-        """Refuse a unit that no recorded dissolution or division names as this one's successor."""
+        """Raise Refused unless a dissolution or division names `successor` as a successor."""
         if successor not in self.successors:
             known = ", ".join(self.successors) or "chưa ghi đơn vị nào"
             raise Refused(
@@ -240,7 +246,7 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
             )
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the unit after one more event."""
+        """Apply one event and return the unit's new state."""
         match recorded.facts:
             case UnitRegistered() as e if self.from_day and e.from_day < self.from_day:
                 names = self.names.borne_before(e.name, e.from_day)

@@ -1,7 +1,9 @@
-"""Statement (sao kê điểm): the postings of a scorecard, whose effects add up to its total.
+"""The statement of a scorecard (sao kê điểm): how each event contributed to its total.
 
-An act has the size that its author recorded. If it starts from other points than the valid acts
-before it left, the gap is a posting of its own, a remainder.
+Like a bank statement, it is a list of postings whose effects add up to the total. Each change of
+points is posted with the size that its author recorded. The change may start from other points than
+the earlier valid events left, for example because one event was voided. The gap is then posted
+separately, as a REMAINDER.
 """
 
 from collections.abc import Iterator, Sequence
@@ -34,11 +36,13 @@ _KINDS: dict[type[Event], PostingKind] = {
 
 
 class Posting(NamedTuple):
-    """A line's points before and after; for a self-score, which has no `criterion`, the total's.
+    """One row of a statement: a criterion's points before and after an event.
 
-    `effect` on the running `total` differs from `amount` under a cap or a rescaling. The `event` of
-    a remainder is the act beside which it shows, not its cause. `is_first`: its author saw no
-    points on the line, so `before` is the self-score's.
+    Attributes:
+        event: The event posted. For a remainder, the event next to which it shows, not its cause.
+        criterion: None for a self-score, where `before` and `after` are totals.
+        effect: The change of the running `total`. Differs from `amount` under a cap or a rescaling.
+        is_first: The author saw no points for the criterion, so `before` is from the self-score.
     """
 
     event: AnyRecorded
@@ -53,16 +57,18 @@ class Posting(NamedTuple):
 
     @property
     def amount(self) -> Decimal:
-        """The recorded size; below zero for a cut."""
+        """The change in points, before any cap or rescaling. Negative for a deduction."""
         return self.after - self.before
 
 
 def statement(history: Sequence[AnyRecorded]) -> Iterator[Posting]:
-    """Yield the postings of a card's valid events, in the order in which the card takes them.
+    """Yield the postings that explain a scorecard's total, in the order of its valid events.
 
-    Until a line has the figure of its scorer, the unit's own counts. Without a valid self-score
-    there are no postings. A change that a higher layer hides is taken back by a remainder, but one
-    that the council's early figure hides moves nothing.
+    A criterion counts with the unit's self-scored points until its assigned scorer gives points.
+    Without a valid self-score there are no postings.
+
+    If a later scoring layer overrides a change, the change is posted and then cancelled by a
+    remainder. If an early decision of the council overrides it, it is posted with a size of zero.
     """
     card = Scorecard(stream=history[0].stream if history else "")
     lines: dict[str, Decimal] = {}

@@ -1,4 +1,4 @@
-"""Terms of a scorecard (phiếu chấm điểm): fields that its events and its acts share."""
+"""Field types that the events and commands of a scorecard (phiếu chấm điểm) share."""
 
 from typing import Annotated, Literal
 
@@ -17,7 +17,7 @@ Result = Annotated[
     Called("Số đo", "Kết quả đo được, số lần hoặc mức đạt được của đơn vị.", "97.25"),
     NUMBER,
 ]
-"""What a rule computes points from: a measured value, a count, or a level of a table."""
+"""The input of a criterion's formula: a measured value, a count, or a level in a table."""
 Lacking = Annotated[tuple[CriterionCode, ...], Called("Còn thiếu điểm")]
 Unsettled = Annotated[
     tuple[CriterionCode, ...],
@@ -67,7 +67,7 @@ Amount = Annotated[
     AfterValidator(abs),
     Called("Số điểm trừ", "Số điểm mà văn bản này bị trừ.", "5"),
 ]
-"""What one reprimand costs. Papers write it with a minus sign or without."""
+"""The points deducted for one reprimand. Documents write it with or without a minus sign."""
 Included = Annotated[
     bool,
     Called("Đã trừ rồi", "Đánh dấu nếu điểm đang có của tiêu chí đã trừ số điểm này."),

@@ -1,4 +1,4 @@
-"""A cluster's year (năm hoạt động): what a cluster adopts, registers, reports in a season."""
+"""A cluster's working year (năm hoạt động): its documents, activities and reports in a season."""
 
 from ledger.aggregates.year.events import (
     AchievementsAppraised,

@@ -1,6 +1,8 @@
 """Events of a cluster's working year (năm hoạt động của cụm, khối).
 
-The order in which they can happen and the decisions are in `ledger.aggregates.year`.
+A cluster is a group of units that compete with each other, led by one of them, the head. A "model"
+(mô hình) is a good practice that other units can copy. See `ledger.aggregates.year` for the
+commands and the possible order of the events.
 """
 
 from typing import Annotated, Any
@@ -50,9 +52,9 @@ class DocumentAdopted(
 ):
     """The cluster adopted its rules, programme or plan, or its units signed the pledge (giao ước).
 
-    `replaces` is the position of the version that it replaces; `units` are the members of that day,
-    `signers` those who signed. `self_score_due` is the last day on which units may send their
-    self-scores, by the rules (quy chế).
+    `replaces` is the position of the event that adopted the previous version. `units` are the
+    cluster's members on that date, and `signers` are the units that signed the pledge.
+    `self_score_due` is the deadline that the rules (quy chế) set for sending self-scores.
     """
 
     happened = "adopted_on"
@@ -72,13 +74,13 @@ class DocumentAdopted(
     content: StatedContent = None
 
     def happens_under(self) -> str:
-        """Return the clause that it falls under."""
+        """Return the regulation clause that covers this event. The pledge has its own clause."""
         return (
             clause_about("year.pledge") if self.kind == "PLEDGE" else clause_about("year.programme")
         )
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         what = f"{VIET_ADOPTED[self.kind]} {self.document.printed}"
         signed = f"{', '.join(self.signers)} ký {what}"
         done = signed if self.kind == "PLEDGE" else f"Thông qua {what}"
@@ -93,7 +95,7 @@ class DocumentAdopted(
         return f"{done}{when}{_at(self.meeting)}{instead}{due}"
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the members of that day."""
+        """Return the codes of the cluster's member units on the date of adoption."""
         return self.units
 
 
@@ -103,7 +105,7 @@ class ModelRegistered(
     about="model.register",
     called="đăng ký mô hình, chuyên đề",
 ):
-    """A member registered a model or a topic of emulation (đăng ký mô hình, chuyên đề)."""
+    """A member unit registered a model practice or an emulation theme (mô hình, chuyên đề)."""
 
     happened = "registered_on"
     identity = ("unit", "kind", "title")
@@ -119,7 +121,7 @@ class ModelRegistered(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         to = ", ".join(VIET_RECIPIENT[r] for r in self.sent_to)
         return (
             f"Đơn vị {self.unit} đăng ký {VIET_MODEL[self.kind]} «{self.title}» "
@@ -127,7 +129,7 @@ class ModelRegistered(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit that registered it."""
+        """Return the code of the unit that registered the model practice or theme."""
         return (self.unit,)
 
 
@@ -137,9 +139,10 @@ class ModelIntroduced(
     about="model.introduce",
     called="giới thiệu mô hình, cách làm mới",
 ):
-    """A model, an example or a new way of working was found and introduced (phát hiện, giới thiệu).
+    """A model practice was identified and presented to the cluster (phát hiện, giới thiệu).
 
-    `unit` owns it, `by_unit` introduced it, and `model` is the event that registered it.
+    `unit` owns the practice, and `by_unit` presented it. `model` is the position of the event that
+    registered it, if any.
     """
 
     goes_back = ("model",)
@@ -156,7 +159,7 @@ class ModelIntroduced(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         known = f" (đăng ký tại sự kiện số {self.model})" if self.model else ""
         return (
             f"Đơn vị {self.by_unit} giới thiệu mô hình, cách làm «{self.title}» "
@@ -164,14 +167,14 @@ class ModelIntroduced(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return whose it is and who introduced it."""
+        """Return the codes of the unit that owns the practice and the unit that presented it."""
         return tuple(dict.fromkeys((self.unit, self.by_unit)))
 
 
 class ModelSpread(
     Event, topic="year.model-spread.v1", about="model.spread", called="nhân rộng mô hình"
 ):
-    """A model known in the cluster was taken up by others (nhân rộng)."""
+    """Other units adopted a model practice that is recorded in the cluster (nhân rộng)."""
 
     goes_back = ("model",)
     identity = ("model",)
@@ -186,21 +189,21 @@ class ModelSpread(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         return (
             f"Nhân rộng mô hình, cách làm «{self.title}» của {self.unit} "
             f"(sự kiện số {self.model}) tới {', '.join(self.units)}{_by(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return whose it is and who took it up."""
+        """Return the codes of the unit that owns the practice and the units that adopted it."""
         return tuple(dict.fromkeys((self.unit, *self.units)))
 
 
 class OpinionGiven(
     Event, topic="year.opinion-given.v1", about="year.opinion", called="thành viên góp ý"
 ):
-    """A member took part in drafting the cluster's rules, programme, criteria or scale (góp ý)."""
+    """A member unit commented on draft rules, a programme, criteria or a points scale (góp ý)."""
 
     identity = ("unit", "about")
     sets = ()
@@ -212,14 +215,14 @@ class OpinionGiven(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         return (
             f"Đơn vị {self.unit} góp ý xây dựng {VIET_OPINION[self.about]} "
             f"của cụm, khối{_by(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the member."""
+        """Return the code of the unit that commented."""
         return (self.unit,)
 
 
@@ -229,9 +232,9 @@ class ReportSubmitted(
     about="year.report",
     called="báo cáo định kỳ 6 tháng, 01 năm",
 ):
-    """A periodic report was sent: the cluster's, by its Head to the council, or a member's own.
+    """A periodic report was sent, by the cluster's head to the council or by a member to the head.
 
-    Reports to the council go through its standing body (R-30), which is `through`.
+    Reports to the council go through its secretariat (R-30), whose code is `through`.
     """
 
     identity = ("unit", "period")
@@ -247,11 +250,11 @@ class ReportSubmitted(
     content: StatedContent = None
 
     def happens_under(self) -> str:
-        """Return the clause it is sent under."""
+        """Return the regulation clause that covers the report: a cluster's or a member's."""
         return clause_about("year.report") if self.of_cluster else clause_about("year.opinion")
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         channel = f" (qua {self.through})" if self.through else ""
         what = "kết quả thi đua của cụm, khối" if self.of_cluster else "của đơn vị"
         to = f"gửi Hội đồng TĐKT{channel}" if self.of_cluster else "gửi cụm, khối trưởng"
@@ -261,7 +264,7 @@ class ReportSubmitted(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the unit that reported."""
+        """Return the code of the unit that sent the report."""
         return (self.unit,)
 
 
@@ -271,7 +274,10 @@ class AchievementsAppraised(
     about="award.nominate",
     called="thẩm định thành tích",
 ):
-    """The Head and the council, with other bodies, appraised members' achievements (thẩm định)."""
+    """The cluster's head, the council and other organisations appraised members' achievements.
+
+    The Vietnamese term is thẩm định thành tích.
+    """
 
     identity = ("units",)
     sets = ()
@@ -284,7 +290,7 @@ class AchievementsAppraised(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         besides = f", cùng {', '.join(self.bodies)}" if self.bodies else ""
         return (
             f"Thẩm định thành tích của {', '.join(self.units)}, phối hợp với Hội đồng "
@@ -292,7 +298,7 @@ class AchievementsAppraised(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units appraised."""
+        """Return the codes of the units whose achievements were appraised."""
         return self.units
 
 
@@ -315,7 +321,7 @@ class AgreedScoresReported(
     document: Document | None = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         channel = f" (qua {self.through})" if self.through else ""
         return (
             f"Báo cáo Thường trực Hội đồng{channel} kết quả chấm điểm đã thống nhất"
@@ -333,9 +339,9 @@ class ActivityHeld(
     about="meeting.thematic",
     called="hoạt động khác của cụm, khối",
 ):
-    """The cluster held an activity other than a conference; who took part was followed.
+    """The cluster held an activity other than a conference, and recorded the attendance.
 
-    `direction` is the document by which the council asked for it.
+    `direction` is the document in which the council asked for the activity.
     """
 
     identity = ("title", "held_on")
@@ -351,7 +357,7 @@ class ActivityHeld(
     content: StatedContent = None
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         asked = f", theo chỉ đạo tại {self.direction.printed}" if self.direction else ""
         took = ", ".join(self.took_part) or "không đơn vị nào"
         away = f"; không tham gia: {', '.join(self.stayed_away)}" if self.stayed_away else ""
@@ -361,14 +367,14 @@ class ActivityHeld(
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return those who took part and those who did not."""
+        """Return the codes of the units that attended and of the units that were absent."""
         return (*self.took_part, *self.stayed_away)
 
 
 class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called="đôn đốc"):
-    """Units, or the cluster through its Head, were reminded of a duty (đôn đốc).
+    """Some units, or the whole cluster through its head, were reminded of a duty (đôn đốc).
 
-    By the council's standing body (C.2-1), or by the Head's helper section (A.II.2.4.b).
+    The sender is the council's secretariat (C.2-1) or the head's support staff (A.II.2.4.b).
     """
 
     identity = ("duty", "units", "sent_on")
@@ -384,15 +390,18 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
     content: StatedContent = None
 
     def happens_under(self) -> str:
-        """Return the clause that it falls under."""
+        """Return the regulation clause that covers the reminder, which depends on its sender."""
         return clause_about("year.follow-up") if self.by_helper else clause_about("year.remind")
 
     def asked(self) -> dict[str, Any]:
-        """Return what its act was given: no units, for the whole cluster."""
+        """Reconstruct the arguments of the command that produced this event, to run it again.
+
+        A command that reminds the whole cluster lists no units, although its event lists the head.
+        """
         return super().asked() | ({"units": ()} if self.whole_cluster else {})
 
     def words(self) -> str:
-        """Return what happened in plain Vietnamese."""
+        """Describe the event in plain Vietnamese, for display."""
         who = "Bộ phận giúp việc cụm, khối" if self.by_helper else "Thường trực Hội đồng TĐKT"
         units = ", ".join(self.units)
         whom = f"cụm, khối (qua {units})" if self.whole_cluster else units
@@ -402,13 +411,15 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
         )
 
     def concerns(self) -> tuple[str, ...]:
-        """Return the units reminded; of a whole cluster, its Head."""
+        """Return the codes of the units reminded. For a whole cluster, that is its head."""
         return self.units
 
 
 def _at(meeting: str | None) -> str:
+    """Return the Vietnamese phrase "at meeting X" for a meeting's stream id, or "" for None."""
     return f" tại cuộc họp {meeting.rpartition('/')[2]}" if meeting else ""
 
 
 def _by(document: DocumentRef | None) -> str:
+    """Return the Vietnamese phrase "according to document X", or "" for None."""
     return f", theo {document.printed}" if document else ""

@@ -1,4 +1,4 @@
-"""Terms of a cluster's year: the codes of events and requests, and what each field is called."""
+"""Field types and codes, with Vietnamese labels, for a cluster year's events and commands."""
 
 from typing import Annotated, Literal
 
@@ -10,7 +10,7 @@ from ledger.kernel.terms import UnitCode
 from ledger.kernel.values import Code, DocumentRef, EffectiveDay, PastDay, Position, Text
 
 Adoptable = Literal["REGULATION", "PROGRAMME", "PLAN", "PLEDGE"]
-"""The documents of a cluster (A.II.1.1, A.II.1.2)."""
+"""The kinds of documents that a cluster adopts or signs (A.II.1.1, A.II.1.2)."""
 VIET_ADOPTED: dict[Adoptable, str] = {
     "REGULATION": "quy chế hoạt động",
     "PROGRAMME": "chương trình hoạt động",
@@ -21,7 +21,7 @@ name_codes(Adoptable, VIET_ADOPTED)
 KindOfPaper = Annotated[Adoptable, Called("Loại", "Loại văn bản được thông qua hoặc ký kết.")]
 
 OpinionOn = Literal["REGULATION", "PROGRAMME", "CRITERIA", "SCALE"]
-"""What members may comment on while it is drafted (A.II.2.3.b)."""
+"""The kinds of drafts that member units may comment on (A.II.2.3.b)."""
 VIET_OPINION: dict[OpinionOn, str] = {
     "REGULATION": "quy chế hoạt động",
     "PROGRAMME": "chương trình hoạt động",
@@ -84,7 +84,7 @@ VIET_DUTY = {
     "YEAR": "báo cáo 01 năm",
     "ATTENDANCE": "dự đầy đủ, đúng thành phần các cuộc họp, hoạt động",
 }
-"""Duties of the calendar in Vietnamese; one that is not listed here is named by its id."""
+"""The Vietnamese names of the duties in a cluster's calendar. Unlisted duties show their id."""
 DUTIES = Codes(VIET_DUTY)
 DutyId = Annotated[
     str,
@@ -93,7 +93,7 @@ DutyId = Annotated[
     CodeOf("duty"),
     Field(pattern=r"^[A-Za-z][A-Za-z0-9._:/+-]{0,79}$"),
 ]
-"""A duty (nghĩa vụ) of the calendar, such as MODELS or SIGNING."""
+"""The id of a duty (nghĩa vụ) in a cluster's calendar, such as MODELS or SIGNING."""
 
 Units = Annotated[tuple[UnitCode, ...], Field(min_length=1)]
 AdoptedOn = Annotated[

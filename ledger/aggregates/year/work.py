@@ -1,7 +1,7 @@
-"""Decisions on a cluster's year other than those on documents and models.
+"""The commands of a cluster's year that do not depend on the year's earlier events.
 
-Opinions, reports, appraisals, activities and reminders do not depend on what was recorded earlier
-in the same year. The whole is `ledger.aggregates.year`.
+They record comments on drafts, reports, appraisals, activities and reminders. The commands for
+documents and model practices are in the subclass, `ledger.aggregates.year.ClusterYear`.
 """
 
 from collections.abc import Sequence
@@ -33,12 +33,15 @@ TAKING_PART = clause_about("year.opinion")
 
 @dataclass(frozen=True, kw_only=True)
 class Work(State):
-    """The decisions that do not depend on earlier events of the year."""
+    """The base class of `ClusterYear`, with the commands that need no earlier events."""
 
     def give_opinion(
         self, unit: str, about: OpinionOn, *, content: str | None, document: DocumentRef | None
     ) -> OpinionGiven:
-        """Comment, as a member, on a draft of the cluster's rules or criteria (A.II.2.3.b)."""
+        """Record a member unit's comment on a draft, such as the cluster's rules (A.II.2.3.b).
+
+        Raises Refused if there is neither `content` nor a document.
+        """
         if not content and document is None:
             raise Refused(
                 "phải ghi nội dung góp ý hoặc dẫn văn bản góp ý", under=TAKING_PART, field="content"
@@ -56,7 +59,11 @@ class Work(State):
         through: str | None = None,
         content: str | None = None,
     ) -> ReportSubmitted:
-        """Send the cluster's report to the council (A.II.2.1.a), or a member's to the Head."""
+        """Record that a half-yearly or yearly report was sent.
+
+        The cluster's report goes to the council (A.II.2.1.a), and a member unit's to the cluster's
+        head. Raises Unjustified if no document is cited.
+        """
         if document is None:
             raise Unjustified(
                 "báo cáo định kỳ phải dẫn văn bản báo cáo",
@@ -82,7 +89,11 @@ class Work(State):
         bodies: Sequence[str] = (),
         content: str | None = None,
     ) -> AchievementsAppraised:
-        """Appraise members' achievements with the council (A.II.2.1.c)."""
+        """Record that member units' achievements were appraised with the council (A.II.2.1.c).
+
+        `bodies` are other organisations that took part. Raises Refused if no document is cited or a
+        unit is listed twice.
+        """
         faults = Faults(APPRAISING)
         faults.once(units, field="units")
         minutes = faults.basis(
@@ -106,7 +117,10 @@ class Work(State):
         through: str | None = None,
         document: DocumentRef | None = None,
     ) -> AgreedScoresReported:
-        """Report the scores agreed at a preparatory meeting to the council (A.II.3.N-3)."""
+        """Report the scores agreed at a preparatory meeting to the council (A.II.3.N-3).
+
+        `units` are the units whose scores the meeting agreed. Raises Refused if there are none.
+        """
         if not units:
             raise Refused(
                 "cuộc họp này chưa thống nhất điểm của đơn vị nào",
@@ -132,7 +146,11 @@ class Work(State):
         document: DocumentRef | None = None,
         content: str | None = None,
     ) -> ActivityHeld:
-        """Record another activity of the cluster and who took part (A.II.3.N-1, A.II.2.4.b)."""
+        """Record a cluster activity other than a conference, with its attendance.
+
+        See A.II.3.N-1 and A.II.2.4.b. Raises Refused if no unit is listed, or a unit is listed
+        twice.
+        """
         faults = Faults(ACTIVITIES)
         faults.once(took_part, field="took_part")
         faults.once(stayed_away, field="stayed_away")
@@ -166,7 +184,11 @@ class Work(State):
         document: DocumentRef | None = None,
         content: str | None = None,
     ) -> Reminded:
-        """Remind units, or the cluster through its Head, of a duty (C.2-1, A.II.2.4.b)."""
+        """Remind units, or the whole cluster through its head, of a duty (C.2-1, A.II.2.4.b).
+
+        The sender is the head's support staff if `by_helper`, and otherwise the council's
+        secretariat. Raises Refused if `units` is empty or has duplicates.
+        """
         under = FOLLOWING if by_helper else URGING
         once(units, under, "units")
         if not units:
@@ -183,7 +205,7 @@ class Work(State):
 
 
 def once(codes: Sequence[str], under: str, where: str) -> None:
-    """Refuse a code that is listed twice."""
+    """Raise Refused if `codes` has duplicates, citing the clause `under` and the field `where`."""
     faults = Faults()
     faults.once(codes, under=under, field=where)
     faults.refuse()

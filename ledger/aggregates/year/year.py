@@ -1,13 +1,16 @@
-"""A cluster's year (năm hoạt động của cụm, khối): what it adopts, registers, reports in a season.
+"""The aggregate for a cluster's working year (năm hoạt động của cụm, khối).
+
+Besides scoring, a cluster must adopt documents, share model practices and send reports in each
+season. This aggregate records that work:
 
     DocumentAdopted*                                        rules, programme, plan, pledge (A.II.1)
-    ModelRegistered* -> ModelIntroduced* -> ModelSpread*    models and topics (A.II.2.3.a, A.II.1.3)
-    OpinionGiven*, ActivityHeld*, Reminded*                 members take part, and are followed
+    ModelRegistered* -> ModelIntroduced* -> ModelSpread*    model practices (A.II.2.3.a, A.II.1.3)
+    OpinionGiven*, ActivityHeld*, Reminded*                 participation and reminders
     ReportSubmitted*, AchievementsAppraised*, AgreedScoresReported*
 
-Nothing is edited: a later version of a document is another event that names the one it replaces,
-and only one quy chế is in force at a time. Late events are shown as findings and never refused.
-Meetings have streams of their own. Stream: `year/<season>/<cluster>`.
+A new version of a document is a new event that refers to the version it replaces. Only one set of
+operating rules (quy chế) is in force at a time. Work done after its deadline is reported as a
+finding, and never refused. Meetings have their own streams. Stream: `year/<season>/<cluster>`.
 """
 
 from collections.abc import Mapping, Sequence
@@ -46,7 +49,7 @@ class ClusterSession(NamedTuple):
 
 
 class PaperDraft(NamedTuple):
-    """A document that is to be adopted or signed."""
+    """The details of a document that the cluster is about to adopt or sign."""
 
     document: DocumentRef | None
     adopted_on: date
@@ -67,7 +70,7 @@ class Paper(NamedTuple):
 
 
 class Model(NamedTuple):
-    """A model or topic that the cluster knows: whose it is, and what it is called."""
+    """A model practice or emulation theme recorded in the cluster: its owner and title."""
 
     unit: str
     title: str
@@ -77,7 +80,7 @@ class Model(NamedTuple):
 class ClusterYear(
     Work, kind="year", key=("season", "cluster"), called="hoạt động trong năm {0} của {1}"
 ):
-    """The year as recorded so far; documents and models by the position of their event."""
+    """The state of a cluster's year: its documents and model practices, by event position."""
 
     of_members = True
 
@@ -87,14 +90,18 @@ class ClusterYear(
     # Questions
 
     def standing(self, kind: Adoptable) -> tuple[int, ...]:
-        """Return the positions of the documents of a kind that were not replaced, in order."""
+        """Return the event positions of the documents of this kind still in force, oldest first."""
         return tuple(
             p for p, paper in self.papers.items() if paper.kind == kind and not paper.replaced_by
         )
 
     @property
     def self_score_due(self) -> tuple[date, int] | None:
-        """Return the last day for self-scores by the current quy chế, and its position."""
+        """Return the self-score deadline and the position of the event that set it.
+
+        The deadline comes from the cluster's current operating rules (quy chế). None if there are
+        no rules, or they set no deadline.
+        """
         for position in reversed(self.standing("REGULATION")):
             if due := self.papers[position].self_score_due:
                 return due, position
@@ -110,7 +117,12 @@ class ClusterYear(
         members: Sequence[str],
         session: ClusterSession | None = None,
     ) -> DocumentAdopted:
-        """Adopt rules, a programme or a plan, or sign the pledge (A.II.1.1, A.II.1.2, C.1-1)."""
+        """Adopt rules, a programme or a plan, or sign the pledge (A.II.1.1, A.II.1.2, C.1-1).
+
+        `session` is the meeting that adopted the document, if any. Only the rules may set a
+        self-score deadline. Raises Refused with all errors in the document, the signers, the
+        deadline, the version replaced and the meeting.
+        """
         what, under = VIET_ADOPTED[kind], PLEDGE if kind == "PLEDGE" else RULES
         document, adopted_on, signers, replaces, self_score_due, content = draft
         faults = Faults(under)
@@ -146,6 +158,10 @@ class ClusterYear(
         )
 
     def _signed(self, kind: Adoptable, signers: Sequence[str], members: Sequence[str]) -> None:
+        """Check the signers: a pledge needs distinct member units, and other documents have none.
+
+        Raises Refused otherwise.
+        """
         if kind != "PLEDGE":
             if signers:
                 raise Refused(
@@ -162,6 +178,10 @@ class ClusterYear(
         faults.refuse()
 
     def _replacing(self, kind: Adoptable, replaces: int | None, under: str) -> None:
+        """Raise Refused if `replaces` is given but is not a current document of the same kind.
+
+        New operating rules must replace the current rules, if there are any.
+        """
         standing = self.standing(kind)
         if replaces is not None and replaces not in standing:
             raise Refused(
@@ -191,7 +211,10 @@ class ClusterYear(
         document: DocumentRef | None = None,
         content: str | None = None,
     ) -> ModelRegistered:
-        """Register a model or topic with the council and the Head (A.II.2.3.a)."""
+        """Register a unit's model practice or theme with the council and the head (A.II.2.3.a).
+
+        Raises Refused if the unit already has one with this title.
+        """
         if any(m == Model(unit, title) for m in self.models.values()):
             raise Refused(
                 f"đơn vị {unit} đã đăng ký hoặc giới thiệu «{title}»",
@@ -219,7 +242,13 @@ class ClusterYear(
         document: DocumentRef | None = None,
         content: str | None = None,
     ) -> ModelIntroduced:
-        """Introduce a model, registered before or newly found (A.II.1.3, A.II.2.3.c)."""
+        """Record that a unit presented a model practice to the cluster (A.II.1.3, A.II.2.3.c).
+
+        For a practice that is already recorded, `model` is the position of its event. A new
+        practice needs a `title`, and its owner `unit` defaults to the presenter, `by_unit`. Raises
+        Refused if `model` is unknown or contradicts `title` or `unit`, or if a new practice has no
+        title.
+        """
         known = self._model(model, FINDING_MODELS) if model is not None else None
         whose, called = (known.unit, known.title) if known else (unit or by_unit, title)
         if known and (unit not in {None, whose} or title not in {None, called}):
@@ -252,7 +281,10 @@ class ClusterYear(
         document: DocumentRef | None = None,
         content: str | None = None,
     ) -> ModelSpread:
-        """Spread a model to other units (A.II.1.3)."""
+        """Record that other units adopted the model practice at event position `model` (A.II.1.3).
+
+        Raises Refused if the practice is unknown, or `units` has duplicates or includes its owner.
+        """
         known = self._model(model, MODELS)
         faults = Faults(MODELS)
         faults.once(units, field="units")
@@ -272,6 +304,7 @@ class ClusterYear(
         )
 
     def _model(self, position: int, under: str) -> Model:
+        """Return the model practice recorded at an event position. Raises Refused if none is."""
         if position not in self.models:
             raise Refused(
                 f"sự kiện số {position} không phải là mô hình, chuyên đề của cụm, khối này",
@@ -281,7 +314,7 @@ class ClusterYear(
         return self.models[position]
 
     def after(self, recorded: AnyRecorded) -> Self:
-        """Return the year after one more event."""
+        """Apply one event and return the year's new state."""
         position = recorded.position
         match recorded.facts:
             case DocumentAdopted() as e:
@@ -301,7 +334,11 @@ class ClusterYear(
 def _at_session(
     kind: Adoptable, adopted_on: date, session: ClusterSession | None, under: str
 ) -> None:
-    """Refuse a day that is not the session's, and what a session without quorum adopted."""
+    """Check that a document could have been adopted at the given meeting, if there is one.
+
+    Raises Refused if `adopted_on` is outside the meeting's dates, or the meeting had no quorum.
+    Signing the pledge needs no quorum.
+    """
     if session is None:
         return
     faults = Faults(under)
