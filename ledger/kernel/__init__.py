@@ -1,1 +1,1 @@
-"""The kernel: values, fields, events, actors and refusals. It imports no other package."""
+"""The shared kernel: values, fields, events, actors and errors. It imports no other package."""

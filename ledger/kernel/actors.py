@@ -1,4 +1,7 @@
-"""Actors: in which role of which body a person acts. A person is a code without a name here."""
+"""Actors: who issues a command, for which organisation, and in which role.
+
+People are identified here only by a code, never by name.
+"""
 
 from collections.abc import Mapping
 from contextvars import ContextVar
@@ -11,12 +14,14 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Code, Value
 
 CITY = "CITY"
-"""The City's code in acts if there is no registered body for it; no other body may have it (A.I.1).
+"""The code for the City authority if it is not registered. No other organisation may use it.
+
+See A.I.1.
 """
 
 
 class Role(StrEnum):
-    """A role that the guidance names, in which a person acts for a body or a unit."""
+    """A role from the official guidance, in which a person acts for an organisation or unit."""
 
     ADMIN = "ADMIN"
     CITY = "CITY"
@@ -38,19 +43,20 @@ class Role(StrEnum):
 
     @property
     def viet(self) -> str:
-        """Return the role's name in words that are true for any office."""
+        """Return the role's generic Vietnamese name, which is valid under any regulation."""
         return _VIET[self]
 
     def called(self, names: Mapping[Any, str]) -> str:
-        """Return the role's name where bodies have the names that a regulation gives them.
+        """Return the role's display name under a regulation, or its generic name as a fallback.
 
-        The roles of the council and of its standing body are called the same everywhere.
+        `names` holds the regulation's names for organisations, by code. The roles of the council
+        and of its secretariat always use their generic names.
         """
         return names.get(_NAMED_AS.get(self, self)) or _VIET[self]
 
 
 _NAMED_AS = {Role.PARTY_COMMITTEE: "PARTY", Role.COUNCIL: None, Role.STANDING_BODY: None}
-"""Roles that a regulation names under another code than their own, or does not rename."""
+"""The key of a role in a regulation's names, where it differs. None: the role is never renamed."""
 
 _VIET = {
     Role.ADMIN: "Quản trị hệ thống",
@@ -75,7 +81,7 @@ name_codes(Role, _VIET)
 
 
 class Actor(Value):
-    """Who acts: a person, for a body or unit, in one role."""
+    """The issuer of a command: a person, acting in one role for an organisation or unit."""
 
     person: Annotated[
         Code, Called("Người", "Mã của người này, không ghi họ tên.", "NG-0123"), CodeOf("person")
@@ -89,23 +95,29 @@ class Actor(Value):
 
 
 class ActingPass(NamedTuple):
-    """An acting pass (khóa ghi sổ): its number, and as whom it acts."""
+    """An API credential for issuing commands (khóa ghi sổ): its number and its actor."""
 
     number: int
     actor: Actor
 
 
 PASS_IN_USE: ContextVar[ActingPass | None] = ContextVar("pass in use", default=None)
-"""The acting pass that the current request came with (ADR 48)."""
+"""The acting pass (API credential) that the current request came with, if any (ADR 48)."""
 
 
 def pass_correlation() -> str | None:
-    """Return the correlation id of events that are recorded with the pass in use, if any."""
+    """Return the correlation id for events recorded with the current request's API credential.
+
+    Return None if the request came without such a credential (an `ActingPass`).
+    """
     return f"pass/{used.number}" if (used := PASS_IN_USE.get()) else None
 
 
 def must_not_be_the_citys(code: str, *, under: str | None = None) -> None:
-    """Refuse the City's code to any other body, whose decisions would be taken for the City's."""
+    """Raise Refused if `code` is the code reserved for the City, the superior authority.
+
+    The decisions of another organisation with that code would be mistaken for the City's.
+    """
     if code == CITY:
         raise Refused(
             f"mã {CITY} dành riêng cho cơ quan cấp trên; hãy chọn mã khác",

@@ -1,8 +1,9 @@
-"""Citations (viện dẫn): which functions and tests cite which clause of the regulation.
+"""Citations (viện dẫn): trace each clause of the regulation to the code and tests that cite it.
 
-A function cites a clause by its id in its docstring, by the clause's topic, or by a constant with
-either, defined in its module or imported by name. A test cites it with the mark `clause`. The
-source files are parsed; nothing is imported or run.
+A function cites a clause in one of three ways: by the clause's id in its docstring, by the clause's
+topic (its symbolic name), or by a constant that holds either. The constant must be defined in the
+function's module or imported by name. A test cites a clause with the pytest mark `clause`. The
+source files are only parsed; nothing is imported or run.
 """
 
 import ast
@@ -16,12 +17,12 @@ from ledger.kernel.topics import clause_about, topics
 _ID = re.compile(r"(?<![\w.])[ABC](?:\.(?:[IVX]+|N|\d+|[a-d])\b)+(?:-\d+(?:\+\d+)?)?(?![\w+])")
 
 Citations = Mapping[str, tuple[str, ...]]
-"""The places that cite each clause id, as `path: name`, sorted."""
+"""For each clause id, the definitions that cite it, as sorted `path: name` strings."""
 
 
 @cache
 def cited_in_code(root: Path) -> Citations:
-    """Return the citations of each clause in the packages below a root, `ledger` and `api`."""
+    """Return the functions and classes in `ledger` and `api` that cite each regulation clause."""
     modules = {
         path.relative_to(root): ast.parse(path.read_text(encoding="utf-8"))
         for package in ("ledger", "api")
@@ -39,7 +40,7 @@ def cited_in_code(root: Path) -> Citations:
 
 @cache
 def cited_in_tests(root: Path) -> Citations:
-    """Return the tests marked with each clause."""
+    """Return, for each regulation clause, the tests that name it in `pytest.mark.clause`."""
     return _gathered(
         (clause, f"{path.relative_to(root)}: {name}")
         for path in sorted((root / "tests").rglob("test_*.py"))
@@ -49,7 +50,7 @@ def cited_in_tests(root: Path) -> Citations:
 
 
 def clause_ids(text: str) -> tuple[str, ...]:
-    """Return the clause ids in a text.
+    """Return the ids of the regulation clauses that a text mentions, in order.
 
     >>> clause_ids("B.III.1.2-5+1, A.II.2.3.a and C.3-2 (R-19); not I.1, nor S.A.")
     ('B.III.1.2-5+1', 'A.II.2.3.a', 'C.3-2')
@@ -58,6 +59,7 @@ def clause_ids(text: str) -> tuple[str, ...]:
 
 
 def _gathered(found: Iterator[tuple[str, str]]) -> Citations:
+    """Group (clause id, location) pairs by clause, with the locations sorted and unique."""
     gathered: dict[str, set[str]] = {}
     for clause, name in found:
         gathered.setdefault(clause, set()).add(name)
@@ -67,6 +69,10 @@ def _gathered(found: Iterator[tuple[str, str]]) -> Citations:
 def _code(
     module: ast.Module, elsewhere: Mapping[str, Mapping[str, str]]
 ) -> Iterator[tuple[str, str]]:
+    """Yield (clause id, definition name) for each citation of a regulation clause in a module.
+
+    `elsewhere` holds the clause constants of every module, to resolve imported names.
+    """
     constants = _imported(module, elsewhere) | _constants(module)
     for name, definition in _definitions(module, ""):
         words, *_ = (ast.get_docstring(definition) or "").partition(">>>")  # examples cite nothing
@@ -86,7 +92,7 @@ def _code(
 
 
 def _constants(module: ast.Module) -> dict[str, str]:
-    """Return the module's constants whose value is a clause id."""
+    """Return the module-level constants that hold a regulation clause id, as {name: id}."""
     return {
         target.id: clause
         for node in module.body
@@ -98,7 +104,7 @@ def _constants(module: ast.Module) -> dict[str, str]:
 
 
 def _imported(module: ast.Module, elsewhere: Mapping[str, Mapping[str, str]]) -> dict[str, str]:
-    """Return the constants that a module imports by name, under their local names."""
+    """Return the clause constants that a module imports by name, as {local name: clause id}."""
     return {
         alias.asname or alias.name: constants[alias.name]
         for node in module.body
@@ -110,7 +116,7 @@ def _imported(module: ast.Module, elsewhere: Mapping[str, Mapping[str, str]]) ->
 
 
 def _written(value: ast.expr) -> Iterator[str]:
-    """Yield the clause in an expression, given by its id or its topic."""
+    """Yield the clause id that an expression denotes: a literal id, or a `clause_about` call."""
     match value:
         case ast.Constant(value=str(text)):
             yield from (clause for clause in clause_ids(text) if clause == text)
@@ -119,6 +125,7 @@ def _written(value: ast.expr) -> Iterator[str]:
 
 
 def _texts(value: ast.expr) -> Iterator[str]:
+    """Yield the expression's value if it is a string literal."""
     if isinstance(value, ast.Constant) and isinstance(value.value, str):
         yield value.value
 
@@ -126,6 +133,7 @@ def _texts(value: ast.expr) -> Iterator[str]:
 def _definitions(
     parent: ast.Module | ast.ClassDef, prefix: str
 ) -> Iterator[tuple[str, ast.ClassDef | ast.FunctionDef]]:
+    """Yield the classes, functions and methods in `parent`, each with its qualified name."""
     for node in parent.body:
         if isinstance(node, ast.FunctionDef):
             yield prefix + node.name, node
@@ -135,6 +143,7 @@ def _definitions(
 
 
 def _marks(module: ast.Module) -> Iterator[tuple[str, str]]:
+    """Yield (clause id, test name) for each argument of `pytest.mark.clause` in a module."""
     for node in ast.walk(module):
         if isinstance(node, ast.FunctionDef):
             for mark in node.decorator_list:

@@ -1,7 +1,7 @@
-"""Names of codes (tên của mã): what each code of a request or an answer is called in Vietnamese.
+"""Vietnamese display names for the enumerated codes in requests and results (tên của mã).
 
-Each list of codes is declared together with its names, by `name_codes`. Pages use the names of the
-list that a field takes, because one code may have different meanings in two lists.
+Each list of codes, a `Literal` or an enumeration, registers its names with `name_codes`. The same
+code can mean different things in two lists, so web pages look up names by the field's type.
 """
 
 from collections.abc import Collection, Mapping
@@ -16,7 +16,9 @@ _LISTS: Final[dict[Any, Mapping[str, str]]] = {}
 
 
 def name_codes(codes: Any, names: Mapping[C, str]) -> None:  # noqa: ANN401 — a Literal or an Enum
-    """Give the codes of a `Literal` or an enumeration their names. TypeError: one has no name.
+    """Register the Vietnamese display names of the codes in a `Literal` or an enumeration.
+
+    Raises TypeError unless `names` has exactly those codes as keys.
 
     >>> name_codes(Literal["ODD", "EVEN"], {"ODD": "lẻ", "EVEN": "chẵn"})
     """
@@ -26,7 +28,7 @@ def name_codes(codes: Any, names: Mapping[C, str]) -> None:  # noqa: ANN401 — 
 
 
 def names_of(hint: Any) -> Mapping[str, str]:  # noqa: ANN401 — any annotation
-    """Return the names of the codes that a field with this annotation takes, if any.
+    """Return {code: display name} for the codes that a type annotation allows; empty if none.
 
     >>> names_of(Literal["EVEN", "ODD"] | None)
     {'ODD': 'lẻ', 'EVEN': 'chẵn'}
@@ -43,26 +45,30 @@ def names_of(hint: Any) -> Mapping[str, str]:  # noqa: ANN401 — any annotation
 
 
 def every_name() -> Mapping[str, str]:
-    """Return a name for each code, for answers that do not say from which list it is.
+    """Return the display names of all registered codes, for when a code's list is unknown.
 
-    A code that is in several lists has its name in the first of them; roles come first.
+    A code in several lists gets its name from the list registered first. Roles are registered
+    first.
     """
     named_in_lists = (names.items() for names in reversed(_LISTS.values()))
     return {code: name for names in named_in_lists for code, name in names}
 
 
 def all_names() -> set[str]:
-    """Return the names of all codes whose modules are loaded, also those of enumerations."""
+    """Return the display names of all codes and enumeration members in the loaded modules."""
     lists = (*_LISTS, *(kind for kind in StrEnum.__subclasses__() if hasattr(kind, "viet")))
     return {name for codes in lists for name in names_of(codes).values()}
 
 
 def _codes(codes: Any) -> tuple[str, ...]:  # noqa: ANN401 — a Literal or an Enum
+    """Return the values of a `Literal` or an enumeration."""
     return get_args(codes) or tuple(str(member.value) for member in codes)
 
 
 def named(codes: Collection[str]) -> str:
-    """Return the codes of one list, each with its name.
+    """Format codes for a message, each followed by its Vietnamese display name.
+
+    The names come from the registered list with exactly these codes, or else from any list.
 
     >>> name_codes(Literal["ODD", "EVEN"], {"ODD": "lẻ", "EVEN": "chẵn"})
     >>> named(["EVEN", "ODD"])

@@ -1,9 +1,9 @@
-"""Cells (ô) of a CSV file that a person opens as a spreadsheet.
+"""Escape CSV cells (ô), so that a spreadsheet does not run them as formulas.
 
-A spreadsheet takes a cell that begins with certain signs for a formula, so a document's number such
-as «=1+1/QĐ-UBND» would be computed on the reader's machine (OWASP, CSV Injection). An apostrophe
-before the sign keeps it text. Where Windows separates lists by semicolons, Excel splits our lines
-there and at every line break, so the same holds for what follows these.
+A spreadsheet treats a cell that begins with certain characters as a formula. A document number such
+as «=1+1/QĐ-UBND» would then be evaluated on the reader's machine (OWASP, CSV Injection). An
+apostrophe before the character makes it text. Where the Windows list separator is a semicolon,
+Excel splits rows at semicolons and at every line break, so text after these is escaped too.
 """
 
 from ledger.kernel import patterns as re
@@ -13,7 +13,7 @@ _FORMULA = re.compile(r"((?:^|[;\t\r\n])\s*)(?=[=+\-@＝＋－＠])")
 
 
 def as_text(cell: str) -> str:
-    """Return a cell that no spreadsheet takes for a formula; a negative number stays a number.
+    """Escape a CSV cell against formula injection. Numbers, even negative ones, are unchanged.
 
     >>> as_text("=1+1/QĐ-UBND"), as_text("-5.00"), as_text("12/QĐ-UBND; =1+1"), as_text("7 - 5")
     ("'=1+1/QĐ-UBND", '-5.00', "12/QĐ-UBND; '=1+1", '7 - 5')
@@ -25,7 +25,7 @@ def as_text(cell: str) -> str:
 
 
 def with_comma(cell: str) -> str:
-    """Return a number with a decimal comma, and anything else as `as_text` does.
+    """Format a numeric CSV cell with a decimal comma. Escape any other cell with `as_text`.
 
     >>> with_comma("57.50"), with_comma("-5.00"), with_comma("-1.5+2")
     ('57,50', '-5,00', "'-1.5+2")

@@ -1,16 +1,23 @@
-"""How an event's class says what it rests on: the last earlier event of some kinds.
+"""Declarations of the earlier events that an event depends on.
+
+When an event is voided, or left out of a what-if scenario, the ledger must know which later events
+go with it. So each event class declares its dependencies, each on the latest earlier event of
+certain types:
 
     class ScoreVerified(Event, …):
         rests_on = (needs(ScoresAgreed, why="thẩm định kết quả thống nhất tại sự kiện số {}"),)
 
-| If that event is | declared an error | left out of a scenario |
-|---|---|---|
-| `needs` | this one falls | it falls |
-| `steps` | it falls | it stays |
-| `cites` | it stays, and is named | it stays, and is named |
-| `mentions` | it stays, and is named | it stays |
+What happens to the dependent event:
 
-An event also needs the positions in fields marked `Link`, and the registers of the codes it names.
+| Declared with | If the earlier event is voided | If it is left out of a scenario |
+|---|---|---|
+| `needs` | voided too | left out too |
+| `steps` | voided too | stays |
+| `cites` | stays, and is reported | stays, and is reported |
+| `mentions` | stays, and is reported | stays |
+
+An event also needs the events whose positions are in its fields marked `Link`, and the events that
+registered the codes it refers to.
 """
 
 from collections.abc import Iterator
@@ -21,22 +28,28 @@ SameFields = tuple[tuple[str, str], ...]
 
 
 class Dependence(NamedTuple):
-    """The earlier event that an event rests on."""
+    """A rule for finding the earlier event that an event depends on."""
 
     topics: tuple[str, ...]
-    """Without their versions."""
+    """The possible topics of the earlier event, without their version suffixes."""
     why: str
-    """In Vietnamese, with `{}` for its number."""
+    """The reason for the dependency in Vietnamese, with `{}` for the earlier event's position."""
     within: str
-    """The field that names its stream, with dots for fields of rows; empty for the own stream."""
+    """The field that names the earlier event's stream. Empty for the same stream.
+
+    A dotted name refers to a field of nested rows.
+    """
     same: SameFields | None
-    """Pairs of an own field and one of its fields that agree; None: the `identity` both have."""
+    """Pairs (field of this event, field of the earlier event) whose values must be equal.
+
+    None means the `identity` fields that both events have.
+    """
     is_needed: bool
     in_scenarios: bool
     only_with: str = ""
-    """A field without which the event does not rest on it."""
+    """If given, the dependency applies only when this field of the event is set."""
     unless: str = ""
-    """A field with which it does not."""
+    """If given, the dependency does not apply when this field of the event is set."""
 
 
 def needs(
@@ -47,13 +60,22 @@ def needs(
     is_needed: bool = True,
     in_scenarios: bool = True,
 ) -> Dependence:
-    """Rest on the last event of any of some classes, or of topics without their versions."""
+    """Declare that an event depends on the latest earlier event of any of these types.
+
+    `kinds` are event classes, or topics without a version suffix. With `is_needed`, voiding the
+    earlier event voids the dependent event too. With `in_scenarios`, the dependency also applies
+    when a what-if scenario leaves the earlier event out.
+    """
     topics = tuple(k if isinstance(k, str) else k.topic.rpartition(".")[0] for k in kinds)
     return Dependence(topics, why, within, same, is_needed, in_scenarios)
 
 
 def steps(*kinds: type[Any] | str) -> Iterator[Dependence]:
-    """Go on from the last event of each kind."""
+    """Declare that an event continues a procedure from the latest event of each of these types.
+
+    Voiding such an earlier event voids this event too. Leaving it out of a what-if scenario does
+    not.
+    """
     return (needs(kind, why="làm tiếp theo sự kiện số {}", in_scenarios=False) for kind in kinds)
 
 

@@ -1,9 +1,9 @@
-"""Write files so that a crash leaves the old content, the new one, or no file, but never a part.
+"""Write files so that a crash leaves the old content, the new content or no file, never a part.
 
-Content is written to a draft, synced to disk, and then linked or renamed to its place. Only one
-process at a time writes to a directory of the log, so drafts there have a fixed name, and the next
-write replaces a draft that a crash left behind. `place` and `write_first` use a random name,
-because others may write to the same directory.
+Content is written to a temporary file (a "draft"), synced to disk, and then linked or renamed to
+its final name. Only one process at a time writes to a directory of the log, so drafts there have a
+fixed name, and the next write replaces a draft that a crash left behind. `place` and `write_first`
+use a random name, because other processes may write to the same directory.
 """
 
 import errno
@@ -15,24 +15,24 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 _AT_ONCE = 8
-"""How many drafts are synced in parallel: file systems commit them together."""
+"""How many temporary files are synced in parallel, so that the file system batches the commits."""
 _NOT_OFFERED = frozenset({errno.EINVAL, errno.ENOSYS, errno.EOPNOTSUPP})
-"""What a file system answers to a call that it does not have."""
+"""The error numbers with which a file system rejects an unsupported call."""
 _NO_LINKS = _NOT_OFFERED | {errno.EPERM, errno.EACCES, errno.EMLINK, errno.EXDEV}
-"""What FAT, exFAT, network shares and pooled disks answer when they cannot make a hard link."""
+"""The errors of FAT, exFAT, network shares and pooled disks that cannot make a hard link."""
 
 
 class Differs(Exception):  # noqa: N818 — describes the file, not an error of the program
-    """A file that is written only once exists with other content."""
+    """A file that must not be overwritten already exists with different content."""
 
     def __init__(self, file: Path) -> None:
-        """Take the path of the file."""
+        """Build the Vietnamese error message for the conflicting file."""
         super().__init__(f"tệp {file} đã có với nội dung khác")
         self.file = file
 
 
 def replace(file: Path, content: bytes, *, mode: int = 0o644) -> None:
-    """Write a file or replace its content; it is on disk when this returns."""
+    """Create or overwrite a file atomically, and sync it to disk. Assumes a single writer."""
     make_directory(file.parent)
     draft = _drafted(_draft_of(file), content, mode)
     draft.replace(file)
@@ -46,10 +46,11 @@ def place(
     over: Callable[[bytes], bool] = lambda _: False,
     mode: int = 0o644,
 ) -> None:
-    """Write a file in a directory that others use too; it is on disk when this returns.
+    """Write a file atomically and durably, in a directory that other processes also use.
 
-    Differs: something exists there, and `over` does not allow its content to be replaced. The old
-    content stays until the new one is complete; a killed process leaves a draft at most.
+    `over` receives the content of an existing file and returns whether it may be overwritten.
+    Raises Differs if the path exists and may not be overwritten. A killed process leaves at most a
+    temporary file behind.
     """
     if file.exists() and not (file.is_file() and over(file.read_bytes())):
         raise Differs(file)
@@ -63,9 +64,10 @@ def place(
 
 
 def write_once(files: Mapping[Path, bytes], *, mode: int = 0o644) -> None:
-    """Write files that do not exist yet, all on disk when this returns; none is ever replaced.
+    """Create write-once files durably, skipping any that already have the given content.
 
-    Differs: one exists with other content; files before it may have been written.
+    Raises Differs if a file exists with different content. Earlier files may have been written by
+    then.
     """
     fresh = [file for file, content in files.items() if not _is_there(file, content)]
     for directory in {file.parent for file in fresh}:
@@ -87,9 +89,9 @@ def write_once(files: Mapping[Path, bytes], *, mode: int = 0o644) -> None:
 
 
 def write_first(file: Path, content: bytes, *, mode: int = 0o644) -> bool:
-    """Write a file unless it exists, on disk when this returns. False: it exists, and is kept.
+    """Create a file atomically and durably. Return False, changing nothing, if it exists.
 
-    Several processes may do this at once: the file that is complete first is kept.
+    Several processes may call this at once: the first to finish writing wins.
     """
     draft = file.with_name(f".{file.name}.{secrets.token_hex(4)}")
     try:
@@ -105,10 +107,11 @@ def write_first(file: Path, content: bytes, *, mode: int = 0o644) -> bool:
 
 
 def rename_new(draft: Path, file: Path) -> None:
-    """Give a complete draft a name that nothing has; the caller syncs the directory.
+    """Rename the finished temporary file `draft` to `file`, without ever overwriting.
 
-    FileExistsError: the name is taken, and both files stay as they are. A hard link tests and takes
-    the name in one step. On a disk without hard links, the directory is locked for the two steps.
+    Raises FileExistsError, leaving both files unchanged, if `file` exists. A hard link checks and
+    claims the name atomically. On a disk without hard links, the directory is locked instead. The
+    caller must sync the directory afterwards.
     """
     try:
         file.hardlink_to(draft)
@@ -129,13 +132,13 @@ def rename_new(draft: Path, file: Path) -> None:
 
 
 def move(draft: Path, place: Path) -> None:
-    """Rename a file or directory within its parent; the new name is on disk when this returns."""
+    """Rename a file or directory within its parent directory, and sync the rename to disk."""
     draft.rename(place)
     sync_directory(place.parent)
 
 
 def make_directory(directory: Path) -> None:
-    """Create a directory and its missing parents, each on disk before anything is put in it."""
+    """Create a directory and its missing parents, syncing each to disk before using it."""
     missing = [d for d in (directory, *directory.parents) if not d.exists()]
     for one in reversed(missing):
         one.mkdir(exist_ok=True)
@@ -143,7 +146,7 @@ def make_directory(directory: Path) -> None:
 
 
 def remove(files: Iterable[Path]) -> None:
-    """Delete files; this is on disk when it returns. Missing files are ignored."""
+    """Delete files, and sync the deletions to disk. Missing files are ignored."""
     for file in files:
         if file.exists():
             file.unlink(missing_ok=True)
@@ -151,7 +154,7 @@ def remove(files: Iterable[Path]) -> None:
 
 
 def _is_there(file: Path, content: bytes) -> bool:
-    """Say whether a file exists; Differs: it has other content."""
+    """Return whether the file exists. Raises Differs if its content is not `content`."""
     try:
         found = file.read_bytes()
     except FileNotFoundError:
@@ -162,10 +165,12 @@ def _is_there(file: Path, content: bytes) -> bool:
 
 
 def _draft_of(file: Path) -> Path:
+    """Return the fixed path of the temporary file used to write `file`."""
     return file.with_name(f".{file.name}.new")
 
 
 def _drafted(draft: Path, content: bytes, mode: int) -> Path:
+    """Write and sync the temporary file `draft`, replacing any leftover. Return its path."""
     draft.unlink(missing_ok=True)
     descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
     with os.fdopen(descriptor, "wb") as opened:
@@ -176,7 +181,7 @@ def _drafted(draft: Path, content: bytes, mode: int) -> Path:
 
 
 def sync_directory(directory: Path) -> None:
-    """Bring to disk which files a directory has, if its file system can be asked to."""
+    """Sync a directory's entries to disk. Do nothing if the file system does not support it."""
     descriptor = os.open(directory, os.O_RDONLY)
     try:
         os.fsync(descriptor)

@@ -1,9 +1,10 @@
-"""The words (lời) of a field: its name, how to fill it in, and an example.
+"""Metadata for model fields: a label, a hint and an example (lời), and semantic markers.
 
     points: Annotated[Points, Called("Điểm", "Điểm của tiêu chí, tối đa hai số lẻ.", "12.50")]
 
-They are declared on the field, or on a type that several fields share. Pages, the API's description
-and the command line read them from there.
+Web pages, the API description and the command line all describe the same fields. So the metadata is
+declared once, on the field or on a shared type, and they all read it from there. A "mark" is any
+object in the metadata of an `Annotated` type.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -19,32 +20,37 @@ from pydantic.fields import FieldInfo
 
 
 class Called:
-    """The words of a field. Fields of requests need all three, those of events only the label."""
+    """A field's label, hint and example. Request fields need all three, event fields the label."""
 
     __slots__ = ("blank", "example", "hint", "label")
 
     def __init__(self, label: str, hint: str = "", example: object = None, blank: str = "") -> None:
-        """Take them in Vietnamese; the example is a JSON value. `blank` names a choice not made."""
+        """Store the Vietnamese texts and the example, which is a JSON value.
+
+        `blank` is the label of the empty option in a list of choices.
+        """
         self.label, self.hint, self.example, self.blank = label, hint, example, blank
 
 
 class Link:
-    """Marks the position of an event on which this one depends, and says why."""
+    """Marks a field that holds the position of an event on which this event depends."""
 
     def __init__(self, why: str) -> None:
-        """Take the reason in Vietnamese, with `{}` for the number."""
+        """Store the reason for the dependency, in Vietnamese, with `{}` for the event position."""
         self.why = why
 
 
 class Codes:
-    """Marks a text with a code of an open list, and names the codes."""
+    """Marks a text field that holds a code from an open-ended list, and names the known codes."""
 
     def __init__(self, names: Mapping[str, str]) -> None:
-        """Take the names by code."""
+        """Store the display names of the known codes, keyed by code."""
         self._names = names
 
     def named(self, text: str) -> str:
-        """Return the name of a code, then the part after its slash; an unknown code unchanged.
+        """Return a code's display name, followed by any `/suffix` in parentheses.
+
+        An unknown code is returned unchanged.
 
         >>> Codes({"MODELS": "đăng ký mô hình"}).named("MODELS/PX05")
         'đăng ký mô hình (PX05)'
@@ -56,31 +62,31 @@ class Codes:
 
 
 class CodeOf:
-    """Marks a code with the kinds of things that it may name, so that forms offer those by name."""
+    """Marks a code field with the kinds of entities it refers to, so that forms can list them."""
 
     def __init__(self, *kinds: str) -> None:
-        """Take the kinds, such as `unit`; `ledger.office.desk.choices` knows them all."""
+        """Store the entity kinds, such as `unit`. `ledger.office.desk.choices` defines them all."""
         self.kinds = kinds
 
 
 class NeverChosen:
-    """Marks a field with codes of its list that the act always refuses, so no form offers them."""
+    """Marks the codes that a command always refuses in a field, so that forms omit them."""
 
     def __init__(self, *codes: str) -> None:
-        """Take the codes."""
+        """Store the codes that forms must not offer."""
         self.codes = frozenset(codes)
 
 
 class Topics:
-    """Marks the position of an event with the topics that the event may have."""
+    """Marks a field that holds an event position with the topics which that event may have."""
 
     def __init__(self, *begin: str) -> None:
-        """Take topics, or what they begin with."""
+        """Store the allowed event topics, or prefixes of them."""
         self.begin = begin
 
 
 class _Mark:
-    """Marks what a field means to pages and queries, whatever its name is."""
+    """A marker that gives pages and queries a field's meaning, independently of its name."""
 
     def __init__(self, says: str) -> None:
         self.says = says
@@ -103,26 +109,38 @@ M = TypeVar("M")
 
 
 def marks_of(field: FieldInfo, kind: type[M]) -> Iterator[M]:
-    """Yield the marks of a kind on a field, the last one first, then those on its type."""
+    """Yield a field's `Annotated` metadata of type `kind`, last declared first.
+
+    The field's own metadata comes before the metadata nested in its type.
+    """
     yield from (mark for mark in reversed(field.metadata) if isinstance(mark, kind))
     yield from marks_in(field.annotation, kind)
 
 
 def blank_counts(model: type[BaseModel]) -> dict[str, None]:
-    """Return a null for each count of a model that would be taken as 0 if it were left out."""
+    """Return {field name: None} for the model's count fields that are marked `BLANK_IS_NULL`.
+
+    Such a count defaults to 0 when omitted, so an unknown count must be sent as an explicit null.
+    """
     fields = model.model_fields.items()
     return {name: None for name, field in fields if BLANK_IS_NULL in marks_of(field, _Mark)}
 
 
 def names_something(field: FieldInfo) -> CodeOf | None:
-    """Return what the code in a field names; None if it is a new code, or no code at all."""
+    """Return the marker that lists which kinds of existing entities a code field refers to.
+
+    Return None if the field holds the code of something being created, or no code at all.
+    """
     marks = (m for m in marks_of(field, object) if isinstance(m, CodeOf) or m is NEW_CODE)
     found = next(marks, None)
     return found if isinstance(found, CodeOf) else None
 
 
 def marks_in(hint: Any, kind: type[M]) -> Iterator[M]:  # noqa: ANN401 — any annotation
-    """Yield the marks inside an annotation, such as those of `Code` in `Code | None`."""
+    """Yield the `Annotated` metadata of type `kind` in an annotation, last declared first.
+
+    This looks inside unions and tuples, so it finds the metadata of `Code` in `Code | None`.
+    """
     if get_origin(hint) is Annotated:
         inner, *marks = get_args(hint)
         yield from (mark for mark in reversed(marks) if isinstance(mark, kind))
@@ -134,17 +152,17 @@ def marks_in(hint: Any, kind: type[M]) -> Iterator[M]:  # noqa: ANN401 — any a
 
 @cache
 def fields_with(model: type[BaseModel], mark: object) -> tuple[str, ...]:
-    """Return the names of a model's fields that have a mark such as `EVENT`, in order."""
+    """Return the names of the model's fields that are annotated with a marker, such as `EVENT`."""
     return tuple(n for n, f in model.model_fields.items() if mark in marks_of(f, type(mark)))
 
 
 def words_of(field: FieldInfo) -> Called | None:
-    """Return the words of a field, or else of its type; None if neither has any."""
+    """Return the label, hint and example of a field or else of its type, or None if it has none."""
     return next(marks_of(field, Called), None)
 
 
 def label_of(model: type[BaseModel], name: str) -> str:
-    """Return the label of a model's field. LookupError: it has none."""
+    """Return the Vietnamese label of a model's field. Raises LookupError if it has none."""
     words = words_of(model.model_fields[name])
     if words is None:
         raise LookupError(f"{model.__name__}.{name} has no label")
@@ -152,18 +170,19 @@ def label_of(model: type[BaseModel], name: str) -> str:
 
 
 def example_of(field: FieldInfo) -> Any:  # noqa: ANN401 — as JSON has it
-    """Return an example of a field: its own, or one made from its type."""
+    """Return an example JSON value for a field: the declared one, or one derived from its type."""
     return _own_example(field.metadata, field.annotation)
 
 
 def _own_example(marks: Sequence[object], hint: Any) -> Any:  # noqa: ANN401
-    """Return the example of one of the marks, the last one first, or one made from the type."""
+    """Return the last example declared in the metadata `marks`, or derive one from the type."""
     words = (mark for mark in reversed(marks) if isinstance(mark, Called))
     own = next((one.example for one in words if one.example is not None), None)
     return _example(hint) if own is None else own
 
 
 def _example(hint: Any) -> Any:  # noqa: ANN401, PLR0911 — one answer for each kind of type
+    """Derive an example JSON value from a type annotation, or return None if there is none."""
     if get_origin(hint) is Annotated:
         inner, *marks = get_args(hint)
         return _own_example(marks, inner)
@@ -193,7 +212,7 @@ _PLAIN: dict[type, object] = {
 
 
 def describe_fields(model: type[BaseModel], properties: dict[str, Any]) -> None:
-    """Add label, hint and example to the properties of a model's JSON schema."""
+    """Add each field's label, hint and example to a model's JSON schema `properties`, in place."""
     for name, said in properties.items():
         field = model.model_fields.get(name)
         if field is None or (words := words_of(field)) is None:
@@ -206,7 +225,10 @@ def describe_fields(model: type[BaseModel], properties: dict[str, Any]) -> None:
 
 
 def values_in(record: BaseModel) -> Iterator[tuple[type[BaseModel], str, Any]]:
-    """Yield each plain value in a record, at any depth, with the model and field that have it."""
+    """Yield (model class, field name, value) for each leaf value in a model, except None.
+
+    This descends into nested models and tuples.
+    """
     for name, value in vars(record).items():
         for one in value if isinstance(value, tuple) else (value,):
             if isinstance(one, BaseModel):
@@ -216,7 +238,7 @@ def values_in(record: BaseModel) -> Iterator[tuple[type[BaseModel], str, Any]]:
 
 
 def plain(hint: Any) -> Any:  # noqa: ANN401 — any annotation
-    """Return an annotation without its marks and without None."""
+    """Strip `Annotated` metadata and `| None` from an annotation. A union gives its first type."""
     if get_origin(hint) is Annotated:
         return plain(get_args(hint)[0])
     if get_origin(hint) in {Union, UnionType}:

@@ -1,8 +1,8 @@
-"""Parse JSON input, one object or JSON Lines, strictly; each error has its line and field.
+"""Parse JSON or JSON Lines input strictly, and report each error with its line and field.
 
-A duplicate key is an error, and its last value does not win. Numbers and NaN are kept as written,
-so that fields which need text can refuse them. Lines are counted from 1 by line feeds, as in
-editors.
+A duplicate key is an error, rather than letting the last value win. Numbers and NaN are preserved
+as written, so that fields which need a string can reject them. Lines are counted from 1 by line
+feeds, as in editors.
 """
 
 import json
@@ -30,15 +30,15 @@ WHOLE = "(cả đối tượng)"
 """The field name of an error that concerns the whole object."""
 
 SLIPS = 100
-"""With more syntax errors than this, no other errors are looked for."""
+"""If the first validation pass finds more errors than this, the strict pass is skipped."""
 
 LIST_ENTRIES = 2_000
-"""The most entries of a list in a request, unless its field states another `max_length`.
+"""The maximum length of a list in a request, unless its field declares another `max_length`.
 
-Only input is held to it: a stored event loads whatever its size.
+The limit applies only to input: a stored event loads whatever its size.
 """
 VALUES = 100_000
-"""The most values in one request, because lists within lists multiply."""
+"""The maximum number of values in one request. Nested lists would multiply the list limit."""
 
 _TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|[{}\[\],:]|[^\s{}\[\],:"]+')
 _WITH_COMMA = re.compile(r'"(-?[0-9.]+,[0-9]{1,2})"')
@@ -49,7 +49,7 @@ _QUOTED = re.compile(r"'([^']*)'")
 _SHOWN = 40
 _DIGITS = 18
 _DEEPEST = 20
-"""No model is nested so deeply, so nothing looks at what lies deeper."""
+"""The depth at which the size check stops. No model is nested this deeply."""
 
 
 class InputFault(NamedTuple):
@@ -70,21 +70,21 @@ class InputFault(NamedTuple):
 
 
 class FaultyInput(Invalid):
-    """The input has errors; nothing of it was used."""
+    """The input has errors, so none of it was used."""
 
     def __init__(self, faults: tuple[InputFault, ...]) -> None:
-        """Take the errors in the order of the input."""
+        """Store the errors, given in input order, and join them into the message."""
         super().__init__("\n".join(map(str, faults)))
         self.faults = faults
 
 
 class PartlyRead(FaultyInput):
-    """The input is valid JSON, but some parts have errors."""
+    """The input is valid JSON, but some of its parts failed validation."""
 
     def __init__(
         self, faults: tuple[InputFault, ...], value: object, unread: Sequence[Path]
     ) -> None:
-        """Take the value too, and the paths to those parts."""
+        """Store the errors, the parsed `value`, and the paths to its invalid parts (`unread`)."""
         super().__init__(faults)
         self.value = value
         self.unread = unread
@@ -105,7 +105,7 @@ class InputEntry(NamedTuple):
 
 
 def entries(text: str, *, lines: bool) -> Iterator[InputEntry]:
-    """Yield the values of the input: all of it as one, or one for each line that is not blank."""
+    """Split input into unparsed JSON values: one per non-blank line if `lines`, else just one."""
     if not lines:
         yield InputEntry(text, 1)
         return
@@ -127,9 +127,10 @@ def is_json_lines(text: str) -> bool:
 def read(
     entry: InputEntry, *, whole: Callable[[str], object] = JsonNumber
 ) -> tuple[Any, tuple[InputFault, ...]]:
-    """Return a value and its syntax errors; None if it cannot be parsed.
+    """Parse one JSON value, and return it with its syntax errors and duplicate-key errors.
 
-    `whole` converts whole numbers to int.
+    The value is None if the text cannot be parsed. `whole` converts the text of each integer. By
+    default integers, like all other numbers, are preserved as `JsonNumber`.
     """
     if not entry.text.strip():
         return None, (InputFault(entry.line, WHOLE, "không có dữ liệu"),)
@@ -154,7 +155,7 @@ def read(
 
 
 def located(entry: InputEntry, details: Iterable[ErrorDetails]) -> Iterator[InputFault]:
-    """Yield the errors that a model found in a value, each with its line."""
+    """Convert pydantic's errors for an entry to errors with a line number and Vietnamese text."""
     line_of = lines_of(entry)
     for detail in details:
         path = detail["loc"]
@@ -162,7 +163,10 @@ def located(entry: InputEntry, details: Iterable[ErrorDetails]) -> Iterator[Inpu
 
 
 def lines_of(entry: InputEntry) -> Callable[[Path], int]:
-    """Return a function that gives the line of each part of a valid text, or of a missing one."""
+    """Return a function that maps a path in a valid JSON entry to its line number.
+
+    A path that does not exist gets the line of its nearest existing ancestor.
+    """
     lines, _ = _places(entry)
 
     def line_of(path: Path) -> int:
@@ -174,9 +178,9 @@ def lines_of(entry: InputEntry) -> Callable[[Path], int]:
 
 
 def way_in(value: object, path: Path) -> Path:
-    """Return the part of a path that exists in a JSON value.
+    """Reduce a pydantic error path to the keys and indexes that exist in the JSON value.
 
-    pydantic's paths also contain names of types that it tried, and missing fields.
+    Pydantic's paths also contain missing fields, and the names of the union members that it tried.
 
     >>> way_in({"lines": [{"code": "x"}]}, ("lines", 0, "SET_LINE", "points"))
     ('lines', 0)
@@ -191,11 +195,11 @@ def way_in(value: object, path: Path) -> Path:
 
 
 def faults_of_form(model: type[BaseModel], value: object, text: str) -> list[ErrorDetails]:
-    """Return all errors that a model finds in a JSON value parsed from this text.
+    """Validate `value`, which was parsed from the JSON `text`, and return all the model's errors.
 
-    It is validated twice: as Python values, which gives normalised values and messages, and as
-    JSON, which refuses every wrong type. Errors found by both are reported once. A list
-    that is too long is one error, and is emptied in `value`.
+    Validation runs twice: on the Python value, which gives normalised values and messages, and
+    strictly on the JSON text, which rejects every wrong type. An error found by both passes is
+    reported once. A list that is too long gives one error, and is emptied in `value`.
     """
     too_long = long_lists(model, value)
     emptied = {detail["loc"] for detail in too_long}
@@ -217,9 +221,9 @@ def faults_of_form(model: type[BaseModel], value: object, text: str) -> list[Err
 def lists_in(
     schema: Schema, definitions: Mapping[str, Schema], names: Path = ()
 ) -> Iterator[tuple[Path, Schema]]:
-    """Yield the schema of each list in a JSON schema, with the names of the fields that lead to it.
+    """Yield (path of field names, schema) for each array in a JSON schema, at any depth.
 
-    A list that states no limit is given `LIST_ENTRIES`.
+    This modifies the schema: an array without `maxItems` gets the default, `LIST_ENTRIES`.
     """
     if "$ref" in schema:
         schema = definitions[schema["$ref"].rpartition("/")[2]]
@@ -235,7 +239,7 @@ def lists_in(
 
 @cache
 def _limits(model: type[BaseModel]) -> dict[Path, int]:
-    """Return the limit of each list in a model, by the names of the fields that lead to it."""
+    """Return the maximum length of each list in a model, keyed by its path of field names."""
     schema, limits = model.model_json_schema(), dict[Path, int]()
     for names, listed in lists_in(schema, schema.get("$defs", {})):
         limits[names] = max(limits.get(names, 0), listed["maxItems"])
@@ -243,7 +247,11 @@ def _limits(model: type[BaseModel]) -> dict[Path, int]:
 
 
 def long_lists(model: type[BaseModel], value: object) -> list[ErrorDetails]:
-    """Empty each list that exceeds its limit, before any entry is validated; return the errors."""
+    """Return an error for each list in `value` that is too long, and empty that list in place.
+
+    Call this before validation, so that oversized input is never validated item by item. If the
+    input has too many values in total, return a single error for the whole object.
+    """
     found: list[ErrorDetails] = []
     waiting: list[tuple[object, Path]] = [(value, ())]
     values = 0
@@ -264,10 +272,12 @@ def long_lists(model: type[BaseModel], value: object) -> list[ErrorDetails]:
 
 
 def _too_much(path: Path, says: str) -> ErrorDetails:
+    """Build a pydantic-style error for input that exceeds a size limit."""
     return {"type": "invalid", "loc": path, "msg": says, "input": None}
 
 
 def _errors(judge: Callable[[], object]) -> list[ErrorDetails]:
+    """Run a pydantic validation, and return its errors instead of raising them."""
     try:
         judge()
     except ValidationError as error:
@@ -276,18 +286,22 @@ def _errors(judge: Callable[[], object]) -> list[ErrorDetails]:
 
 
 def _ways_to(place: Path) -> Iterator[Path]:
-    """Yield the paths to a part and to everything that contains it."""
+    """Yield every prefix of a path, from the empty path to the path itself."""
     return (place[:n] for n in range(len(place) + 1))
 
 
 def _placed(value: object, found: list[ErrorDetails]) -> list[ErrorDetails]:
-    """Return errors with their places in the value, without the names of types that were tried."""
+    """Rewrite each pydantic error's `loc` as a path in the JSON value, and return the errors.
+
+    This removes the names of the union members that pydantic tried.
+    """
     for detail in found:
         detail["loc"] = _place_of(value, detail)
     return found
 
 
 def _place_of(value: object, detail: ErrorDetails) -> Path:
+    """Return the path of the JSON field that a pydantic error is about, even if it is missing."""
     *there, last = detail["loc"] or ("",)
     if detail["type"] == "missing":
         return (*way_in(value, tuple(there)), last)
@@ -298,10 +312,11 @@ def _place_of(value: object, detail: ErrorDetails) -> Path:
 
 
 def judged(model: type[M], text: str) -> M:
-    """Return a JSON object as a model, validated as strictly as a request's body.
+    """Parse a JSON object into a model, validating it as strictly as an API request body.
 
-    FaultyInput: it has errors, and all are reported with line and field. PartlyRead: the same, but
-    the text is valid JSON.
+    Raises:
+        FaultyInput: The text has errors. All are reported, each with its line and field.
+        PartlyRead: The subclass raised if the text is valid JSON but fails validation.
     """
     entry = InputEntry(text, 1)
     value, faults = read(entry, whole=whole_number)
@@ -313,7 +328,9 @@ def judged(model: type[M], text: str) -> M:
 
 
 def typed(text: str) -> str:
-    """Return JSON for checking types, with decimal points and hyphens in its numbers.
+    """Normalise the quoted numbers in JSON text, so that strict type validation accepts them.
+
+    Decimal commas become points, and typographic minus signs become hyphens.
 
     >>> typed('{"points": "380,5", "reason": "1,2 và 3"}')
     '{"points": "380.5", "reason": "1,2 và 3"}'
@@ -322,12 +339,15 @@ def typed(text: str) -> str:
 
 
 def whole_number(written: str) -> WholeNumber | JsonNumber:
-    """Return the number for a position or count; one too long for either is returned as written."""
+    """Convert the text of a JSON integer, such as an event position or a count, to a number.
+
+    An integer too long to be either is returned unconverted, as a `JsonNumber`.
+    """
     return WholeNumber(written) if len(written) <= _DIGITS else JsonNumber(written)
 
 
 def field_name(path: Path) -> str:
-    """Return a path as text for people.
+    """Format a path in a JSON value as a field name for error messages.
 
     >>> field_name(("inspections", 0, "status")), field_name(())
     ('inspections[0].status', '(cả đối tượng)')
@@ -343,7 +363,7 @@ def field_name(path: Path) -> str:
 
 
 def shown(given: object) -> str:
-    """Return a short form of the input that is safe to print anywhere."""
+    """Format user input for an error message: truncated, with unprintable characters escaped."""
     if isinstance(given, JsonNumber):
         given = given.written
     text = given if isinstance(given, str) else json.dumps(given, ensure_ascii=False, default=shown)
@@ -371,7 +391,7 @@ def in_vietnamese(detail: Mapping[str, Any]) -> str:
 
 
 def fault_of(detail: Mapping[str, Any]) -> Fault:
-    """Return an entry of pydantic's `errors()` as a fault, with its code.
+    """Convert an entry of pydantic's `errors()` to a `Fault`, with a message and an error code.
 
     >>> fault_of({"type": "enum", "loc": (), "input": "C", "ctx": {"expected": "'A'"}}).expected
     ('A',)
@@ -391,7 +411,7 @@ _CODES: Mapping[str, FaultCode] = {
 
 
 def _accepted(codes: str) -> str:
-    """Return the codes that pydantic lists in quotes, each with its name."""
+    """Reformat pydantic's quoted list of allowed codes, adding each code's Vietnamese name."""
     return named(_QUOTED.findall(codes))
 
 
@@ -453,6 +473,7 @@ _SAYS_WITH: Mapping[str, Callable[[Mapping[str, Any]], str]] = {
 
 
 def _object(repeated: list[str], pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    """Build a dict from a JSON object's pairs, and append any duplicate keys to `repeated`."""
     members: dict[str, Any] = {}
     for key, value in pairs:
         if key in members:
@@ -462,7 +483,10 @@ def _object(repeated: list[str], pairs: list[tuple[str, Any]]) -> dict[str, Any]
 
 
 def _places(entry: InputEntry) -> tuple[dict[Path, int], list[tuple[Path, int]]]:
-    """Return the line of every value in a valid text, and the duplicate keys with their lines."""
+    """Scan valid JSON text for the line number of each value, and for duplicate keys.
+
+    Return {path: line}, and a list of (path, line) for the duplicates.
+    """
     lines: dict[Path, int] = {}
     twice: list[tuple[Path, int]] = []
     way: list[str | int] = []

@@ -13,9 +13,10 @@ _under_way: dict[Hashable, tuple[Future[Any], float]] = {}
 
 
 def within(seconds: float, key: Hashable, call: Callable[[], T]) -> T:
-    """Return the result of a call. TimeoutError: it has been under way for so long, and goes on.
+    """Run `call` in a background thread, and return its result or raise TimeoutError.
 
-    Callers with the same key share a call that is under way, so what hangs keeps only one thread.
+    The timeout counts from the start of the call, which continues to run after a timeout. Callers
+    with the same `key` share a call in progress, so a hanging call occupies only one thread.
     """
 
     def run(result: Future[T]) -> None:

@@ -1,40 +1,50 @@
-"""How an event's class says what it sets: a value in its stream that another event can replace.
+"""Declarations of the values that an event sets, and that a later event can overwrite.
+
+Events can be recorded out of date order, so an older decision could overwrite a newer one. To
+detect this, `ledger.projections.inversions` compares the dates of events in a stream that set the
+same value. Each event class declares what it sets:
 
     class AwardDecided(Event, …):
         sets = (Sets("decision", of="level", to="outcome"),)
 
-An event sets nothing if it only adds to a list, can happen only once, or has its own period, like a
-membership. `ledger.projections.inversions` compares the days of events that set the same thing.
+An event sets nothing if it only adds to a list, can happen only once, or has its own period of
+validity, like a membership.
 """
 
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 Thing = tuple[object, ...]
-"""The name of what is set, and the codes that say which one."""
+"""The key of a value that is set: its name, then the codes that identify the instance."""
 
 
 class Sets(NamedTuple):
-    """One thing that an event sets. Fields are named with spaces between them."""
+    """Declares one value that an event sets. Lists of field names are separated by spaces."""
 
     name: str
     of: str = ""
-    """The fields that say which one."""
+    """The fields that identify which instance is set, such as the criterion."""
     to: str = ""
-    """The fields with the value. If all are None it sets nothing; without any, its topic is it."""
+    """The fields that hold the new value. If all of them are None, the event sets nothing.
+
+    If no fields are listed, the value is the event's topic.
+    """
     rows: str = ""
-    """The field whose rows have those fields, if it sets several."""
+    """For an event that sets several values, the list field whose rows have `of` and `to`."""
     by_paper: bool = True
-    """Whether its document's date says when it happened; not so if an old one may be cited."""
+    """Whether the cited document's date is the event's date. False if it may be an old document."""
     adds: bool = False
-    """Whether it changes the value by an amount. Two such events may come in any order."""
+    """Whether the event changes the value by an amount. Two such events may come in any order."""
     is_line: bool = False
-    """Whether it changes a card. Entered out of order it may be a further cut, so it is taken."""
+    """Whether the event changes a scorecard.
+
+    Such an event is accepted out of date order, because it may be a further deduction.
+    """
     until: str = ""
-    """The topic of the event with the same `identity` after which it has set nothing."""
+    """The topic of an event that cancels this setting, if it has the same `identity`."""
 
     def values(self, facts: Any) -> Iterator[tuple[Thing, object]]:  # noqa: ANN401 — its event
-        """Yield each thing with its value."""
+        """Yield (key, new value) for each value that the event `facts` sets by this declaration."""
         for row in getattr(facts, self.rows) if self.rows else (facts,):
             value = tuple(getattr(row, name) for name in self.to.split()) or (facts.topic,)
             if any(part is not None for part in value):

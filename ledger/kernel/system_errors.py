@@ -1,4 +1,4 @@
-"""Errors and account names of the operating system, in plain Vietnamese."""
+"""Describe operating system errors in plain Vietnamese, and look up account names."""
 
 import errno
 import os
@@ -31,7 +31,9 @@ _WORDS = {
 
 
 def why(error: OSError) -> str:
-    """Return the reason for an error, without the file; the system's own words if unknown here.
+    """Return the reason for an OS error in Vietnamese, without the file name.
+
+    An error that has no translation here gives the system's own message.
 
     >>> why(FileNotFoundError(errno.ENOENT, "No such file or directory", "so.tar"))
     'không có tệp này'
@@ -40,7 +42,7 @@ def why(error: OSError) -> str:
 
 
 def in_words(error: OSError) -> str:
-    """Return the same after the name of the file, if the error has one.
+    """Describe an OS error in Vietnamese, prefixed with its file name if it has one.
 
     >>> in_words(FileNotFoundError(errno.ENOENT, "No such file or directory", "so.tar"))
     'so.tar: không có tệp này'
@@ -49,9 +51,10 @@ def in_words(error: OSError) -> str:
 
 
 def given_back(error: OSError, data: Path) -> str:
-    """Return how to give the data directory back to this account; empty if that is no remedy.
+    """Return advice to `chown` the data directory, if `error` is a permission error inside it.
 
-    This happens after the service, or a command, was once run as root: its files belong to root.
+    Return "" for any other error. Such errors occur after the service or a command was run as root,
+    which leaves files that belong to root.
 
     >>> given_back(FileNotFoundError(errno.ENOENT, "", "/so/promises"), Path("/so"))
     ''
@@ -65,7 +68,7 @@ def given_back(error: OSError, data: Path) -> str:
 
 
 def account_name(uid: int) -> str:
-    """Return the name of an account of this machine; its number if it has no name."""
+    """Return the user name for a Unix user id, or the id as text if it has no name."""
     try:
         return pwd.getpwuid(uid).pw_name
     except KeyError:
@@ -73,9 +76,9 @@ def account_name(uid: int) -> str:
 
 
 def is_there(path: Path) -> bool:
-    """Say whether a path exists. OSError: that cannot be told, as in a closed directory.
+    """Return whether a path exists. Raises OSError if that is unknown, as when access is denied.
 
-    From Python 3.14 on `Path.exists` says no in that case, so a key or a log would seem absent.
+    From Python 3.14, `Path.exists` returns False in that case, so a key or a log would seem absent.
     """
     try:
         path.stat()

@@ -1,4 +1,4 @@
-"""Text for a terminal, in which nothing that a user wrote can move, hide or reorder the rest."""
+"""Escape user-written text for a terminal, so that it cannot move, hide or reorder other output."""
 
 from ledger.kernel import patterns as re
 
@@ -8,7 +8,9 @@ _CONTROL = re.compile(
 
 
 def escaped(text: str) -> str:
-    r"""Return text with its control codes spelt as in JSON, which so keeps its meaning.
+    r"""Replace control characters with JSON-style escapes, so that text is safe in a terminal.
+
+    If the text is JSON, it still parses to the same value.
 
     >>> print(escaped("A\x1b[8m\r"))
     A\u001b[8m\u000d
