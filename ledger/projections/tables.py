@@ -1,4 +1,8 @@
-"""The tables of the read models: their SQL, grants and names. They can be rebuilt at any time."""
+"""Create and replace the SQL tables of the read models, which can be rebuilt at any time.
+
+Offices grant their own privileges on these tables and define their own views over them. Both must
+survive when a rebuild replaces a table.
+"""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -16,13 +20,13 @@ from ledger.projections.projection import Projection, Table
 
 
 class TableSet(NamedTuple):
-    """Where a set of read models lives: the live tables, their shadows, or a check's own copies."""
+    """The schema and name suffix of a set of read-model tables: live, shadow or temporary."""
 
     schema: str
     suffix: str = ""
 
     def of(self, table: Table) -> Identifier:
-        """Return the table's name there."""
+        """Return the table's schema-qualified name in this set."""
         return Identifier(self.schema, table.name + self.suffix)
 
 
@@ -33,17 +37,20 @@ FRESH = TableSet("pg_temp", "__check")
 _OLD = TableSet(SCHEMA, "__old")
 _LOCK = 7_271_900_003
 _SERVICE = "select, insert, update, delete"
-"""What a role that serves the ledger may do with a read model."""
+"""The privileges that the application's database roles need on a read model."""
 
 
 class ViewsInTheWay(MendFirst):
-    """Somebody's views cannot move to the tables that replace theirs; in Vietnamese, by name."""
+    """Tables cannot be replaced, because user-defined views or other objects depend on them.
+
+    The Vietnamese message names those objects.
+    """
 
 
 def shape(table: Table) -> str:
-    """Return columns, key, indexes and the definition of the rows in a line.
+    """Return a fingerprint of a table's columns, key and indexes, and of the code that fills it.
 
-    It is kept as the table's comment and compared at start.
+    It is stored as the table's comment, and compared at startup to detect an outdated table.
     """
     columns = ", ".join(f"{name} {kind}" for name, kind in table.columns)
     indexes = ", ".join(table.indexes) or "none"
@@ -51,7 +58,7 @@ def shape(table: Table) -> str:
 
 
 def create(table: Table, place: TableSet = LIVE) -> list[Composed]:
-    """Return the statements that make a table without its indexes."""
+    """Return the statements that create a table in the set `place`, without key or indexes."""
     columns = SQL(", ").join(
         # Without NOT NULL, adding the primary key scans the whole table for nulls.
         SQL("{} {} not null" if name in table.keys else "{} {}").format(Identifier(name), SQL(kind))
@@ -65,7 +72,7 @@ def create(table: Table, place: TableSet = LIVE) -> list[Composed]:
 
 
 def index(table: Table, place: TableSet = LIVE) -> list[Composed]:
-    """Return the statements that give a table its key and indexes, which leave out empty values."""
+    """Return the statements that add a table's primary key and its indexes, which omit nulls."""
     name = place.of(table)
     keys = SQL(", ").join(map(Identifier, table.keys))
     made = [SQL("alter table {} add primary key ({})").format(name, keys)]
@@ -79,14 +86,14 @@ def index(table: Table, place: TableSet = LIVE) -> list[Composed]:
 
 
 def analyze(table: Table, place: TableSet = LIVE) -> Composed:
-    """Return the statement that makes the planner collect statistics on the key columns."""
+    """Return the statement that collects planner statistics on the key and indexed columns."""
     indexed = (c.strip() for columns in table.indexes for c in columns.split(","))
     columns = SQL(", ").join(map(Identifier, dict.fromkeys([*table.keys, *indexed, "position"])))
     return SQL("analyze {} ({})").format(place.of(table), columns)
 
 
 def all_tables(projections: Sequence[Projection]) -> tuple[Table, ...]:
-    """Return the tables of projections."""
+    """Return the tables of all the given projections."""
     return tuple(t for p in projections for t in p.tables)
 
 
@@ -108,9 +115,9 @@ _RIGHTS = """
 
 
 def rights(connection: Connection[Any], tables: Sequence[Table], place: TableSet) -> Composed:
-    """Return the statements that give tables elsewhere the rights that the live ones grant.
+    """Return the statements that copy the live tables' privileges to the tables in `place`.
 
-    Whoever serves the ledger gets all rights, also on a table that is new.
+    The application's roles get read and write access, even to a table that did not exist before.
     """
     names = {table.name: table for table in tables}
     rows = connection.cursor(row_factory=tuple_row).execute(
@@ -150,10 +157,10 @@ _TYPES = "select kind, format_type(kind::regtype, null) from unnest(%s::text[]) 
 
 
 def _views(connection: Connection[Any], tables: Sequence[Table]) -> list[Composed]:
-    """Return the statements that define again the views that read live tables directly.
+    """Return the statements that redefine the views over live tables, to run after replacing them.
 
-    ViewsInTheWay: one is materialised, temporary or another role's, or it uses a column that the
-    new tables lack or have with another type.
+    Raises `ViewsInTheWay` if a view is materialised, temporary or owned by another role, or uses a
+    column that the new tables lack or have with another type.
     """
     cursor = connection.cursor(row_factory=tuple_row)
     views = cursor.execute(_VIEWS, (SCHEMA, [table.name for table in tables])).fetchall()
@@ -179,24 +186,24 @@ def _views(connection: Connection[Any], tables: Sequence[Table]) -> list[Compose
 
 @contextmanager
 def replacing(connection: Connection[Any], tables: Sequence[Table]) -> Iterator[None]:
-    """Replace live tables in a `with` block.
+    """Guard a `with` block that replaces live tables against objects that depend on them.
 
-    ViewsInTheWay: something rests on them that cannot be moved to the new ones; none was replaced.
-    For views that is known before the block begins.
+    Raises `ViewsInTheWay` if such an object cannot be moved to the new tables; no table is then
+    replaced. Views are checked before the block runs.
     """
     _views(connection, tables)
     try:
         yield
-    except psycopg.errors.DependentObjectsStillExist as error:  # no view
+    except psycopg.errors.DependentObjectsStillExist as error:  # a dependent that is not a view
         raise ViewsInTheWay(IN_THE_WAY.format(error.diag.message_detail)) from None
 
 
 @contextmanager
 def set_aside(connection: Connection[Any], tables: Sequence[Table]) -> Iterator[None]:
-    """Free the names of live tables for a `with` block, which puts new tables there.
+    """Rename live tables so that a `with` block can put new tables under their names.
 
-    Views then move to the new tables, and the old ones are dropped; all in the caller's
-    transaction. A view stays the same object, with its owner, grants and whatever rests on it.
+    Afterwards, views are pointed at the new tables and the old tables are dropped, all in the
+    caller's transaction. A view remains the same object, with its owner, grants and dependents.
     """
     views = _views(connection, tables)
     for table in tables:
@@ -216,12 +223,12 @@ IN_THE_WAY = (
 
 
 def ensure(connection: Connection[Any], projections: Sequence[Projection]) -> list[str]:
-    """Make the tables of an empty ledger; return the names of projections that must be rebuilt.
+    """Prepare the read-model tables at startup; return the names of the projections to rebuild.
 
-    Those are the projections of a ledger that holds something, with a table that is missing, has
-    another shape, or was filled by another definition of its rows: only a rebuild puts it in place,
-    filled, so that a start that is killed leaves no empty table that looks like a whole one. Two
-    starts at once wait for one another.
+    If the ledger has no events, missing or outdated tables (see `shape`) are created here.
+    Otherwise they are left to the rebuild, which installs them already filled, so that an
+    interrupted startup leaves no empty table that looks complete. Concurrent startups wait for each
+    other.
     """
     connection.execute("select pg_advisory_xact_lock(%s)", (_LOCK,))
     holds_something = connection.execute("select from ledger.events limit 1").fetchone() is not None
@@ -240,13 +247,13 @@ def ensure(connection: Connection[Any], projections: Sequence[Projection]) -> li
 
 
 def stale(connection: Connection[Any], projections: Sequence[Projection]) -> bool:
-    """Say whether a table is missing, has another shape or was filled by another definition."""
+    """Return whether any table is missing, has an outdated schema or was filled by other code."""
     shapes = _shapes(connection)
     return any(shapes.get(table.name) != shape(table) for table in all_tables(projections))
 
 
 def _shapes(connection: Connection[Any]) -> dict[str, str | None]:
-    """Return the comments of the live tables, by name."""
+    """Return the stored fingerprint (see `shape`) of each live table, by table name."""
     found = connection.cursor(row_factory=tuple_row).execute(
         "select relname, obj_description(oid, 'pg_class') from pg_class"
         " where relnamespace = %s::regnamespace and relkind = 'r'",
@@ -256,7 +263,7 @@ def _shapes(connection: Connection[Any]) -> dict[str, str | None]:
 
 
 def _mend_rights(connection: Connection[Any], tables: Sequence[Table]) -> None:
-    """Give those who serve the ledger the rights that they lack: a restored backup may lack all."""
+    """Grant the application's roles any missing privileges; a restored backup may have none."""
     lacking = connection.cursor(row_factory=tuple_row).execute(
         "select relname, role from unnest(%s::text[]) role, pg_class where relname = any(%s)"
         " and relnamespace = %s::regnamespace and exists (select from unnest(%s::text[]) privilege"

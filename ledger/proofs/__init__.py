@@ -1,1 +1,1 @@
-"""What proofs are made of: Merkle trees and signed entries."""
+"""Building blocks for proving that records are unaltered: Merkle trees and signatures."""

@@ -1,5 +1,6 @@
-"""Queries: one module for each, with a function that returns a frozen answer.
+"""Queries: one module for each, with a function that returns an immutable result (`Answer`).
 
-Every query takes the ledger and a point in time: `as_of`, a position or an instant up to which
-events were recorded, and `valid_on`, a day up to which they are effective. Its answer names both.
+Every query takes the ledger and a point in time with two parts. `as_of`, a position or an instant,
+limits events by when they were recorded. `valid_on`, a date, limits them by when they took effect.
+The result states both.
 """

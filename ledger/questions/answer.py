@@ -1,4 +1,8 @@
-"""What all answers of queries share: their point in time, and the view of an event."""
+"""Shared parts of query results: the point in time they describe, and the display form of events.
+
+Every result states its point in time, so that the query can be repeated later. Every event is shown
+the same way: what happened, who did it, on what basis, and whether it was corrected.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -31,11 +35,11 @@ from ledger.projections.versions import FactVersions
 from ledger.rulebook.regulation import SHIPPED, regulation
 
 Moment = int | date | None
-"""A value of `as_of`: a position, a time with its offset, a day (its end), or None for now."""
+"""A value of `as_of`: a position, a time with a UTC offset, a date (its end), or None for now."""
 
 
 class CutView(Value):
-    """The point in time of an answer: the last position known, and when it was recorded."""
+    """A result's point in time: the last journal position included, and when it was recorded."""
 
     position: int
     recorded_at: datetime
@@ -43,7 +47,10 @@ class CutView(Value):
 
 @dataclass(frozen=True, kw_only=True)
 class ObjectionView:
-    """A body's objection to the act of the event `entry`, whose kind is called `about`."""
+    """An organisation's objection to the command that recorded the event at position `entry`.
+
+    `about` is the display name of that event's type.
+    """
 
     position: int
     body: Code
@@ -52,10 +59,10 @@ class ObjectionView:
     entry: int
     about: str
     events: tuple[int, ...]
-    """The contested events: those of the act, and the copies that corrections made of them."""
+    """The positions of the contested events: the command's events, and their replayed copies."""
 
     def words(self, names: Mapping[str, str]) -> str:
-        """Return it in plain Vietnamese."""
+        """Describe the objection in a Vietnamese sentence; `names` maps organisation codes."""
         return (
             f"Ngày {viet_day(self.on)}, {names.get(self.body, self.body)} phản đối việc "
             f"«{self.about}» ghi ở sự kiện số {self.entry}: "
@@ -64,17 +71,17 @@ class ObjectionView:
 
 
 class Answer(Value):
-    """The base of all answers; it holds their point in time."""
+    """The base class of query results; it holds the point in time that they describe."""
 
     as_of: CutView
     valid_on: date | None = None
     contested: tuple[ObjectionView, ...] = Field(default=(), exclude_if=not_)
-    """The objections to its events, once `with_objections` has added them."""
+    """The objections to the result's events. Empty until `with_objections` adds them."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class By:
-    """Who recorded an act, and in which role."""
+    """The person who recorded an event, with their organisation (`body`) and role."""
 
     person: Code
     body: Code
@@ -84,23 +91,23 @@ class By:
 
 @dataclass(frozen=True, kw_only=True)
 class RevisionView:
-    """What a correction made of a step: who made it and when, and the event that it recorded."""
+    """One correction of an event: who made it and when, and the position of the resulting event."""
 
     position: int
     by: By
     recorded_at: datetime
     says: str
     moves_figure: bool
-    """Whether it changed points or a count, or whose they are."""
+    """Whether the correction changed points or a count, or whom they belong to."""
     is_late: bool = False
-    """Whether nothing was corrected: it follows a paper that was typed late."""
+    """Whether nothing was wrong: the event was only replayed after a late document was inserted."""
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
 class EventView:
-    """An event as people read it: what, who, when, in what role, on which document and clause.
+    """An event for display: what happened, who did it, when, and under which document and clause.
 
-    Nobody changes a view. It is not frozen only because that makes each of its many fields a call.
+    Treat it as immutable. It is not frozen only because a frozen dataclass costs a call per field.
     """
 
     position: int
@@ -110,21 +117,24 @@ class EventView:
     recorded_at: datetime
     on: date
     dated: bool | None = None
-    """Whether the author named the day; None: an older event that does not say so."""
+    """Whether the author gave the effective date; None for older events that do not record this."""
     by: By
     on_behalf_of: str | None = None
     represented: Code | None = None
-    """The role in which that body acted, if the event says so."""
+    """The role of the organisation `on_behalf_of`, if the event records it."""
     represented_name: str | None = None
     by_meeting: bool = False
     """Whether a cluster's meeting scored, agreed or nominated; the author then only chaired it."""
     implied: bool = False
-    """Whether the ledger added it to reach the next step; author and paper are that step's."""
+    """Whether the ledger added it as a prerequisite of the next event.
+
+    It then has that event's author and document.
+    """
     says: str
     reason: str | None = None
     erased: bool = False
     erased_by: int | None = None
-    """The position of the order that erased the text; if `erased` without one, it was unlawful."""
+    """The position of the erasure order. If `erased` is set without it, erasure was unlawful."""
     documents: tuple[DocumentRef, ...] = ()
     clause: str | None = None
     regulation: str | None = None
@@ -133,48 +143,53 @@ class EventView:
     conflict: str | None = None
     voided_by: int | None = None
     corrects: InPlace | None = None
-    """Given if a correction recorded it in the place of another event."""
+    """Set if a correction recorded this event to replace another."""
     inserted_at: int | None = None
-    """Given if it was typed late, at `recorded_at`, and stands after this position."""
+    """Set if the event was entered late, at `recorded_at`: the position that it sorts after."""
     revisions: tuple[RevisionView, ...] = ()
-    """The corrections that changed this step, or took it from its unit; the oldest first."""
+    """The corrections that changed this event or reassigned it to another unit, oldest first."""
     replaced_by: int | None = None
-    """If a correction voided it: the next version, which may be void in its turn."""
+    """If a correction voided this event: the position of its next version, possibly void too."""
 
     @property
     def order(self) -> tuple[int, int]:
-        """Return the key by which events are sorted as they happened."""
+        """Return the key that sorts events in the order they happened, not the order of entry."""
         if self.corrects and self.topic != EnteredInError.topic:
             return self.corrects.stands_at, self.position
         return self.inserted_at or self.position, self.position
 
     @property
     def first_recorded_at(self) -> datetime:
-        """Return when the step was first entered, rightly or not."""
+        """Return when the event's first version was recorded, before any correction."""
         is_step = self.topic != EnteredInError.topic
         return self.corrects.first_recorded_at if self.corrects and is_step else self.recorded_at
 
     @property
     def is_verifying(self) -> bool:
-        """Whether the standing body, and not the council, set lines of the council's layer."""
+        """Return whether the council's secretariat, not the council, set council-layer points."""
         is_line = self.topic == "scorecard.council-score-determined.v1"
         return is_line and self.author.role == Role.STANDING_BODY
 
     def titled(self, role: str) -> str:
-        """Return what its author is called, given the role's name: a meeting has only a chair."""
+        """Return the author's display title, given the name of their role.
+
+        If a meeting made the decision, the title names the meeting, and the role only as its chair.
+        """
         return f"Cuộc họp, đứng tên {role[:1].lower()}{role[1:]}" if self.by_meeting else role
 
     @property
     def whose(self) -> str | None:
-        """Return the body whose act it is, as `Recorded.whose` does."""
+        """Return the organisation that the event is attributed to; see `Recorded.whose`."""
         by = self.by
         return whose_act(TOPICS[self.topic], by.body, by.role, self.on_behalf_of, self.represented)
 
     @property
     def author(self) -> By:
-        """Return `whose` act it is, with its title; `attribution` gives the words that follow.
+        """Return the organisation and role to display as the event's author.
 
-        Where there is no such body, or its role is not known, this is the recorder.
+        This is the organisation `whose`, even if somebody else recorded the event on its behalf. If
+        there is none, or its role is unknown, it is the recorder. `attribution` gives the text to
+        show after the author.
         """
         by, body = self.by, self.whose
         if body and self.represented and self.represented_name:
@@ -186,16 +201,19 @@ class EventView:
 
 
 def season_at(ledger: Ledger, season: str, cut: Cut) -> Season:
-    """Return a season at a point in time. Unknown: nothing was recorded of it by then."""
+    """Return a season's state at the point in time `cut`.
+
+    Raises `Unknown` if the season had no events by then.
+    """
     if not (state := ledger.state(Season, season, until=cut)).version:
         raise unknown_season(ledger, season)
     return state
 
 
 def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
-    """Return the error that a season does not exist, or did not at the point in time.
+    """Build the error for a season that was not found, with a message that explains why.
 
-    One that was opened by an error is none.
+    The season never existed, its opening was voided, or it was recorded after the point in time.
     """
     entered = ledger.journal.history(Season.stream_id(season))
     if not entered:
@@ -212,17 +230,17 @@ def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unk
 
 
 def cut_view(cut: AsOf) -> CutView:
-    """Return the view of a point in time for answers."""
+    """Convert a point in time to the form used in query results."""
     return CutView(position=cut.position, recorded_at=cut.recorded_at)
 
 
 def event_view(recorded: AnyRecorded, voided_by: int | None = None) -> EventView:
-    """Return the view of an event for answers."""
+    """Return an event's display form; `voided_by` is the position of the event that voided it."""
     return EventView(**view_fields(recorded, voided_by))
 
 
 def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
-    """Return the fields of an event's view, in a new dictionary."""
+    """Return the constructor arguments of an event's `EventView`, in a new dictionary."""
     fields = recorded.__dict__.copy()  # most fields have the same names
     facts: Event = fields.pop("facts")
     own, by = facts.__dict__, fields["by"].__dict__  # the attributes of a model are slow to read
@@ -245,7 +263,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
 
 
 def version_fields(recorded: AnyRecorded, versions: FactVersions) -> dict[str, Any]:
-    """Return the same, with what corrections and declarations of error made of the event."""
+    """Return the arguments of an event's `EventView`, including its corrections and voiding."""
     fields = view_fields(recorded, versions.voiders.get(recorded.position))
     if recorded.corrects or fields["voided_by"]:
         later = None if type(recorded.facts) is EnteredInError else versions.replacement(recorded)
@@ -262,12 +280,12 @@ def version_fields(recorded: AnyRecorded, versions: FactVersions) -> dict[str, A
 
 
 def version_view(recorded: AnyRecorded, versions: FactVersions) -> EventView:
-    """Return the view of an event with those fields."""
+    """Return an event's display form, including its corrections and whether it was voided."""
     return EventView(**version_fields(recorded, versions))
 
 
 def views_at(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[EventView, ...]:
-    """Return such views of any events, as they were known at a point in time."""
+    """Return the display forms of events, with the corrections known at the point in time."""
     versions = FactVersions.around(ledger.journal, events, cut)
     return tuple(version_view(recorded, versions) for recorded in events)
 
@@ -279,13 +297,13 @@ def _by(person: str, body: str, role: Role, under: str | None) -> By:
 
 
 class _Shape(NamedTuple):
-    """The fields of a kind of event with its reason and documents, and if it has a conflict."""
+    """Which fields of an event type hold its reason and documents; whether it has `conflict`."""
 
     reason: str | None
     papers: tuple[str, ...]
     conflict: bool
     meeting: bool
-    """Whether the meeting that it names acted. Other kinds name a meeting only as the place."""
+    """Whether the event's meeting made the decision. For other types it is only the venue."""
 
 
 @cache
@@ -300,22 +318,22 @@ def _shape(kind: type[Event]) -> _Shape:
 
 
 def _cites(hint: Any) -> bool:  # noqa: ANN401 — any annotation
-    """Tell whether a field holds documents, or entries that each stand for a document."""
+    """Return whether a field's type annotation holds documents, or entries with a `document`."""
     if isinstance(hint, type) and issubclass(hint, Value):
         return issubclass(hint, DocumentRef) or "document" in hint.model_fields
     return any(map(_cites, get_args(hint)))
 
 
 def reason_of(facts: Event) -> str | None:
-    """Return the free text of an event: its reason, explanation or statement."""
+    """Return an event's free text (its reason, explanation or statement), or None."""
     name = _shape(type(facts)).reason
     return getattr(facts, name) if name else None
 
 
 def documents_of(facts: Event) -> tuple[DocumentRef, ...]:
-    """Return the documents that an event cites, first those that it rests on.
+    """Return the documents that an event cites, starting with those that are its formal basis.
 
-    The evidence for single lines of a self-score is shown with those lines, not here.
+    Evidence for individual criteria of a self-score is left out; it is shown with those criteria.
     """
     return _documents_in(facts.__dict__, _shape(type(facts)).papers)
 
@@ -331,5 +349,5 @@ def _documents_in(fields: Mapping[str, Any], names: Sequence[str]) -> tuple[Docu
 
 
 def voiders(history: Sequence[AnyRecorded]) -> Mapping[int, int]:
-    """Return, for each event declared entered in error, the position of the valid declaration."""
+    """Map the position of each voided event to that of the valid error declaration voiding it."""
     return FactVersions(history).voiders

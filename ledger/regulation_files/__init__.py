@@ -1,7 +1,7 @@
-"""A regulation as an office's file (tệp quy định): checked, summed up, copied and written.
+"""Validate, summarise, copy and write the file in which an office defines its regulation.
 
-`check` is the way in. It finds the lines (`statements`), compares each value with its field
-(`shapes`), the tables with each other (`coherence`), and runs the worked cases (`worked_cases`).
-`summary` says the rules in words, with those that do nothing (`idle_rules`). Nothing here needs a
-ledger.
+`check` is the entry point for such a file (tệp quy định). It locates the file's lines
+(`statements`), validates each value against its field (`shapes`), checks that the tables are
+consistent (`coherence`), and runs the worked examples (`worked_cases`). `summary` describes the
+rules in prose, including those that have no effect (`idle_rules`). Nothing here needs a ledger.
 """

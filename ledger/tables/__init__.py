@@ -1,22 +1,24 @@
-"""Read the spreadsheets of offices (bảng của cơ quan): CSV, text with tabs, XLSX, XLS, ODS.
+"""Read the spreadsheets that offices send (bảng của cơ quan): CSV, TSV, XLSX, XLS and ODS.
 
     bytes and name -> sheets -> the table that has the wanted headings -> rows, errors, questions
 
 `open_sheets(name, raw)` returns the sheets of a file, hidden ones too, as rows of cells with their
-numbers. The content decides what it is, not the name. `UnreadableFile` says why it cannot be read.
+numbers. The format is detected from the content, not the name. It raises `UnreadableFile`, with
+the reason, if the file cannot be read.
 
 `find_table(layout, sheets, answers)` finds the columns of a `Layout` by their headings: title rows,
 headings over two rows, further columns, group rows, totals and signatures do not matter. Of the
 resulting `FileTable`,
 
 - `rows` have values by column name; `row["points"]` is None if the cell is empty or has an error,
-- `columns` say which heading was taken for which column,
-- `remarks` say in Vietnamese what was ignored, and what was read in which way,
-- `faults` are all errors, each with file, sheet, cell, what stands there and what is accepted,
-- `questions` are what only a person can decide. Read again with `Answers(decimal=",")`.
+- `columns` say which heading was matched to which column,
+- `remarks` say in Vietnamese what was ignored, and how values were interpreted,
+- `faults` are all errors, each with file, sheet, cell, the value found and the values accepted,
+- `questions` are ambiguities that a person must resolve. Read again with, for example,
+  `Answers(decimal=",")`.
 
-`read_table(layout, raw, name, answers)` does both steps; a file that cannot be read is an error in
-the table. Nothing is recorded here.
+`read_table(layout, raw, name, answers)` does both steps; a file that cannot be read is reported in
+the table's `faults`. This package records no events.
 """
 
 from ledger.tables.answers import Answers

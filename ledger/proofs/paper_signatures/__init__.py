@@ -1,5 +1,6 @@
-"""Check the digital signatures of papers (chữ ký số trên văn bản), without a ledger (ADR 54).
+"""Verify the digital signatures of documents (chữ ký số trên văn bản), without a ledger (ADR 54).
 
-`reader` sends files to `pdf_process` and gets a `PdfReport` on each; `verdicts` words it. Only that
-process imports `signature_checks`, `page_digests` and the PDF libraries.
+`reader` sends files to the separate process `pdf_process` and gets a `PdfReport` for each.
+`verdicts` turns a report into readable text. Only that process imports `signature_checks`,
+`page_digests` and the PDF libraries.
 """

@@ -1,1 +1,1 @@
-"""Queries on eligibility, grades and awards, and the conduct that bears on them."""
+"""Queries on eligibility, grades and awards, and on the conduct records that affect them."""

@@ -1,4 +1,9 @@
-"""Queries: the rounds of a disagreement, and the hearing file on which the council decided."""
+"""Queries on one disagreement: its rounds, and the hearing file on which the council decided.
+
+A disagreement that a cluster cannot settle is escalated to the council. The evidence is then frozen
+in a hearing file with a SHA-256 hash, so that anyone can check later what the council saw.
+Reopening a disagreement starts a new round.
+"""
 
 from collections.abc import Container, Mapping, Sequence
 from datetime import date
@@ -59,7 +64,7 @@ NOT_REPRODUCED = "CẢNH BÁO: hồ sơ dựng lại từ sổ cái KHÁC với 
 
 
 class RoundView(Value):
-    """One round: its events in order, how it ended, its ballot, and what there is against it."""
+    """One round of a disagreement: its events in order, outcome, ballot and procedural flaws."""
 
     round: int
     stage: str
@@ -70,14 +75,15 @@ class RoundView(Value):
     told: tuple[str, ...] = ()
     """Who was notified of the decision."""
     flaws: tuple[str, ...] = ()
-    """Flaws of the ballot and the decision, in words; both remain effective."""
+    """Descriptions of the flaws of the ballot and the decision, which both remain in effect."""
 
 
 class DisputeView(Answer):
-    """A disagreement with all its rounds, the first first.
+    """A disagreement with all its rounds, oldest first.
 
-    `points` are the disputed line's at the ending; while there is none, now. `declined` says that
-    the body to which the decision was referred has answered, and kept its fact.
+    `points` are the disputed criterion's points when the disagreement ended, or its current points
+    while it is open. `declined` is a message, set if the decision was referred to an organisation
+    that replied and left the disputed record unchanged.
     """
 
     season: str
@@ -94,10 +100,10 @@ class DisputeView(Answer):
 
 
 class HearingFileView(Answer):
-    """A hearing file, the event that froze it, and whether the journal still gives the same.
+    """A hearing file, the event that froze it, and whether the journal still reproduces it.
 
-    `referred` are the events it refers to, in order, so that it can be read; `papers` are the
-    documents of its evidence, one for each, and `criteria` the names of the card's criteria.
+    `referred` are the events that the file refers to, in order. `papers` has one document for each
+    item of evidence. `criteria` maps the scorecard's criterion codes to their names.
     """
 
     season: str
@@ -118,7 +124,10 @@ class HearingFileView(Answer):
 def dispute(
     ledger: Ledger, season: str, code: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> DisputeView:
-    """Return a disagreement with every round. Unknown: nothing was recorded of it by then."""
+    """Return a disagreement with all its rounds.
+
+    Raises `Unknown` if it did not exist at the requested point in time.
+    """
     stream = Dispute.stream_id(season, code)
     histories, cut, at = ledger.histories([stream], as_of, valid_on, whole=True)
     history = histories[stream]
@@ -145,6 +154,7 @@ def dispute(
 
 
 def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundView, ...]:
+    """Split a disagreement's history into rounds at each valid reopening, and describe each."""
     history, gone = versions.listed(), versions.voiders.keys()
     begins = [
         n
@@ -154,7 +164,7 @@ def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundV
     spans = zip([0, *begins], [*begins, len(history)], strict=True)
     found = []
     for first, end in spans:
-        # An event declared in error later counts in no round, so the whole history says what is.
+        # A later round can void an event of this one, so `gone` comes from the whole history.
         state = Dispute.folded(stream, history[:end], gone)
         of_ballot = state.ballot.flaws if state.ballot else ()
         flaws = [
@@ -180,7 +190,7 @@ def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundV
 
 
 def _without_quorum(ledger: Ledger, state: Dispute) -> tuple[str, ...]:
-    """Return the flaw of a decision whose session had no quorum."""
+    """Return a flaw message if the meeting that made the decision had no quorum, else nothing."""
     if state.decision is None or (session := state.decision.meeting) is None:
         return ()
     (held,) = ledger.states_of(Meeting, [session])
@@ -196,9 +206,11 @@ def hearing_file(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> HearingFileView:
-    """Return the hearing file of a round, the last one reported where none is named.
+    """Return the hearing file of a round; by default, of the last round that was escalated.
 
-    It is computed again from the journal and compared. Unknown: no such disagreement or round.
+    The file is rebuilt from the journal and its hash is compared with the frozen one. If the round
+    was not escalated, the result has no file. Raises `Unknown` if there is no such disagreement or
+    round.
     """
     stream = Dispute.stream_id(season, code)
     histories, cut, at = ledger.histories([stream], as_of, valid_on, whole=True)
@@ -210,7 +222,7 @@ def hearing_file(
     report = next((r for r in reversed(of_round) if _is(r, DisagreementEscalated)), None)
     frozen = next((r for r in reversed(of_round) if _is(r, HearingFileFrozen)), None)
     if report is not None and frozen is not None and frozen.facts.escalated != report.position:
-        frozen = None  # of a report declared in error: this one has none
+        frozen = None  # it belongs to a voided escalation; the current one has no frozen file
     which = _round_of(stream, counting, report) if report else round or state.round
     if report is None:
         return _answer(at, valid_on, season, code, which, NOT_REPORTED)
@@ -262,7 +274,7 @@ def _round_of(stream: str, counting: Sequence[AnyRecorded], recorded: AnyRecorde
 def _papers(
     ledger: Ledger, file: HearingFile | None, criterion: str | None
 ) -> tuple[DocumentRef | None, ...]:
-    """Return the documents that a file's evidence stands for; None for one that is gone."""
+    """Return the document for each item of a hearing file's evidence; None where it is missing."""
     if file is None:
         return ()
     events = ledger.journal.chosen(sorted({part.position for part in file.evidence}))
@@ -274,7 +286,7 @@ def _papers(
 
 
 def _criteria(ledger: Ledger, file: HearingFile | None, before: int) -> dict[str, str]:
-    """Return the names of the criteria of a file's card, by code."""
+    """Return the names, by code, of the criteria on a hearing file's scorecard."""
     card = file.card if file else None
     if card is None or card.criteria is None or card.criteria_version is None:
         return {}
@@ -282,7 +294,7 @@ def _criteria(ledger: Ledger, file: HearingFile | None, before: int) -> dict[str
 
 
 def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[EventView, ...]:
-    """Return the events that a file refers to, as they now read: erased words are gone."""
+    """Return the events that a hearing file refers to, without any text erased since."""
     if file is None:
         return ()
     positions = {
@@ -296,7 +308,10 @@ def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[Event
 def voided_steps(
     ledger: Ledger, stream: str, cut: Cut, contested: Container[int]
 ) -> list[EventView]:
-    """Return a disagreement's void escalations, and other steps whose voiding is contested."""
+    """Return a disagreement's voided escalations, and other events whose voiding is contested.
+
+    `contested` holds the positions of the events that somebody has objected to.
+    """
     versions = FactVersions(ledger.journal.histories([stream], cut)[stream])
     void = versions.voiders
     return [
@@ -308,7 +323,7 @@ def voided_steps(
 
 
 class DisputeProgress(NamedTuple):
-    """How far a disagreement has come, and the council's last ballot on it."""
+    """The stage of a disagreement, and the council's last ballot on it."""
 
     stage: DisputeStage
     is_with_cluster: bool
@@ -318,7 +333,7 @@ class DisputeProgress(NamedTuple):
 
 
 def dispute_progress(ledger: Ledger, season: str, code: str) -> DisputeProgress:
-    """Return how far a disagreement has come by now."""
+    """Return a disagreement's current stage and the council's last ballot on it."""
     now = ledger.state(Dispute, season, code)
     return DisputeProgress(
         now.stage, now.is_with_cluster, now.is_with_council, now.is_closed, now.ballot
@@ -326,11 +341,11 @@ def dispute_progress(ledger: Ledger, season: str, code: str) -> DisputeProgress:
 
 
 def is_card_locked(ledger: Ledger, season: str, unit: str) -> bool:
-    """Tell whether a settlement can no longer change a unit's points."""
+    """Return whether a unit's scorecard is locked, so that settling a dispute cannot change it."""
     return ledger.state(Scorecard, season, unit).stage in LOCKED
 
 
 def notifier(ledger: Ledger, season: str, cluster: str | None) -> OwedBy:
-    """Return who gives a cluster notice of the council's decision today."""
+    """Return who is currently responsible for notifying a cluster of the council's decision."""
     leaders = Leaders(ledger.reckoning(), ledger.state(Season, season), ledger.today())
     return leaders.reviewer(cluster)

@@ -1,1 +1,1 @@
-"""Queries on inspections of the ledger: history, documents, questions and proofs."""
+"""Queries for auditing the ledger: history, source documents, questions and proofs."""

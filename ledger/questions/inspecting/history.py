@@ -1,4 +1,7 @@
-"""Queries: the events about one unit in a season, or all events of the ledger."""
+"""Queries for the audit trail: one unit's history in a season, the whole journal, or one event.
+
+Voided events are included and marked, so that a reader sees both a mistake and its correction.
+"""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
@@ -38,7 +41,7 @@ PAGE_MAX = 1_000
 
 @dataclass(unsafe_hash=True, kw_only=True)
 class HistoryEntry(EventView):
-    """An event about a unit, with the figures before and after where it moved one."""
+    """An event about a unit, with the points before and after if it changed any."""
 
     criterion: str | None = None
     before: Points | None = None
@@ -46,13 +49,13 @@ class HistoryEntry(EventView):
     person: str | None = None
     """The opaque reference to the person the event is about."""
     person_name: str | None = None
-    """The name behind it, for those who may see it only."""
+    """That person's name; set only if the caller may see it."""
     corrected: CorrectedTotal | None = None
-    """Set if the total that its verdict went by was mistyped, and was corrected since."""
+    """Set if the event's verdict relied on a mistyped total that has since been corrected."""
 
 
 class History(Answer):
-    """Everything recorded of a unit in a season, in order."""
+    """All events about a unit in a season, in order."""
 
     season: str
     unit: str
@@ -61,11 +64,11 @@ class History(Answer):
 
 @dataclass(frozen=True, kw_only=True)
 class EventEffect:
-    """What an event does to a fact; later events never change this.
+    """How an event affects a business event that may have several versions through corrections.
 
-    `position` and `topic` are those of the version in question: the event itself, or the one that
-    it voids or restores. `counts` is 1 if that version begins to count, -1 if it ends, else 0.
-    `first` is the position of the fact's first version.
+    Later events never change this. `position` and `topic` identify the affected version: the event
+    itself, or the one that it voids or restores. `counts` is 1 if that version becomes valid, -1 if
+    it stops being valid, else 0. `first` is the position of the first version.
     """
 
     kind: VersionKind
@@ -77,9 +80,9 @@ class EventEffect:
 
 @dataclass(unsafe_hash=True, kw_only=True)
 class JournalEvent(EventView):
-    """An event in a page of the journal. `facts` and `person_name` are given only on request.
+    """An event in a page of the journal. `facts` and `person_name` are set only on request.
 
-    `/v1/topics/{topic}` has the JSON Schema of its `facts`.
+    `facts` is the payload; `/v1/topics/{topic}` has its JSON Schema.
     """
 
     effect: EventEffect
@@ -88,10 +91,10 @@ class JournalEvent(EventView):
 
 
 class EventPage(Answer):
-    """Events in order; `next` is the position to go on after, None at the end.
+    """A page of events in order; pass `next` as `after` for the next page. It is None at the end.
 
-    `resume` is the token with which to go on, now or later. After a position that the journal
-    has not reached, it goes on from the journal's end.
+    `resume` is a token for continuing, now or later. If `after` was beyond the end of the journal,
+    the token continues from the journal's end.
     """
 
     events: tuple[JournalEvent, ...]
@@ -100,7 +103,7 @@ class EventPage(Answer):
 
 
 class EventWhole(Answer):
-    """One event with all its facts, and what became of the documents it rests on."""
+    """One event with its full payload, and any later changes to the documents that it cites."""
 
     event: EventView
     facts: dict[str, object]
@@ -110,9 +113,9 @@ class EventWhole(Answer):
     next_in_stream: int | None = None
     papers: tuple[PaperFate, ...] = ()
     proof: ProofView
-    """How far this event's own proof has come."""
+    """The current status of this event's cryptographic proof."""
     corrected: CorrectedTotal | None = None
-    """As in a unit's history."""
+    """Set if the event's verdict relied on a mistyped total that has since been corrected."""
 
 
 def history(
@@ -124,9 +127,10 @@ def history(
     valid_on: date | None = None,
     to: Seer = NOBODY,
 ) -> History:
-    """Return a unit's history in a season, including events declared entered in error.
+    """Return a unit's history in a season, including voided events.
 
-    It contains names of persons only if the caller may see them.
+    Names of persons are included only if the viewer `to` may see them. Raises `Unknown` if the
+    season is unknown or has no events about the unit.
     """
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
@@ -142,7 +146,11 @@ def history_entries(
     to: Seer = NOBODY,
     read: Sequence[AnyRecorded] = (),
 ) -> tuple[HistoryEntry, ...]:
-    """Return the entries of `history`; `read` are events that the caller has read whole already."""
+    """Return the events about a unit in a season up to `cut`, with the points that they changed.
+
+    `read` holds events that the caller has already loaded in full, to avoid reading them again.
+    Raises `Unknown` if there are no events about the unit.
+    """
     with ledger.glancing() as connection:
         rows = connection.execute(
             "select at_position, criterion, before, after from reading.history"
@@ -180,9 +188,10 @@ def history_entries(
 def corrected_step(
     ledger: Ledger, step: AnyRecorded, card_of: Callable[[str], Sequence[AnyRecorded] | None]
 ) -> CorrectedTotal | None:
-    """Return the correction of the total that a step's sentence names.
+    """Return the later correction of the total that an award or grade event relied on, or None.
 
-    `card_of` gives the history of a scorecard's stream; it may give none if nothing was corrected.
+    `card_of` returns a scorecard's history, given its stream id. It may return nothing if the
+    scorecard has no corrections.
     """
     match step.facts:
         case AwardNominated() | AwardProposed() | AwardDecided() as e:
@@ -198,6 +207,7 @@ def corrected_step(
 
 
 def _card_if_mended(ledger: Ledger, card: str, cut: Cut) -> Sequence[AnyRecorded]:
+    """Return a scorecard's history if it contains a correction, else nothing."""
     is_corrected = any(r.corrects for r in ledger.journal.errors([card], cut))
     return ledger.journal.history(card, cut) if is_corrected else ()
 
@@ -216,21 +226,25 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
     facts: bool = False,
     to: Seer = NOBODY,
 ) -> EventPage:
-    """Return the next events after a position or a resume token, at most `limit` (1 to 1000).
+    """Return a page of at most `limit` events (1 to 1000) after a position or a resume token.
 
-    One that was declared entered in error by the cut says so, though the declaration comes later.
-    Like such declarations, erasure orders are returned even if they are dated after `valid_on`.
-    Refused: a filter or the token does not fit. Conflict: the token is of another history.
+    An event that was voided by the requested point in time is marked so, even if the error
+    declaration is on a later page. Error declarations and erasure orders are returned even if they
+    are dated after `valid_on`.
+
+    Raises:
+        Refused: A filter or the token is invalid for this request.
+        Conflict: The token was issued for a different history of the journal.
     """
     given = (stream, stream_prefix, topic)
     only = EventFilter(*([names] if isinstance(names, str) else names for names in given))
     only.check()
     cut, at = ledger.cut(as_of, valid_on)
     subject = subject_of("events", None, None, *map(sorted, only), str(valid_on))
-    # A token lies neither beyond the journal's end, nor before what the reader already has.
+    # The token must not point beyond the journal's end, or before what the client has read.
     seen = cut.position if after <= cut.position else min(after, ledger.journal.head()[0])
     with ledger.glancing() as connection:
-        # The mark comes first: if the history changes after it, the next request finds out.
+        # Take the mark before reading, so the next request detects a history changed meanwhile.
         mark = reached(ledger, connection, seen, "as_of")
         if resume is not None:
             token = ResumeToken.checked(ledger, connection, resume, subject)
@@ -281,9 +295,9 @@ def event(
     valid_on: date | None = None,
     to: Seer = NOBODY,
 ) -> EventWhole:
-    """Return one event with all its facts, and its neighbours in the stream at a point in time.
+    """Return one event with its full payload, and the positions of its neighbours in its stream.
 
-    Unknown: there is none at that position, or it was not known then.
+    Raises `Unknown` if the event does not exist, or did not at the requested point in time.
     """
     cut, at = ledger.cut(as_of, valid_on)
     recorded = ledger.journal.at(position)
@@ -307,7 +321,10 @@ def event(
 
 
 def _fates(ledger: Ledger, recorded: AnyRecorded, cut: Cut) -> tuple[PaperFate, ...]:
-    """Return what became of the event's documents; what the event itself notes is no news."""
+    """Return the recalls, replacements and other changes of the documents that an event cites.
+
+    Changes that this event itself records are left out.
+    """
     found = fates(event_view(recorded).documents, noted(ledger, cut))
     return tuple(fate for fate in found if fate.position != recorded.position)
 
@@ -317,5 +334,5 @@ def _position(stream: tuple[AnyRecorded, ...], index: int) -> int | None:
 
 
 def units_concerned(ledger: Ledger, position: int) -> Sequence[str]:
-    """Return the units in whose history the event at a position stands."""
+    """Return the codes of the units whose history includes the event at `position`."""
     return units_of(ledger.journal.at(position))

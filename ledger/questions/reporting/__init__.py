@@ -1,1 +1,1 @@
-"""Queries on feeds for other programs."""
+"""Queries that export the ledger's data to other programs as feeds."""

@@ -1,4 +1,4 @@
-"""Query: the rows of the read models that changed since a position, as feeds for other systems.
+"""Query: feeds of changed read-model rows, with which other systems keep a copy up to date.
 
 Each row has the position of the last event that changed any of its columns, and rows are ordered by
 (position, key). All events are appended under one lock, so a client that has read up to a row has
@@ -55,20 +55,20 @@ __all__ = [
 ]
 
 BY_DAY = frozenset({"scores", "standings", "eligibility", "disagreements", "awards"})
-"""The feeds that can be read as they were on a day."""
+"""The feeds that can be read as of an effective date (`valid_on`)."""
 LIMIT_MAX = 5_000
 LIMIT = 1_000
 """The default number of rows of a page."""
 
 FeedRow = dict[str, str | int | bool | None]
-"""A row by its columns."""
+"""A row's values by column name."""
 
 
 class FeedPage(Answer):
-    """Rows that moved since a position.
+    """A page of the rows that changed since a position.
 
-    `next` goes on after the last of them, None when that is all there is. `resume` is the token
-    with which to go on at any later time; the web and the command line give it.
+    `next` is the cursor of the next page, or None on the last page. `resume` is a token for
+    continuing at any later time; the web API and the command line fill it in.
     """
 
     feed: str
@@ -78,7 +78,7 @@ class FeedPage(Answer):
 
 
 class WholeFeed(NamedTuple):
-    """All rows of a feed as of one point in time; they are read from the database one by one."""
+    """All rows of a feed at one point in time, streamed from the database."""
 
     at: AsOf
     columns: tuple[str, ...]
@@ -97,13 +97,17 @@ def feed(  # noqa: PLR0913 — all but two are optional
     cluster: str | None = None,
     unverified: bool = False,
 ) -> FeedPage:
-    """Return the next rows of a feed after a position, or after a page's `next`, as of a cut.
+    """Return a page of a feed's rows that changed after the position `after`, or after `cursor`.
 
-    With `cluster`, a row that is no longer that cluster's comes as deleted.
+    `cursor` is the previous page's `next`. With `cluster`, a row that has left that cluster is
+    returned as deleted.
 
-    Unknown: there is no such feed, season or cluster. Refused: `cursor` is not one that this feed
-    gave out, or the cut lies beyond the head. Conflict: `after` or `cursor` lies beyond the head.
-    Damaged: a row needs a forged event, or the ledger has failed a check and `unverified` is false.
+    Raises:
+        Unknown: There is no such feed, season or cluster.
+        Refused: `cursor` is not from this feed, or `as_of` is beyond the end of the journal.
+        Conflict: `after` or `cursor` is beyond the end of the journal.
+        Damaged: A row depends on a forged event, or the ledger has failed an integrity check and
+            `unverified` is false.
     """
     shape = shape_of(name)
     if not unverified:
@@ -135,11 +139,11 @@ def whole_feed(
     cluster: str | None = None,
     valid_on: date | None = None,
 ) -> Iterator[WholeFeed]:
-    """Yield every row of a feed that moved after a position, as of one point in time.
+    """Open a stream of all of a feed's rows that changed after a position, at one point in time.
 
-    A few rows are in memory at a time. A connection is held until this ends, so whoever reads at
-    the speed of a client keeps the rows elsewhere first. Unknown and Refused: as by `feed`.
-    Only the feeds in `BY_DAY` know `valid_on`. The caller asks `ledger.expect_verified` first.
+    Few rows are in memory at once. A database connection is held until the `with` block ends, so
+    buffer the rows before sending them to a slow client. Only the feeds in `BY_DAY` support
+    `valid_on`. Call `ledger.expect_verified` first. Raises `Unknown` and `Refused` as `feed` does.
     """
     shape = shape_of(name)
     with _selecting(ledger, shape, as_of, season, cluster, valid_on) as (connection, among, at):
@@ -151,9 +155,10 @@ def whole_feed(
 def moved_rows(
     ledger: Ledger, connection: Connection[Any], shape: Feed, after: int, season: str | None = None
 ) -> Generator[FeedRow, None, None]:
-    """Return the rows that moved after a position, on a connection of `ledger.reading()`.
+    """Stream a feed's rows that changed after a position, on a `ledger.reading()` connection.
 
-    Several feeds can so be read from one state. Read one to its end, or close it, before the next.
+    This lets several feeds be read from one snapshot. Exhaust or close each generator before
+    starting the next.
     """
     head = head_of(connection).position
     asked = {"head": head, "only_season": season, "only_cluster": None, "valid_on": None}
@@ -162,7 +167,7 @@ def moved_rows(
 
 
 def shape_of(name: str) -> Feed:
-    """Return a feed by name. Unknown: there is no such feed."""
+    """Return the definition of the feed `name`. Raises `Unknown` if there is no such feed."""
     if name not in FEEDS:
         raise Unknown(f"không có luồng {name}; có: {', '.join(FEEDS)}")
     return FEEDS[name]
@@ -177,7 +182,11 @@ def _selecting(
     cluster: str | None,
     valid_on: date | None = None,
 ) -> Iterator[tuple[Connection[Any], Stood, AsOf]]:
-    """Yield a connection on one state of the read models, where their rows are, and as of when."""
+    """Open a snapshot of the read models for a feed's query.
+
+    Yields the connection, the source of the tables (live or past) with the query's parameters, and
+    the point in time. Raises `Unknown` if the season or cluster does not exist.
+    """
     cut, at = (None, None) if as_of is None and valid_on is None else ledger.cut(as_of)
     ruled = _ruled(ledger, shape, cut)  # it takes a connection of its own
     with ledger.reading() as connection:
@@ -194,7 +203,10 @@ def _selecting(
 
 
 def _must_know(connection: Connection[Any], kind: str, code: str | None, called: str) -> None:
-    """Raise Unknown unless a filter's code was ever recorded, be it in error."""
+    """Raise `Unknown` unless the season or cluster `code` was ever recorded, even if voided since.
+
+    A `code` of None means no filter, and passes. `called` names the `kind` in the error message.
+    """
     recorded = "select from ledger.events where originator_id = %s and originator_version = 1"
     if code is None or (
         code.isprintable() and connection.execute(recorded, (f"{kind}/{code}",)).rowcount
@@ -207,7 +219,10 @@ def _must_know(connection: Connection[Any], kind: str, code: str | None, called:
 
 
 def _ruled(ledger: Ledger, shape: Feed, cut: Cut | None) -> dict[str, Any]:
-    """Return the parameters of a feed's query that come from outside the read models."""
+    """Return the feed query's parameters from outside the read models.
+
+    These are the damaged streams and, if the feed needs them, data about the regulations.
+    """
     verdict = ledger.checked.verdicts.read()
     regulations = of_regulations(ledger, cut) if "eligibility_fact" in shape.tables else {}
     damaged = [*verdict.failures, *verdict.losses, *verdict.deleted_streams]
@@ -222,7 +237,10 @@ def _select(
     key: Sequence[str | int] = (),
     limit: int | None = None,
 ) -> None:
-    """Select the rows after a position, or after a row at that position, in the feed's order."""
+    """Run a feed's query on `cursor`, for the rows after position `begun`, in the feed's order.
+
+    With `key`, start after the row that has this key at position `begun`.
+    """
     given = {"begun": begun, **{f"after_{n}": part for n, part in enumerate(key)}}
     order = ("position", *shape.columns[: shape.key])
     query = (
@@ -230,7 +248,7 @@ def _select(
         f" > ({', '.join(f'%({name})s' for name in given)}) order by {', '.join(order)}"
         f" limit {limit or 'all'}"
     )
-    # The planner has no statistics on the clauses of `with`, takes them for a row or two, and would
+    # The planner has no statistics on `with` clauses, estimates a row or two for each, and would
     # join them by nested loops. A generic plan could not drop the filters that are not set.
     cursor.connection.execute(
         "set local enable_nestloop = off; set local jit = off;"
@@ -245,6 +263,7 @@ def _select(
 def _each(
     ledger: Ledger, connection: Connection[Any], shape: Feed, among: Stood, after: int
 ) -> Generator[FeedRow, None, None]:
+    """Stream a feed's output rows after a position, in batches from a server-side cursor."""
     with connection.cursor(name="whole_feed", row_factory=dict_row) as cursor:
         _select(cursor, shape, among, after)
         while rows := cursor.fetchmany(LIMIT):
@@ -254,7 +273,11 @@ def _each(
 def _finished(
     ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], among: Stood
 ) -> list[FeedRow]:
-    """Return selected rows with all columns; one that is deleted, or of another cluster, empty."""
+    """Turn query rows into output rows: add computed columns and names, and format the values.
+
+    A row that is deleted, or outside the requested cluster, keeps only its key and position, and is
+    marked as deleted.
+    """
     rows = _filled(ledger, connection, shape, rows, among)
     cluster = among.params["only_cluster"]
     namings = shape.namings
@@ -279,7 +302,11 @@ def _finished(
 def _filled(
     ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], among: Stood
 ) -> list[Selected]:
-    """Return rows with the columns that come from events, without those that need a lost stream."""
+    """Add the columns that are computed from events to a feed's rows.
+
+    Rows that depend on a stream whose loss the operator has accepted are found by bisection and
+    left out. Raises `Damaged` for any other damage.
+    """
     if not (shape.fill and rows):
         return rows
     filled = [dict(row) for row in rows] if among.params["damaged"] else rows
@@ -293,12 +320,14 @@ def _filled(
 
 
 def _written(shape: Feed, row: FeedRow) -> str:
+    """Encode a row's position and key as a page cursor."""
     place = [row[name] for name in ("position", *shape.columns[: shape.key])]
     text = json.dumps(place, separators=(",", ":"), ensure_ascii=False)
     return base64.urlsafe_b64encode(text.encode()).decode().rstrip("=")
 
 
 def _read(cursor: str, shape: Feed) -> tuple[int, list[str | int]]:
+    """Decode a page cursor into a position and a key. Raises `Refused` if it is malformed."""
     try:
         parts = json.loads(base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4)))
     except (ValueError, binascii.Error):

@@ -1,8 +1,9 @@
-"""Query: why does a scorecard have these points? Every figure is traced to its events.
+"""Query: why does a scorecard have these points? All points are traced to their events.
 
-Each line lists the steps that changed it, in order. A step names the layer, the old and new points,
-who acted in what role, the document, the clause, and the event that caused it. The postings are
-the card's statement, and the steps of the total are those postings by event and line.
+Each criterion lists the changes to its points (steps), in order. A step gives the layer, the old
+and new points, who acted in what role, the document, the clause, and the event that caused it. The
+result also has a statement like a bank's, whose rows (postings) add up to the total. The steps of
+the total are those postings grouped by event and criterion.
 """
 
 from collections import Counter, defaultdict
@@ -76,38 +77,38 @@ from ledger.rulebook.formulas import Computed
 from ledger.rulebook.scale import NOTHING, Scale
 
 MOVED_BY_OTHERS = (LineRecomputed, RecomputationFlagged)
-"""The events by which another unit's result changes a card."""
+"""The event types through which another unit's result changes a scorecard."""
 _FIRST_POINTS = (SelfScoreSubmitted.topic, CriterionScored.topic)
 
 
 @dataclass(frozen=True, kw_only=True)
 class StepCause:
-    """Another event that caused a step."""
+    """Another event that caused a change of points."""
 
     position: int
     stream: str
     says: str
     reprimands: tuple[str, ...] = ()
-    """Of a batch: its documents for which the step deducts."""
+    """If the cause is a batch of reprimands: the documents in it that points were deducted for."""
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
 class FigureStep(EventView):
-    """One step of a line: what an event made of it."""
+    """An event together with the change that it made to one criterion's points."""
 
     layer: str
     criterion: str
     before: Points | None = None
     after: Points
     computed: Computed | None = None
-    """How the points were computed, where the criterion has a rule: the exact value and leader."""
+    """For a criterion with a formula: how the points were computed (exact value, leading unit)."""
     cited_numbers: tuple[str, ...] = ()
-    """The reprimands that it cites by their number alone."""
+    """The reprimands that the event cites only by document number."""
     causes: tuple[StepCause, ...] = ()
 
     @property
     def reprimands(self) -> tuple[str, ...]:
-        """The reprimands that it deducts for, unless they are among its `documents`."""
+        """Return the reprimands that this change deducts for, other than those in `documents`."""
         if not (self.causes or self.cited_numbers):
             return ()
         named = [*dict.fromkeys(paper for cause in self.causes for paper in cause.reprimands)]
@@ -120,28 +121,29 @@ class FigureStep(EventView):
 
     @property
     def is_first(self) -> bool:
-        """Tell whether it gives the line its first points, and so changes none."""
+        """Return whether the event gives the criterion its first points, rather than a change."""
         return self.before is None and self.topic in _FIRST_POINTS
 
 
 @dataclass(frozen=True, kw_only=True)
 class LineExplained(LineView):
-    """A line with the steps that made it, in the order they were recorded."""
+    """A scorecard's criterion with the changes to its points, in the order they were recorded."""
 
     steps: tuple[FigureStep, ...] = ()
     papers: tuple[DocumentRef, ...] = ()
-    """The documents that the unit named for this criterion in its self-score."""
+    """The documents that the unit cited for this criterion in its self-score."""
     note: str | None = None
-    """What the unit wrote on it there."""
+    """The unit's note on this criterion in its self-score."""
     evidence: tuple[EventView, ...] = ()
-    """What other offices handed over on this criterion (C.3-1), in order."""
+    """The evidence that other offices provided on this criterion (C.3-1), in order."""
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
 class TotalStep:
-    """A step of the total: which event moved it, by how much, to what.
+    """A change of a scorecard's total: the event, the difference (`delta`) and the new total.
 
-    `amount` is the size that its author recorded, and `remainder` what the line moved besides.
+    `amount` is the change that the author recorded. `remainder` is any further change of the
+    criterion's points that no valid event accounts for.
     """
 
     position: int
@@ -156,11 +158,12 @@ class TotalStep:
 
 @dataclass(unsafe_hash=True, kw_only=True)
 class PostingView:
-    """A row of a card's statement. The `effect` of all rows adds up to the last `total`.
+    """A row of a scorecard's statement. The `effect` of all rows adds up to the last `total`.
 
-    `amount` is the size that its author recorded. A self-score has no `criterion`, and its `before`
-    and `after` are totals. A recomputation has no author. A remainder has no author, reason or
-    paper: its `position` and day are those of the act beside which it shows.
+    `amount` is the change that the author recorded. A self-score has no `criterion`, and its
+    `before` and `after` are totals. A recomputation has no author. A remainder (a difference that
+    no valid event accounts for) has no author, reason or document: its `position` and date are
+    those of the event next to which it is shown.
     """
 
     position: int
@@ -179,17 +182,17 @@ class PostingView:
     reason: str | None = None
     documents: tuple[DocumentRef, ...] = ()
     reprimands: tuple[str, ...] = ()
-    """The reprimands that it deducts for, unless they are among its `documents`."""
+    """The reprimands that this row deducts for, other than those in `documents`."""
     entered_on: date | None = None
-    """The day on which it was first entered, if that was more than two weeks after its own."""
+    """The date of first entry, if that was more than two weeks after the effective date."""
     withdrawals: tuple[EventView, ...] = ()
-    """The withdrawals of reprimands that it rests on."""
+    """The withdrawals of reprimands that this row depends on."""
     amendments: tuple[EventView, ...] = ()
-    """The recalls, replacements and corrections of its papers, from the register of documents."""
+    """The recalls, replacements and corrections of its documents, from the document register."""
 
 
 class Explanation(Answer):
-    """A card with the steps of every line and of the total."""
+    """A scorecard with the changes behind each criterion's points and behind the total (`way`)."""
 
     season: str
     unit: str
@@ -209,15 +212,15 @@ class Explanation(Answer):
     lines: tuple[LineExplained, ...]
     way: tuple[TotalStep, ...]
     other: tuple[EventView, ...] = ()
-    """The card's events that changed no points, in order."""
+    """The scorecard's events that changed no points, in order."""
     proof: ProofView
     postings: tuple[PostingView, ...] = ()
-    """The statement of the whole card, with the steps that changed nothing."""
+    """The statement of the whole scorecard, including rows that changed nothing."""
     off_the_card: tuple[FigureStep, ...] = Field(default=(), exclude=True)
-    """Steps on lines that the card no longer has."""
+    """Changes to criteria that are no longer on the scorecard."""
 
     def events(self) -> dict[int, FigureStep]:
-        """Return by position the events that set its lines."""
+        """Return the events that set points on the scorecard, keyed by position."""
         steps = (step for line in self.lines for step in line.steps)
         return {step.position: step for step in (*self.off_the_card, *steps)}
 
@@ -231,9 +234,9 @@ def explanation(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> Explanation:
-    """Return the steps behind the points of a card, or of one criterion.
+    """Return the events that explain the points of a scorecard, or of one of its criteria.
 
-    Unknown: there is no such card or criterion.
+    Raises `Unknown` if there is no such scorecard or criterion.
     """
     of = card(ledger, season, unit, as_of, valid_on, whole=True)
     return explained(ledger, of, season, unit, criterion, valid_on=valid_on)
@@ -249,10 +252,10 @@ def explained(
     valid_on: date | None = None,
     around: Mapping[str, Sequence[AnyRecorded]] | None = None,
 ) -> Explanation:
-    """Return the explanation of a card that was read whole.
+    """Build the explanation of a scorecard's points from its history, loaded with `whole=True`.
 
-    `around` are the histories of the season's disagreements and batches of reprimands, where they
-    were read already. Unknown: the card has no such criterion.
+    `around` holds any already loaded histories of the season's disagreements and reprimand batches.
+    Raises `Unknown` if the scorecard has no such criterion.
     """
     plain = with_scale(ledger, scorecard_view(of, season, unit, valid_on))
     versions = FactVersions(of.history, ledger.journal)
@@ -315,20 +318,26 @@ _SHARED = (
 
 
 def in_its_cluster(read: Reckoning, card: Explanation) -> Explanation:
-    """Return a card under the cluster that ranks its unit; it may have another one's criteria."""
+    """Return the explanation with `cluster` set to the cluster in which the unit is ranked.
+
+    That can differ from the cluster whose criteria the scorecard uses.
+    """
     cluster = clusters_by_unit(read, card.season).get(card.unit, card.cluster)
     return card if cluster == card.cluster else card.model_copy(update={"cluster": cluster})
 
 
 def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
-    """Return the documents that the unit named for most criteria, which are shown once."""
+    """Return the documents that the unit cited for over half of the criteria, to show them once."""
     named = Counter(document for line in lines for document in line.papers)
     most = sum(not line.heading for line in lines) / 2
     return tuple(document for document, times in named.items() if times > most)
 
 
 def entered_late(event: EventView) -> date | None:
-    """Return the day on which an event was first entered, if that was long after its own."""
+    """Return the date on which an event was first entered, if it was entered late.
+
+    Returns None if that was no more than `GRACE` (two weeks) after its effective date.
+    """
     entered = event.first_recorded_at.astimezone(VIETNAM).date()
     return entered if entered - event.on > GRACE else None
 
@@ -336,6 +345,7 @@ def entered_late(event: EventView) -> date | None:
 def _posted(
     posting: Posting, step: FigureStep, names: Mapping[str, str], fates: Sequence[AnyRecorded]
 ) -> PostingView:
+    """Build a statement row for display, with any later changes (`fates`) to its documents."""
     event, kind, layer, code, before, after, effect, total, _ = posting
     row = PostingView(
         position=event.position, kind=kind, kind_name=POSTING_KINDS[kind], on=event.on, layer=layer,
@@ -367,10 +377,13 @@ def _posted(
 
 
 def _fates(ledger: Ledger, cut: Cut, unit: str) -> list[AnyRecorded]:
-    """Return what became of any papers, and of a unit's reprimands; any season may record it."""
+    """Return the valid events of the document register, and withdrawals of the unit's reprimands.
+
+    They are read from all seasons, because any season may record them.
+    """
     try:
         events = ledger.of_kinds(cut, ReprimandBatch, PaperRegister)
-    except Damaged:  # these only annotate figures, and every answer carries the ledger's warning
+    except Damaged:  # these only annotate points, and every result carries the ledger's warning
         read = ledger.reckoning(cut)
         streams = [
             s for of in (ReprimandBatch, PaperRegister) for s in read.streams(of.stream_prefix())
@@ -387,7 +400,10 @@ def _fates(ledger: Ledger, cut: Cut, unit: str) -> list[AnyRecorded]:
 
 
 def _way(postings: Iterable[Posting], says: Callable[[AnyRecorded], str]) -> Iterator[TotalStep]:
-    """Yield a step for each event and line: its posting, with the remainders beside it."""
+    """Yield the changes of the total, merging the postings of each event and criterion into one.
+
+    `says` returns an event's description.
+    """
     for (position, code), (*rows,) in groupby(postings, lambda p: (p.event.position, p.criterion)):
         first, last = rows[0], rows[-1]
         amount = next(p.amount for p in rows if p.kind != "REMAINDER")
@@ -399,10 +415,11 @@ def _way(postings: Iterable[Posting], says: Callable[[AnyRecorded], str]) -> Ite
 
 
 def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
-    """Return the totals that a card had, in recorded order, with the figures that are void now.
+    """Return the totals that a scorecard had over time, including the changes voided since.
 
-    A declaration of error is a step too: to the total without the event, or with it again. It names
-    the criterion if the event set only one. A void self-score's total stays until the next is sent.
+    They are in recorded order. An error declaration is a change too: to the total without the
+    voided event, or with it restored. It names the criterion if that event set only one. The total
+    of a voided self-score remains until the next one is submitted.
     """
     history = FactVersions(history).listed(with_undone=False)
     recorded = {r.position: r for r in history}
@@ -433,7 +450,7 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
 
 
 def _evidence(versions: FactVersions) -> dict[str, list[EventView]]:
-    """Return by criterion what other offices handed over on the unit; it moves no figure."""
+    """Return the evidence that other offices provided, by criterion. It changes no points."""
     found: dict[str, list[EventView]] = {}
     for recorded in versions.listed():
         facts = recorded.facts
@@ -456,7 +473,10 @@ def _named_by_unit(
 def _causes(
     ledger: Ledger, of: CardHistory, around: Mapping[str, Sequence[AnyRecorded]]
 ) -> dict[int, tuple[StepCause, ...]]:
-    """Return, by position, the events of other streams and of this one that a step goes back to."""
+    """Return the events, from any stream, that caused each change of points, by its position.
+
+    A cause is, for example, a council decision, a batch of reprimands or another unit's result.
+    """
     moved = [r for r in of.history if _goes_back(r.facts)]
     if not moved:
         return {}
@@ -524,7 +544,10 @@ def _causes(
 
 
 def _deducted(facts: Event, cause: AnyRecorded) -> tuple[str, ...]:
-    """Return the documents of a batch that the council or a verification deducts for."""
+    """Return the reprimands in the batch `cause` that a council-layer score deducts points for.
+
+    The result is empty for any other type of event or cause.
+    """
     if (
         type(facts) is not CouncilScoreDetermined
         or type(cause.facts) is not ReprimandBatchForwarded
@@ -535,7 +558,7 @@ def _deducted(facts: Event, cause: AnyRecorded) -> tuple[str, ...]:
 
 
 def _goes_back(facts: Event) -> bool:
-    """Return whether an event can have causes in other events."""
+    """Return whether a scorecard event can have been caused by another event."""
     if isinstance(facts, CriterionAdjusted):
         return facts.explanation is not None
     return type(facts) in _GO_BACK

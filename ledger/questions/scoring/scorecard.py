@@ -1,4 +1,8 @@
-"""Query: a unit's scorecard with its points in each layer."""
+"""Query: a unit's scorecard, with its points for each criterion and its totals.
+
+Points come in four layers, one for each party that scores: the unit itself, the cluster's head
+(review), the cluster's meeting (agreed) and the council.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -34,7 +38,7 @@ from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
 @dataclass(frozen=True, kw_only=True)
 class LayerPoints:
-    """Points in the four layers; None where a layer is not reached or lacks its figure."""
+    """Points in the four layers; None where a layer is not yet reached or has no points."""
 
     own: Points | None = None
     review: Points | None = None
@@ -44,7 +48,7 @@ class LayerPoints:
 
 @dataclass(frozen=True, kw_only=True)
 class LineView(LayerPoints):
-    """One criterion of a card; headings of the criteria tree come without points."""
+    """One criterion of a scorecard, or a heading that groups criteria and has no points."""
 
     criterion: str
     name: str = ""
@@ -55,21 +59,21 @@ class LineView(LayerPoints):
     scored_by: str | None = None
     position: int | None = None
     due: Points | None = None
-    """What a line of a locked card would be computed as now, where the council has not decided."""
+    """On a locked scorecard: the points that the formula gives now, until the council decides."""
     rewards: RewardedFact | None = None
-    """The recorded fact that the criterion gives points for, if it names one."""
+    """The kind of recorded fact that the criterion gives points for, if any."""
 
     @property
     def rewarded(self) -> str:
-        """Return that fact in Vietnamese; nothing if it names none."""
+        """Return the Vietnamese name of what the criterion rewards, or "" if it names nothing."""
         return VIET_REWARDED[self.rewards] if self.rewards else ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class TotalParts:
-    """What the total of the last complete layer is made of, each part as it counts.
+    """The last complete layer's total, split into base points, bonus and penalty after caps.
 
-    `limits` says in Vietnamese what a limit cut, the limit on the total aside.
+    `limits` describes in Vietnamese each cap that applied, except the cap on the total.
     """
 
     layer: str
@@ -81,7 +85,7 @@ class TotalParts:
 
 
 class ScaleCut(Value):
-    """By which clause totals were cut to the scale, and by what units are ranked then."""
+    """The clause that caps totals to the scale, and a description of how units are then ranked."""
 
     clause: str
     regulation: str
@@ -89,7 +93,7 @@ class ScaleCut(Value):
 
 
 def scale_cut(rules: Regulation, of_card: Scale | None = None) -> ScaleCut:
-    """Return how totals are limited: those of one card, or else all under a regulation."""
+    """Describe how totals are capped and ranked; `of_card` overrides the regulation's scale."""
     scale = of_card or rules.scale
     if scale.highest is not None:
         within = f"khoảng từ 0 đến {viet(scale.highest)} điểm"
@@ -106,7 +110,7 @@ def scale_cut(rules: Regulation, of_card: Scale | None = None) -> ScaleCut:
 
 
 class ScorecardView(Answer):
-    """A card: its lines in the order of the criteria, its totals, and the figure that stands."""
+    """A scorecard: its criteria in order, each layer's total, and its current total (`figure`)."""
 
     season: str
     unit: str
@@ -118,26 +122,27 @@ class ScorecardView(Answer):
     lines: tuple[LineView, ...]
     totals: LayerPoints
     reach: Points | None = None
-    """What the lines within the scale can give together, where the totals are rescaled."""
+    """If totals are rescaled: the most points that the criteria within the scale can give."""
     sums: LayerPoints | None = None
-    """The plain sums of the lines, where the totals are rescaled or a limit cut a part."""
+    """The plain sums of the points, if totals are rescaled or a part of them was capped."""
     uncut: LayerPoints | None = None
-    """The totals before they were cut to the scale, where one was."""
+    """The totals before they were capped to the scale; None if none was capped."""
     scale: ScaleCut | None = None
-    """By which clause they were cut."""
+    """The clause under which they were capped."""
     figure: Points | None = None
     layer: str | None = None
     lacking: tuple[str, ...] = ()
     card_scale: Scale | None = None
-    """The card's scale with its limits; None before there is a self-score."""
+    """The scorecard's scale with its caps; None before there is a self-score."""
     parts: TotalParts | None = None
-    """Given where the scale is not the shipped one."""
+    """The breakdown of the total; set if the scale is not the built-in one."""
 
 
 class CardHistory(NamedTuple):
-    """A card's history as of a cut, and the criteria set it was scored under.
+    """A scorecard's events up to a point in time, and the criteria set that it was scored under.
 
-    `evidence` is that of the stream of what other offices handed over, of a card read whole.
+    `evidence` holds the events in which other offices provided evidence. It is loaded only when the
+    scorecard is read with `whole=True`.
     """
 
     history: tuple[AnyRecorded, ...]
@@ -152,14 +157,18 @@ class CardHistory(NamedTuple):
 
     @property
     def summing(self) -> Summing:
-        """Return how the card's lines become its total."""
+        """Return the rules for adding up the scorecard's points to its total."""
         return self.sent.summing() if self.sent else Summing()
 
 
 def card(
     ledger: Ledger, season: str, unit: str, as_of: Moment, valid_on: date | None, *, whole: bool
 ) -> CardHistory:
-    """Return a card at a point in time. Unknown: nothing was recorded of it by then."""
+    """Load a scorecard's events and criteria set at a point in time.
+
+    With `whole`, also load the erasable fields and the evidence from other offices. Raises
+    `Unknown` if the scorecard had no events by then.
+    """
     stream, evidence = Scorecard.stream_id(season, unit), Evidence.stream_id(season, unit)
     streams = [stream, evidence] if whole else [stream]
     histories, cut, at = ledger.histories(streams, as_of, valid_on, whole=whole)
@@ -170,7 +179,10 @@ def card(
 
 
 def card_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, unit: str) -> CardHistory:
-    """Return the same, whole, from a reckoning, which may suppose events after `at`."""
+    """Load a scorecard's full events, evidence and criteria set from the journal view `read`.
+
+    `read` may include hypothetical events after `at`. Raises `Unknown` if there is no scorecard.
+    """
     streams = [Scorecard.stream_id(season, unit), Evidence.stream_id(season, unit)]
     history, handed = read.histories(streams, whole=True).values()
     if not history:
@@ -181,7 +193,7 @@ def card_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, unit: str) -
 def cards(
     ledger: Ledger, season: str, units: Sequence[str], as_of: Moment, valid_on: date | None
 ) -> dict[str, CardHistory]:
-    """Return the cards of those units that had one by then, all read at one point in time."""
+    """Load several units' scorecards at one point in time, leaving out units that had none."""
     streams = {Scorecard.stream_id(season, unit): unit for unit in units}
     histories, cut, at = ledger.histories([*streams], as_of, valid_on, whole=True)
     return {
@@ -192,7 +204,7 @@ def cards(
 
 
 def _with_criteria(ledger: Ledger, of: CardHistory) -> CardHistory:
-    """Return a card with the criteria set of its last valid self-score; unchanged without one."""
+    """Return a copy with the criteria set of the last valid self-score, if there is one."""
     gone = voided(of.history)
     for recorded in reversed(of.history):
         facts = recorded.facts
@@ -205,7 +217,10 @@ def _with_criteria(ledger: Ledger, of: CardHistory) -> CardHistory:
 
 
 def _no_card(ledger: Ledger, season: str, unit: str) -> Unknown:
-    """Return that there is no such season, unit or card, or was no card at the cut asked for."""
+    """Build the error for a scorecard that was not found, with a message that explains why.
+
+    The season, unit or scorecard does not exist, or the scorecard began after the point in time.
+    """
     if not ledger.journal.history(Season.stream_id(season)):
         return Unknown(f"không có năm thi đua {season}")
     registered = ledger.journal.history(Unit.stream_id(unit))
@@ -227,13 +242,13 @@ def _no_card(ledger: Ledger, season: str, unit: str) -> Unknown:
 def scorecard(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> ScorecardView:
-    """Return a unit's card. Unknown: there was none by then."""
+    """Return a unit's scorecard at a point in time. Raises `Unknown` if it had none by then."""
     of = card(ledger, season, unit, as_of, valid_on, whole=False)
     return with_scale(ledger, scorecard_view(of, season, unit, valid_on))
 
 
 def with_scale(ledger: Ledger, of: ScorecardView) -> ScorecardView:
-    """Return a card's answer with the clause by which totals were cut to the scale, if one was."""
+    """Return the scorecard with the clause that capped its totals; unchanged if none was capped."""
     if of.uncut is None:
         return of
     season = ledger.state(Season, of.season, until=Cut(of.as_of.position))
@@ -245,7 +260,7 @@ _NO_CARD = ("EMPTY", None, None, None, None, None, None)
 
 
 def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | None) -> ScorecardView:
-    """Return the view of a card."""
+    """Build the query result for a scorecard by projecting its events in memory."""
     stream = Scorecard.stream_id(season, unit)
     rows = in_memory(CardDraft, stream, of.history)
     stage, *sums, figure, layer = (rows["score"][season, unit] if rows["score"] else _NO_CARD)[:7]
@@ -291,7 +306,7 @@ def scorecard_view(of: CardHistory, season: str, unit: str, valid_on: date | Non
 
 
 def _due(history: Sequence[AnyRecorded]) -> dict[str, Decimal]:
-    """Return, by criterion, the new points of a locked card that await the council's decision."""
+    """Return, by criterion, a locked scorecard's recomputed points that await the council."""
     if not any(type(r.facts) is RecomputationFlagged for r in history):
         return {}
     card = Scorecard.folded(history[0].stream, history)
@@ -299,7 +314,7 @@ def _due(history: Sequence[AnyRecorded]) -> dict[str, Decimal]:
 
 
 def _whole_layers(lines: dict[str, LineView]) -> dict[str, dict[str, Decimal]]:
-    """Return the figures of each layer that lacks none, the lowest layer first."""
+    """Return the points by criterion of each layer with no missing points, earliest layer first."""
     layers = {
         layer: {code: getattr(line, name) for code, line in lines.items()}
         for layer, name in LAYER_FIELDS.items()
@@ -308,7 +323,7 @@ def _whole_layers(lines: dict[str, LineView]) -> dict[str, dict[str, Decimal]]:
 
 
 def _sums(lines: dict[str, LineView], summing: Summing) -> LayerPoints:
-    """Return the sum of each complete layer, before it is limited to the scale."""
+    """Return the sum of each complete layer, before it is capped to the scale."""
     whole = _whole_layers(lines).items()
     return LayerPoints(**{LAYER_FIELDS[layer]: summing.uncut(figures) for layer, figures in whole})
 
@@ -318,9 +333,10 @@ def _limits(tally: Tally) -> tuple[str, ...]:
 
 
 def _parts(lines: dict[str, LineView], sent: SelfScoreSubmitted) -> TotalParts | None:
-    """Return the parts of the last complete layer's total; None on the shipped scale.
+    """Split the last complete layer's total into base points, bonus and penalty.
 
-    A card with only a total has no known parts. Of a single criterion, none are said.
+    Returns None if the scorecard uses the built-in scale without surplus points, has only a total,
+    or has no complete layer. With a single criterion, the description leaves out the breakdown.
     """
     if sent.is_total_only or (sent.scale is None and not sent.gives_surplus):
         return None
@@ -343,10 +359,10 @@ def _parts(lines: dict[str, LineView], sent: SelfScoreSubmitted) -> TotalParts |
 def _uncut(
     lines: dict[str, LineView], summing: Summing, totals: Sequence[Decimal | None]
 ) -> LayerPoints | None:
-    """Return the sums before they were limited to the scale; None if no limit applied."""
+    """Return the layers' sums before they were capped to the scale; None if none was capped."""
     whole = (NOTHING, summing.scale.top)
     if not any(total in whole for total in totals):
-        return None  # only a total at an end of the scale may have been cut
+        return None  # only a total at an end of the scale may have been capped
     sums = _sums(lines, summing)
     found = (sums.own, sums.review, sums.agreed, sums.council)
     cut = any(t is not None and t != s for t, s in zip(totals, found, strict=True))
@@ -360,7 +376,7 @@ def _lacking(lines: dict[str, LineView], layer: str | None) -> tuple[str, ...]:
 
 
 def _in_tree(lines: dict[str, LineView], of: CardHistory) -> tuple[LineView, ...]:
-    """Return the lines in the order and under the headings of their criteria set."""
+    """Return a scorecard's criteria in the order of their criteria set, with its headings added."""
     issued = of.issued
     if issued is None or (of.sent and of.sent.is_total_only):
         return tuple(lines.values())

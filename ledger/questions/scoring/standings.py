@@ -1,11 +1,13 @@
 """Query: the ranking of the units of a cluster.
 
-Units are ranked by the last complete layer of their scorecards, so that the start of a review
-changes no rank. The figure is the sum of the lines before it is limited to the scale (B.I), unless
-the season's regulation ranks by the limited total. Units with equal figures share a rank. They are
-listed as their tie for a place was broken, else by code. A unit without a complete layer has no
-rank, and neither has one that left the cluster. Cards with different scales are ranked in per cent
-of their own scale.
+Units are ranked by the last complete layer of their scorecards, so that starting a review changes
+no rank. The ranking uses the sum of the points before it is capped to the scale (B.I), unless the
+season's regulation ranks by the capped total. Scorecards with different scales are ranked by
+percentage of their own scale.
+
+Units with equal totals share a rank. They are listed in the order of the tie-break for an award
+slot, if there was one, else by code. A unit has no rank if it has no complete layer or has left the
+cluster.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -44,10 +46,11 @@ from ledger.rulebook.regulation import Regulation
 
 @dataclass(frozen=True, kw_only=True)
 class Standing(LayerPoints):
-    """One unit's place; `rank` is None without a whole layer, or when the unit left.
+    """One unit's row in the ranking; `rank` is None if it has no complete layer or has left.
 
-    `figure` is the total of `layer`, the last one that lacks no figure; `lacking` is how many the
-    card's present layer lacks. `uncut`: the sum of the lines, where the total was cut to the scale.
+    `figure` is the total of `layer`, the last layer with no missing points. `lacking` counts the
+    criteria without points in the current layer. `uncut` is the sum before capping, if the total
+    was capped to the scale.
     """
 
     rank: int | None = None
@@ -61,32 +64,32 @@ class Standing(LayerPoints):
     left_on: date | None = None
     position: int | None = None
     out_of: Points | None = None
-    """The points in all of the unit's card."""
+    """The scale of the unit's scorecard, that is, its full marks."""
     percent: Points | None = None
-    """What it is ranked by, rounded down, where the cards have different scales."""
+    """The percentage that the unit is ranked by, rounded down; set if scales differ."""
     grade: GradeOfUnit | None = None
     place: PlaceOfUnit | None = None
     granted: tuple[str, ...] = ()
-    """The awards that it was granted and that are not cancelled."""
+    """The awards that the unit was granted and that are not cancelled."""
 
     @property
     def awaits_tie(self) -> bool:
-        """Whether it is in an open tie whose order can still give it an award."""
+        """Return whether the unit is in an unresolved tie that could still give it an award."""
         return bool(self.place and self.place.tied and self.place.provisional)
 
     @property
     def has_points(self) -> bool:
-        """Tell whether the unit has a self-score, or the cluster's points in its place."""
+        """Return whether the unit has a self-score, or points that the cluster entered instead."""
         return self.own is not None or self.out_of is not None
 
 
 class Standings(Answer):
-    """The units of a cluster in a season, the first first.
+    """The ranking of a cluster's units in a season, best first.
 
-    `regulation` is the one in force on the day asked for, else at the season's end; so are the
-    names. `scale` says by which clause a total was cut, where one was, and by what units are ranked
-    then. `places` says who gets each award, where awards go by place or number. `compared` says
-    that units are compared in per cent, where they are.
+    `regulation` and the names are those in force on the requested date, else at the season's end.
+    `scale` is set if a total was capped: it gives the clause, and how units are then ranked.
+    `places` shows who gets each award that depends on rank or quota. `compared` is a note, set if
+    units are compared by percentage.
     """
 
     season: str
@@ -103,13 +106,20 @@ class Standings(Answer):
 def standings(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Standings:
-    """Return a cluster's standings. Unknown: there was no such season or cluster by then."""
+    """Return the ranking of a cluster's units in a season.
+
+    Raises `Unknown` if the season or cluster did not exist at the requested point in time.
+    """
     cut, at = ledger.cut(as_of, valid_on)
     return standings_in(ledger, ledger.reckoning(cut), at, season, cluster)
 
 
 def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster: str) -> Standings:
-    """Return the same from a reckoning, which may suppose events after `at`."""
+    """Return the ranking of a cluster's units, computed from the journal view `read`.
+
+    `read` may include hypothetical events after `at`. Raises `Unknown` if there is no such season
+    or cluster.
+    """
     streams = [Season.stream_id(season), Cluster.stream_id(cluster), Guidance.stream_id(season)]
     histories, valid_on = read.histories(streams, undated=True), read.valid_on
     year = Season.folded(streams[0], histories[streams[0]])
@@ -120,7 +130,7 @@ def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster
         raise Unknown(f"không có cụm, khối {cluster}")
     members, day = places(state, year, valid_on), year.within(valid_on or date.max)
     rules, placing = read.regulations.of(year, day), None
-    # Only a regulation or a quota paper gives places; without either, no verdict is worked out.
+    # Award slots come only from a regulation or a quota document; otherwise skip the verdicts.
     if depends_on_cluster(rules) or histories[streams[2]]:
         result = cluster_result(read, season, cluster, rules)
         placing = result.as_asked.placing if result.is_placed else None
@@ -152,7 +162,11 @@ def ranked(
     placing: Placing | None = None,
     grants: Mapping[str, tuple[str, ...]] | None = None,
 ) -> tuple[Standing, ...]:
-    """Return members in order, as a regulation ranks them, with what a placing gives them."""
+    """Rank a cluster's members under a regulation, and return one row for each, best first.
+
+    `placing`, the allocation of award slots, adds each unit's slot and grade and orders tied units.
+    Units that left the cluster come last.
+    """
     staying = {unit: scores.get(unit, NO_SCORE) for unit, left_on in members if left_on is None}
     figures, in_per_cent = comparable({u: (s.ranks_by(rules), s.scale) for u, s in staying.items()})
     place = places_of_units(placing, rules) if placing else {}
@@ -181,7 +195,7 @@ def ranked(
 
 
 def in_order(placing: Placing) -> list[str]:
-    """Return the ranked units, the first first; of equal ones, first who won a tie for a place."""
+    """Return the ranked units' codes, best first; tie-break winners lead among equal ranks."""
     ahead = [
         unit
         for places in placing.awards.values()
@@ -191,12 +205,12 @@ def in_order(placing: Placing) -> list[str]:
 
 
 def grants_of(awards: Iterable[Award]) -> dict[str, tuple[str, ...]]:
-    """Return by unit what stands granted."""
+    """Return, by unit, the codes of the awards that were granted and not cancelled."""
     return {one.code(2): (*filter(one.granted, one.decisions),) for one in awards if one.decisions}
 
 
 def member_names(read: Reckoning, members: Sequence[MemberPlace], day: date) -> dict[str, str]:
-    """Return what some units are called on a day, even if they were registered after it."""
+    """Return the members' names on `day`, by unit code, even for units registered later."""
     histories = read.histories([Unit.stream_id(unit) for unit, _ in members], undated=True)
     units = (Unit.folded(stream, events) for stream, events in histories.items() if events)
     return {unit.code(1): unit.names.on(day) for unit in units}

@@ -1,1 +1,1 @@
-"""Queries on what would follow from other events."""
+"""What-if queries: the results that hypothetical events would produce."""

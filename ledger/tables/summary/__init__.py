@@ -1,1 +1,1 @@
-"""Read a summary (bảng tổng hợp): one row a unit, with its figures."""
+"""Read a summary spreadsheet (bảng tổng hợp), which has one row of points for each unit."""

@@ -1,1 +1,1 @@
-"""What the feeds hold. `ledger.questions.reporting.feeds` reads them."""
+"""The columns and SQL of each feed. `ledger.questions.reporting.feeds` runs the queries."""

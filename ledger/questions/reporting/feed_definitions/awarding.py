@@ -1,4 +1,4 @@
-"""The feeds of awards: `eligibility` for the verdicts, `awards` for the procedure."""
+"""The award feeds: `eligibility` (who qualifies for what) and `awards` (each award's progress)."""
 
 # ruff: noqa: S608 — our own text
 
@@ -52,7 +52,7 @@ from ledger.rulebook.placing import open_awards
 from ledger.rulebook.regulation import DEFAULT, Grantor, PartyLevel, Regulation, regulation
 
 _ON_UNITS = ("scorecard", "conduct", "matter", "party-rating", "grade")
-"""The kinds of streams from which a unit gets its first rows in the eligibility feed."""
+"""The stream types whose events give a unit its first rows in the eligibility feed."""
 _GROUNDS = {
     "SCORE": "điểm", "PARTY_RATING": "xếp loại tổ chức đảng", "LIMITATION": "hạn chế",
     "PUBLIC_INDIGNATION": "vụ việc gây bức xúc", "INSPECTION": "thanh tra, kiểm tra",
@@ -66,10 +66,11 @@ _NOT_WAITING = {"PREPARED", "REPLACED", "GRANTED", "REFUSED", "CANCELLED"}
 
 
 def _further_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]]:
-    """Yield seasons with the awards that their units had rows for under another regulation.
+    """Yield the (season, award code) pairs that need feed rows beyond the regulation's own awards.
 
-    An adoption ends that, and so does declaring one an error. An award that cannot be requested
-    is among them once a quota paper has numbered it: it has rows for as long as that holds.
+    There are two cases. Units had rows for the award under an earlier regulation, until another was
+    adopted or the adoption was voided. Or the award cannot normally be requested, but a guidance
+    document gave it a quota; it has rows for as long as the quota holds.
     """
     journal = ledger.journal
     histories = journal.below(Season.stream_prefix(), Guidance.stream_prefix(), until=cut)
@@ -90,11 +91,12 @@ def _further_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]
 
 
 def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
-    """Return what the selects need to know of the regulations, as their parameters.
+    """Return the SQL parameters that describe the regulations to the feeds' queries.
 
-    `capped` are those that rank by totals as cut to the scale. `rules` and `requests` pair each
-    regulation with each award that can be requested under it, `seasons` and `former` each season
-    with the awards that an adoption took from it or a quota paper gave it.
+    `capped` lists the regulations that rank by totals capped to the scale. The parallel arrays
+    `rules` and `requests` pair each regulation with each award that can be requested under it.
+    `seasons` and `former` pair each season with the awards that it lost through a change of
+    regulation or gained through a quota.
     """
     offered = ledger.regulations.offered()
     former = list(_further_awards(ledger, cut))
@@ -111,7 +113,10 @@ def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
 def _add_verdicts(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
-    """Add the verdicts; a unit without any effective event has none."""
+    """Compute the eligibility verdict of each row's unit and award, and add it to the row.
+
+    A unit with no events in effect has no verdict: its `headline` is None, which marks a deletion.
+    """
     units: dict[str, set[str]] = {}
     for row in rows:
         units.setdefault(row["season"], set()).add(row["unit"])
@@ -145,6 +150,7 @@ def _add_verdicts(
 
 
 def _grounds(verdict: CaseVerdict, effects: Container[str]) -> str | None:
+    """Join the codes of a verdict's reasons that have one of `effects`; None if there are none."""
     return "; ".join(sorted({f.ground for f in verdict.findings if f.effect in effects})) or None
 
 
@@ -155,6 +161,7 @@ def _ground_names(_: Regulation, codes: str) -> str:
 def _add_progress(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
+    """Add computed columns to rows of the awards feed: rule violations, dropped, still waiting."""
     read = reckoning_on(ledger, connection, among)
     for row in rows:
         rules = ledger.regulations.by_id(row["rules"])
@@ -191,7 +198,10 @@ _CITING = " union all ".join(
         ("reprimand", "''", "''"),
     )
 )
-"""Once a document was recalled, these events may cite it, or end that."""
+"""SQL for the events that may start or stop citing a recalled document.
+
+It selects only events after the first entry in the register of documents.
+"""
 _MARKED = f"""marked as materialized (
     select season, unit, max(position) as moved from (
       select season, unit, position from {{at}}ground_mark
@@ -204,7 +214,10 @@ _MARKED = f"""marked as materialized (
       union all {_CITING}
     ) x group by 1, 2
   )"""
-"""When the conflicts of a unit may last have changed; an empty season or unit stands for all."""
+"""SQL for the last position at which a unit's `conflicts` column may have changed.
+
+An empty season or unit means all seasons or units.
+"""
 
 ELIGIBILITY = declare(
     "Điều kiện khen thưởng",
@@ -259,7 +272,7 @@ ELIGIBILITY = declare(
     FeedColumn("conflicts_says", "text", "Những căn cứ đó, và cách xử lý", personal=True),
     DELETED,
     present="headline",
-    # Awards of a regulation that the season had before stay as deleted rows.
+    # Awards of the season's earlier regulations remain as deleted rows.
     select=f"""{sql.PLACED}, {_MARKED}
       select x.season, x.unit, r.requested,
         greatest(x.moved, n.position, p.moved, own.moved, always.moved, shared.moved,
@@ -357,8 +370,9 @@ AWARDS = declare(
     ),
     DELETED,
     present="status",
-    # Faults and dropped nominations depend on the rivals, and a ballot's on other head counts.
-    # Their words name a void ground, even one that counted no more.
+    # Faults and dropped nominations depend on competing units, and a ballot's faults on head
+    # counts recorded elsewhere.
+    # Their messages name a voided prerequisite, even one that had already stopped counting.
     select=f"""{sql.PLACED}, rivals as materialized (
         select season, cluster, max(s.position) as moved
         from {{at}}score s join placed p using (season, unit) group by 1, 2

@@ -1,8 +1,8 @@
-"""The feed `changes`: every change of a line of a scorecard.
+"""The feed `changes`: one row for each change to the points of a criterion on a scorecard.
 
-The list of events says which lines an event set; what it set them to is read from the journal. A
-first self-score changes nothing and has no rows. A declaration of error moves all rows of its card,
-because it can take a change away, bring one back, or put one into another layer.
+The read model of events gives the criteria that an event set; the points are read from the journal.
+A first self-score changes nothing and has no rows. An error declaration re-emits all rows of its
+scorecard, because it can remove a change, restore one, or move one to another layer.
 """
 
 # ruff: noqa: S608 — our own text
@@ -75,7 +75,7 @@ _BY_HISTORY = {ReprimandApplied.topic, ReprimandReversed.topic}
 _EARLY = f"""
   select originator_id from ledger.events where originator_id = any(%s)
     and topic = '{CouncilScoreDetermined.topic}' and position('"early":true' in state) > 0"""
-"""Those of some cards on which an early decision may hide later changes."""
+"""SQL for those given scorecards on which an early council decision may hide later changes."""
 _STORED = f"""
   select {COLUMNS} from ledger.events where notification_id = any(%s)
   union all select e.* from unnest(%s::text[], %s::int8[]) w (stream, first), lateral (
@@ -85,22 +85,32 @@ _STORED = f"""
       where originator_id = w.stream and topic = '{_SUBMITTED}' and notification_id < w.first
     ), 0) offset 0
   ) e order by notification_id"""
-"""Single events, and cards from the last self-score before a position; it begins a card anew."""
+"""SQL that loads single events, and scorecard histories from a given position onwards.
+
+Each history starts at the last self-score before that position, which resets the scorecard.
+"""
 _TOPICS = ", ".join(f"'{topic}'" for topic in SETTING_TOPICS)
 _CARD = "'scorecard/' || p.season || '/' || p.unit"
 
 Change = tuple[AnyRecorded, LineMovement, Decimal]
-"""An event, a line as its author recorded it, and the remainder beside that."""
+"""An event, one criterion's change as its author recorded it, and the remainder.
+
+The remainder is the gap between the points that the author started from and those that the valid
+earlier events add up to.
+"""
 Shares = dict[tuple[str, str], Decimal]
-"""The parts of a change by the batch and code of a reprimand; below zero for a cut."""
+"""A change split by reprimand, keyed by (batch, document code). Deductions are negative."""
 
 
 def _changes(history: Sequence[AnyRecorded]) -> Iterator[Change]:
-    """Yield the postings by event and line; a self-score sent again changes lines that differ."""
+    """Yield the changes of points in a scorecard's history, one for each event and criterion.
+
+    A resubmitted self-score yields only the criteria whose points differ from the previous one.
+    """
     own: dict[str, Decimal] = {}
     decided = set[str]()
     postings = [*statement(history)]
-    # A change keeps its row when the self-score with its line is void.
+    # A change keeps its row even if the self-score that introduced its criterion was voided.
     posted = {(row.event.position, row.criterion) for row in postings}
     if len(valid := standing(history)) < len(history):
         for r, set_ in movements(history[0].stream, valid):
@@ -124,7 +134,10 @@ def _changes(history: Sequence[AnyRecorded]) -> Iterator[Change]:
 def _add_changes(
     ledger: Ledger, connection: Connection[Any], rows: list[Selected], among: Stood
 ) -> None:
-    """Add what the events say. Of a card's history, only what its rows depend on is read."""
+    """Add the points, author and documents from the journal to rows of the `changes` feed.
+
+    Only the part of a scorecard's history that its rows depend on is read.
+    """
     reprimanded = {r["stream"] for r in rows if r["reprimanded"] or r["topic"] in _BY_HISTORY}
     whole = reprimanded | {row["stream"] for row in rows if row["corrected"]}
     others = [*{row["stream"] for row in rows} - whole]
@@ -171,7 +184,7 @@ def _add_changes(
 
 
 def _shares(read: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[int, str], Shares]:
-    """Return by event and line what the accounts of reprimands say was taken or given back."""
+    """Return each reprimand's deduction or refund on a scorecard, by (position, criterion)."""
     card = Scorecard.folded(history[0].stream, history)
     season, shares = card.code(1), defaultdict[tuple[int, str], Shares](dict)
     papers = _reprimands(read, season).get(card.code(2), [])
@@ -187,7 +200,7 @@ def _shares(read: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[int, 
 
 @reckoned
 def _reprimands(read: Reckoning, season: str) -> dict[str, list[Listed]]:
-    """Return by unit the documents that name it, in all seasons of a season's council."""
+    """Return the reprimand documents by unit, from all seasons of this season's council."""
     seasons, every = read.states(Season), read.below(ReprimandBatch.stream_prefix())
     here = {code: s for code, s in seasons.items() if s.council == seasons[season].council}
     return listed(
@@ -196,7 +209,11 @@ def _reprimands(read: Reckoning, season: str) -> dict[str, list[Listed]]:
 
 
 def _name_reprimands(row: Selected, shares: Shares) -> None:
-    """Give a row the reprimand that its event names, unless it only moved the points of others."""
+    """Fill a row's reprimand columns from `shares`, each reprimand's part of the change.
+
+    The main reprimand is the one that the event cites, unless only other reprimands have a share.
+    The rest go in `other_reprimands`.
+    """
     place = row["reprimand_batch"], row["reprimand_code"]
     if shares and place not in shares:
         row["reprimand_batch"], row["reprimand_code"] = place = next(iter(shares))
@@ -206,7 +223,7 @@ def _name_reprimands(row: Selected, shares: Shares) -> None:
 
 
 def name_author(row: Selected) -> None:
-    """Add the author's name to a row that has those of the typist and of whom it typed for."""
+    """Set a row's `author_name` to the recording organisation's, or the one it recorded for."""
     name = row["body_name" if row["author"] == row["body"] else "on_behalf_of_name"]
     row["author_name"] = row["author"] and name
 
@@ -214,9 +231,10 @@ def name_author(row: Selected) -> None:
 def event_columns(
     ledger: Ledger, recorded: AnyRecorded, typed: AnyRecorded, unit: str = ""
 ) -> Selected:
-    """Return what all rows of an event share; `typed` is its last version that is no mere copy.
+    """Return the column values shared by all feed rows of one event, such as author and clause.
 
-    Of a batch of reprimands, only the documents that name `unit` are cited.
+    `typed` is the event's latest version that a person entered, as opposed to a replayed copy. For
+    a batch of reprimands, only the documents that name `unit` are listed.
     """
     facts = vars(recorded.facts)
     papers = [facts["document"]] if facts.get("document") else facts.get("documents") or ()
@@ -307,9 +325,10 @@ CHANGES = declare(
         "chấm phẩy",
     ),
     present="to_points",
-    # Events since `begun` are found by position; earlier ones only for cards or bodies that moved.
-    # A paper of the season may come in a batch of another; a corrected batch may have had one.
-    # A new self-score begins the papers' accounts anew.
+    # Events since `begun` are found by position; earlier ones are read only for scorecards or
+    # organisations that changed.
+    # A season's reprimand may be in another season's batch, or in a batch corrected since.
+    # A new self-score resets the points deducted for each reprimand.
     select=f"""{sql.CARDS}, {sql.OBJECTED}, papers as materialized (
         select p.season, p.unit, greatest(max(r.position), (
           select max(notification_id) from ledger.events

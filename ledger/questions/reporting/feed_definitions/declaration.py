@@ -1,4 +1,8 @@
-"""What a feed declares. OpenAPI, the docs, typed files and schema `reports` are made from it."""
+"""Types and helpers for defining a feed's columns and query in one place.
+
+OpenAPI, the documentation, typed export files and the SQL schema `reports` are all generated from
+these definitions.
+"""
 
 from collections.abc import Callable, Mapping
 from typing import Any, Literal, NamedTuple, get_args
@@ -13,7 +17,7 @@ from ledger.rulebook.regulation import Regulation
 
 Row = tuple[Any, ...]
 Selected = dict[str, Any]
-"""A row as a select gives it. Besides declared columns it has `rules`, the regulation's id."""
+"""A raw row of a feed's query. Besides declared columns it has `rules`, the regulation's id."""
 Fill = Callable[[Ledger, Connection[Any], list[Selected], Stood], None]
 Naming = Callable[[Regulation, str], str]
 ColumnType = Literal["text", "integer", "decimal", "date", "boolean"]
@@ -31,40 +35,44 @@ class FeedColumn(NamedTuple):
     personal: bool = False
     """Whether it holds free text or a person, which may have to be erased."""
     names: tuple[str, Naming | None] | None = None
-    """For the name of a code: the column of the code, and what a regulation calls it, if that
-    differs from the name in `codes`."""
+    """Set on a column that holds the display name of a code in another column.
+
+    It has that column's name, and a function that looks the code up in a regulation (None: use that
+    column's `codes`).
+    """
     codes: Mapping[str, str] = {}
-    """All codes that it can hold, each with its name or "". Empty if offices choose the codes."""
+    """All possible codes, each with its display name or "". Empty if offices choose the codes."""
     several: bool = False
     """Whether it holds several codes, separated by "; "."""
 
     @property
     def description(self) -> str:
-        """Return the meaning, and then the codes with their names."""
+        """Return the column's documentation: its meaning, then its codes with their names."""
         codes = (f"{code}: {name}" if name else code for code, name in self.codes.items())
         return f"{self.meaning}. {'; '.join(codes)}." if self.codes else self.meaning
 
 
 class Feed(NamedTuple):
-    """A feed: what it selects, its columns in order, how many of the first are its key.
+    """A feed's definition: its SQL query and its columns, of which the first `key` form the key.
 
-    The select reads `{at}score` and the like, wherever the rows of the read models are. It
-    applies the filters itself (see `surroundings`), and may leave out rows before `%(begun)s`.
+    The query prefixes table names with `{at}`, as in `{at}score`, so that it can read live or past
+    read models. It applies the filters itself (see `surroundings`), and may leave out rows before
+    the position `%(begun)s`.
     """
 
     select: str
     columns: tuple[str, ...]
     key: int
     fill: Fill | None = None
-    """Adds to rows the columns that the select does not give."""
+    """Adds to the rows, in place, the columns that the query does not return."""
     declared: tuple[FeedColumn, ...] = ()
     title: str = ""
     meaning: str = ""
     """What one row is, in Vietnamese."""
     present: str = ""
-    """The column that is empty in deleted rows, and in no others."""
+    """The column that is null in deleted rows, and only in those."""
     across_seasons: tuple[str, ...] = ()
-    """The kinds of streams whose events in one season can move a row of another."""
+    """The stream types whose events in one season can change a row of another season."""
 
     def position(self, row: Row) -> int:
         """Return the position of the event that last changed a row."""
@@ -72,12 +80,12 @@ class Feed(NamedTuple):
         return at
 
     def is_deleted(self, row: Mapping[str, object]) -> bool:
-        """Tell whether a row only says that nothing stands under its key any more."""
+        """Return whether a row is a tombstone, which marks its key as deleted."""
         return row[self.present] is None
 
     @property
     def namings(self) -> list[tuple[str, str, Naming]]:
-        """Return each column of names, with the column of its codes and how these are named."""
+        """Return (name column, code column, lookup function) for each column of display names."""
         codes = {column.name: column.codes for column in self.declared}
 
         def fixed(of: str) -> Naming:
@@ -88,12 +96,12 @@ class Feed(NamedTuple):
 
     @property
     def tables(self) -> set[str]:
-        """Return the names of the tables it reads."""
+        """Return the names of the read-model tables that the feed's query reads."""
         return set(re.findall(r"\{at\}(\w+)", self.select))
 
     @property
     def streams(self) -> set[str]:
-        """Return the kinds of streams that its query names, to read them from the journal."""
+        """Return the stream types that the feed's query reads directly from the journal."""
         return set(re.findall(r"'([\w-]+)/", self.select))
 
 
@@ -105,21 +113,26 @@ def declare(
     select: str = "",
     fill: Fill | None = None,
 ) -> Feed:
-    """Return a feed with these columns, of which those of the key come first."""
+    """Build a feed's definition. List the key columns first.
+
+    `present` names the column that is null only in deleted rows. `fill` adds the columns that the
+    SQL query `select` does not return.
+    """
     names = tuple(column.name for column in columns)
     key = sum(column.key for column in columns)
     return Feed(select, names, key, fill, columns, title, meaning, present)
 
 
 def key(name: str, meaning: str) -> FeedColumn:
-    """Return a column of the key."""
+    """Define a text column that is part of the feed's key."""
     return FeedColumn(name, "text", meaning, key=True)
 
 
 def text(name: str, meaning: str, codes: object = None, *, several: bool = False) -> FeedColumn:
-    """Return a column of codes or of official names.
+    """Define a text column for codes or official names.
 
-    `codes` is a `Literal`, an enumeration, the names by code, or a tuple of codes without names.
+    `codes` lists the possible values: a `Literal`, an enumeration, a mapping of codes to names, or
+    a tuple of codes without names. With `several`, one cell can hold several codes.
     """
     if isinstance(codes, tuple):
         codes = dict.fromkeys(codes, "")
@@ -129,22 +142,22 @@ def text(name: str, meaning: str, codes: object = None, *, several: bool = False
 
 
 def points(name: str, meaning: str) -> FeedColumn:
-    """Return a column of points."""
+    """Define a decimal column that holds points."""
     return FeedColumn(name, "decimal", meaning, "điểm")
 
 
 def number(name: str, meaning: str, unit: str | None = None) -> FeedColumn:
-    """Return a column of whole numbers."""
+    """Define an integer column; `unit` is its unit of measurement."""
     return FeedColumn(name, "integer", meaning, unit)
 
 
 def day(name: str, meaning: str) -> FeedColumn:
-    """Return a column of days."""
+    """Define a date column."""
     return FeedColumn(name, "date", meaning)
 
 
 def flag(name: str, meaning: str) -> FeedColumn:
-    """Return a column of yes or no."""
+    """Define a boolean column."""
     return FeedColumn(name, "boolean", meaning)
 
 

@@ -42,7 +42,7 @@ WHOLE = (
     "case s.whole_layer when 'SELF' then s.self when 'REVIEW' then s.review"
     " when 'AGREED' then s.agreed else s.council end"
 )
-"""The total of the last layer that lacks no figure, by which units are ranked."""
+"""SQL for the total by which units are ranked: that of the last layer with no missing points."""
 
 
 _STANDS = "coalesce(l.council, l.agreed, l.review, l.self)"
@@ -132,7 +132,7 @@ _BEFORE = """
       and o.ends_on < n.starts_on
     order by o.ends_on desc, o.season desc limit 1
   ) o on true"""
-"""The season before each. A season stops being that only by an error, or for a later one."""
+"""SQL for each season's previous season, which only an error or a later season can displace."""
 
 
 def _grade(rules: Regulation, code: str) -> str:

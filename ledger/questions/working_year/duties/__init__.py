@@ -1,4 +1,4 @@
-"""Duties (nghĩa vụ) of a working year: what is due from whom by when, and how it was met."""
+"""Duties (nghĩa vụ) of a working year: who must do what by when, and how each duty was met."""
 
 from ledger.questions.working_year.duties.duty import VIET_STATE, Duty
 from ledger.questions.working_year.duties.working_year import (

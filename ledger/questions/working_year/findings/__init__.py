@@ -1,4 +1,4 @@
-"""Findings (phát hiện): what was not done as the guidance asks, since when, and if it is mended."""
+"""Findings (phát hiện): breaches of the guidance, when each began, and whether it was resolved."""
 
 from ledger.questions.working_year.findings.finding import Finding
 from ledger.questions.working_year.findings.year import READING, findings
