@@ -123,7 +123,7 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
     bindings: Bindings[Held] = field(default_factory=Bindings)
 
     def held(self, on: date) -> tuple[Held, ...]:
-        """Return the person's (organisation, role) pairs on a date, earliest granted first."""
+        """Return the person's (organisation, role) pairs on a date, in the order of recording."""
         return self.bindings.on(on)
 
     def holds(self, body: str, role: Role, on: date) -> bool:

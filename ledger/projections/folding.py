@@ -102,7 +102,7 @@ class Spans:
         return self
 
     def __exit__(self, *_: object) -> None:
-        """Close the pipe."""
+        """Close the pipe that holds this work queue's unclaimed stream ranges."""
         os.close(self._waiting)
 
 

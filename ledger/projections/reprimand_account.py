@@ -402,9 +402,10 @@ class _Line:
     def _doubt(
         self, event: AnyRecorded, costs: Mapping[ScoreGround, LineCost], points: Decimal
     ) -> None:
-        """Lower each document's minimum cost, because an increase of `points` may have refunded it.
+        """Note that an increase of `points` on this criterion may have refunded these reprimands.
 
-        The increase offsets each document's latest deductions first.
+        This lowers the lower bound of what each reprimand still costs. The increase offsets each
+        one's latest deductions first.
         """
         for ground, cost in costs.items() if points else ():
             cost.least, left = max(cost.least - points, NOTHING), points

@@ -32,7 +32,7 @@ class Difference:
     """The read-model changes that a command causes: rows to upsert and keys to delete, by table."""
 
     def __init__(self) -> None:
-        """Start without changes."""
+        """Start an empty set of read-model changes: no rows to upsert, and no keys to delete."""
         self.changed: dict[Table, list[tuple[Any, ...]]] = defaultdict(list)
         self.gone: dict[Table, list[Key]] = defaultdict(list)
 

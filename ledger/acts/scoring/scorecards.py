@@ -111,10 +111,10 @@ def enter(
 ) -> Receipt:
     """Enter the first points for a unit that has no self-score, and open the review.
 
-    If the regulation has self-scoring, the self-score must already be recorded as missing. If the
-    source document has only a total, send it as a single line with the criterion `TONG-DIEM`.
-    Points for a criterion that another organisation scores are only a proposal: they do not count
-    until that organisation has scored it.
+    If the regulation has self-scoring, the self-score must already be recorded as missing. Only
+    then may a source document that has just a total be sent as a single line, with the criterion
+    `TONG-DIEM`. Points for a criterion that another organisation scores are only a proposal: they
+    do not count until that organisation has scored it.
     """
     return _first_points(desk, season, unit, lines, (), document, scorer_of(desk.mandate.by))
 

@@ -541,7 +541,7 @@ def decision_flaws(
     """Return the procedural flaws of a council decision, such as a missing ballot.
 
     `notified` lists the units and organisations that know of the decision. A missed quorum at the
-    decision's own meeting is not reported here: it is recorded only with that meeting.
+    decision's own meeting is not reported here: it is recorded with that meeting.
     """
     count = decision.ballot
     found: list[tuple[Flaw, bool]] = [
