@@ -441,7 +441,7 @@ def reserve(
     meeting: MeetingCode | None = None,
     reason: ReasonText | None = None,
 ) -> Receipt:
-    """Record that the author's unit maintains its dissenting opinion on a dispute (bảo lưu)."""
+    """Record that the author's unit maintains its dissenting opinion on a dispute."""
     at = meeting_named(desk, season, meeting)
     known = desk.ledger.state(Dispute, season, dispute)
     receipt = desk.on(Dispute, season, dispute).decide(

@@ -210,7 +210,7 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
     offer=Offering(needs=(SELF_SCORING,)),
 )
 def send_back(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
-    """Return a submitted self-score to the unit for resubmission, before the review opens."""
+    """Send the card back to the unit for a new self-score, before the review opens."""
     return desk.on(Scorecard, season, unit).decide(
         lambda card: card.send_back(reason=reason, no_head=_no_head(desk))
     )
