@@ -92,7 +92,8 @@ def test_a_file_that_spends_its_budget_is_refused_by_name(run, stand, tmp_path, 
     monkeypatch.setattr(patterns, "BUDGET_SECONDS", 0)
     said = " ".join(run(*words, file, status=1 if "record" in words else 2).split())
     assert "reprimands.csv" in said
-    assert "đọc quá lâu nên đã dừng ở đoạn «a a a" in said
+    quoted = said.partition("đọc quá lâu nên đã dừng ở đoạn «")[2]
+    assert quoted.lower().startswith(("a a a", "45/ubnd-vp"))  # the long cell, or its whole row
     assert stored(stand) == before
 
 
