@@ -209,7 +209,8 @@ class SignedEntries:
             links[stream] = ChainEnd(new[-1][1] if key is None else bytes(key), leaf)
         signs = self._expect_known(found[0][-1], rows)
         written = {row.stream for row in rows}  # an act may have decided on no event
-        return Made(self.chained(links, rows, signs), [one for one in new if one[0] in written])
+        new_keys = [(stream, key) for stream, key in new if stream in written]
+        return Made(self.chained(links, rows, signs), new_keys)
 
     def older(self, pages: Iterable[Sequence[Stored]]) -> Iterator[Made]:
         """Yield the entries of all events from the first on, in pages."""

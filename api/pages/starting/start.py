@@ -192,7 +192,11 @@ def start(request: Request, ledger: Asked) -> Response:
         ),
         waiting=waiting,
         disagreements=unless_damaged(
-            lambda: [(*card, one) for card in cards for one in own_disagreements(ledger, *card)]
+            lambda: [
+                (season, unit, disagreement)
+                for season, unit in cards
+                for disagreement in own_disagreements(ledger, season, unit)
+            ]
         ),
         is_incomplete=bool(damages) or any(place.is_damaged for place in everywhere),
     )

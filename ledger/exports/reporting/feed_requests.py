@@ -141,18 +141,20 @@ def _snapshot(ledger: Ledger, asked: FeedRequest) -> list[FeedRow]:
         return [*rows_of(ledger, asked.as_of, asked.valid_on, asked.season, asked.cluster)]
     except Damaged as damage:
         ledger.checked.raise_unless_lost(damage)
-    seasons = directory(ledger).seasons
-    parts = [asked._replace(season=one.season) for one in seasons if asked.season is None] + [
-        asked._replace(cluster=cluster.cluster)
-        for one in seasons
-        if one.season == asked.season and asked.cluster is None
-        for cluster in one.clusters
-    ]
     rows: dict[tuple[object, ...], FeedRow] = {}  # a row may concern two clusters
-    for part in parts:
+    for part in _narrower_requests(ledger, asked):
         with suppress(Unknown):
             rows |= {(*row.values(),): row for row in _snapshot(ledger, part)}
     return [*rows.values()]
+
+
+def _narrower_requests(ledger: Ledger, asked: FeedRequest) -> Iterator[FeedRequest]:
+    """Split a request by season, or a season's request by cluster; a cluster's has no parts."""
+    for season in directory(ledger).seasons:
+        if asked.season is None:
+            yield asked._replace(season=season.season)
+        elif asked.season == season.season and asked.cluster is None:
+            yield from (asked._replace(cluster=cluster.cluster) for cluster in season.clusters)
 
 
 def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | None:
