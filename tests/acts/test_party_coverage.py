@@ -149,3 +149,15 @@ def test_a_unit_that_changed_organisations_is_rated_by_the_one_of_the_cut_off(of
         document=PAPER,
     )  # fmt: skip
     assert answer.field == "covers"
+
+
+def test_the_refusal_of_a_certificate_names_an_organisation_whose_registration_is_void(office):
+    rated(office, f"DB-{A}", level="GOOD")
+    rated(office, f"DB-{B}")
+    registered = office.stand.journal.history(f"party-organisation/DB-{A}")[0]
+    office.put("event.declare-error", PARTY, reason="nhập nhầm", position=registered.position)
+    answer = office.refused(
+        Refused, "party-rating.certify-coverage", PARTY, season="2024", organisation=f"DB-{B}",
+        units=[A], certified_by="Quận ủy", document=CERTIFICATE,
+    )  # fmt: skip
+    assert f"đơn vị {A} thuộc DB-{A}, đã xếp loại" in answer.says

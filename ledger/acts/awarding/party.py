@@ -491,7 +491,7 @@ def _rated_otherwise(
         if home := covered_elsewhere(known, organisation, unit, as_of, as_of):
             its = desk.ledger.state(PartyRating, season, home).rating
             if its and unit in its.covers and its.level != level:
-                found[unit] = known[home].name, its.level
+                found[unit] = known[home].name or home, its.level
     return found
 
 
