@@ -162,7 +162,7 @@ class SuccessorBegun(
     rests_on = ()
 
     before: Annotated[Text, Called("Nhật ký cũ")]
-    position: Annotated[Position, Called("Sự kiện"), Link("tuyên bố sự kiện số {} ghi nhầm")]
+    position: Annotated[Position, Called("Sự kiện"), Link("nối tiếp nhật ký cũ từ sự kiện số {}")]
     root: Root
     origin: Origin
     log: Annotated[Text, Called("Khóa công khai của nhật ký")]

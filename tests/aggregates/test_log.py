@@ -2,8 +2,9 @@
 
 import pytest
 
-from ledger.aggregates.log import STREAM, AppKeyReplaced, Behind, Log, Seen
+from ledger.aggregates.log import STREAM, AppKeyReplaced, Behind, Log, Seen, SuccessorBegun
 from ledger.kernel.events import EnteredInError
+from ledger.kernel.fields import Link, marks_of
 from ledger.kernel.values import DocumentRef
 from ledger.proofs.signing.keys import AppKey, SigningKey
 from tests.given import given
@@ -20,6 +21,11 @@ def replace(new, signing, **grounds):
 
 def succeed(behind):
     return lambda log: log.succeed(behind, origin="so.vi-du/tiep.9.00", log="khóa", **GROUNDS)
+
+
+def test_a_successor_log_does_not_call_the_last_shared_event_an_error():
+    (link,) = marks_of(SuccessorBegun.model_fields["position"], Link)
+    assert link.why.format(9) == "nối tiếp nhật ký cũ từ sự kiện số 9"
 
 
 def test_the_key_in_use_announces_the_next():
