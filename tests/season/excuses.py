@@ -14,6 +14,13 @@ class Excuse(Enum):
     ROSTER = "2: a corrected meeting gets the members that a later voiding left its cluster"
     AS_KNOWN = "2: verdicts, flags and sealed files differ from those without the corrected slip"
     NO_FORM = "2: the act taken back cannot be corrected, so no form reopens it"
+    TWIN_IRREVOCABLE = "2: the twin is dropped, as an act that it would refuse cannot be voided"
+    TWIN_UNKNOWN_EVENT = "2: the twin is dropped, as an act names an event of a mistake"
+    TWIN_NO_TRACE = "2: the twin is dropped, as it refuses an act on what a mistake left behind"
+    TWIN_OTHER_CODE = "2: the twin is dropped, as a mistake used up a party organisation's code"
+    FLAG_ONLY = "2: the twin does not get an act that only flagged an award which it never had"
+    UNNAMED = "2: an act stays unnamed that the twin refuses for a role or a code in the request"
+    NO_ORACLE = "2: the oracle stops, as a mistaken error declaration cannot be taken back"
     OTHER_REGULATION = "4: a verdict and its feed go by different regulations"
     NO_SUMMARY = "4: the summary is not drawn before its step"
     VOID_GRANT = "4: the cancellation of a void grant has no effect"
@@ -32,7 +39,7 @@ class Excuse(Enum):
     KEPT = "11: typed again later, the entry loses a finding or signal that its correction keeps"
     SUPERSEDED = "11: a superseded entry moves an outcome if typed again, and none if corrected"
     ANSWERED = "11: typed again, a nomination comes after the decision that had answered it"
-    OVERTAKEN = "15: a paper is refused for the state that another left, without its number"
+    OVERTAKEN = "15: a certificate of coverage is refused for a rating that a later paper revised"
 
     def covers(self, case: object) -> bool:
         """Return whether the case is true, and count it if so."""

@@ -137,11 +137,18 @@ def in_any_order(
         elif _is_found(ledger, season, head):
             ended["a finding names both papers"] += 1
             same_conflicts(ledger, season)
-        elif not Excuse.OVERTAKEN.covers(refusals):
+        elif not Excuse.OVERTAKEN.covers(refused and all(map(_is_overtaken, refused))):
             typed = "\n".join(map(str, order))
             alike(f"{typed}\ntyped in this order, and by their days", results, right)
     rewind(ledger, head)
     return ended
+
+
+def _is_overtaken(refusal: tuple[Put, str]) -> bool:
+    """Return whether a certificate of coverage was refused because a revision of a later day had
+    made two ratings of a unit differ. That refusal names the other rating, not its event."""
+    act, says = refusal
+    return act.name == "party-rating.certify-coverage" and "đã xếp loại «" in says
 
 
 def _by_their_days(

@@ -1,5 +1,6 @@
 """Papers out of order: the law on them can fail, and ledger and oracle judge them alike."""
 
+from dataclasses import replace
 from datetime import date, timedelta
 from itertools import permutations
 from random import Random
@@ -39,6 +40,14 @@ def test_the_law_fails_once_neither_guard_nor_finding_names_an_inversion(story, 
     monkeypatch.setattr(conflicts, "inversions", lambda _: [])
     with pytest.raises(AssertionError, match="typed in this order, and by their days"):
         in_any_order(*trial)
+
+
+def test_the_law_does_not_excuse_a_refusal_that_names_no_conflict(story):
+    story.rated("EXCELLENT", "OFFICIAL", date(2024, 12, 1))
+    papers = revision("GOOD", 10), revision("COMPLETED", 20)
+    unreasoned = [replace(act, body=act.body | {"reason": None}) for act in papers[::-1]]
+    with pytest.raises(AssertionError, match="typed in this order, and by their days"):
+        in_any_order(story.ledger, papers, [unreasoned])
 
 
 def cut(points, day):

@@ -345,7 +345,7 @@ class Walk:
             self.probe(partial(answers, mistake.by[0], page))
         events = self._take_back(made)
         if not events:  # it stays, so the twin makes it too
-            if self.season and mistake.name == DECLARE:
+            if Excuse.NO_ORACLE.covers(self.season and mistake.name == DECLARE):
                 self.history = self.season = None
             self._release()
             return
@@ -379,7 +379,7 @@ class Walk:
         # A confirmed total that had the mistake in it would stay, as an impossible stream.
         ours, theirs = ([r.facts.total for r in of if r.facts.goes_by_total] for of in (own, would))
         if left == own and is_same and ours == theirs:
-            if own or not kind:  # else it is a flag on an award that never was, and stays
+            if not Excuse.FLAG_ONLY.covers(kind and not own):
                 self.to_twin(act, events)
             return
         begun = (r.stream.rpartition("/")[2] for r in made if isinstance(r.facts, BEGINNINGS))
@@ -387,12 +387,12 @@ class Walk:
         in_passing = any(code in str(act) and code not in kept for code in begun)
         by_itself = DECLARE not in {mistake.name, act.name} and not in_passing
         by_itself &= act.name != "person.erase"  # a name stays stored after its mistake
-        if left == own and kind not in {0, 403} and by_itself:
+        if left == own and kind and not Excuse.UNNAMED.covers(kind == 403 or not by_itself):
             named = staying & {r.position for r in own}
             assert named, f"{act}\nstays without a word, but rests on {mistake}: {says}"
         if left:  # what rests on this act is named on the page of its own correction
             staying |= _staying(self.ledger, left[0].position)
-        if left and not self._take_back(left):
+        if Excuse.TWIN_IRREVOCABLE.covers(left and not self._take_back(left)):
             self.twin = None
 
     def _take_back(self, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
@@ -422,11 +422,11 @@ class Walk:
     def to_twin(self, act: Put, events: Sequence[AnyRecorded]) -> None:
         if not self.twin:
             return
-        if (moved := renumbered(act, self.in_twin)) is None:
-            self.twin = None  # it is about the mistake itself, which the twin cannot know
+        if Excuse.TWIN_UNKNOWN_EVENT.covers((moved := renumbered(act, self.in_twin)) is None):
+            self.twin = None
             return
         there, _, _, says = told(self.twin.ledger, replace(moved, version=None))
-        if not there and act.name in _ON_HISTORY:
+        if Excuse.TWIN_NO_TRACE.covers(not there and act.name in _ON_HISTORY):
             self.twin = None
             return
         if not there and Excuse.FLAG.covers(says.startswith("đã đánh dấu xem xét lại")):
@@ -437,8 +437,8 @@ class Walk:
             {r.stream for r in one if r.stream.startswith("party-organisation/")}
             for one in (events, there)
         )
-        if ours != theirs and len(ours) == len(theirs):
-            self.twin = None  # a mistake has used up the code that the ledger makes of a name
+        if Excuse.TWIN_OTHER_CODE.covers(ours != theirs and len(ours) == len(theirs)):
+            self.twin = None
 
     def pair(self, events: Sequence[AnyRecorded], there: Sequence[AnyRecorded]) -> None:
         """Note which events of the twin stand for some of the walk's own."""
