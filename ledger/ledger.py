@@ -87,6 +87,12 @@ class Ledger:
         self._expected: frozenset[str] = frozenset()
         self._read = OfThisHistory[_Read](recorder.history)
 
+    def over(self, journal: Journal) -> Self:
+        """Return a copy of this ledger that reads and records through another journal."""
+        twin = copy(self)
+        twin.journal = journal
+        return twin
+
     def expect_verified(self) -> None:
         """Raise Damaged while the ledger has failed a check that nobody has dealt with.
 

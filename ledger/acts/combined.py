@@ -13,65 +13,36 @@ what the parts before it decided, as if that were recorded already.
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from copy import copy
 from dataclasses import replace
-from datetime import datetime
 from typing import Any
 
 from pydantic import ValidationError
 
 from ledger.acts.act import ACTIONS, ENVELOPE, Desk, carry_out, scope_named
-from ledger.acts.judging import would_record
+from ledger.acts.judging import dry_run
 from ledger.acts.policy import TABLE
 from ledger.acts.standing_in import authorised
 from ledger.acts.steps import holders
-from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
+from ledger.journal.journal import Act, Decided, Journal, Mandate, Receipt
+from ledger.journal.overlay import Overlay
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Role
-from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.refusals import Conflict, Faults, Moved, Path, Refused, Stale
 
-Kept = list[Sequence[Decided]]
 
-
-class Gathering(Journal):
+class Gathering(Overlay):
     """A journal that keeps what acts decide, and shows it to the acts after them."""
 
     def __init__(self, journal: Journal) -> None:
         """Read the events of the given journal, which records everything at the end."""
-        self.__dict__.update(journal.__dict__)
-        self._journal = journal
-        self._made: list[AnyRecorded] = []
-        self._by_stream: dict[str, tuple[AnyRecorded, ...]] = {}
+        super().__init__(journal)
+        self.gathered: list[AnyRecorded] = []
         self.acts: list[Act[Any]] = []
         self.relies_on: dict[str, int] = {}
         """The versions that the acts relied on, as they were before all of them."""
 
-    def head(self) -> tuple[int, datetime]:
-        """Return the last position, counting what was decided here."""
-        position, at = self._journal.head()
-        return position + len(self._made), at
-
-    def histories(
-        self, streams: Sequence[str], until: Cut | None = None, *, whole: bool = False
-    ) -> dict[str, tuple[AnyRecorded, ...]]:
-        """Return the events of several streams, with those decided here."""
-        found = self._journal.histories(streams, until, whole=whole)
-        return {stream: (*history, *self._of(stream)) for stream, history in found.items()}
-
-    def below(self, *prefixes: str, until: Cut | None = None) -> dict[str, tuple[AnyRecorded, ...]]:
-        """Return the histories of all streams that begin with one of these."""
-        recorded = self._journal.below(*prefixes, until=until)
-        found = {s: (*h, *self._of(s)) for s, h in recorded.items()}
-        new = {e.stream for e in self._made if e.stream.startswith(prefixes)} - found.keys()
-        return {**found, **{stream: self._of(stream) for stream in sorted(new)}}
-
-    def streams(self, prefix: str, until: Cut | None = None) -> tuple[str, ...]:
-        """Return the ids of streams that begin with a prefix."""
-        new = {e.stream for e in self._made if e.stream.startswith(prefix)}
-        return tuple(sorted({*self._journal.streams(prefix, until), *new}))
-
-    def record(
+    def record(  # type: ignore[override] # as Journal has it
         self,
         acts: Sequence[Act[Any]],
         *,
@@ -84,32 +55,23 @@ class Gathering(Journal):
         if writes:
             raise NotImplementedError("a part of a combined act writes nothing beside its events")
         del content  # it belongs to the whole act
-        here = {act.stream: len(h) for act, h in zip(acts, self._before(acts), strict=True)}
-        for stream, version in {**here, **(relies_on or {})}.items():
-            self.relies_on.setdefault(stream, version - len(self._of(stream)))
-        kept: Kept = []
-        offset = len(self._made)
-        made = would_record(self, [_keeping(act, kept) for act in acts], under)
+        run = dry_run(self, acts, under)
+        read = {stream: len(history) for stream, history in run.histories.items()}
+        for stream, version in {**read, **(relies_on or {})}.items():
+            self.relies_on.setdefault(stream, version - len(self.appended.get(stream, ())))
         self.acts += [
             replace(
-                _decided(act, decided, offset),
+                _decided(act, decided, len(self.gathered)),
                 on_behalf_of=mandate.on_behalf_of,
                 represented=mandate.represented,
             )
-            for act, decided in zip(acts, kept, strict=True)
+            for act, decided in zip(acts, run.decided, strict=True)
             for mandate in [act.under(under)]
         ]
-        self._made += made
-        for event in made:
-            self._by_stream[event.stream] = (*self._of(event.stream), event)
-        return Receipt(tuple(made))
-
-    def _before(self, acts: Sequence[Act[Any]]) -> list[tuple[AnyRecorded, ...]]:
-        histories = self.histories([act.stream for act in acts])
-        return [histories[act.stream] for act in acts]
-
-    def _of(self, stream: str) -> tuple[AnyRecorded, ...]:
-        return self._by_stream.get(stream, ())
+        self.gathered += run.events
+        for event in run.events:
+            self.appended[event.stream] = (*self.appended.get(event.stream, ()), event)
+        return Receipt(tuple(run.events))
 
 
 class Combined:
@@ -119,8 +81,7 @@ class Combined:
         """Take the context of the whole act."""
         self._desk = desk
         self._journal = Gathering(desk.ledger.journal)
-        self._ledger = copy(desk.ledger)
-        self._ledger.journal = self._journal
+        self._ledger = desk.ledger.over(self._journal)
 
     @contextmanager
     def part(self, *path: str | int) -> Iterator[Desk]:
@@ -187,17 +148,6 @@ class Combined:
         return self._desk.record(
             self._journal.acts, relies_on=self._journal.relies_on, gathered=True
         )
-
-
-def _keeping(act: Act[Any], kept: Kept) -> Act[Any]:
-    """Return the act with a decision that also keeps what it decided."""
-
-    def decision(state: State) -> Decided | Sequence[Decided]:
-        decided = act.decision(state)
-        kept.append(decided if isinstance(decided, Sequence) else (decided,))
-        return decided
-
-    return replace(act, decision=decision)
 
 
 def _decided(act: Act[Any], decided: Sequence[Decided], offset: int) -> Act[Any]:

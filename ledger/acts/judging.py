@@ -1,15 +1,14 @@
 """Check an act (xét thử): run its decisions without recording anything."""
 
 from collections.abc import Mapping, Sequence
-from copy import copy
-from dataclasses import replace
 from datetime import timedelta
 from hashlib import sha256
-from typing import Any
+from typing import Any, NamedTuple
 
 from ledger.journal.canonical import canonical
-from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
-from ledger.kernel.events import AnyRecorded, Event, State
+from ledger.journal.journal import Act, Decided, Journal, Mandate, Receipt
+from ledger.journal.overlay import Histories, Overlay
+from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.refusals import Faults
 from ledger.ledger import Ledger
 
@@ -18,12 +17,8 @@ class Sound(Exception):  # noqa: N818 — it is no error: nothing stands in the 
     """The checked decisions refuse nothing."""
 
 
-class Judging(Journal):
+class Judging(Overlay):
     """A journal that records nothing: it runs the decisions, and raises `Sound` if none refuses."""
-
-    def __init__(self, journal: Journal) -> None:
-        """Read the same events as the given journal."""
-        self.__dict__.update(journal.__dict__)
 
     def record(self, acts: Sequence[Act[Any]], **_: object) -> Receipt:
         """Run the decisions; Refused and Conflict contain all their errors."""
@@ -38,33 +33,14 @@ class Judging(Journal):
 class Rehearsing(Judging):
     """A journal that records nothing, and returns the events that it would have recorded."""
 
-    def __init__(self, journal: Journal, until: Cut | None = None) -> None:
-        """Read the same events as the given journal, or only those up to a point in time."""
-        super().__init__(journal)
-        self._until = until
-        self.marks: Sequence[str] = ()
-        """The marks of what the last act decided, see `mark`."""
-
-    def histories(
-        self, streams: Sequence[str], until: Cut | None = None, *, whole: bool = False
-    ) -> dict[str, tuple[AnyRecorded, ...]]:
-        """Return the events of several streams up to a point in time."""
-        return super().histories(streams, until or self._until, whole=whole)
-
-    def below(self, *prefixes: str, until: Cut | None = None) -> dict[str, tuple[AnyRecorded, ...]]:
-        """Return the histories of all streams that begin with one of these."""
-        return super().below(*prefixes, until=until or self._until)
-
-    def streams(self, prefix: str, until: Cut | None = None) -> tuple[str, ...]:
-        """Return the ids of streams that begin with a prefix."""
-        return super().streams(prefix, until or self._until)
+    marks: Sequence[str] = ()
+    """The marks of what the last act decided, see `mark`."""
 
     def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **_: object) -> Receipt:  # type: ignore[override] # as Journal has it
         """Run the decisions; return their events with the positions that they would get now."""
-        marks: list[str] = []
-        events = would_record(self, [_marking(act, under, marks) for act in acts], under)
-        self.marks = marks
-        return Receipt(tuple(events))
+        run = dry_run(self, acts, under)
+        self.marks = [mark(act, under, new) for act, new in zip(acts, run.decided, strict=True)]
+        return Receipt(tuple(run.events))
 
     def begin_entries(self, *_: object, **__: object) -> Receipt:
         """Refuse: this is not a decision on a stream, and cannot be tried without doing it."""
@@ -77,16 +53,12 @@ class NotRehearsed(Exception):  # noqa: N818 — it says what is so
 
 def judging(ledger: Ledger) -> Ledger:
     """Return the ledger with a journal that records nothing."""
-    twin = copy(ledger)
-    twin.journal = Judging(ledger.journal)
-    return twin
+    return ledger.over(Judging(ledger.journal))
 
 
 def rehearsing(ledger: Ledger) -> Ledger:
     """Return the ledger with a journal that only says what it would record."""
-    twin = copy(ledger)
-    twin.journal = Rehearsing(ledger.journal)
-    return twin
+    return ledger.over(Rehearsing(ledger.journal))
 
 
 def events_of(decided: Decided | Sequence[Decided]) -> list[Event]:
@@ -110,25 +82,28 @@ def mark(act: Act[Any], under: Mandate, decided: Decided | Sequence[Decided]) ->
     return sha256(canonical(given)).hexdigest()
 
 
-def _marking(act: Act[Any], under: Mandate, marks: list[str]) -> Act[Any]:
-    """Return the act with a decision that also adds the mark of what it decides."""
+class DryRun(NamedTuple):
+    """What each act decides, the events that this would record, and the histories before them."""
 
-    def decision(state: State) -> Decided | Sequence[Decided]:
-        decided = act.decision(state)
-        marks.append(mark(act, under, decided))
-        return decided
-
-    return replace(act, decision=decision)
+    decided: list[Sequence[Decided]]
+    events: list[AnyRecorded]
+    histories: Histories
 
 
 def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> list[AnyRecorded]:
     """Return the events that acts would record now, with the positions that they would get."""
+    return dry_run(journal, acts, under).events
+
+
+def dry_run(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> DryRun:
+    """Run the decisions of acts on a journal, without recording anything."""
     histories = journal.histories([act.stream for act in acts])
     head, at = journal.head()
     at += timedelta(microseconds=1)
     versions = {stream: len(history) for stream, history in histories.items()}
     made: list[AnyRecorded] = []
-    for act, decided in zip(acts, judged(acts, histories), strict=True):
+    decisions = judged(acts, histories)
+    for act, decided in zip(acts, decisions, strict=True):
         mandate = act.under(under)
         for one in decided:
             versions[act.stream] += 1
@@ -155,7 +130,7 @@ def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> 
                     facts=event,
                 )
             )
-    return made
+    return DryRun(decisions, made, histories)
 
 
 def judged(

@@ -8,7 +8,6 @@ refused as a conflict, so that its author looks again.
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from copy import copy
 from dataclasses import replace
 from typing import Any, NamedTuple
 
@@ -17,6 +16,7 @@ from pydantic import BaseModel
 from ledger.acts.judging import NotRehearsed, Rehearsing, mark
 from ledger.acts.submitting import put
 from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
+from ledger.journal.overlay import Overlay
 from ledger.journal.recorder import AppendTransaction
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor
@@ -43,7 +43,7 @@ class PlanBasis(NamedTuple):
     streams: Sequence[str]
 
 
-class RecordingAsSeen(Journal):
+class RecordingAsSeen(Overlay):
     """A journal that records an act only if its events are those that its author saw."""
 
     def __init__(
@@ -55,16 +55,10 @@ class RecordingAsSeen(Journal):
         planned: PlanBasis | None = None,
     ) -> None:
         """Take the journal, and the rows and further decisions for the same transaction."""
-        self.__dict__.update(journal.__dict__)
-        self._marks, self._beside, self._along = marks, beside, along
-        self._planned = planned
+        super().__init__(journal)
+        self._marks, self._beside, self._along, self._planned = marks, beside, along, planned
 
-    def expect_under_lock(self, transaction: AppendTransaction) -> None:
-        """Raise Conflict if a stream that the plan read has grown, or a new one has begun."""
-        if self._planned and transaction.follows_events_in(*self._planned):
-            raise _moved()
-
-    def record(
+    def record(  # type: ignore[override] # the guard is its own
         self,
         acts: Sequence[Act[Any]],
         *,
@@ -80,13 +74,19 @@ class RecordingAsSeen(Journal):
             replace(act, decision=_as_seen(act, under, seen))
             for act, seen in zip(acts, self._marks, strict=True)
         ]
-        return super().record(
+        return self.base.record(
             [*as_seen, *self._along],
             under=under,
             content=content,
             relies_on=relies_on,
             writes=(*writes, *self._beside),
+            guard=self._require_current_plan,
         )
+
+    def _require_current_plan(self, transaction: AppendTransaction) -> None:
+        """Raise Conflict if a stream that the plan read has grown, or a new one has begun."""
+        if self._planned and transaction.follows_events_in(*self._planned):
+            raise _moved()
 
 
 def rehearse(
@@ -104,7 +104,7 @@ def rehearse(
     be tried without doing it.
     """
     journal = Rehearsing(ledger.journal, None if until is None else Cut(until))
-    receipt = put(_with(ledger, journal), name, path, body, by=by)
+    receipt = put(ledger.over(journal), name, path, body, by=by)
     return Rehearsal(receipt.events, receipt.notices, journal.marks)
 
 
@@ -127,13 +127,7 @@ def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded wi
     Conflict: it would record other events now, or its plan is outdated; nothing was recorded.
     """
     journal = RecordingAsSeen(ledger.journal, marks, beside, along, planned)
-    return put(_with(ledger, journal), name, path, body, by=by, command=command)
-
-
-def _with(ledger: Ledger, journal: Journal) -> Ledger:
-    twin = copy(ledger)
-    twin.journal = journal
-    return twin
+    return put(ledger.over(journal), name, path, body, by=by, command=command)
 
 
 def _as_seen(
@@ -161,4 +155,4 @@ def marks_rehearsed(twin: Ledger) -> Sequence[str]:
 
 def recording_as_seen(ledger: Ledger, marks: Sequence[str]) -> Ledger:
     """Return the ledger with a journal that records only the events of these marks."""
-    return _with(ledger, RecordingAsSeen(ledger.journal, marks, ()))
+    return ledger.over(RecordingAsSeen(ledger.journal, marks, ()))

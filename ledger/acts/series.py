@@ -4,7 +4,6 @@ Each act is put as if it were alone, and sees those before it, even a new regula
 """
 
 from collections.abc import Sequence
-from copy import copy
 from dataclasses import replace
 from hashlib import sha256
 from typing import Any
@@ -17,12 +16,12 @@ from ledger.acts.judging import mark
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.scope import Scope
 from ledger.acts.submitting import put
-from ledger.journal.journal import PAGE, Act, Cut, Mandate, Receipt
+from ledger.journal.journal import Act, Mandate, Receipt
 from ledger.journal.kept import Kept
 from ledger.journal.regulations import Regulations
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import AnyRecorded, EnteredInError, Event
+from ledger.kernel.events import Event
 from ledger.kernel.refusals import Conflict, Refused
 from ledger.ledger import Ledger
 
@@ -33,26 +32,16 @@ class ActSeries(Gathering):
     def __init__(self, ledger: Ledger, by: Actor) -> None:
         """Begin a series of one author."""
         super().__init__(ledger.journal)
-        self.has_read_models = False  # on the instance, so that a combined act copies it
+        self.has_read_models = False
         self._under = Mandate(by=by, on=ledger.today())
         self._desk = Desk(ledger, self._under, Scope())
-        self.ledger = twin = copy(ledger)
-        twin.journal, twin.regulations, twin.kept = self, Regulations(self), Kept(self.recorder)
+        self.ledger = ledger.over(self)
+        self.ledger.regulations, self.ledger.kept = Regulations(self), Kept(self.recorder)
 
     def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **more: Any) -> Receipt:  # noqa: ANN401
         """Gather the acts, each with its whole mandate."""
         own = [replace(act, mandate=act.under(under)) for act in acts]
         return super().record(own, under=under, **more)
-
-    def since(self, position: int, *, limit: int = PAGE, whole: bool = True) -> list[AnyRecorded]:
-        """Return the next events after a position, with those decided here."""
-        made = (event for event in self._made if event.position > position)
-        return [*super().since(position, limit=limit, whole=whole), *made][:limit]
-
-    def errors(self, streams: Sequence[str], until: Cut) -> list[AnyRecorded]:
-        """Return the declarations of error in some streams, with those decided here."""
-        made = (e for e in self._made if isinstance(e.facts, EnteredInError))
-        return [*super().errors(streams, until), *(e for e in made if e.stream in streams)]
 
     def put(self, name: str, /, **given: object) -> None:
         """Add an act, given its path and body. It is refused as it would be alone."""
@@ -76,8 +65,8 @@ class ActSeries(Gathering):
     ) -> Receipt:
         """Record the series and what was overruled in its file. Conflict: the ledger changed."""
         acts = [*self.acts, *noting_rulings(self._under.by, rulings)]
-        if any(event.corrects for event in self._made):  # they may name each other by position
-            acts[0] = _only_at(self._made[0].position, acts[0])
+        if any(event.corrects for event in self.gathered):  # they may name each other by position
+            acts[0] = _only_at(self.gathered[0].position, acts[0])
         desk = replace(self._desk, mandate=replace(self._under, command=command))
         return desk.record(acts, relies_on=self.relies_on, beside=beside, gathered=True)
 

@@ -17,6 +17,7 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Act, Decided, Receipt
 
+Kept = list[Sequence[Decided]]
 _Acts = Sequence[Act[Any]]
 _Versions = Mapping[str, int] | None
 

@@ -116,7 +116,8 @@ def carry_on(
 
     If an event declares another one entered in error, the rows are rebuilt from the valid events,
     and rows that change get the declaration's position. That creates a new builder, so callers must
-    use the returned one.
+    use the returned one. A command that voids many events causes one rebuild, at the last of its
+    consecutive declarations.
     """
     if draft.append_only:
         draft.fold_all(new)
@@ -124,6 +125,8 @@ def carry_on(
     for n, recorded in enumerate(new, start=1):
         if type(recorded.facts) is not EnteredInError:
             draft.fold(recorded)
+            continue
+        if n < len(new) and type(new[n].facts) is EnteredInError and new[n].act == recorded.act:
             continue
         draft.finish()
         fresh = type(draft)(draft.stream)

@@ -2,12 +2,14 @@
 
 # ruff: noqa: S311 — seeded draws are no secrets
 
+from collections import Counter
 from datetime import date
 from decimal import Decimal
 from random import Random
 
 import pytest
 
+from bench.calls import counting
 from ledger.aggregates.scorecard import CardStage, Layer, ReviewCompleted, ReviewOpened
 from ledger.audit.signals.query import signals
 from ledger.kernel.refusals import Conflict, Refused, WrongStage
@@ -19,10 +21,12 @@ from ledger.questions.awarding.outcomes import replayed_year
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.inspecting.history import history
 from ledger.questions.inspecting.overrides import overrides_in
+from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
-from tests.acts.conftest import DEPUTY, HEAD, STANDING, UNITS, A, member, together
+from tests.acts.conftest import DEPUTY, HEAD, STANDING, UNITS, A, Office, lines, member, together
 from tests.acts.late_clerk import C1, SENT, B, Clerk, Paper, december, said_by
+from tests.conftest import standing
 
 REVIEW = Paper("review", december(2), {(A, "I.1"): "-10", (B, "I.2"): "-4"})
 SMALL = Paper("deduction", december(3), {(A, "P.1"): "-2"}, "VB1")
@@ -293,3 +297,41 @@ def test_two_insertions_at_once_leave_one_right_card(office):
     assert clerk.card(A).stage is CardStage.REVIEWED
     assert clerk.card(A).sum(Layer.REVIEW)[0] == clerk.card(A).past[-1].facts.total
     office.stand.check()
+
+
+def calls_with_later_events(postgres, template, many):
+    """Return the calls for each of three late documents, and then for reading their scorecard."""
+    with standing(postgres, template) as stand:
+        office, spent = Office(stand), []
+        at = office.of(A)
+
+        def counted(work, *given, **named):
+            with counting(counts := Counter()):
+                work(*given, **named)
+            spent.append(counts["calls"])
+
+        def adjust(day, criterion, seen, points, **more):
+            given = {"criterion": criterion, "seen": seen, "points": points, "reason": "minh chứng"}
+            cited = Paper("review", december(day)).cited
+            office.put(
+                "scorecard.adjust", HEAD, december(day), documents=[cited], **at, **given | more
+            )
+
+        office.put("scorecard.submit", member(A), SENT, lines=lines(), **at)
+        office.put("scorecard.open-review", HEAD, december(1), **at)
+        for n in range(many):
+            adjust(20, "I.1", 380 - n, 379 - n)
+        for n in range(3):
+            counted(adjust, 5 + n, "I.2", 120 - n, 119 - n, late=True)
+        assert office.total(A, "review") == Decimal("944.50") - many
+        counted(scorecard, stand.ledger, "2024", A, as_of=stand.journal.head()[0])
+        counted(explanation, stand.ledger, "2024", A)
+        counted(history, stand.ledger, "2024", A)
+        counted(adjust, 21, "I.3", 75, 74)
+        return spent
+
+
+@pytest.mark.slow
+def test_ten_times_the_later_events_cost_at_most_twelve_times_the_calls(postgres, template):
+    _, few, many = (calls_with_later_events(postgres, template, n) for n in (1, 30, 300))
+    assert [n / of for n, of in zip(many, few, strict=True) if n > 12 * of] == []

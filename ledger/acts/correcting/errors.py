@@ -52,6 +52,7 @@ from ledger.kernel.events import (
     AnyRecorded,
     Chronicle,
     EnteredInError,
+    resuming_folds,
     standing,
     viet_stream,
 )
@@ -139,6 +140,7 @@ def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Rec
     return desk.record(acts, relies_on=in_one_cluster(desk, acts) | relies_on, unflagged=undone)
 
 
+@resuming_folds()
 def _restorable(desk: Desk, of: Falling, positions: Mapping[str, Sequence[int]]) -> dict[str, int]:
     """Return the versions that a restoring relies on.
 

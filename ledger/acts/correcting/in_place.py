@@ -79,6 +79,7 @@ from ledger.kernel.events import (
     Chronicle,
     Event,
     InPlace,
+    resuming_folds,
     standing,
     viet_stream,
     voided,
@@ -196,6 +197,7 @@ def _first_entry(ledger: Ledger, step: AnyRecorded) -> AnyRecorded:
     return _first_entry(ledger, first)
 
 
+@resuming_folds()
 def correct(
     desk: Desk, action: Action, corrects: Corrects, decide: Callable[[Desk], Receipt]
 ) -> Receipt:

@@ -1,0 +1,187 @@
+"""A view of a journal with other events than are stored, for commands that are only tried out.
+
+A preview, a combined command and a correction all run ordinary commands against events that differ
+from the stored ones. Every read of such a view must agree with every other, so each is implemented
+once, here. Subclasses decide only what `record` does.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from datetime import datetime
+from itertools import chain
+from operator import attrgetter
+
+from ledger.journal.inserting import PositionSpan
+from ledger.journal.journal import PAGE, Cut, Journal
+from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import LAST_POSITION
+
+History = tuple[AnyRecorded, ...]
+Histories = dict[str, History]
+
+
+class Overlay(Journal):
+    """Shows a journal (`base`) up to a point in time, with events left out, replaced or appended.
+
+    Replaced and appended events have provisional positions, so a caller's `until` never hides them.
+    An event that is left out can still be looked up by its position, as a voided event can.
+    """
+
+    def __init__(
+        self,
+        journal: Journal,
+        until: Cut | None = None,
+        select: Callable[[str, History], History] | None = None,
+    ) -> None:
+        """`select` picks the events to show from a stream's history, in place of any `until`.
+
+        With it, the overlay is a snapshot: each stream is read once, with its erasable fields, and
+        is kept in `read`.
+        """
+        self.base, self.recorder, self._select = journal, journal.recorder, select
+        self.has_read_models = journal.has_read_models and select is None
+        self._head = journal.head() if select else None
+        self._until = until or (self._head and Cut(self._head[0]))
+        self.read: Histories = {}
+        self._listed: dict[str, Sequence[str]] = {}
+        self.rewritten: Histories = {}
+        """The histories that replace those of `base`, by stream."""
+        self.appended: Histories = {}
+        """The events that follow those of `base`, by stream."""
+
+    def head(self) -> tuple[int, datetime]:
+        """Return the last position in use, even after `until`, so new events get unused ones."""
+        position, at = self._head or self.base.head()
+        return position + sum(map(len, self.appended.values())), at
+
+    def histories(
+        self, streams: Sequence[str], until: Cut | None = None, *, whole: bool = False
+    ) -> Histories:
+        """Return the events of several streams, keyed by stream."""
+        if self._select is None:
+            return self._overlaid(self.base.histories(streams, self._cut(until), whole=whole))
+        if unread := [stream for stream in streams if stream not in self.read]:
+            self.read |= self.base.histories(unread, self._until, whole=True)
+        return self._overlaid({stream: self.read[stream] for stream in streams})
+
+    def below(self, *prefixes: str, until: Cut | None = None) -> Histories:
+        """Return the histories of the streams that have events and one of these prefixes."""
+        own = self._own_streams(prefixes)
+        if self._select is None:
+            stored = self.base.below(*prefixes, until=self._cut(until))
+            histories = self._overlaid(stored | {s: () for s in own if s not in stored})
+        else:
+            self._listed |= {p: self.base.streams(p) for p in prefixes if p not in self._listed}
+            histories = self.histories(sorted({*own}.union(*(self._listed[p] for p in prefixes))))
+        return {stream: history for stream, history in histories.items() if history}
+
+    def streams(self, prefix: str, until: Cut | None = None) -> tuple[str, ...]:
+        """Return the ids of the streams that have events and begin with a prefix, in order."""
+        if self._select or self.rewritten:
+            return tuple(sorted(self.below(prefix, until=until)))
+        stored = self.base.streams(prefix, self._cut(until))
+        return tuple(sorted({*stored, *self._own_streams((prefix,))}))
+
+    def each(self, streams: Sequence[str], until: Cut) -> Iterator[tuple[str, list[AnyRecorded]]]:
+        """Yield the id and the events of each of these streams that has any."""
+        return ((s, [*events]) for s, events in self.histories(streams, until).items() if events)
+
+    def later(self, streams: Sequence[str], after: int, until: Cut) -> list[AnyRecorded]:
+        """Return the events of these streams after the position `after`."""
+        stored = self.base.later(streams, after, until)
+        return self._shown(stored, lambda e: e.stream in streams and e.position > after)
+
+    def errors(self, streams: Sequence[str], until: Cut) -> list[AnyRecorded]:
+        """Return the `EnteredInError` events of these streams."""
+        stored = self.base.errors(streams, until)
+        return self._shown(
+            stored, lambda e: e.stream in streams and type(e.facts) is EnteredInError
+        )
+
+    def since(self, position: int, *, limit: int = PAGE, whole: bool = True) -> list[AnyRecorded]:
+        """Return the next events after a position, at most `limit`."""
+        stored = self.base.since(position, limit=LAST_POSITION, whole=whole)
+        return self._shown(stored, lambda event: event.position > position)[:limit]
+
+    def matching(
+        self,
+        span: PositionSpan,
+        limit: int,
+        streams: Sequence[str] = (),
+        prefixes: Sequence[str] = (),
+        topics: Sequence[str] | None = None,
+    ) -> list[AnyRecorded]:
+        """Return the first `limit` events in a range of positions that pass the given filters."""
+
+        def passes(event: AnyRecorded) -> bool:
+            is_named = event.stream in streams or event.stream.startswith(tuple(prefixes))
+            has_topic = not topics or event.topic in topics
+            is_within = span.first <= event.position <= span.last
+            return is_within and has_topic and (is_named or not (streams or prefixes))
+
+        stored = self.base.matching(span, LAST_POSITION, streams, prefixes, topics)
+        return self._shown(stored, passes)[:limit]
+
+    def recorded_after(self, at: datetime) -> list[AnyRecorded]:
+        """Return the events whose recording time is later than `at`."""
+        return self._shown(self.base.recorded_after(at), lambda event: event.recorded_at > at)
+
+    def position_at(self, at: datetime) -> int:
+        """Return the last position recorded at or before an instant."""
+        stored = min(self.base.position_at(at), (self._until or Cut(LAST_POSITION)).position)
+        appended = chain(*self.appended.values())
+        return max([stored, *(event.position for event in appended if event.recorded_at <= at)])
+
+    def chosen(self, positions: Sequence[int]) -> list[AnyRecorded]:
+        """Return the events at these positions, leaving out positions that do not exist."""
+        wanted = {*positions}
+        return self._merged(self.base.chosen(positions), lambda event: event.position in wanted)
+
+    def at(self, position: int, field: str | None = None) -> AnyRecorded:
+        """Return the event at a position. Raises Unknown if there is none."""
+        for event in self.chosen([position]):
+            return event
+        raise Unknown(f"không có sự kiện số {position}", field=field)
+
+    def with_their_acts(self, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+        """Return all events of the same commands as `events`."""
+        acts = {event.act for event in events}
+        return self._merged(self.base.with_their_acts(events), lambda event: event.act in acts)
+
+    def _cut(self, until: Cut | None) -> Cut | None:
+        """Return the earlier of a caller's point in time and the overlay's."""
+        if until is None or self._until is None:
+            return until or self._until
+        days = filter(None, (until.valid_on, self._until.valid_on))
+        return Cut(min(until.position, self._until.position), min(days, default=None))
+
+    def _own_streams(self, prefixes: tuple[str, ...]) -> list[str]:
+        return sorted(s for s in {*self.rewritten, *self.appended} if s.startswith(prefixes))
+
+    def _overlaid(self, stored: Histories) -> Histories:
+        """Turn histories of `base` into those of the overlay."""
+        for stream, history in stored.items():
+            if stream in self.rewritten:
+                stored[stream] = self.rewritten[stream]
+            elif self._select:
+                stored[stream] = self._select(stream, history)
+            stored[stream] += self.appended.get(stream, ())
+        return stored
+
+    def _merged(
+        self, stored: Iterable[AnyRecorded], wanted: Callable[[AnyRecorded], bool]
+    ) -> list[AnyRecorded]:
+        """Return events of `base` and the `wanted` events of the overlay, ordered by position."""
+        own = filter(wanted, chain(*self.rewritten.values(), *self.appended.values()))
+        stored = filter(self._until.keeps, stored) if self._until else stored
+        return sorted({e.position: e for e in (*stored, *own)}.values(), key=attrgetter("position"))
+
+    def _shown(
+        self, stored: Sequence[AnyRecorded], wanted: Callable[[AnyRecorded], bool]
+    ) -> list[AnyRecorded]:
+        """Like `_merged`, but without the events that the overlay's histories leave out."""
+        changed = {e.stream for e in stored if self._select or e.stream in self.rewritten}
+        histories = self.histories([*changed]) if changed else {}
+        shown = {event.position for history in histories.values() for event in history}
+        kept = (e for e in stored if e.stream not in changed or e.position in shown)
+        return self._merged(kept, wanted)
