@@ -6,13 +6,12 @@ Names are looked up on the way, so the ledger must still be open.
 from collections import Counter
 from collections.abc import Iterable, Mapping
 
+from ledger.audit.scrutiny.matters import matters_said, season_matters
 from ledger.audit.signals.query import SignalsView
-from ledger.audit.signals.view import STRENGTHS
 from ledger.cli.score_brief import source_said
 from ledger.cli.screen import ShortAnswer
 from ledger.kernel.values import counted
 from ledger.ledger import Ledger
-from ledger.office.case_files.reading import signals_said
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.award_faults import (
     FAULT_TITLES,
@@ -45,18 +44,21 @@ _FEW_FINDINGS = 5
 def short_signals(
     ledger: Ledger, answer: SignalsView, as_of: Moment, cluster: str | None
 ) -> ShortAnswer:
-    """Return how many signals to check, and the first of them."""
+    """Return the inspectors' list, as the start page and «Cần xem» have it."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
+    listed = season_matters(ledger, answer.season, as_of, answer.valid_on).listed(cluster)
     rows = [
-        f"{rank}. {signal.title} ({STRENGTHS[signal.strength]}): "
-        + for_officials(signal.says, names, about=[signal.cluster])
-        for rank, signal in enumerate(answer.signals, start=1)
+        f"{rank}. {matter.lead.title}: "
+        + for_officials(f"{matter.says} {matter.otherwise}".strip(), names, about=[matter.cluster])
+        for rank, matter in enumerate(listed, start=1)
     ]
     caveat = (
-        "Dấu hiệu chưa phải là kết luận vi phạm." if rows else "Sổ chỉ xét được những gì đã ghi."
+        "Việc cần xem chưa phải là kết luận vi phạm."
+        if rows
+        else "Sổ chỉ xét được những gì đã ghi."
     )
-    head = [signals_said(answer.signals, {}), _scope(ledger, answer, _places([cluster], names))]
-    return ShortAnswer(head, rows, [caveat], noun="dấu hiệu", abridged=bool(rows))
+    head = [matters_said(len(rows)), _scope(ledger, answer, _places([cluster], names))]
+    return ShortAnswer(head, rows, [caveat], noun="việc", abridged=bool(answer.signals))
 
 
 def short_outcomes(

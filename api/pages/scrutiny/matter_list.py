@@ -1,6 +1,7 @@
 """The page «Cần xem»: a season's one list of matters, and the addresses that open it filtered."""
 
 from collections import Counter
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from typing import Annotated
@@ -15,28 +16,23 @@ from api.pages.scrutiny.matter_rows import matter_rows
 from api.pages.scrutiny.overview import other_seasons
 from api.pages.working_year.narrowing import Narrowed, NarrowedTo, findings_shown, page_of
 from ledger.audit.scrutiny.matters import (
+    FOLDS,
     TAGS,
-    CheckAnswers,
     CheckRemark,
     SeasonMatter,
-    matters_of,
     override_remark,
+    season_matters,
 )
 from ledger.audit.signals.override_list import OverrideFilter, bodies_concerned, ranked_overrides
-from ledger.audit.signals.query import SignalsView, read_record, signals
+from ledger.audit.signals.query import SignalsView
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view
-from ledger.questions.awarding.outcome_changes import BASELINES, SeasonOutcomes
-from ledger.questions.awarding.outcomes import BaselineKind
-from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import names_in_season, names_over_time
 from ledger.questions.working_year.calendar import (
-    FindingsView,
-    borne_out,
     findings_of_cluster,
-    findings_of_season,
     unrecorded_duties_said,
     unrecorded_steps,
 )
@@ -51,7 +47,6 @@ class MatterFilter:
     """What an address asks of the list. `person`, `body` and `event` choose among overrides."""
 
     why: list[str] | None = None
-    since: BaselineKind | None = None
     part: str = ""
     unit: str = ""
     author: str = ""
@@ -62,10 +57,7 @@ class MatterFilter:
     def has(self, matter: SeasonMatter, cluster: str) -> bool:
         """Tell whether a matter is of the place, the fold and the author asked for."""
         return (
-            (
-                cluster in {"", matter.cluster}
-                or any(cluster in o.clusters for o in matter.of("override"))
-            )
+            (not cluster or matter.concerns(cluster))
             and self.part in {"", "all", matter.part}
             and (not self.unit or any(unit in matter.units for unit in self.unit.split(",")))
             and self.author in {"", *matter.authors}
@@ -97,7 +89,6 @@ class MatterFilter:
 
 async def _wanted(
     why: Annotated[list[str] | None, Query()] = None,
-    since: BaselineKind | None = None,
     *,
     part: _Short = "",
     unit: _Short = "",
@@ -107,13 +98,12 @@ async def _wanted(
     event: Annotated[int, Query(ge=0)] = 0,
 ) -> MatterFilter:
     """Read the filter without taking a thread, as a class would."""
-    return MatterFilter(why, since, part, unit, author, person, body, event)
+    return MatterFilter(why, part, unit, author, person, body, event)
 
 
 @router.get("/overrides")
 @router.get("/seasons/{season}/signals")
 @router.get("/seasons/{season}/overrides")
-@router.get("/seasons/{season}/outcomes")
 @router.get("/seasons/{season}/crossings")
 @router.get("/seasons/{season}/matters")
 def matters_page(
@@ -126,22 +116,23 @@ def matters_page(
     season: Code | None = None,
     cluster: str = "",
 ) -> Response:
-    """Return a page of matters. Minor and late ones are counted, unless they are asked for."""
+    """Return a page of matters. Unlisted ones are only counted, unless they are asked for."""
     page = Page(f"Cần xem, năm {season}" if season else "Sửa việc đã ghi, mọi năm", *cut)
-    if season and asked.kind in {"late", "entered"}:
-        query = {asked.kind: "1", "person": wanted.person or ""}
-        return RedirectResponse(page.link(f"/seasons/{season}/events", **query), 303)
     ticked = ",".join(wanted.why or ()).split(",")
+    if season and (elsewhere := _moved(request, {*ticked, asked.kind}, wanted, cluster)):
+        return RedirectResponse(page.link(f"/seasons/{season}/{elsewhere[0]}", **elsewhere[1]), 303)
     wanted.why = [tag for tag in TAGS if tag in ticked or request.url.path.endswith(f"/{tag}s")]
-    outcomes = SeasonOutcomes(ledger, season, *cut, None) if season else None
+    answer: Answer
+    found, known = None, None
+    if season:
+        read, answer, found, known, every = season_matters(
+            ledger, season, *cut, whole=wanted.part == "all"
+        )
+    else:
+        read, answer, every = _all_overrides(ledger, cut)
     names = names_in_season(ledger, season, *cut) if season else names_over_time(ledger, *cut)
-    if cluster and cluster not in (outcomes.clusters if outcomes else names):
+    if cluster and cluster not in (names if known is None else known):
         raise Unknown("không có cụm, khối này")
-    since = wanted.since or "FIRST_SCORE"
-    compares = "outcome" in wanted.why or "outcomes" in asked.kind or since != "FIRST_SCORE"
-    answer, every, found = _every_matter(
-        ledger, cut, outcomes, since if compares else None, whole=wanted.part == "all"
-    )
     if season and cluster:
         found = findings_of_cluster(ledger, season, cluster, **cut._asdict())
     units, findings = wanted.unit.split(","), found.findings if found else ()
@@ -166,27 +157,31 @@ def matters_page(
         matters = [m for m in matters if any(wanted.means(r, asked, on) for r in m.remarks)]
         if wanted.person or wanted.body or wanted.event:
             matters = [wanted.without_other_overrides(m, asked, on) for m in matters]
-    unfolds = is_pointed or wanted.part
-    counts = Counter(tag for m in matters if unfolds or not m.part for tag in m.labels)
-    parts: dict[str, list[SeasonMatter]] = {"": [], "minor": [], "late": []}
+    unfolded = {"", *(FOLDS if is_pointed or wanted.part else ())}
+    unfolded |= {"other"} if wanted.why or wanted.unit or not season else set()
+    counts = Counter(tag for m in matters if m.part in {*unfolded, "other"} for tag in m.labels)
+    parts: dict[str, list[SeasonMatter]] = {part: [] for part in ("", *FOLDS)}
     for matter in matters:
         if not wanted.why or any(tag in matter.labels for tag in wanted.why):
-            parts["" if unfolds else matter.part].append(matter)
+            parts["" if matter.part in unfolded else matter.part].append(matter)
+    topics = {
+        part: Counter(
+            t for m in parts[part] if part != "late" for t in m.topics(wanted.why or TAGS)
+        )
+        for part in FOLDS
+    }
     listed, is_now = parts.pop(""), cut == (None, None)
     shown = page_of(listed, asked._replace(cluster=cluster), {})
-    read = outcomes.read if outcomes else ledger.reckoning(ledger.cut(*cut)[0])
     return render(
         request, "scrutiny/matter_list.html", page, answer=answer, season=season, names=names,
-        wanted=vars(wanted), is_pointed=is_pointed, tags=TAGS, counts=counts, baselines=BASELINES,
-        shown=shown, compares=compares, unrecorded=unrecorded,
-        rows=matter_rows(ledger, caller_of(request).person, read, cut, shown.rows, outcomes),
-        added=0 if wanted.part else sum(bool(m.part) or m.labels == {"outcome"} for m in listed),
-        of_awards=sum(matter.is_of_award for matter in listed),
+        wanted=vars(wanted), is_pointed=is_pointed, tags=TAGS, counts=counts,
+        shown=shown, unrecorded=unrecorded,
+        rows=matter_rows(ledger, caller_of(request).person, read, cut, shown.rows, season),
+        added=0 if wanted.part else sum(bool(m.part) for m in listed),
         folded={part: len(some) for part, some in parts.items()},
-        topics=Counter(topic for m in parts["minor"] for topic in m.topics(wanted.why or TAGS)),
+        topics=topics,
         clusters=sorted({cluster, *(matter.cluster for matter in every)} - {""}),
         authors=sorted({body for matter in every for body in matter.authors}),
-        undone=outcomes.undone(cluster) if outcomes and compares else (),
         other_seasons=other_seasons(ledger, season) if season and is_pointed and is_now else (),
     )  # fmt: skip
 
@@ -214,32 +209,24 @@ def findings_of_season_page(
     return matters_page(request, ledger, cut, asked, wanted, season=season, cluster=cluster)
 
 
-def _every_matter(
-    ledger: Ledger,
-    cut: PageCut,
-    outcomes: SeasonOutcomes | None,
-    since: BaselineKind | None,
-    *,
-    whole: bool,
-) -> tuple[Answer, list[SeasonMatter], FindingsView | None]:
-    """Return the matters and findings of a season; without one, the overrides of all seasons.
+def _moved(
+    request: Request, asked: set[str], wanted: MatterFilter, cluster: str
+) -> tuple[str, dict[str, str]] | None:
+    """Return the page and query that now answer an older address; None if this page does."""
+    for kind in asked & {"late", "entered"}:
+        return "events", {kind: "1", "person": wanted.person or ""}
+    leaf = request.url.path.rpartition("/")[2]
+    if {leaf, *asked}.isdisjoint({"outcome", "outcomes", "crossing", "crossings"}):
+        return None
+    return "outcomes", {"cluster": cluster, "since": request.query_params.get("since", "")}
 
-    Duties from before the ledger are matters only in the `whole` list.
-    """
-    if outcomes is None:
-        (until, at), on = ledger.cut(*cut), ledger.day_asked(*cut)
-        read = ledger.reckoning(until)
-        every = (one for some in ranked_overrides(ledger, read, OverrideFilter()) for one in some)
-        matters = [SeasonMatter(one.season, "", [override_remark(read, one, on)]) for one in every]
-        return Answer(as_of=cut_view(at), valid_on=cut.valid_on), matters, None
-    read, season = outcomes.read, outcomes.season
-    answer = signals(ledger, season, **cut._asdict())
-    found = findings_of_season(ledger, season, **cut._asdict())
-    checks = CheckAnswers(
-        read_record(ledger, read, season, None),
-        outcomes,
-        found.findings if whole else borne_out(found.findings),
-        answer.signals,
-        changes_in(read, season)[::-1],
-    )
-    return answer, matters_of(ledger, checks, since), found
+
+def _all_overrides(
+    ledger: Ledger, cut: PageCut
+) -> tuple[Reckoning, Answer, Sequence[SeasonMatter]]:
+    """Return the overrides of all seasons as matters."""
+    (until, at), on = ledger.cut(*cut), ledger.day_asked(*cut)
+    read = ledger.reckoning(until)
+    every = (one for some in ranked_overrides(ledger, read, OverrideFilter()) for one in some)
+    matters = [SeasonMatter(one.season, "", [override_remark(read, one, on)]) for one in every]
+    return read, Answer(as_of=cut_view(at), valid_on=cut.valid_on), matters

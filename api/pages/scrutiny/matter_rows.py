@@ -6,19 +6,24 @@ from typing import NamedTuple
 
 from api.pages.offers import objecting_desks
 from api.pages.rendering import PageCut
-from api.pages.scrutiny.sketches import ArrowSketch, BarsSketch, sketch_of
 from ledger.aggregates.unit import Unit
-from ledger.audit.scrutiny.matters import TAGS, CheckAnswers, SeasonMatter, entered_late, matters_of
-from ledger.audit.signals.catalogue import by_importance, signals_within
+from ledger.audit.scrutiny.matters import (
+    FOLDS,
+    TAGS,
+    CheckAnswers,
+    SeasonMatter,
+    entered_late,
+    matters_of,
+)
+from ledger.audit.signals.catalogue import signals_within
 from ledger.audit.signals.override_list import OverrideView, bodies_concerned, override_views
 from ledger.audit.signals.record import season_record
+from ledger.audit.signals.view import SignalView
 from ledger.journal.reckoning import Reckoning
 from ledger.ledger import Ledger
 from ledger.office.case_files.contents import ConcludedSignal
 from ledger.office.case_files.pinning import finding_as_signal
 from ledger.office.case_files.reading import concluded_signals, pinned_subjects
-from ledger.questions.awarding.outcome_changes import OutcomeRow, SeasonOutcomes
-from ledger.questions.awarding.unit_result import result_in
 from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.working_year.calendar import borne_out, findings_of_cluster
@@ -36,10 +41,6 @@ class MatterRow(NamedTuple):
 
     matter: SeasonMatter
     tags: Sequence[str]
-    says: str
-    """The sentence of the unit's own page; empty in a fold, or without a unit."""
-    sketch: ArrowSketch | BarsSketch | None
-    outcomes: Sequence[OutcomeRow]
     overrides: Sequence[tuple[OverrideView, Sequence[str]]]
     entered: Mapping[int, date]
     pins: Sequence[tuple[str, str] | None]
@@ -58,6 +59,11 @@ class UnitMatters(NamedTuple):
     folded: Mapping[str, int]
 
 
+def signals_of(matter: SeasonMatter) -> list[SignalView]:
+    """Return a matter's signals and findings in the form in which they are pinned."""
+    return [*matter.of("signal"), *map(finding_as_signal, matter.of("finding"))]
+
+
 def unit_matters(
     ledger: Ledger,
     season: str,
@@ -67,24 +73,20 @@ def unit_matters(
     valid_on: date | None = None,
 ) -> UnitMatters:
     """Return the matters of some units of one cluster, the same for every reader."""
-    cut, outcomes = (
-        PageCut(as_of, valid_on),
-        SeasonOutcomes(ledger, season, as_of, valid_on, cluster),
-    )
-    read, matters = outcomes.read, []
+    cut, matters = PageCut(as_of, valid_on), []
+    read = ledger.reckoning(ledger.cut(*cut)[0])
     record = season_record(read, season, valid_on or ledger.today(), units)
     if own := record.clusters.get(cluster):
-        signals = by_importance(signals_within(read, own), own.late)
+        signals = sorted(signals_within(read, own), key=lambda signal: signal.order)
         checks = CheckAnswers(
             record,
-            outcomes,
             borne_out(findings_of_cluster(ledger, season, cluster, **cut._asdict()).findings),
             [signal for signal in signals if signal.signal not in _COMPARING],
             changes_in(read, season, [*map(Unit.stream_id, units)]),
         )
-        matters = [m for m in matters_of(ledger, checks, None) if {*units} & {*m.units}]
-    rows = matter_rows(ledger, None, read, cut, [m for m in matters if not m.part], outcomes)
-    folded = {part: sum(m.part == part for m in matters) for part in ("minor", "late")}
+        matters = [m for m in matters_of(ledger, read, checks) if {*units} & {*m.units}]
+    rows = matter_rows(ledger, None, read, cut, [m for m in matters if not m.part], season)
+    folded = {part: sum(m.part == part for m in matters) for part in FOLDS}
     return UnitMatters(season, units, names_in_season(ledger, season, *cut), rows, folded)
 
 
@@ -94,15 +96,12 @@ def matter_rows(
     read: Reckoning,
     cut: PageCut,
     matters: Sequence[SeasonMatter],
-    outcomes: SeasonOutcomes | None,
+    season: str | None,
 ) -> list[MatterRow]:
-    """Return the rows of some matters; those of several seasons have no `outcomes`."""
+    """Return the rows of some matters; those of several seasons have no `season`."""
     overrides = [one for matter in matters for one in matter.of("override")]
     views = iter(override_views(ledger, read, overrides) if overrides else ())
     desks = objecting_desks(ledger, person) if person and overrides and cut.as_of is None else {}
-    moved = iter(
-        outcomes.rows([one for m in matters for one in m.of("outcome")]) if outcomes else ()
-    )
     pinnable = {
         remark: remark.item if remark.source == "signal" else finding_as_signal(remark.item)
         for matter in matters
@@ -110,9 +109,9 @@ def matter_rows(
         if remark.source in {"signal", "finding"}
     }
     pinned, concluded = set[str](), {}
-    if person and outcomes and cut == (None, None):
-        pinned = pinned_subjects(ledger, person, outcomes.season)
-        concluded = concluded_signals(ledger, person, outcomes.season, pinnable.values())
+    if person and season and cut == (None, None):
+        pinned = pinned_subjects(ledger, person, season)
+        concluded = concluded_signals(ledger, person, season, pinnable.values())
     rows, entered = [], entered_late(read, matters)
     for matter in matters:
         pins = [("SIGNAL", pinnable[r].key) if r in pinnable else None for r in matter.remarks]
@@ -129,9 +128,6 @@ def matter_rows(
             MatterRow(
                 matter=matter,
                 tags=[*dict.fromkeys(tags)],
-                says=_answer(matter, outcomes) if outcomes else "",
-                sketch=_sketch(matter),
-                outcomes=[next(moved) for _ in matter.of("outcome")],
                 overrides=[
                     (next(views), [desks[b] for b in desks if b in may]) for may in objecting
                 ],
@@ -143,21 +139,3 @@ def matter_rows(
             )
         )
     return rows
-
-
-def _answer(matter: SeasonMatter, asked: SeasonOutcomes) -> str:
-    if matter.part or not (matter.units and matter.cluster):
-        return ""
-    return result_in(asked.read, asked.answer.as_of, matter.season, matter.units[0]).says
-
-
-def _sketch(matter: SeasonMatter) -> ArrowSketch | BarsSketch | None:
-    """Return the first graphic of figures that the unit really had; UNEVEN supposes a total."""
-    figures = [signal.figures for signal in matter.of("signal") if signal.signal != "UNEVEN"]
-    figures += [crossing.stake.figures for crossing in matter.of("crossing")]
-    drawn = [sketch for some in figures if (sketch := sketch_of(some))]
-    return min(
-        drawn,
-        key=lambda one: (not getattr(one, "mark", None), isinstance(one, ArrowSketch)),
-        default=None,
-    )

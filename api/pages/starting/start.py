@@ -17,6 +17,7 @@ from api.bodies import Route
 from api.pages.menu import checking_role, desk
 from api.pages.offers import objecting_desks
 from api.pages.rendering import Page, address, render
+from api.pages.scrutiny.matter_rows import signals_of
 from api.pages.starting.places import places
 from api.pages.starting.preparations import is_under_way, preparations
 from api.pages.starting.showcase import showcase
@@ -30,14 +31,14 @@ from ledger.acts.correcting.objections import OBJECTING
 from ledger.acts.scope import Scope
 from ledger.acts.standing_in import REPRESENTABLE
 from ledger.acts.steps import rights_in
+from ledger.audit.scrutiny.matters import matters_said, season_matters
 from ledger.audit.signals.override_list import overrides_of_body, seasons_in_use
 from ledger.audit.signals.overriding import override_deed
-from ledger.audit.signals.query import signals as season_signals
 from ledger.journal.checked_reads import Damaged
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING
-from ledger.office.case_files.reading import concluded_signals, signals_said, still_open
+from ledger.office.case_files.reading import all_closed, concluded_signals
 from ledger.office.desk import shared
 from ledger.office.filling.inbox import waiting_files
 from ledger.operations.backup.last_backup import last_backup
@@ -126,11 +127,15 @@ def start(request: Request, ledger: Asked) -> Response:
         tasks += of_inquiries(ledger, caller.person, unit) if caller else ()
     waiting = _waiting(ledger, caller.person, at.roles) if caller else ()
     inspected = next((p.season for p in own if p.role.role in INSPECTING and p.season), None)
-    signalled = unless_damaged(lambda: season_signals(ledger, inspected)) if inspected else None
-    signals = signalled.signals if signalled else ()
+    signalled = unless_damaged(lambda: season_matters(ledger, inspected)) if inspected else None
+    matters = signalled.listed() if signalled else []
+    pinnable = [signal for matter in matters for signal in signals_of(matter)]
     concluded = (
-        concluded_signals(ledger, caller.person, inspected, signals) if caller and inspected else {}
+        concluded_signals(ledger, caller.person, inspected, pinnable)
+        if caller and inspected
+        else {}
     )
+    left = [matter for matter in matters if not all_closed(signals_of(matter), concluded)]
     checklist = preparations(ledger, caller.person, at.roles) if caller else []
     bodies = [place.role.body for place in own if place.role.role is Role.STANDING_BODY][:1]
     clerks = [
@@ -157,10 +162,12 @@ def start(request: Request, ledger: Asked) -> Response:
         unfounded=caller is None and is_awaited(ledger, identity.data),
         places=sorted(own, key=lambda place: place.role.role is Role.ADMIN),
         inspected=signalled and inspected,
-        signals=signals,
-        open_signals=[s for s in still_open(signals, concluded) if not s.changes_nothing],
-        concluded=concluded,
-        signals_said=signals_said(signals, concluded),
+        matters=left,
+        reopened={
+            matter: [concluded[s.key] for s in signals_of(matter) if s.key in concluded]
+            for matter in left
+        },
+        matters_said=matters_said(len(left), len(matters) - len(left)),
         agenda=agenda(tasks, ledger.today(), presented, bygone)._replace(
             awaited=sum(place.awaited for place in own),
             files=sum(len(files) for by in clerks for files in waiting_files(ledger, by)),

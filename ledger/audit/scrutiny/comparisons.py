@@ -4,11 +4,10 @@ from collections.abc import Mapping
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.audit.signals.changes import UnitRecord, points_of
+from ledger.audit.signals.changes import points_of
 from ledger.audit.signals.lenient import cluster_cuts
 from ledger.audit.signals.record import ClusterRecord, SeasonRecord
 from ledger.audit.signals.uneven import PricedPaper, priced_papers, usual_prices
-from ledger.audit.signals.view import Stake
 
 _MUCH = 5
 """From so many points of 1000 on, a cell of the grid is drawn dark."""
@@ -44,14 +43,6 @@ class ChangeRow(NamedTuple):
     code: str
     name: str
     cells: Mapping[str, ChangeCell]
-
-
-class UnitMoved(NamedTuple):
-    """A unit whose changes together decide a threshold, a limited place or its rank."""
-
-    unit: UnitRecord
-    points: Decimal
-    stake: Stake
 
 
 class PaperCharged(NamedTuple):
@@ -102,17 +93,6 @@ def change_grid(cluster: ClusterRecord) -> list[ChangeRow]:
                         all(change.explained for change in changes),
                     )
     return [ChangeRow(code, name, cells) for (code, name), cells in rows.items() if cells]
-
-
-def units_moved(record: SeasonRecord) -> list[UnitMoved]:
-    """Return the units that changes moved: awards before ranks, gains before losses."""
-    rows = [
-        UnitMoved(unit, points_of(unit.changes), stake)
-        for cluster in record.clusters.values()
-        for unit in cluster.units.values()
-        if unit.changes and (stake := cluster.stakes.since_first(unit)).level != "NONE"
-    ]
-    return sorted(rows, key=lambda row: (not row.stake.is_award, row.points < 0, -abs(row.points)))
 
 
 def papers_charged(record: SeasonRecord) -> list[PaperCharged]:

@@ -1,64 +1,80 @@
-"""Matters (việc cần xem): what the checks say of a season, grouped by unit (ADR 64)."""
+"""The inspectors' one list (việc cần xem), for the start page, the command and the page (ADR 64).
+
+Signals, findings and overrides that are about the same thing form one matter. Listed is what moves
+an award or breaks a rule on awards or scores, then what crosses a threshold, then other strong
+signals, and routine review last. All else is only counted, and opens with a filter.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import date
 from functools import cached_property, partial
+from operator import attrgetter
 from typing import Any, Literal, NamedTuple
 
 from ledger.aggregates.award import Award, AwardCancelled
-from ledger.audit.scrutiny.comparisons import UnitMoved, units_moved
+from ledger.aggregates.season import Season
 from ledger.audit.scrutiny.same_matters import SIGNAL_OF
 from ledger.audit.signals.overriding import is_harmless, is_strong
 from ledger.audit.signals.postdated import POSTDATED
-from ledger.audit.signals.record import SeasonRecord, cluster_record
-from ledger.audit.signals.view import SignalView
+from ledger.audit.signals.query import SignalsView, read_record, signals
+from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.stake import rank_of
+from ledger.audit.signals.view import MOVES_AWARD, NO_AWARD, STAKES, UNLISTED, SignalView
+from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import VIETNAM
+from ledger.kernel.values import VIETNAM, counted, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.versions import GRACE, carried_from
-from ledger.questions.awarding.outcome_changes import MovedUnit, SeasonOutcomes
-from ledger.questions.awarding.outcomes import BaselineKind
-from ledger.questions.inspecting.overrides import Override
+from ledger.questions.answer import Moment
+from ledger.questions.inspecting.overrides import Override, changes_in
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.foreseen import unit_of
-from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.calendar import (
+    FindingsView,
+    FindingView,
+    borne_out,
+    findings_of_season,
+)
 from ledger.questions.working_year.harm import by_harm, kind_of, topic_name, topic_of
+from ledger.rulebook.regulation import Regulation
 
-RemarkSource = Literal["finding", "cancellation", "override", "crossing", "signal", "outcome"]
+RemarkSource = Literal["finding", "cancellation", "override", "signal"]
 TAGS = {
     "finding": "Chưa đúng quy định",
     "absence": "Chưa ghi nhận",
     "cancellation": "Đã hủy",
     "override": "Sửa việc đã chốt",
-    "crossing": "Tụt, lên mốc",
     "signal": "Khác thường",
-    "outcome": "Đổi kết quả",
 }
 """The labels of remarks, which are the page's filters too."""
 CURED, UNRECORDED = "Đã khắc phục", TAGS["absence"]
-_STRONG, _NOTABLE, _MINOR, _LATE = range(4)
-_AGAINST_AWARDS = frozenset({"AWARD_AGAINST_RULES", "AGAINST_BALLOT"})
+FOLDS = ("other", "minor", "late")
+"""Where the matters that are not listed are counted."""
+_LAST = len(STAKES)
+"""Sorts a remark after the signals on the same award."""
 _Events = Mapping[int, AnyRecorded]
 
 
 @dataclass(frozen=True, eq=False)
 class CheckRemark:
-    """What one check says; `item` is its own answer, and the lowest `weight` matters most.
+    """What one check says; `item` is its own answer, and the lowest `order` matters most.
 
     `kinds` are the codes that an address may ask for; `title` names the first.
     """
 
     source: RemarkSource
     item: Any
-    weight: int
+    fold: str
     kinds: Sequence[str]
     title: str
     units: Sequence[str]
     events: Sequence[AnyRecorded]
     tag: str = ""
+    order: tuple[object, ...] = (UNLISTED,)
+    """Comparable with `SignalView.order`."""
 
     @property
     def label(self) -> str:
@@ -66,26 +82,28 @@ class CheckRemark:
         return "absence" if self.tag == UNRECORDED else self.source
 
     @property
-    def doubts_award(self) -> bool:
-        """Whether it says that an award, or a step towards one, is against the rules."""
-        return self.weight < _MINOR and not {"AWARDS", *_AGAINST_AWARDS}.isdisjoint(self.kinds)
+    def place(self) -> tuple[object, ...]:
+        """The key that sorts remarks: the listed ones in order, then fold by fold."""
+        return ("", *FOLDS).index(self.fold), self.order
 
 
 @dataclass(frozen=True, eq=False)
 class SeasonMatter:
-    """A unit with its remarks, the weightiest first; or one that is minor, late or of no unit."""
+    """The remarks on one thing, the weightiest first."""
 
     season: str
     cluster: str
     remarks: Sequence[CheckRemark]
     scored: Collection[str] = ()
     """The cluster's units that have a page."""
-    holders: Collection[str] = ()
-    """Those that hold an award or a grade."""
 
     def of(self, source: RemarkSource) -> list[Any]:
         """Return what one check says of it."""
         return [remark.item for remark in self.remarks if remark.source == source]
+
+    def concerns(self, cluster: str) -> bool:
+        """Return whether it is about a cluster; an override can be about several."""
+        return cluster == self.cluster or any(cluster in o.clusters for o in self.of("override"))
 
     @cached_property
     def labels(self) -> Collection[str]:
@@ -101,10 +119,36 @@ class SeasonMatter:
         """The units that it is about, the main one first."""
         return [*dict.fromkeys(unit for remark in self.remarks for unit in remark.units)]
 
-    @cached_property
+    @property
     def part(self) -> str:
         """The fold in which it is counted; empty if it is listed."""
-        return {_MINOR: "minor", _LATE: "late"}.get(self.remarks[0].weight, "")
+        return self.remarks[0].fold
+
+    @cached_property
+    def lead(self) -> CheckRemark:
+        """The remark that speaks for it: one that says what would be different, if there is one."""
+        supposing = (r for r in self.remarks if r.source == "signal" and r.item.scenario)
+        return next((r for r in supposing if r.fold == self.part), self.remarks[0])
+
+    @property
+    def says(self) -> str:
+        """What happened. Empty for an override that raised no signal, which pages word."""
+        item = self.lead.item
+        match self.lead.source:
+            case "cancellation":
+                award = item.facts.said.award(item.facts.level)
+                return f"{self.lead.title} {award}, ngày {viet_day(item.on)}."
+            case "finding":
+                return str(item.as_unknown or item.says)
+            case source:
+                return item.says if source == "signal" else ""
+
+    @property
+    def otherwise(self) -> str:
+        """The sentence on what would be different without it; empty if nothing would."""
+        signal = self.lead.item
+        is_supposed = self.lead.source == "signal" and signal.scenario and signal.stake != "NONE"
+        return f"{signal.at_stake}." if is_supposed else ""
 
     @cached_property
     def titles(self) -> Sequence[str]:
@@ -113,7 +157,7 @@ class SeasonMatter:
         for r in self.remarks:
             if r.source in {"finding", "signal"} and r.kinds[0] not in {"OVERRIDE", "CROSSED"}:
                 same = SIGNAL_OF.get(r.kinds[0], r.kinds[0])
-                titles.setdefault(same, "" if r is self.remarks[0] else r.title)
+                titles.setdefault(same, "" if r is self.lead else r.title)
         return [*filter(None, titles.values())]
 
     @cached_property
@@ -123,48 +167,67 @@ class SeasonMatter:
         whose = {r.whose for r in cited if r.whose and r.facts.nature != "DERIVED"}
         return whose | {one.by.body for one in self.of("override")}
 
-    @cached_property
-    def is_of_award(self) -> bool:
-        """Whether an award was cancelled, or is held with a remark against it."""
-        is_held = self.units[0] in self.holders if self.units else bool(self.holders)
-        is_doubted = is_held and any(remark.doubts_award for remark in self.remarks)
-        return is_doubted or "cancellation" in self.labels
-
-    @cached_property
-    def order(self) -> tuple[bool, int, bool, bool]:
-        """Its place in the list: such awards first, then by weight, and by an award at stake."""
-        at_stake = any(signal.stake == "AWARD" for signal in self.of("signal"))
-        first = self.remarks[0]
-        return not self.is_of_award, first.weight, not at_stake, first.source != "override"
-
 
 class CheckAnswers(NamedTuple):
     """The answers of the checks on a season, or on one of its clusters."""
 
     record: SeasonRecord
-    outcomes: SeasonOutcomes
     findings: Sequence[FindingView]
     signals: Sequence[SignalView]
     overrides: Sequence[Override]
 
 
-def matters_of(
-    ledger: Ledger, checks: CheckAnswers, since: BaselineKind | None
-) -> list[SeasonMatter]:
-    """Return the matters in order. Only clusters whose answers have changed are grouped again.
+class SeasonMatters(NamedTuple):
+    """A season's matters in order, with the answers that they come from."""
 
-    A changed outcome is a remark only if a baseline is given.
-    """
-    record, outcomes, read = checks.record, checks.outcomes, checks.outcomes.read
-    said: dict[str, list[object]] = defaultdict(list)
-    for signal in sorted(checks.signals, key=lambda signal: (-signal.points, signal.key)):
+    read: Reckoning
+    signals: SignalsView
+    findings: FindingsView
+    clusters: Collection[str]
+    matters: Sequence[SeasonMatter]
+
+    def listed(self, cluster: str | None = None) -> list[SeasonMatter]:
+        """Return the list itself, or the part of it that concerns a cluster."""
+        return [m for m in self.matters if not m.part and (not cluster or m.concerns(cluster))]
+
+
+def season_matters(
+    ledger: Ledger,
+    season: str,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+    *,
+    whole: bool = False,
+) -> SeasonMatters:
+    """Return a season's matters. Duties from before the ledger began count only if `whole`."""
+    raised = signals(ledger, season, as_of=as_of, valid_on=valid_on)
+    found = findings_of_season(ledger, season, as_of=as_of, valid_on=valid_on)
+    read = ledger.reckoning(Cut(raised.as_of.position, valid_on))
+    checks = CheckAnswers(
+        read_record(ledger, read, season, None),
+        found.findings if whole else borne_out(found.findings),
+        raised.signals,
+        changes_in(read, season)[::-1],
+    )
+    matters = matters_of(ledger, read, checks)
+    return SeasonMatters(read, raised, found, checks.record.clusters.keys(), matters)
+
+
+def matters_said(left: int, closed: int = 0) -> str:
+    """Return as a heading how many matters are left on the list, and how many were concluded."""
+    if left:
+        return f"{counted(left)} việc cần xem"
+    return f"Đã kết luận {counted(closed)} việc" if closed else "Không có việc cần xem"
+
+
+def matters_of(ledger: Ledger, read: Reckoning, checks: CheckAnswers) -> list[SeasonMatter]:
+    """Return the matters in order. Only clusters whose answers have changed are grouped again."""
+    record = checks.record
+    said: dict[str, list[object]] = defaultdict(list, {code: [] for code in record.clusters})
+    for signal in checks.signals:
         said[signal.cluster] += [] if signal.unrecorded else [signal]
     for finding in (one for one in checks.findings if not one.is_unrecorded_step):
         said[finding.cluster or ""].append(finding)
-    for moved in outcomes.moved(since) if since else ():
-        said[moved.history.cluster].append(moved)
-    for cluster in record.clusters:
-        said[cluster] += _crossings(read, record.season, cluster, record.on)
     homes = {signal.key: signal.cluster for signal in checks.signals}
     for one in checks.overrides:
         home = next(iter(one.clusters), "") if one.units or not one.clusters[1:] else ""
@@ -173,53 +236,57 @@ def matters_of(
     for cluster, items in said.items():
         events = _events(read, record.season, cluster)
         matters += ledger.kept.cached(
-            ("matters", record.season, cluster, len(outcomes.clusters), since),
-            partial(_of_cluster, checks, cluster, items, events),
-            source=(len(events), record.on, read.valid_on, outcomes.rules, items),
+            ("matters", record.season, cluster, len(record.clusters)),
+            partial(_of_cluster, read, record, cluster, items, events),
+            source=(len(events), record.on, read.valid_on, items),
         )
-    return sorted(matters, key=lambda matter: matter.order)
+    return sorted(matters, key=lambda matter: matter.remarks[0].place)
 
 
 def _of_cluster(
-    checks: CheckAnswers, cluster: str, items: Sequence[object], events: _Events
+    read: Reckoning, record: SeasonRecord, cluster: str, items: Sequence[object], events: _Events
 ) -> list[SeasonMatter]:
-    outcomes, on = checks.outcomes, checks.record.on
-    signals = {one.key: one for one in items if isinstance(one, SignalView)}
-    findings = by_harm(one for one in items if isinstance(one, FindingView))
-    own = checks.record.clusters.get(cluster)
-    members = {unit: own.result.units[unit] for unit in own.members} if own else {}
-    remarks = [remark for member in members.values() for remark in _cancellations(member.award)]
-    keys: dict[CheckRemark, str] = {}
-    for one in (one for one in items if isinstance(one, Override)):
-        remark = override_remark(outcomes.read, one, on)
-        if signal := signals.get(f"OVERRIDE~{one.event.position}"):  # they share a row
-            remark = replace(remark, units=(*signal.units, *one.units))
-            keys[remark] = signal.key
-        remarks.append(remark)
-    remarks += (_of_finding(one, events, signals.values()) for one in findings)
-    for key, signal in signals.items():
-        remarks.append(_of_signal(signal, events))
-        keys[remarks[-1]] = key
-    remarks += (one for one in items if isinstance(one, CheckRemark))
-    remarks += (_of_outcome(one, outcomes) for one in items if isinstance(one, MovedUnit))
-
+    """Group the remarks on a cluster. A finding or an override joins the signal that tells it."""
+    own = record.clusters.get(cluster)
+    rules = own.rules if own else read.regulations.of(read.state(Season, record.season), record.on)
+    raised = [one for one in items if isinstance(one, SignalView)]
     groups: dict[object, list[CheckRemark]] = defaultdict(list)
-    for remark in sorted(remarks, key=lambda remark: remark.weight):
-        is_of_unit = remark.units and remark.weight < _MINOR
-        groups[remark.units[0] if is_of_unit else keys.get(remark, remark)].append(remark)
-    scored = {*own.units} if own else ()
-    holders = {u for u, m in members.items() if m.entrant.facts.holds or m.entrant.facts.grade}
-    return [SeasonMatter(outcomes.season, cluster, g, scored, holders) for g in groups.values()]
+    for signal in raised:
+        groups[signal.outcome].append(_of_signal(signal, events))
+    strong = {at: s for s in reversed(raised) if s.strength == "STRONG" for at in s.positions}
+    by_key = {signal.key: signal for signal in raised}
+    for one in (one for one in items if isinstance(one, Override)):
+        remark = override_remark(read, one, record.on)
+        citing = (strong.get(link.event.position) for link in one.links)
+        teller = by_key.get(f"OVERRIDE~{one.event.position}") or next(filter(None, citing), None)
+        groups[teller.outcome if teller else remark].append(remark)
+    for finding in by_harm(one for one in items if isinstance(one, FindingView)):
+        remark = _of_finding(finding, events, raised, rules)
+        same = (
+            s.outcome
+            for s in raised
+            if (s.signal, s.units[:1]) == (SIGNAL_OF.get(finding.finding), (*remark.units[:1],))
+            if not {*s.positions}.isdisjoint(finding.positions) and not finding.cured_on
+        )
+        is_of_award = remark.units and not remark.fold and remark.order[1] != NO_AWARD
+        alone = (remark.units[0], "award", remark.order[1]) if is_of_award else remark
+        groups[next(same, alone)].append(remark)
+    for award in [own.result.units[unit].award for unit in own.members] if own else ():
+        groups |= {remark: [remark] for remark in _cancellations(award, rules)}
+    scored, place = {*own.units} if own else (), attrgetter("place")
+    return [
+        SeasonMatter(record.season, cluster, sorted(g, key=place), scored) for g in groups.values()
+    ]
 
 
-def _cancellations(award: Award) -> Iterator[CheckRemark]:
+def _cancellations(award: Award, rules: Regulation) -> Iterator[CheckRemark]:
     """Yield a remark for each cancelled award that has not been decided anew."""
     last = {r.facts.level: r for r in award.past if type(r.facts) is AwardCancelled}
     for level, decision in award.decisions.items():
         if decision.cancelled and (r := last.get(level)):
             yield CheckRemark(
-                "cancellation", r, _STRONG, ["cancellations"], "Hủy quyết định tặng",
-                [award.code(2)], [r],
+                "cancellation", r, "", ["cancellations"], "Hủy quyết định tặng", [award.code(2)],
+                [r], order=(MOVES_AWARD, rank_of(rules, level), True, _LAST),
             )  # fmt: skip
 
 
@@ -231,63 +298,47 @@ def _events(read: Reckoning, season: str, cluster: str) -> _Events:
 
 def _of_signal(signal: SignalView, events: _Events) -> CheckRemark:
     is_usual = signal.routine and signal.signal == POSTDATED.code
-    weak = _MINOR if signal.changes_nothing or is_usual else _NOTABLE
+    changes_nothing = signal.stake == "NONE" and signal.at_stake
+    fold = "minor" if is_usual else "" if signal.listed else "minor" if changes_nothing else "other"
     return CheckRemark(
-        "signal", signal, _STRONG if signal.strength == "STRONG" else weak, [signal.signal],
-        signal.title, signal.units, [events[at] for at in signal.positions if at in events],
+        "signal", signal, fold, [signal.signal], signal.title, signal.units,
+        [events[at] for at in signal.positions if at in events], order=signal.order,
     )  # fmt: skip
 
 
 def _of_finding(
-    finding: FindingView, events: _Events, signals: Iterable[SignalView]
+    finding: FindingView, events: _Events, raised: Iterable[SignalView], rules: Regulation
 ) -> CheckRemark:
     kind, topic = kind_of(finding), topic_of(finding)
-    is_notable = (finding.serious or kind.code == "PAPERS") and not finding.cured_on
-    weight = _LATE if kind.code == "DEADLINES" else _NOTABLE if is_notable else _MINOR
+    fold = "late" if kind.code == "DEADLINES" else "minor"
+    if (finding.serious or kind.code == "PAPERS") and not finding.cured_on and fold != "late":
+        fold = "" if finding.serious else "other"
     # Different duties cite the one event that set their days.
-    cited = [events[at] for at in finding.positions if at in events and weight != _LATE]
+    cited = [events[at] for at in finding.positions if at in events and fold != "late"]
     units = [finding.unit] if finding.unit else [*{*filter(None, map(unit_of, cited))}]
     if units[1:] or (cited and finding.finding == "OVER_QUOTA"):
         # It is the cluster's, unless a signal says the same of one unit.
-        same = (s for s in signals if s.signal == SIGNAL_OF.get(finding.finding))
+        same = (s for s in raised if s.signal == SIGNAL_OF.get(finding.finding))
         units = [s.units[0] for s in same if cited[-1].position in s.positions][:1]
     tag = UNRECORDED if finding.is_absence else ""
+    levels = (vars(r.facts).get("level") for r in cited if Award.owns(r.stream))
+    rank = min((rank_of(rules, level) for level in levels), default=NO_AWARD)
     return CheckRemark(
-        "finding", finding, weight, (topic, finding.finding, kind.code), topic_name(topic) or "",
+        "finding", finding, fold, (topic, finding.finding, kind.code), topic_name(topic) or "",
         units, cited, tag=CURED if finding.cured_on else tag,
+        order=(UNLISTED if fold else MOVES_AWARD, rank, False, _LAST),
     )  # fmt: skip
 
 
 def override_remark(read: Reckoning, one: Override, on: date) -> CheckRemark:
     """Return the remark of an override or a plain correction."""
-    weight = _MINOR if is_harmless(read, one, on) else _NOTABLE
-    kind = "corrections" if weight == _MINOR else "objected" if one.objections else "overrides"
+    fold = "minor" if is_harmless(read, one, on) and not is_strong(read, one, on) else "other"
+    kind = "corrections" if fold == "minor" else "objected" if one.objections else "overrides"
     is_unsettled = one.over and not any(link.rested for link in one.links)
     tag = "Tự sửa sai" if one.is_plain else "Sửa việc của nơi khác" if is_unsettled else ""
     return CheckRemark(
-        "override", one, _STRONG if is_strong(read, one, on) else weight, [kind],
-        tag or TAGS["override"], one.units, [one.event], tag,
+        "override", one, fold, [kind], tag or TAGS["override"], one.units, [one.event], tag,
     )  # fmt: skip
-
-
-def _of_outcome(moved: MovedUnit, outcomes: SeasonOutcomes) -> CheckRemark:
-    acts = outcomes.deciding(moved.history, moved.baseline)
-    events = [r for act in acts for r in act.events if r.position in act.decisive]
-    return CheckRemark("outcome", moved, _NOTABLE, ["outcomes"], "", [moved.history.unit], events)
-
-
-@reckoned
-def _crossings(read: Reckoning, season: str, cluster: str, on: date) -> list[CheckRemark]:
-    def remark(moved: UnitMoved) -> CheckRemark:
-        tag = "Lên đủ mốc" if moved.points > 0 else "Tụt dưới mốc"
-        tag = "Đổi hạng" if moved.stake.mark is None else tag
-        return CheckRemark(
-            "crossing", moved, _NOTABLE if moved.stake.is_award else _MINOR, ["crossings"], tag,
-            [moved.unit.code], [change.event for change in moved.unit.changes], tag=tag,
-        )  # fmt: skip
-
-    record = SeasonRecord(season, on, {cluster: cluster_record(read, season, cluster, on)})
-    return [*map(remark, units_moved(record))]
 
 
 def entered_late(read: Reckoning, matters: Sequence[SeasonMatter]) -> dict[int, date]:

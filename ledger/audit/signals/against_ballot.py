@@ -6,6 +6,7 @@ from ledger.aggregates.award import AwardBallotRecorded, AwardProposed
 from ledger.aggregates.award.terms import VOTERS
 from ledger.audit.signals.grants import standing_grants
 from ledger.audit.signals.record import ClusterRecord
+from ledger.audit.signals.stake import rank_of
 from ledger.audit.signals.view import SignalKind, SignalView, Stake
 
 AGAINST_BALLOT = SignalKind(
@@ -35,5 +36,9 @@ def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
                 about=[grant.unit, level],
                 positions=(r.position for r in (*failed, *proposals, grant.decided)),
                 strong=True,
-                stake=Stake("AWARD", f"Đã tặng {grant.award}"),
+                stake=Stake(
+                    "AWARD",
+                    f"Đã tặng {grant.award}",
+                    rank=rank_of(record.rules, grant.decided.facts.level),
+                ),
             )

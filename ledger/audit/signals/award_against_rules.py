@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from ledger.aggregates.award import AwardDecided
 from ledger.audit.signals.grants import nominations, standing_grants
 from ledger.audit.signals.record import ClusterRecord
+from ledger.audit.signals.stake import rank_of
 from ledger.audit.signals.view import SignalKind, SignalView, Stake
 from ledger.questions.awarding.nominations import dropped_in
 from ledger.questions.working_year.findings.awards import is_lowered_twice, over_quota
@@ -47,7 +48,11 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
             about=[grant.unit, decision.level],
             positions=[grant.decided.position],
             strong=True,
-            stake=Stake("AWARD", f"Đã tặng {grant.award}"),
+            stake=Stake(
+                "AWARD",
+                f"Đã tặng {grant.award}",
+                rank=rank_of(record.rules, grant.decided.facts.level),
+            ),
             figures=grant.figures(),
         )
 
@@ -81,5 +86,5 @@ def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
                 about=[unit.code, level],
                 positions=[r.position],
                 strong=True,
-                stake=Stake("AWARD", f"Được suy tôn {name}"),
+                stake=Stake("AWARD", f"Được suy tôn {name}", rank=rank_of(record.rules, level)),
             )

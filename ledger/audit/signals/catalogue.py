@@ -28,7 +28,7 @@ from ledger.audit.signals.signed_late import signed_late
 from ledger.audit.signals.twice import twice
 from ledger.audit.signals.uneven import Prices, uneven, usual_prices
 from ledger.audit.signals.unexplained import unexplained
-from ledger.audit.signals.view import STAKES, SignalView
+from ledger.audit.signals.view import SignalView
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.questions.inspecting.signatures import CitedPdf
 
@@ -37,23 +37,21 @@ FINDERS: tuple[Callable[[ClusterRecord], Iterable[SignalView]], ...] = (
     against_ballot, award_moved, own_cluster, passed_over, postdated,
 )  # fmt: skip
 
-_STAKE_ORDER = {stake: place for place, stake in enumerate(STAKES)}
-
 
 def signals_in(
     read: Reckoning, record: SeasonRecord, pdfs: Sequence[CitedPdf] = ()
 ) -> tuple[SignalView, ...]:
-    """Return the signals of some clusters and between them, the most important first."""
+    """Return the signals of some clusters and between them, in no order."""
     signals = _of_clusters(read, record.season, (*record.clusters,), record.on)
     late = {position for cluster in record.clusters.values() for position in cluster.late}
-    return by_importance((*signals, *signed_late(record, pdfs)), late)
+    return _without_repeats((*signals, *signed_late(record, pdfs)), late)
 
 
 def signals_within(read: Reckoning, record: ClusterRecord) -> tuple[SignalView, ...]:
     """Return the signals that a cluster has without a comparison with others, in no order."""
     season, on = record.dossier.code, record.dossier.on
     own = _of_cluster(read, season, record.code, on, usual_prices(record.units.values()))
-    return *own, *_of_self_scores(read, season, (record.code,), on)
+    return _without_repeats((*own, *_of_self_scores(read, season, (record.code,), on)), record.late)
 
 
 @reckoned
@@ -88,35 +86,25 @@ def _of_self_scores(
     return *same_file(scores), *copied(scores)
 
 
-def by_importance(
-    signals: Iterable[SignalView], late: Container[int] = ()
-) -> tuple[SignalView, ...]:
-    """Return strong, then weak, then routine signals, each group by stake and points.
+def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tuple[SignalView, ...]:
+    """Leave out each CROSSED whose events are all cited by other signals of at least its weight.
 
-    Within each group, a unit's further signals come last, so that one story does not fill the top.
-    A CROSSED that only repeats others is left out. That an event is `late`, after the notice of the
-    result, only BACKDATED says too.
+    That an event is `late`, after the notice of the result, only BACKDATED says too.
     """
-    ordered = sorted(signals, key=lambda s: (_STAKE_ORDER[s.stake], -s.points, s.positions, s.key))
-    covered: set[int] = set()
-    leading: set[str] = set()
-    ranked: list[SignalView] = []
-    for group in ("STRONG", False), ("WEAK", False), ("WEAK", True):
-        alike = [s for s in ordered if (s.strength, s.routine) == group]
-        covered.update(
-            at
-            for s in alike
-            for at in s.positions
-            if s.signal == "BACKDATED" or (s.signal != "CROSSED" and at not in late)
-        )
-        further = []
-        for signal in alike:
-            if signal.signal == "CROSSED" and covered.issuperset(signal.positions):
-                continue
-            if leading.isdisjoint(signal.units[:1]):
-                leading.update(signal.units[:1])
-                ranked.append(signal)
-            else:
-                further.append(signal)
-        ranked += further
-    return tuple(ranked)
+    weights: dict[int, tuple[bool, bool]] = {}
+    for signal in sorted(signals, key=_weight):
+        if signal.signal != "CROSSED":
+            cited = (
+                at for at in signal.positions if signal.signal == "BACKDATED" or at not in late
+            )
+            weights |= dict.fromkeys(cited, _weight(signal))
+    return tuple(
+        s
+        for s in signals
+        if s.signal != "CROSSED"
+        or not all(at in weights and weights[at] >= _weight(s) for at in s.positions)
+    )
+
+
+def _weight(signal: SignalView) -> tuple[bool, bool]:
+    return signal.strength == "STRONG", not signal.routine

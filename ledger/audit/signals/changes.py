@@ -13,7 +13,6 @@ from ledger.aggregates.scorecard import (
     CriterionAdjusted,
     CriterionScored,
     ExplanationGiven,
-    Layer,
     ResultNotified,
     Scorecard,
     SelfScoreSubmitted,
@@ -29,6 +28,7 @@ from ledger.projections.reprimand_account import Account, DeductedBy
 from ledger.questions.answer import documents_of
 from ledger.questions.inspecting.corrected import is_reasoned
 from ledger.questions.scoring.reprimand_states import Listed, accounts_on
+from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
 
 
@@ -95,6 +95,8 @@ class UnitPaper(NamedTuple):
     deductions: tuple[PaperCost, ...]
     held: tuple[Decimal, Decimal] = (NO_POINTS, NO_POINTS)
     """The least and the most that it costs now."""
+    is_returned: bool = False
+    """Whether the council gave back points that it had cost."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -227,7 +229,14 @@ def unit_record(
     books, season = accounts_on(card, papers), card.code(1)
     charged = tuple(
         UnitPaper(
-            p.batch, p.code, p.kind, p.document, p.forwarded, (*_costs(a),), (a.least, a.most)
+            p.batch,
+            p.code,
+            p.kind,
+            p.document,
+            p.forwarded,
+            (*_costs(a),),
+            (a.least, a.most),
+            _is_returned(a, postings),
         )
         for one in papers
         if (p := one.view).state == "UNAPPLIED" and (p.belongs_to or p.season) == season
@@ -257,11 +266,9 @@ def unit_record(
         changes.append(
             ScoreChange(r, criterion, before, after, deduction, judged, prompted, late, explained)
         )
-    first = card.own or {line.criterion: line.points for line in self_score.facts.lines}
-    lines = {**first, **card.figures(Layer.COUNCIL)}
     return UnitRecord(
         code=member.unit, name=name, cluster=cluster, left=left, card=card, self_score=self_score,
-        notice=notice, lines=lines, total=postings[-1].total, changes=tuple(changes),
+        notice=notice, lines=present_points(card), total=postings[-1].total, changes=tuple(changes),
         net=points_of(change for change in changes if change.judged), papers=charged, facts=facts,
         postings=postings,
     )  # fmt: skip
@@ -280,6 +287,16 @@ def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Deci
         scored.add(line)
         if line and row.amount and row.kind in {"SCORING", "CHANGE"} and not provisional:
             yield row.event, line, row.before, row.after
+
+
+def _is_returned(account: Account, postings: Sequence[Posting]) -> bool:
+    """Return whether the council raised a criterion after it had lost points for a reprimand."""
+    return any(
+        row.criterion == deduction.criterion and row.event.order > deduction.event.order
+        for row in postings
+        if row.amount > 0 and row.event.author.role is Role.COUNCIL
+        for deduction in account.deductions
+    )
 
 
 def _costs(account: Account) -> Iterator[PaperCost]:

@@ -101,8 +101,8 @@ def _signal(
         )  # fmt: skip
         positions += [set_at, *otherwise.positions]
         points += given - otherwise.due
-    line = against[0][0].code if len(against) == 1 else None
-    stake = record.stakes.of_points(unit, points, line)
+    too_many = {leaf.code: unit.lines[leaf.code] - otherwise.due for leaf, otherwise in against}
+    stake = record.stakes.of(unit, deducted=too_many, lead=f"Nếu bớt {viet(points)} điểm này")
     return CONTRADICTED.seen(
         " ".join(sentences), cluster=unit.cluster, units=[unit.code], positions=positions,
         strong=stake.is_award, points=points, stake=stake, figures=figures,

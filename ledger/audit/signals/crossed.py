@@ -131,11 +131,9 @@ def _effect(
     known = known or known_from(history, steps[0])
     by_anybody = _lines(history.since(known[0]))
     net = {line: remaining(points, by_anybody[line]) for line, points in _lines(steps).items()}
-    points, unit = sum(net.values(), NO_POINTS), record.units.get(history.unit)
-    stake = NO_STAKE
-    if unit and points:
-        last = next(step for step in reversed(steps) if step.lines)
-        stake = record.stakes.when_made(unit, points, last.events[-1], net)
+    unit, stake = record.units.get(history.unit), NO_STAKE
+    if unit and sum(net.values()):
+        stake = _stake(record, unit, steps, {line: p for line, p in net.items() if p})
     first = next((baseline for baseline in known if _lasts(steps, baseline, history)), None)
     if stake.is_award or first is known[0]:
         return _Effect(steps, net, stake, known, first.outcome if first else None)
@@ -143,6 +141,21 @@ def _effect(
         return None
     later = [step for step in steps if step.position > first.position]
     return _effect(record, history, later, [b for b in known if _lasts(steps, b, history)])
+
+
+def _stake(
+    record: ClusterRecord, unit: UnitRecord, steps: Sequence[OutcomeStep], net: dict[str, Decimal]
+) -> Stake:
+    """Return the stake of the points that are left of some steps.
+
+    A new self-score, a voiding or a correction is no change that could be left out, so its points
+    are taken back as amounts.
+    """
+    positions = {record.present(r) for step in steps for r in _events_on(record, unit.code, step)}
+    changes = [change for change in unit.changes if change.position in positions]
+    if unit.net_of(changes) == net:
+        return record.stakes.of_changes(unit, changes)
+    return record.stakes.of(unit, deducted=net)
 
 
 def _deciding(
@@ -257,11 +270,6 @@ def _told(
     if not stake.is_award:
         says = "; ".join(words for _, words in said) or "kết quả xét thay đổi"
         stake = Stake("AWARD", says[:1].upper() + says[1:])
-    elif stake.mark is not None:  # a threshold only opens an award; the place gives it
-        places = differences(
-            AwardOutcome(inside=then.inside), AwardOutcome(inside=now.inside), *known
-        )
-        stake = stake._replace(says="; ".join((stake.says, *(words for _, words in places))))
     return stake, any(gained for gained, _ in said)
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from statistics import median
 
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.view import NO_POINTS, SignalKind, SignalView
+from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView
 from ledger.kernel.values import signed, viet
 
 OWN_UNIT = SignalKind(
@@ -34,10 +34,9 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
         distance = (unit.net - median(nets)).quantize(NO_POINTS)
         if unit.net <= nets[-1] or distance < unit.scaled(ABOVE_MEDIAN):
             continue
+        stake = NO_STAKE
         if unit.net > 0:
-            stake = cluster.stakes.when_made(unit, distance, unit.judged[-1].event)
-        else:
-            stake = cluster.stakes.of_points(unit, distance)
+            stake = cluster.stakes.of(unit, without={change.position for change in unit.judged})
         fared = "giữ nguyên điểm"
         if unit.net:
             fared = f"{'được cộng' if unit.net > 0 else 'bị giảm'} {viet(abs(unit.net))} điểm"

@@ -14,6 +14,7 @@ from ledger.aggregates.dispute import CouncilDecisionIssued
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.grants import nominations
 from ledger.audit.signals.record import ClusterRecord
+from ledger.audit.signals.stake import rank_of
 from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView, Stake
 from ledger.kernel.events import Recorded
 from ledger.kernel.values import viet
@@ -61,7 +62,7 @@ def passed_over(record: ClusterRecord) -> Iterator[SignalView]:
             about=[record.code, level],
             positions=(one.nomination.position for one in passings),
             strong=bool(bare),
-            stake=Stake("AWARD", f"Được suy tôn {award}"),
+            stake=Stake("AWARD", f"Được suy tôn {award}", rank=rank_of(record.rules, level)),
             figures=[
                 SignalFigure(name=f"Điểm của {one.name}", value=totals[one.code], unit=one.code)
                 for one in (unit, *passed)

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from ledger.aggregates.season import Season
 from ledger.audit.signals.catalogue import signals_in
-from ledger.audit.signals.overriding import OVERRIDE, override_signals
+from ledger.audit.signals.overriding import override_signals
 from ledger.audit.signals.record import SeasonRecord, season_record
 from ledger.audit.signals.view import SignalView
 from ledger.journal.journal import Cut
@@ -22,14 +22,12 @@ from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
 
-_READ_FIRST = 10
-"""Signals that tell of overrides leave their places by stake only to be among so many."""
 _CITERS = 4
 """So many units that cite one file show that it is a common table."""
 
 
 class SignalsView(Answer):
-    """The signals of a season or of one of its clusters as of a day, the most important first.
+    """The signals of a season or of one of its clusters as of a day, the listed ones first.
 
     `regulation` is the one in force on the day, `regulation_status` whether a document has it.
     """
@@ -59,12 +57,11 @@ def signals(
     record, year = read_record(ledger, read, season, cluster), read.state(Season, season)
     rules = ledger.regulations.of(year, record.on)
     beside = streams_outside_seasons([rules.id], record.clusters, record.units)
-    ranked = signals_in(read, record, cited_pdfs(ledger, season, cut, beside))
-    first = {s.key: s for s in override_signals(read, changes_in(read, season), record.on, ranked)}
-    own = [signal for signal in first.values() if signal.signal == OVERRIDE.code]
-    ranked = *own, *ranked
-    if any(signal.key in first for signal in ranked[_READ_FIRST:]):
-        ranked = tuple(sorted(ranked, key=lambda signal: signal.key not in first))
+    found = signals_in(read, record, cited_pdfs(ledger, season, cut, beside))
+    overrides = override_signals(read, changes_in(read, season), record.on, found)
+    ranked = sorted(
+        {s.key: s for s in (*found, *overrides)}.values(), key=lambda s: (s.order, s.key)
+    )
     return SignalsView(
         as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
         regulation=rules.id,
@@ -98,7 +95,8 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
 
     def strong(read: Reckoning) -> list[SignalView]:
         record = season_record(read, season, ledger.today(), only)
-        return [signal for signal in signals_in(read, record) if signal.strength == "STRONG"]
+        raised = (signal for signal in signals_in(read, record) if signal.strength == "STRONG")
+        return sorted(raised, key=lambda signal: signal.order)
 
     recorded = ledger.reckoning(cut)
     after = strong(recorded.supposing(events))

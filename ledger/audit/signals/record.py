@@ -30,6 +30,7 @@ from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrected import reasoned_acts
 from ledger.questions.inspecting.overrides import clerical_acts
 from ledger.questions.scoring.reprimand_states import Listed, listed
+from ledger.questions.supposing.effect import ClusterEvents, cluster_events
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.dossier import Dossier, cluster_dossier
 from ledger.rulebook.regulation import Regulation
@@ -61,6 +62,7 @@ class ClusterRecord:
     deputy: str | None
     rules: Regulation
     result: ClusterResult
+    events: ClusterEvents
     dossier: Dossier
     members: Sequence[str]
     units: Mapping[str, UnitRecord]
@@ -76,7 +78,7 @@ class ClusterRecord:
     @cached_property
     def stakes(self) -> Stakes:
         """What can be at stake for its units."""
-        return Stakes(self.result, self.units.values())
+        return Stakes(self.result, self.events, self.names)
 
     @cached_property
     def reviewed(self) -> tuple[UnitRecord, ...]:
@@ -172,6 +174,7 @@ def cluster_record(read: Reckoning, season: str, cluster: str, on: date) -> Clus
     return ClusterRecord(
         code=cluster, name=state.names.on(day), head=state.holder("HEAD", reviewed, season),
         deputy=state.holder("DEPUTY", reviewed, season), rules=rules, result=result,
+        events=cluster_events(read, season, cluster),
         dossier=dossier, members=members, units=units, tables=[*_tables(read, units.values())],
         outcomes=outcomes, names=names, histories=read.histories([*{r.stream for r in acts}]),
         reasoned=reasoned, bodies={getattr(r.facts, "body", None) for r in council.past},

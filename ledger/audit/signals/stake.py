@@ -1,39 +1,43 @@
-"""The stake: what would be different for a unit without some points, all else unchanged.
+"""The stake of a signal: what would be different today without its points.
 
-It goes by the thresholds of awards and grades, their limited places, and the rank. What a party
-rating or discipline closes to a unit is not at stake. A unit in an open tie counts as inside.
-A gain is measured by the totals of the day on which it was made, and a loss by the present ones.
+Totals, ranks and awards come from `effect`, so each sentence is true of the scenario that the
+signal carries. A threshold is at stake only if the unit's party rating and discipline admit it.
 """
 
-from collections.abc import Collection, Iterable, Sequence
-from dataclasses import replace
+from collections.abc import Iterable, Mapping, Sequence
 from decimal import ROUND_CEILING, Decimal
-from functools import cached_property
 
 from ledger.audit.signals.changes import ScoreChange, UnitRecord
-from ledger.audit.signals.view import NO_POINTS, SignalFigure, Stake, StakeLevel
-from ledger.kernel.events import AnyRecorded
+from ledger.audit.signals.view import (
+    NO_AWARD,
+    NO_POINTS,
+    SignalDeduction,
+    SignalFigure,
+    SignalScenario,
+    Stake,
+)
 from ledger.kernel.values import viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult
-from ledger.questions.supposing.shifts import allotment, shift_of
+from ledger.questions.supposing.effect import ClusterEvents, Effect
+from ledger.questions.supposing.shifts import allotment
+from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
-from ledger.rulebook.placing import Entrant, Placing
-from ledger.rulebook.regulation import AwardRule, GradeRule
+from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
 
+WITHOUT_THIS = "Nếu không có việc này"
+_TOTAL_WITHOUT, _TOTAL_WITH = "Tổng điểm nếu không có việc này", "Tổng điểm khi có việc này"
 Rung = AwardRule | GradeRule
 
 
 class Stakes:
     """The thresholds, places and ranks of one cluster."""
 
-    def __init__(self, result: ClusterResult, units: Iterable[UnitRecord]) -> None:
-        """Let the units compete with their present lines, also those of a review under way."""
-        self._result, self._rules = result.as_asked, result.rules
-        self._whole, self._units = result, {unit.code: unit for unit in units}
-        self._entrants = {
-            code: self._entrant(u, u.card.summing.uncut(u.lines)) for code, u in self._units.items()
-        }
+    def __init__(
+        self, result: ClusterResult, events: ClusterEvents, names: Mapping[str, str]
+    ) -> None:
+        """Take the cluster's result, the events that it comes from, and the units' names."""
+        self._result, self._rules, self._events, self._names = result, result.rules, events, names
 
     def thresholds(self, unit: UnitRecord) -> dict[Decimal, str]:
         """Return the totals that awards and grades ask of a unit, each with what it is for."""
@@ -49,145 +53,114 @@ class Stakes:
         return {least: ", ".join(called) for least, called in names.items()}
 
     def of_changes(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
-        """Return what some changes decide, net by line; its figures are the totals of the time."""
-        net = unit.net_of(changes)
-        stakes, then = self, unit
-        if sum(net.values()) > 0:
-            stakes, then = self._on_day_of(changes[-1].event, unit, net)
-        lines = {line: points - net.get(line, 0) for line, points in then.lines.items()}
-        stake = stakes.of_points(
-            then, unit.card.summing.uncut(then.lines) - unit.card.summing.uncut(lines)
-        )
-        earlier = [change for change in changes if change.on < changes[-1].on]
-        is_gain = sum(net.values()) > 0 and sum(unit.net_of(earlier).values()) > 0
-        if is_gain and not stake.is_award and (first := self.of_changes(unit, earlier)).is_award:
-            stake = first
+        """Return what some changes decide; its figures are the totals around them.
+
+        The reviewers' later changes of the same criteria are left out too. Otherwise trimming a
+        raise by one point would hide it.
+        """
+        first = {change.criterion: change.event.order for change in reversed(changes)}
+        later = (c for c in unit.judged if c.event.order > first.get(c.criterion, c.event.order))
+        stake = self.of(unit, without={change.position for change in (*changes, *later)})
         marks = (figure for figure in stake.figures if figure.part == "MARK")
         totals = totals_around(unit.code, *unit.around(changes)) if changes else ()
         return stake._replace(figures=(*totals, *marks))
 
-    def since_first(self, unit: UnitRecord) -> Stake:
-        """Return what all of a unit's changes decide, as a history that really happened.
-
-        A place or a rank counts only if it also differs from the one that the first points of all
-        units gave: a unit that was cut along with its rivals has lost nothing.
-        """
-        stake = self.of_changes(unit, unit.changes)
-        if stake.mark is not None or stake.level == "NONE":
-            return stake
-        gains = sum(unit.net_of(unit.changes).values()) > 0
-        level, says = self._shifted(unit.code, self._first, gains=gains, of_award=stake.is_award)
-        return stake._replace(level=level, says=says)
-
-    def of_points(self, unit: UnitRecord, gained: Decimal, criterion: str | None = None) -> Stake:
-        """Return what points decide that a unit has gained; those it has lost are below zero.
-
-        With their line, the card's limits and rescaling apply to them.
-        """
-        summing = unit.card.summing
-        if criterion is None:
-            return self._stake(unit, summing.uncut(unit.lines) - gained)
-        lines = {**unit.lines, criterion: unit.lines[criterion] - gained}
-        return self._stake(unit, summing.uncut(lines))
-
-    def when_made(
-        self, unit: UnitRecord, gained: Decimal, last: AnyRecorded, lines: Collection[str] = ()
+    def of_points(
+        self, unit: UnitRecord, gained: Decimal, lines: Sequence[str] = (), lead: str = WITHOUT_THIS
     ) -> Stake:
-        """Return what points decide that are left, on some `lines`, of acts up to the `last`."""
-        stakes, then = self._on_day_of(last, unit, lines) if gained > 0 else (self, unit)
-        return stakes.of_points(then, gained)
+        """Return what points decide that a unit has gained, or lost if they are negative.
 
-    def _on_day_of(
-        self, event: AnyRecorded, unit: UnitRecord, kept: Collection[str]
-    ) -> tuple["Stakes", UnitRecord]:
-        """Return the stakes and a unit without the changes of later days.
-
-        Its later cuts on the `kept` lines stay, since a gain is counted net of them. So does
-        the review of its rivals, whichever card the reviewer took first.
+        They are taken from the first criterion that has room for them: one of `lines`, a penalty,
+        or any other.
         """
-        earlier = {}
-        for code, one in self._units.items():
-            since: dict[str, Decimal] = {}
-            for c in one.changes:
-                is_same_review = code != unit.code and c.judged and not (c.late or c.prompted)
-                if c.event.on > event.on and c.event.order > event.order and not is_same_review:
-                    since[c.criterion] = since.get(c.criterion, NO_POINTS) + c.points
-            if code == unit.code:
-                since = {line: p for line, p in since.items() if p > 0 or line not in kept}
-            if since:
-                lines = {line: p - since.get(line, 0) for line, p in one.lines.items()}
-                total = one.card.scale.cut(one.card.summing.uncut(lines))
-                earlier[code] = replace(one, lines=lines, total=total)
-        stakes = Stakes(self._whole, (self._units | earlier).values()) if earlier else self
-        return stakes, earlier.get(unit.code, unit)
+        leaves = unit.card.leaves
+        penalties = (code for code, leaf in leaves.items() if leaf.type == "penalty")
+        known = [
+            code for code in (*lines, *penalties, *leaves) if code in leaves and code in unit.lines
+        ]
+        spans = ((code, *leaves[code].span()) for code in known)
+        fitting = (code for code, low, high in spans if low <= unit.lines[code] - gained <= high)
+        return self.of(unit, deducted={next(fitting, known[0]): gained}, lead=lead)
 
-    def _stake(self, unit: UnitRecord, uncut: Decimal) -> Stake:
-        without = unit.card.scale.cut(uncut)
-        low, high = sorted((without, unit.total))
+    def of(  # noqa: PLR0911 — one for each thing that can be at stake
+        self,
+        unit: UnitRecord,
+        *,
+        without: Iterable[int] = (),
+        deducted: Mapping[str, Decimal] | None = None,
+        lead: str = WITHOUT_THIS,
+    ) -> Stake:
+        """Return the stake of leaving out events, and of deducting points from the unit's criteria.
+
+        `lead` is the condition with which the sentence begins.
+        """
+        code, left_out = unit.code, tuple(sorted(without))
+        if unit.left:
+            return Stake("NONE", "Đơn vị đã rời cụm, khối")
+        amounts = tuple(
+            (code, line, -points) for line, points in (deducted or {}).items() if points
+        )
+        effect = self._events.effect(self._result, left_out, amounts)
+        card = effect.after.units[code].card
+        if not card.leaves:
+            return Stake()
+        total = card.summing.total(present_points(card))
+        low, high = sorted((total, unit.total))
         thresholds = self.thresholds(unit)
         mark = max((least for least in thresholds if low < least <= high), default=None)
-        figures = [
-            SignalFigure(
-                name="Tổng điểm nếu không có việc này", value=without, part="BEFORE", unit=unit.code
-            ),
-            SignalFigure(
-                name="Tổng điểm khi có việc này", value=unit.total, part="AFTER", unit=unit.code
-            ),
-        ]
-        if unit.left:
-            return Stake("NONE", "Đơn vị đã rời cụm, khối", without, None, tuple(figures))
-        gains = unit.card.summing.uncut(unit.lines) > uncut
-        then = self._result.placing_with({**self._entrants, unit.code: self._entrant(unit, uncut)})
-        level, says = self._shifted(unit.code, then, gains=gains)
+        figures: tuple[SignalFigure, ...] = ()
         if mark is not None:
-            figures.append(SignalFigure(name=f"Mốc {thresholds[mark]}", value=mark, part="MARK"))
-            how = "Đạt" if gains else "Không còn đạt"
-            says = f"{how} mốc {viet_whole(mark)} điểm: {thresholds[mark]}"
-            if level != "AWARD":
-                says += f"; không vì thế mà {'có' if gains else 'mất'} suất"
-            level = "AWARD"  # The right to compete is at stake even without a place.
-        return Stake(level, says, without, mark, tuple(figures))
+            figures = (SignalFigure(name=f"Mốc {thresholds[mark]}", value=mark, part="MARK"),)
+            crossing = f"mốc {viet_whole(mark)} điểm của {thresholds[mark]}"
+        has, would = (allotment(side.placing, code) for side in (effect.before, effect.after))
+        if (has.total, would.total) != (unit.total, total):
+            # These points do not count for the ranking yet, so only a threshold can be at stake.
+            if mark is None:
+                return Stake(without=total)
+            says = f"{'Đạt' if total < mark else 'Không còn đạt'} {crossing}"
+            return Stake("AWARD", says, total, mark, figures)
 
-    def _shifted(
-        self, unit: str, then: Placing, *, gains: bool, of_award: bool = True
-    ) -> tuple[StakeLevel, str]:
-        """Return how a unit's place or rank is better, or else worse, than in another placing."""
-        rules = self._rules
-        shift = shift_of(unit, allotment(then, unit), allotment(self._placing, unit))
-        higher, lower = (shift.after, shift.before) if gains else (shift.before, shift.after)
-        rungs: list[Rung] = [*sorted(rules.awards, key=lambda a: a.beside), *rules.grades]
-        won = [rung for rung in rungs if rung.code in {*higher.reach} - {*lower.reach}]
-        rise = shift.rank_before - shift.rank if shift.rank and shift.rank_before else 0
-        if rise and (rise > 0) != gains:
-            return "NONE", "Thứ hạng đổi do điểm của đơn vị khác"
-        if won and of_award:
-            how = "Vào" if gains else "Ra khỏi"
-            return "AWARD", f"{how} số suất theo điểm: {self._name(won[0])}"
-        if shift.rank != shift.rank_before:
-            how = "Lên" if gains else "Xuống"
-            return "PLACE", f"{how} hạng {shift.rank}, từ hạng {shift.rank_before}"
-        return "NONE", "Không đổi mốc điểm hay thứ hạng"
+        figures = (
+            SignalFigure(name=_TOTAL_WITHOUT, value=total, part="BEFORE", unit=code),
+            SignalFigure(name=_TOTAL_WITH, value=unit.total, part="AFTER", unit=code),
+            *figures,
+        )  # fmt: skip
+        deductions = (SignalDeduction(unit=u, criterion=c, amount=-p) for u, c, p in amounts)
+        scenario = SignalScenario(without=left_out, decisions=tuple(deductions))
+        stake = Stake("AWARD", "", total, mark, figures, scenario)
+        says = f"{lead}, {unit.name} có {viet(total)} điểm"
+        moved = {rung for shift in effect.shifts for rung in shift.at_stake}
+        for rank, rung in enumerate(_rungs(self._rules)):
+            if rung.code in moved:
+                return stake._replace(says=f"{says} và {self._goes(effect, rung, code)}", rank=rank)
+        if mark is not None:
+            return stake._replace(says=f"{says}, {'dưới' if total < mark else 'đạt'} {crossing}")
+        if has.rank != would.rank:
+            return stake._replace(
+                level="PLACE", says=f"{says} và xếp hạng {would.rank}, thay vì {has.rank}"
+            )
+        return stake._replace(level="NONE", says="Không đổi mốc điểm hay thứ hạng")
 
-    @cached_property
-    def _placing(self) -> Placing:
-        return self._result.placing_with(self._entrants)
+    def _goes(self, effect: Effect, rung: Rung, unit: str) -> str:
+        """Say who would get an award or a grade, and who would not; `unit` is the subject."""
+        code, name = rung.code, self._name(rung)
+        name = name if isinstance(rung, AwardRule) else f"mức «{name}»"
+        moved = [shift for shift in effect.shifts if code in shift.at_stake]
+        takers = [s.unit for s in moved if code in s.after.reach and code not in s.after.tied]
+        losers = [s.unit for s in moved if code not in s.after.reach]
 
-    @cached_property
-    def _first(self) -> Placing:
-        """The placing without the changes of any unit."""
-        entrants = {}
-        for code, unit in self._units.items():
-            net = unit.net_of(unit.changes)
-            lines = {line: points - net.get(line, 0) for line, points in unit.lines.items()}
-            entrants[code] = self._entrant(unit, unit.card.summing.uncut(lines))
-        return self._result.placing_with(entrants)
+        def called(units: Iterable[str]) -> str:
+            return ", ".join(self._names.get(one, one) for one in units)
 
-    def _entrant(self, unit: UnitRecord, uncut: Decimal) -> Entrant:
-        """Return what a unit competes with if its lines have this sum."""
-        entrant, scale = self._result.units[unit.code].entrant, unit.card.scale
-        facts = _undeferred(entrant.facts)._replace(points=scale.cut(uncut), scale=scale.total)
-        is_capped = self._rules.scale.ranked == "CAPPED"
-        return entrant._replace(facts=facts, ranks_by=None if is_capped else uncut)
+        placing = effect.after.placing
+        if tied := [one for one in placing.grounds if code in placing.may_give(one)]:
+            return f"{name} phải phân định giữa {called(tied)}"
+        if not takers:
+            return f"{'' if losers == [unit] else f'{called(losers)} '}không được {name}"
+        instead = f" thay cho {called(losers)}" if losers and unit not in losers else ""
+        if takers == [unit]:
+            return f"được {name}{instead}"
+        return f"{name} thuộc về {called(takers)}{instead}"
 
     def _least(self, rung: Rung, unit: UnitRecord) -> Decimal:
         """Return the lowest total on a unit's scale that reaches a rung; 0 without a threshold."""
@@ -200,6 +173,16 @@ class Stakes:
 
     def _name(self, rung: Rung) -> str:
         return self._rules.award_name(rung.code) if isinstance(rung, AwardRule) else rung.name
+
+
+def _rungs(rules: Regulation) -> list[Rung]:
+    """Return the ladder of awards from the top, then the titles beside it, then the grades."""
+    return [*sorted(rules.awards, key=lambda award: award.beside), *rules.grades]
+
+
+def rank_of(rules: Regulation, code: str | None) -> int:
+    """Return where an award or a grade comes on the inspectors' list, from 0."""
+    return next((n for n, rung in enumerate(_rungs(rules)) if rung.code == code), NO_AWARD)
 
 
 def _undeferred(facts: Facts) -> Facts:

@@ -29,8 +29,9 @@ def twice(record: ClusterRecord) -> Iterator[SignalView]:
                 continue
             first, *again = taken.values()
             points = sum(again, NO_POINTS)
-            lines = {c for d in paper.deductions if d.position > min(taken) for c in d.criteria}
-            line = min(lines) if len(lines) == 1 else None
+            lines = sorted(
+                {c for d in paper.deductions if d.position > min(taken) for c in d.criteria}
+            )
             yield TWICE.seen(
                 f"{paper.document.printed} được dẫn ở {len(taken)} lần trừ điểm của {unit.name}: "
                 f"lần đầu {viet(first)} điểm, sau đó thêm {viet(points)} điểm.",
@@ -40,7 +41,7 @@ def twice(record: ClusterRecord) -> Iterator[SignalView]:
                 positions=taken,
                 strong=True,
                 points=points,
-                stake=record.stakes.of_points(unit, -points, line),
+                stake=record.stakes.of_points(unit, -points, lines, "Nếu chỉ trừ một lần"),
                 figures=[
                     SignalFigure(name="Điểm trừ lần đầu", value=first, unit=unit.code),
                     SignalFigure(name="Điểm trừ thêm", value=points, unit=unit.code),

@@ -1,7 +1,8 @@
 """UNEVEN: a reprimand that cost a unit more or less than such a paper usually costs.
 
 The usual price is the regulation's tariff. Without one it is what more than half of at least three
-first deductions cost, in the cluster or else in the season.
+first deductions cost, in the cluster or else in the season. Failing that, a reprimand that cost
+nothing is compared with the cluster's commonest deduction, even if there is only one.
 """
 
 from collections import Counter, defaultdict
@@ -29,11 +30,12 @@ _STRONG_FROM = 5
 
 Prices = tuple[tuple[str, Decimal], ...]
 """Kinds of reprimands, each with its usual price."""
-PriceBasis = Literal["TARIFF", "CLUSTER", "SEASON"]
+PriceBasis = Literal["TARIFF", "CLUSTER", "SEASON", "OTHER"]
 _USUALLY: dict[PriceBasis, str] = {
     "TARIFF": "mức trừ theo quy định là",
     "CLUSTER": "trong cụm, khối, văn bản cùng loại thường trừ",
     "SEASON": "trong năm, văn bản cùng loại thường trừ",
+    "OTHER": "một văn bản khác trong cụm, khối đã trừ",
 }
 
 
@@ -68,8 +70,11 @@ def usual_prices(units: Iterable[UnitRecord]) -> Prices:
 def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[PricedPaper, ...]:
     """Return each reprimand that stands, once for each unit that it names, by unit."""
     charged_to: dict[str, set[str]] = defaultdict(set)
+    paid = Counter[tuple[str, Decimal]]()
     for kind, deduction in _paid_alone(record.units.values()):
+        paid[kind, deduction.points] += deduction.is_exact
         charged_to[kind].update(deduction.criteria)
+    paid = +paid
     tariff, of_cluster = for_reprimand(record.rules), dict(usual_prices(record.units.values()))
 
     def usual(paper: UnitPaper) -> tuple[Decimal | None, PriceBasis | None]:
@@ -78,7 +83,10 @@ def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[Priced
         if price := of_cluster.get(paper.kind):
             return price, "CLUSTER"
         price = dict(of_season).get(paper.kind)
-        return price, "SEASON" if price else None
+        if price or paper.deductions or not paid:
+            return price, "SEASON" if price else None
+        _, price = max(sorted(paid), key=lambda key: (key[0] == paper.kind, paid[key]))
+        return price, "OTHER"
 
     rows = []
     for unit in record.units.values():
@@ -90,6 +98,7 @@ def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[Priced
                 lines = first.criteria if first else (*charged_to[paper.kind],)
                 no_room = price is not None and cost < price and _at_limit(record, unit, lines)
                 excused = _excuse(unit, first, no_room=no_room, mixed=mixed)
+                excused = "Hội đồng trả lại điểm" if paper.is_returned else excused
                 if first and not (first.is_exact or papers[1:] or excused) and cost > (price or 0):
                     excused = "không rõ số điểm trừ theo văn bản"
                 rows.append(PricedPaper(unit, paper, first, cost, price, basis, excused))
@@ -102,8 +111,8 @@ def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView
         unit, paper, first, cost, usual, basis, _ = row
         if not row.is_uneven or usual is None or basis is None:
             continue
-        line = first.criteria[0] if first and len(first.criteria) == 1 else None
-        stake = record.stakes.of_points(unit, usual - cost, line)
+        lead = f"Nếu trừ {viet(usual)} điểm"
+        stake = record.stakes.of_points(unit, usual - cost, first.criteria if first else (), lead)
         taken = f"và đã bị trừ {viet(cost)} điểm" if first else "nhưng chưa bị trừ điểm"
         yield UNEVEN.seen(
             f"{unit.name} bị {names_of(ReprimandKind)[paper.kind]} tại «{paper.document.printed}» "
@@ -112,7 +121,7 @@ def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView
             units=[unit.code],
             about=[unit.code, paper.batch, paper.code],
             positions=[paper.forwarded, *([first.position] if first else ())],
-            strong=stake.is_award and abs(usual - cost) >= unit.scaled(_STRONG_FROM),
+            strong=stake.is_award and (not first or abs(usual - cost) >= unit.scaled(_STRONG_FROM)),
             points=usual - cost,
             stake=stake,
             figures=[

@@ -24,6 +24,10 @@ name_codes(StakeLevel, STAKES)
 
 FigurePart = Literal["BEFORE", "AFTER", "MARK", "OWN", "PEER", "OTHER"]
 NO_POINTS = Decimal("0.00")
+MOVES_AWARD, CROSSES_MARK, ONLY_STRONG, ROUTINE, UNLISTED = range(5)
+"""The parts of the inspectors' list, in order."""
+NO_AWARD = 1_000
+"""A rank below that of every award."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -41,6 +45,29 @@ class SignalFigure:
     unit: str | None = None
     criterion: str | None = None
     is_count: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class SignalDeduction:
+    """Points that a scenario deducts from a criterion; a negative `amount` gives points back."""
+
+    kind: Literal["DEDUCT_REPRIMAND"] = "DEDUCT_REPRIMAND"
+    unit: str
+    criterion: str
+    amount: Decimal
+
+
+@dataclass(frozen=True, kw_only=True)
+class SignalScenario:
+    """What a signal's `at_stake` supposes. With `season`, it is a request for `/v1/what-if`."""
+
+    without: tuple[int, ...]
+    decisions: tuple[SignalDeduction, ...]
+
+    @property
+    def deductions(self) -> str:
+        """The deductions as the address of a page has them, such as `I.1:5.00,II:-2.00`."""
+        return ",".join(f"{one.criterion}:{one.amount}" for one in self.decisions)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -69,17 +96,37 @@ class SignalView:
     """Honest review often does this; it is weak, and comes after all other signals."""
     unrecorded: Annotated[str, Field(exclude=True)] = ""
     """What the ledger has for nobody in the cluster, if the signal rests only on that."""
+    scenario: SignalScenario | None = None
+    supposed_total: Annotated[Decimal | None, Field(exclude=True)] = None
+    listed: bool = False
+    """Whether inspectors get it listed: an award or a threshold is at stake, or it is strong."""
+    priority: Annotated[tuple[int, int], Field(exclude=True)] = (UNLISTED, NO_AWARD)
+    """Its part of the list, and the rank of the award at stake."""
 
     @property
-    def changes_nothing(self) -> bool:
-        """Whether it is weak, and its points were found to decide no threshold, place or rank."""
-        return self.strength == "WEAK" and self.stake == "NONE" and bool(self.at_stake)
+    def order(self) -> tuple[int, int, bool, int, Decimal]:
+        """The key that sorts signals: listed ones by part and award, routine review last."""
+        part, rank = self.priority
+        part = max(part, ROUTINE) + (part == UNLISTED) if self.routine else part
+        return part, rank, self.strength != "STRONG", [*STAKES].index(self.stake), -self.points
+
+    @property
+    def outcome(self) -> object:
+        """A key that is equal for listed signals with the same scenario, however expressed.
+
+        Without a scenario, it is equal for the breaches of one award to one unit.
+        """
+        if self.listed and self.scenario:
+            return self.units[0], self.supposed_total
+        rank = self.priority[1]
+        return self.key if rank == NO_AWARD else (self.units[0], "award", rank)
 
 
 class Stake(NamedTuple):
     """What some points decide for a unit, and the figures that show it.
 
     `without` is its total without them, `mark` the threshold that lies between the two totals.
+    `rank` is that of the highest award at stake, from 0.
     """
 
     level: StakeLevel = "NONE"
@@ -87,6 +134,8 @@ class Stake(NamedTuple):
     without: Decimal | None = None
     mark: Decimal | None = None
     figures: tuple[SignalFigure, ...] = ()
+    scenario: SignalScenario | None = None
+    rank: int = NO_AWARD
 
     @property
     def is_award(self) -> bool:
@@ -123,10 +172,16 @@ class SignalKind(NamedTuple):
 
         `about` are the codes that tell it from others of the kind; by default the first unit.
         """
+        part = ONLY_STRONG if strong else UNLISTED
+        if stake.is_award:
+            part = (
+                CROSSES_MARK if stake.mark is not None and stake.rank == NO_AWARD else MOVES_AWARD
+            )
         return SignalView(
             signal=self.code, strength="STRONG" if strong else "WEAK", units=tuple(units),
             cluster=cluster, positions=tuple(sorted({*positions})), says=says,
             key="~".join((self.code, *(about or units[:1] or (cluster,)))), title=self.title,
             stake=stake.level, at_stake=stake.says, points=abs(points), rule_out=self.rule_out,
-            figures=(*figures, *stake.figures),
+            figures=(*figures, *stake.figures), scenario=stake.scenario, listed=part != UNLISTED,
+            priority=(part, stake.rank), supposed_total=stake.without,
         )  # fmt: skip

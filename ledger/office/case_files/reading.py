@@ -197,18 +197,6 @@ def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
     )  # fmt: skip
 
 
-def still_open(
-    found: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]
-) -> list[SignalView]:
-    """Return the signals that the reader has not closed, or that have come back."""
-    return [s for s in found if s.key not in concluded or not concluded[s.key].outcome]
-
-
-def signals_said(found: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]) -> str:
-    """Return how many signals are left to look at, as a heading."""
-    left = still_open(found, concluded)
-    if strong := sum(signal.strength == "STRONG" for signal in left):
-        return f"{strong} dấu hiệu nên kiểm tra trước"
-    if closed := len(found) - len(left):
-        return f"Đã kết luận {closed} dấu hiệu" + (f", còn {len(left)} ở mức yếu" if left else "")
-    return f"{len(found)} dấu hiệu, đều ở mức yếu" if found else "Không thấy dấu hiệu nào"
+def all_closed(found: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]) -> bool:
+    """Return whether the reader has closed each of some signals, and none has come back."""
+    return bool(found) and all(s.key in concluded and concluded[s.key].outcome for s in found)

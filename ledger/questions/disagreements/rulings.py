@@ -27,7 +27,7 @@ from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.remedies import DisputeRemedy, Ruling, remedy_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.supposing.shifts import Allotment, Shift, shifts
-from ledger.questions.supposing.what_if import imagined
+from ledger.questions.supposing.supposed_cards import imagined
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation

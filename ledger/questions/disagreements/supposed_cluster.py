@@ -16,7 +16,7 @@ from ledger.projections.cluster_result import (
     result_around,
 )
 from ledger.projections.rosters import MemberPlace
-from ledger.questions.supposing.what_if import imagined, supposed_decision
+from ledger.questions.supposing.supposed_cards import imagined, supposed_decision
 from ledger.rulebook.placing import Placing
 
 Lines = Mapping[tuple[str, str], Decimal]

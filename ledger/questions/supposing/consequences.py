@@ -3,7 +3,7 @@
 Causes come before their effects in the journal, so one pass in order finds them all. An event drops
 out if it needs something that only a dropped event provides (`causes`). A later decision stays,
 even if it was based on figures that change; `resting` lists those. A later reprimand stays with its
-amount (`reprimanded_lines`).
+amount (`supposed_cards`).
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -12,6 +12,7 @@ from typing import NamedTuple
 from ledger.aggregates.conduct import ConductAttributed
 from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
+from ledger.projections.versions import carried_from
 from ledger.questions.inspecting.entry import positions_named
 from ledger.questions.supposing.causes import Key, given_before, gives, leanings, needs, rested_on
 
@@ -19,6 +20,8 @@ Paper = tuple[str, str]
 """A reprimand document: its batch's stream and its code."""
 
 WITHDRAWN = "văn bản phê bình, nhắc nhở được giả định là không có hiệu lực"
+_ACT = 3
+"""How many events of one attribution may stand up to the one left out: read from its first."""
 
 
 class ExclusionCause(NamedTuple):
@@ -33,6 +36,37 @@ class Outcome(NamedTuple):
 
     left: Mapping[int, ExclusionCause]
     leaning: Mapping[int, ExclusionCause]
+
+
+def read_from(named: Sequence[AnyRecorded]) -> int:
+    """Return the position after which events may be affected by leaving out the `named` ones."""
+    begins = (r.act_from or r.position if is_correction(r) else r.stands_at for r in named)
+    return min(begins) - _ACT
+
+
+def is_correction(event: AnyRecorded) -> bool:
+    """Return whether an event is an error declaration that a correction recorded."""
+    return type(event.facts) is EnteredInError and bool(event.corrects) and not event.makes_room
+
+
+def dependants(
+    events: Sequence[AnyRecorded], gone: Collection[int], withdrawn: Collection[Paper] = ()
+) -> Outcome:
+    """Like `consequences`, but an error declaration of a correction stands for all of it.
+
+    The correction's events drop out with their later copies, and the versions that they replaced
+    count again. So nothing else drops out with them.
+    """
+    corrections = {r.act: r.position for r in events if r.position in gone and is_correction(r)}
+    undone: dict[int, ExclusionCause] = {}
+    for event in events if corrections else ():
+        if named := corrections.get(event.act):
+            undone[event.position] = ExclusionCause(named, f"cùng lần sửa với sự kiện số {named}")
+        elif cause := undone.get(carried_from(event) or 0):
+            undone[event.position] = cause
+    others = [event for event in events if event.position not in undone]
+    left, leaning = consequences(others, {*gone} - undone.keys(), withdrawn)
+    return Outcome({**{at: why for at, why in undone.items() if at not in gone}, **left}, leaning)
 
 
 def consequences(

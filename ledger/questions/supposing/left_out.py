@@ -17,7 +17,14 @@ from ledger.kernel.values import Position, Value
 from ledger.projections.reprimand_account import accounts
 from ledger.projections.reprimand_citations import ScoreGround
 from ledger.projections.versions import FactVersions, as_corrected
-from ledger.questions.supposing.consequences import WITHDRAWN, ExclusionCause, Paper, consequences
+from ledger.questions.supposing.consequences import (
+    WITHDRAWN,
+    ExclusionCause,
+    Paper,
+    dependants,
+    is_correction,
+    read_from,
+)
 from ledger.questions.supposing.resting import resting
 from ledger.questions.supposing.scenario import Scenario, WithdrawReprimand
 
@@ -26,9 +33,6 @@ _KINDS = (
     "scorecard", "year", "grade",
 )  # fmt: skip
 """The streams of a season in which an event may follow from another."""
-
-_ACT = 3
-"""How many events of one attribution may stand up to the one left out: read from its first."""
 
 
 class Affected(Value):
@@ -77,9 +81,8 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
     clusters = journal.streams(Cluster.stream_prefix(), cut)
     guidance = Guidance.stream_id(scenario.season)
     streams = dict.fromkeys([*kinds, *clusters, guidance, *(r.stream for r in named)])
-    first = min(r.stands_at for r in journal.chosen(begins))
-    events = journal.later(list(streams), first - _ACT, Cut(cut.position))
-    outcome = consequences(events, there | citing, papers)
+    events = journal.later(list(streams), read_from(journal.chosen(begins)), Cut(cut.position))
+    outcome = dependants(events, there | citing, papers)
     left = {**dict.fromkeys(citing, ExclusionCause(None, WITHDRAWN)), **outcome.left}
     gone = there.union(left)
     touched = {r.stream for r in events if r.position in gone}
@@ -95,6 +98,8 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
 
 def _present(journal: Journal, recorded: AnyRecorded, cut: Cut) -> AnyRecorded:
     """Return an event, or the one that corrections have put in its place, in whichever stream."""
+    if is_correction(recorded):
+        return recorded
     later = FactVersions.around(journal, [recorded], cut).replacement(recorded)
     return _present(journal, later, cut) if later else recorded
 

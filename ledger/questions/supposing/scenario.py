@@ -8,12 +8,17 @@ from ledger.aggregates.scorecard.terms import BatchCode, ReprimandCode
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import CriterionCode, CriterionPoints, DisputeCode, SeasonCode, UnitCode
-from ledger.kernel.values import Code, Position, Value
+from ledger.kernel.values import Code, Points, Position, Value
 from ledger.questions.cuts import IsoDay, TypedMoment
 from ledger.rulebook.regulation import KindOfShortcoming, LevelOfParty
 
 Supposition = Literal[
-    "SET_LINE", "UPHOLD_DISAGREEMENT", "WITHDRAW_REPRIMAND", "RATE_PARTY", "FIND_SHORTCOMING"
+    "SET_LINE",
+    "UPHOLD_DISAGREEMENT",
+    "WITHDRAW_REPRIMAND",
+    "RATE_PARTY",
+    "FIND_SHORTCOMING",
+    "DEDUCT_REPRIMAND",
 ]
 """What may be supposed to have been decided."""
 SUPPOSITIONS: dict[Supposition, str] = {
@@ -22,6 +27,7 @@ SUPPOSITIONS: dict[Supposition, str] = {
     "WITHDRAW_REPRIMAND": "văn bản phê bình, nhắc nhở không trừ điểm",
     "RATE_PARTY": "tổ chức đảng được xếp loại mức khác",
     "FIND_SHORTCOMING": "Hội đồng kết luận có hạn chế, khuyết điểm",
+    "DEDUCT_REPRIMAND": "văn bản phê bình, nhắc nhở trừ số điểm khác",
 }
 name_codes(Supposition, SUPPOSITIONS)
 _KIND = Called("Loại", "Giả định điều gì; mỗi loại có các trường riêng.")
@@ -51,6 +57,15 @@ class WithdrawReprimand(Value):
     document: ReprimandCode
 
 
+class DeductReprimand(Value):
+    """As if a reprimand had cost a unit so many more points on this criterion."""
+
+    kind: Annotated[Literal["DEDUCT_REPRIMAND"], _KIND]
+    unit: UnitCode
+    criterion: CriterionCode
+    amount: Annotated[Points, Called("Số điểm trừ thêm", "Số âm là trừ ít đi.", "5.00")]
+
+
 class RateParty(Value):
     """As if the unit's party organisation were officially rated so."""
 
@@ -67,12 +82,24 @@ class FindShortcoming(Value):
     shortcoming: KindOfShortcoming
 
 
-for _supposed in (SetLine, UpholdDisagreement, WithdrawReprimand, RateParty, FindShortcoming):
+for _supposed in (
+    SetLine,
+    UpholdDisagreement,
+    WithdrawReprimand,
+    DeductReprimand,
+    RateParty,
+    FindShortcoming,
+):
     _kind = _supposed.model_fields["kind"].annotation
     name_codes(_kind, {code: SUPPOSITIONS[code] for code in get_args(_kind)})
 
 Supposed = Annotated[
-    SetLine | UpholdDisagreement | WithdrawReprimand | RateParty | FindShortcoming,
+    SetLine
+    | UpholdDisagreement
+    | WithdrawReprimand
+    | DeductReprimand
+    | RateParty
+    | FindShortcoming,
     Field(discriminator="kind"),
 ]
 
@@ -86,7 +113,12 @@ class Scenario(Value):
     season: SeasonCode
     without: Annotated[
         tuple[Position, ...],
-        Called("Bỏ sự kiện", "Số của những sự kiện được coi như không có.", [1069]),
+        Called(
+            "Bỏ sự kiện",
+            "Số của những sự kiện được coi như không có. Muốn bỏ một lần sửa sai thì ghi số của "
+            "tuyên bố ghi nhầm trong lần sửa đó.",
+            [1069],
+        ),
     ] = ()
     decisions: Annotated[
         tuple[Supposed, ...],

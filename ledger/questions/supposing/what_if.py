@@ -5,7 +5,8 @@ with supposed decisions added. Nothing is recorded.
 """
 
 from collections.abc import Mapping, Sequence
-from datetime import UTC, date, datetime
+from dataclasses import replace
+from datetime import date
 from decimal import Decimal
 from operator import attrgetter
 from typing import NamedTuple
@@ -17,24 +18,19 @@ from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import (
-    CardStage,
-    CouncilScoreDetermined,
-    CriterionAdjusted,
     Figure,
     Layer,
     Scorecard,
-    SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.terms import AdjustedLayer
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.refusals import Refused, Unknown
-from ledger.kernel.values import DocumentRef, Points, Value
+from ledger.kernel.values import Points, Value
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import MemberResult, own_results, result_among
 from ledger.projections.directory import Membership, belongs_to
+from ledger.projections.reprimand_account import LineCost
 from ledger.projections.rosters import MemberPlace, places
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.awarding.award_words import AWARDS
@@ -46,11 +42,12 @@ from ledger.questions.awarding.place_views import (
     grade_of_unit,
     places_of_awards,
 )
+from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.scoring.standings import Standing, grants_of, member_names, ranked
 from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.supposing.left_out import Affected, left_out
-from ledger.questions.supposing.reprimanded_lines import reprimanded_lines
 from ledger.questions.supposing.scenario import (
+    DeductReprimand,
     FindShortcoming,
     RateParty,
     Scenario,
@@ -60,6 +57,13 @@ from ledger.questions.supposing.scenario import (
     WithdrawReprimand,
 )
 from ledger.questions.supposing.shifts import Allotment, Shift, allotment, shift_of
+from ledger.questions.supposing.supposed_cards import (
+    SUPPOSED_PAPER,
+    imagined,
+    points_without,
+    settings,
+    supposed_decision,
+)
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import assess_each, grade_of
 from ledger.rulebook.placing import Placing
@@ -154,6 +158,7 @@ class _Case(NamedTuple):
 class _Outcomes(NamedTuple):
     units: Mapping[str, _Case]
     clusters: Mapping[str, tuple[tuple[Standing, ...], tuple[PlacesOfAward, ...]]]
+    ceilings: Mapping[str, Mapping[str, int]]
 
 
 def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
@@ -180,10 +185,11 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     rules = ledger.regulations.of(season, on)
     successor = ledger.regulations.successor(rules, season.council, cut)
     status = status_on(rules, season.within(on), successor)
-    was = _outcomes(read, scenario.season, everyone, rosters, rules, status)
+    was = _outcomes(read, scenario.season, everyone, rosters, rules, status, {})
     if other:  # a supposed regulation counts as in force
         rules, status = other, status_on(other, None, successor)
-    would = _outcomes(supposed, scenario.season, everyone, would_be, rules, status)
+    ceilings = {} if other else was.ceilings  # ADR 63: a scenario requests no further award
+    would = _outcomes(supposed, scenario.season, everyone, would_be, rules, status, ceilings)
     return Supposition(
         as_of=cut_view(at),
         valid_on=scenario.valid_on,
@@ -242,7 +248,7 @@ def _units(read: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded])
     units = [*scenario.units, *units_concerned(left_out)]
     for decision in scenario.decisions:
         match decision:
-            case SetLine() | RateParty() | FindShortcoming():
+            case SetLine() | DeductReprimand() | RateParty() | FindShortcoming():
                 units.append(decision.unit)
             case UpholdDisagreement(disagreement=code):
                 matter = _dispute(read, scenario.season, code).matter
@@ -269,9 +275,10 @@ def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
 def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]) -> Reckoning:
     """Return the remaining events, followed by the supposed decisions."""
     coming: list[AnyRecorded] = []
-    for n, (card, code, points) in enumerate(reprimanded_lines(read, scenario, without), 1):
-        so_far = read.supposing(coming, without).state(Scorecard, card.code(1), card.code(2))
-        coming.append(imagined(card.stream, _setting(so_far, code, points), read.cut.position + n))
+    gone = {r.position for r in without}
+    for stream, points in _points(read, scenario, without).items():
+        history = read.histories([stream])[stream]
+        coming += settings(history, gone, points, read.cut.position + len(coming))
     for n, decision in enumerate(scenario.decisions, start=len(coming) + 1):
         stream, event = _event(read, scenario.season, decision, read.supposing(coming, without))
         if event is not None:
@@ -279,28 +286,51 @@ def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded
     return read.supposing(coming, without)
 
 
-SUPPOSED_PAPER = DocumentRef(printed="giả định")
+def _points(
+    read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
+) -> dict[str, dict[str, Decimal]]:
+    """Return the points of the scorecards that lose events, or whose reprimands cost otherwise."""
+    gone = {r.position for r in without}
+    named = [r for r in without if r.position in scenario.without]
+    costs = _withdrawn_costs(read.supposing((), named), scenario)
+    cards = {r.stream for r in without if Scorecard.owns(r.stream)} | costs.keys()
+    deductions = [d for d in scenario.decisions if type(d) is DeductReprimand]
+    cards.update(Scorecard.stream_id(scenario.season, d.unit) for d in deductions)
+    supposed = {}
+    for stream, history in read.histories(sorted(cards)).items():
+        points = supposed[stream] = points_without(history, gone)
+        for code, lines in costs.get(stream, {}).items():
+            # An event that also had other grounds stays, so the document's cost is a range.
+            base = points_without(history, {r.position for r in named}).get(code)
+            if base is not None and code in points:
+                least, most = sum(n.least for n in lines), sum(n.most for n in lines)
+                points[code] = min(max(points[code], base + least), base + most)
+    for deduction in deductions:
+        points = supposed[Scorecard.stream_id(scenario.season, deduction.unit)]
+        if deduction.criterion not in points:
+            raise _no_criterion(deduction.unit, deduction.criterion)
+        points[deduction.criterion] -= deduction.amount
+    return supposed
 
 
-def supposed_decision(card: Scorecard, lines: Sequence[Figure]) -> CouncilScoreDetermined:
-    """Return a decision of the council on some lines, which leaves an open card open."""
-    early = not card.is_locked or None
-    return CouncilScoreDetermined(lines=tuple(lines), document=SUPPOSED_PAPER, early=early)
+def _withdrawn_costs(read: Reckoning, scenario: Scenario) -> dict[str, dict[str, list[LineCost]]]:
+    """Return by scorecard and criterion what the withdrawn documents cost, in any copy."""
+    season, decisions = scenario.season, scenario.decisions
+    named = {(season, d.batch, d.document) for d in decisions if type(d) is WithdrawReprimand}
+    papers = reprimands_in(read, season) if named else ()
+    own = {
+        (p.unit, p.duplicate_of or p.place) for p in papers if (p.season, p.batch, p.code) in named
+    }
+    costs: dict[str, dict[str, list[LineCost]]] = {}
+    for paper in (p for p in papers if (p.unit, p.place) in own and p.belongs_to == season):
+        for line in paper.lines:
+            lines = costs.setdefault(Scorecard.stream_id(season, paper.unit), {})
+            lines.setdefault(line.criterion, []).append(line)
+    return costs
 
 
-def _setting(card: Scorecard, code: str, points: Decimal) -> Event:
-    """Return an event that sets a line in the layer that has it, and leaves the card's stage."""
-    if code in card.determined:
-        figure = Figure(criterion=code, before=card.determined[code], after=points)
-        return supposed_decision(card, [figure])
-    if card.stage is CardStage.SUBMITTED:  # only the self-score counts yet
-        *_, sent = (e for r in card.past if type(e := r.facts) is SelfScoreSubmitted)
-        own = {"points": points}
-        lines = (n.model_copy(update=own) if n.criterion == code else n for n in sent.lines)
-        return sent.model_copy(update={"lines": tuple(lines)})
-    before = card.figures(Layer.COUNCIL)[code]
-    layer: AdjustedLayer = "AGREED" if code in card.settled else "REVIEW"
-    return CriterionAdjusted(criterion=code, layer=layer, before=before, after=points)
+def _no_criterion(unit: str, criterion: str) -> Unknown:
+    return Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
 
 
 def _event(
@@ -323,7 +353,7 @@ def _event(
         case SetLine(unit=unit, criterion=criterion, points=points):
             card = so_far.state(Scorecard, season, unit)
             if criterion not in card.leaves:
-                raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
+                raise _no_criterion(unit, criterion)
             leaf = card.leaves[criterion]
             leaf.check(criterion, points)
             figure = Figure(
@@ -345,23 +375,8 @@ def _event(
         case FindShortcoming(unit=unit, shortcoming=kind):
             found = ShortcomingFound(code="gia-dinh", kind=kind, document=SUPPOSED_PAPER)
             return Conduct.stream_id(season, unit), found
-        case WithdrawReprimand():
+        case WithdrawReprimand() | DeductReprimand():
             return "", None
-
-
-def imagined(stream: str, event: Event, position: int) -> AnyRecorded:
-    """Return a supposed event as if it were recorded at a position."""
-    nobody = Actor(person="gia-dinh", body="gia-dinh", role=Role.COUNCIL)
-    return AnyRecorded(
-        stream=stream,
-        version=0,
-        position=position,
-        topic=event.topic,
-        recorded_at=datetime(2000, 1, 1, tzinfo=UTC),
-        on=date(2000, 1, 1),
-        by=nobody,
-        facts=event,
-    )
 
 
 def _unit(unit: str, was: _Case, would: _Case) -> UnitSupposed:
@@ -379,6 +394,7 @@ def _outcomes(
     rosters: Mapping[str, list[MemberPlace]],
     rules: Regulation,
     status: str,
+    given_ceilings: Mapping[str, Mapping[str, int]],
 ) -> _Outcomes:
     """Return the verdicts, grades and places of units and clusters, recorded or supposed."""
     is_adopted = (
@@ -408,13 +424,15 @@ def _outcomes(
         own = verdict_views(verdicts, rules, None, one.unit)
         return _Case(outcome, has, (outcome.layer, own, grade))
 
-    cases, clusters = {}, {}
+    cases, clusters, ceilings = {}, {}, {**given_ceilings}
     day = read.state(Season, season, undated=True).within(read.valid_on or date.max)
     for cluster, members in rosters.items():
         result = result_among(read, season, cluster, members, rules)
         entrants = (one.entrant for one in result.staying)
         supposed = {e.unit: e._replace(facts=graded(e.facts)) for e in entrants}
-        placing = result.as_asked.placing_with(supposed)
+        if cluster not in ceilings:
+            ceilings[cluster] = result.as_asked.ceilings
+        placing = replace(result, ceilings=ceilings[cluster]).placing_with(supposed)
         full = result.placing_with(supposed) if result.is_placed else None
         names, grants = (
             member_names(read, members, day),
@@ -427,4 +445,4 @@ def _outcomes(
     others = own_results(read, season, (unit for unit in units if unit not in cases), rules)
     for unit, one in others.items():
         cases[unit] = case(one, Allotment(total=one.score.figure), None, None)
-    return _Outcomes(cases, clusters)
+    return _Outcomes(cases, clusters, ceilings)

@@ -1,0 +1,105 @@
+"""What a cluster's totals, ranks and awards would be without some events, or with other amounts.
+
+Every statement of the form «without this, …» comes from `effect`. It gives the same result as the
+query `what_if`, with which it shares the rewriting of scorecards, but reads only one cluster.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from decimal import Decimal
+from itertools import chain
+from operator import attrgetter
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import AnyRecorded, standing, successors
+from ledger.kernel.values import LAST_POSITION
+from ledger.projections.cluster_result import ClusterResult, cluster_result, result_of
+from ledger.projections.history import units_of
+from ledger.projections.rosters import places
+from ledger.questions.organising.season_streams import streams_of
+from ledger.questions.supposing.consequences import dependants, read_from
+from ledger.questions.supposing.shifts import Shift, shifts
+from ledger.questions.supposing.supposed_cards import points_without, settings
+
+Amounts = tuple[tuple[str, str, Decimal], ...]
+"""Points to add: the unit, the criterion, and the points, which are negative for a deduction."""
+
+
+class Effect(NamedTuple):
+    """A cluster as it is and as it would be, and the units that differ.
+
+    Both sides fill only the award slots that are requested today (ADR 63).
+    """
+
+    before: ClusterResult
+    after: ClusterResult
+    shifts: Sequence[Shift]
+
+
+class ClusterEvents(NamedTuple):
+    """All events that bear on a cluster. `present` maps replaced events to their replacements."""
+
+    season: Season
+    valid_on: date | None
+    histories: Mapping[str, tuple[AnyRecorded, ...]]
+    in_order: Sequence[AnyRecorded]
+    present: Mapping[int, AnyRecorded]
+
+    def effect(self, result: ClusterResult, without: Collection[int], amounts: Amounts) -> Effect:
+        """Return `effect`, given the cluster's result for these events."""
+        before, season, histories = result.as_asked, self.season.code(1), self.histories
+        named = [self.present.get(r.position, r) for r in self.in_order if r.position in without]
+        first = read_from(named) if named else LAST_POSITION
+        later = [r for r in self.in_order if r.position > first]
+        gone = {r.position for r in named}
+        gone.update(dependants(later, gone).left)
+        dropped = [r for r in later if r.position in gone]
+
+        added = defaultdict[str, dict[str, Decimal]](lambda: defaultdict(Decimal))
+        for unit, criterion, amount in amounts:
+            added[Scorecard.stream_id(season, unit)][criterion] += amount
+        supposed = {**histories}
+        for stream in {r.stream for r in dropped} | added.keys():
+            supposed[stream] = standing(history := histories[stream], gone)
+            if Scorecard.owns(stream):
+                points = {c: p + added[stream][c] for c, p in points_without(history, gone).items()}
+                supposed[stream] += (*settings(history, gone, points, self.in_order[-1].position),)
+
+        members, cluster = before.members, Cluster.stream_id(before.cluster)
+        if any(r.stream == cluster for r in dropped):
+            members = places(Cluster.folded(cluster, supposed[cluster]), self.season, self.valid_on)
+        touched = {u for r in dropped for u in units_of(r)} | {unit for unit, _, _ in amounts}
+        changed = [m for m in members if m.unit in touched or m.unit not in before.units]
+        anew = result_of(season, before.cluster, changed, before.rules, supposed)
+        units = {m.unit: anew.units.get(m.unit) or before.units[m.unit] for m in members}
+        after = replace(before, members=members, units=units, guidance=anew.guidance)
+        return Effect(before, after, shifts(before.placing, after.placing))
+
+
+@reckoned
+def effect(
+    read: Reckoning, season: str, cluster: str, without: frozenset[int], amounts: Amounts = ()
+) -> Effect:
+    """Return the cluster without some events and those that depend on them, and with `amounts`.
+
+    A position of a replaced event means its present version. A position of an error declaration
+    that a correction recorded means the whole correction, so that the old version counts again.
+    """
+    result = cluster_result(read, season, cluster)
+    return cluster_events(read, season, cluster).effect(result, without, amounts)
+
+
+@reckoned
+def cluster_events(read: Reckoning, season: str, cluster: str) -> ClusterEvents:
+    """Return what `effect` reads, for callers that suppose many things and keep no `Reckoning`."""
+    histories = read.histories(streams_of(read, season, cluster))
+    events = sorted(chain(*histories.values()), key=attrgetter("position"))
+    present = successors(chain(*map(standing, histories.values())))
+    year = read.state(Season, season, undated=True)
+    return ClusterEvents(year, read.valid_on, histories, events, present)
