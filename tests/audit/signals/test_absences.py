@@ -73,7 +73,7 @@ def test_an_absence_is_one_line_until_the_cluster_has_the_step_somewhere(code):
     step = [bare.streams["cluster/C1"][0].model_copy(update={"stream": stream, "facts": facts})]
     kept = replace(bare, streams={**bare.streams, stream: step}, elsewhere=step, by_class={})
     assert [*shared_marked(kept, [lack])] == [lack]
-    assert _of_finding(_finding_view(lack, "C1"), {}, ()).tag == UNRECORDED
+    assert _of_finding(_finding_view(lack, "C1"), {}, (), regulation()).tag == UNRECORDED
 
 
 def test_a_meeting_of_another_cluster_is_no_record_of_this_one():
@@ -91,7 +91,7 @@ def test_a_recorded_flaw_of_a_decision_stays_though_the_cluster_has_no_session()
 
 @pytest.mark.parametrize("code", [*TITLES, "MISSING_MODELS", "LATE_MODELS"])
 def test_only_a_finding_on_a_recorded_fact_is_tagged_as_against_the_rules(code):
-    remark = _of_finding(_finding_view(finding(code), "C1"), {}, ())
+    remark = _of_finding(_finding_view(finding(code), "C1"), {}, (), regulation())
     is_absence = code in {*LACKING, "MISSING_MODELS"} - {"FLAWED_DECISION"}
     assert (remark.tag, remark.label) == (
         (UNRECORDED, "absence") if is_absence else ("", "finding")
@@ -105,7 +105,7 @@ def test_a_missing_step_to_an_award_has_the_label_that_the_register_gives_it(ste
     year.grant({"A": "CITY_FLAG"}, [step] if others_have_it else []).grant({"B": "CITY_FLAG"})
     (row,) = (row for row in year.register() if row.unit == "B")
     (found,) = (f for f in year.findings() if (f.unit, f.code) == ("B", step))
-    label = _of_finding(_finding_view(found, "C1"), {}, ()).label
+    label = _of_finding(_finding_view(found, "C1"), {}, (), regulation()).label
     assert (label == "finding") == (step in {f.code for f in row.faults}) == others_have_it
 
 
@@ -169,7 +169,7 @@ def test_a_sitting_may_cite_the_notice_that_follows_it(printed, by, days, is_usu
     [signal] = postdated(replace(record, dossier=replace(record.dossier, streams=streams)))
     assert vote.position in signal.positions
     assert signal.strength == ("WEAK" if is_usual else "STRONG")
-    assert bool(SeasonMatter("2024", "C1", [_of_signal(signal, {})]).part) == is_usual
+    assert (SeasonMatter("2024", "C1", [_of_signal(signal, {})]).part == "minor") == is_usual
 
 
 def test_the_end_of_an_inspection_may_not_cite_a_later_conclusion():
@@ -182,4 +182,4 @@ def test_the_end_of_an_inspection_may_not_cite_a_later_conclusion():
     )
     streams = {**record.dossier.streams, ended.stream: [ended]}
     [signal] = postdated(replace(record, dossier=replace(record.dossier, streams=streams)))
-    assert not SeasonMatter("2024", "C1", [_of_signal(signal, {})]).part
+    assert SeasonMatter("2024", "C1", [_of_signal(signal, {})]).part != "minor"

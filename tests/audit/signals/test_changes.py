@@ -3,13 +3,14 @@
 from dataclasses import replace
 from datetime import timedelta
 from decimal import Decimal
+from itertools import pairwise
 
 import pytest
 
 from ledger.aggregates.guidance import AnnualGuidanceIssued
 from ledger.audit.signals.backdated import backdated
-from ledger.audit.signals.catalogue import by_importance
-from ledger.audit.signals.crossed import crossed
+from ledger.audit.signals.catalogue import _without_repeats
+from ledger.audit.signals.crossed import CROSSED, crossed
 from ledger.audit.signals.own_unit import own_unit
 from ledger.audit.signals.postdated import postdated
 from ledger.audit.signals.rival import rival
@@ -175,7 +176,7 @@ def test_a_signal_on_a_threshold_also_tells_the_place_that_went_with_it():
     season = with_one_flag(A="905", B="700")
     season.adjust("A", "-10", on=NOTICE_DAY)
     (signal,) = crossed(season.record())
-    assert signal.at_stake.endswith("; ra khỏi số suất Cờ thi đua của Chính phủ")
+    assert signal.at_stake.endswith("có 905,00 điểm và được Cờ thi đua của Chính phủ")
 
 
 def test_a_signal_does_not_credit_its_steps_with_what_later_acts_brought():
@@ -342,19 +343,27 @@ def seen(code, unit, *positions, strong=False, stake="NONE", points=1):
     )
 
 
-def test_signals_are_ranked_by_strength_stake_and_points_and_no_unit_fills_the_top():
+def test_signals_are_listed_by_award_then_threshold_then_strength_and_routine_review_last():
+    def of(stake, **more):
+        return replace(
+            CROSSED.seen(
+                "",
+                cluster="C1",
+                units=["A"],
+                positions=[1],
+                strong=more.pop("strong", False),
+                stake=stake,
+            ),
+            **more,
+        )
+
     expected = [
-        seen("X", "A", 1, strong=True, points=9), seen("X", "B", 2, strong=True), seen("Y", "A", 3, strong=True, points=8),
-        seen("X", "C", 4, stake="AWARD"), seen("X", "F", 6, stake="PLACE", points=20), seen("X", "G", 7), seen("X", "I", 8),
-        seen("Z", "A", 9, stake="AWARD"),
+        of(Stake("AWARD", rank=0), strong=True), of(Stake("AWARD", rank=0)), of(Stake("AWARD", rank=1), strong=True),
+        of(Stake("AWARD", mark=Decimal(900))), of(Stake(), strong=True), of(Stake("AWARD", rank=0), routine=True),
+        of(Stake("PLACE")), of(Stake()), of(Stake("PLACE"), routine=True),
     ]  # fmt: skip
-    assert list(by_importance(reversed(expected))) == expected
-
-
-def test_what_honest_review_does_comes_after_all_else():
-    routine = replace(seen("CROSSED", "A", 1, stake="AWARD", points=9), routine=True)
-    others = [seen("X", "B", 2, strong=True), seen("X", "A", 3), seen("Y", "B", 4)]
-    assert by_importance([routine, *others]) == (*others, routine)
+    assert all(one.order < other.order for one, other in pairwise(expected))
+    assert [signal.listed for signal in expected] == [True] * 6 + [False] * 3
 
 
 @pytest.mark.parametrize(
@@ -389,12 +398,12 @@ def test_the_signal_on_a_leading_unit_says_when_it_gained(early, late, when):
 def test_a_crossing_is_dropped_if_signals_as_strong_have_all_its_events():
     crossing = seen("CROSSED", "A", 1, 2, strong=True)
     first = seen("X", "A", 1, strong=True)
-    assert crossing not in by_importance([crossing, first, seen("Y", "A", 2, strong=True)])
-    assert crossing in by_importance([crossing, first, seen("Y", "A", 2)])
+    assert crossing not in _without_repeats([crossing, first, seen("Y", "A", 2, strong=True)], ())
+    assert crossing in _without_repeats([crossing, first, seen("Y", "A", 2)], ())
 
 
-@pytest.mark.parametrize(("total", "later", "strength"), [(895, 20, "STRONG"), (880, 15, None)])
-def test_a_gain_is_measured_on_the_day_on_which_it_was_made(total, later, strength):
+@pytest.mark.parametrize(("total", "later", "strength"), [(895, 20, None), (880, 15, "STRONG")])
+def test_a_gain_is_measured_by_what_it_decides_today(total, later, strength):
     played = Played(A=total)
     played.adjust("A", 6)
     played.explain("A", "II")
@@ -403,12 +412,10 @@ def test_a_gain_is_measured_on_the_day_on_which_it_was_made(total, later, streng
     assert strengths == ([strength] if strength else [])
 
 
-def test_a_small_later_raise_hides_no_crossing():
+def test_a_small_later_trim_hides_no_crossing():
     played = Played(A=895)
     played.adjust("A", 6)
-    played.explain("A", "II")
-    played.adjust("A", 20, "II", on=NOTICE_DAY)
-    played.adjust("A", "0.5", on=NOTICE_DAY)
+    played.adjust("A", "-0.5", on=NOTICE_DAY)
     assert [signal.stake for signal in crossed(played.record()) if not signal.routine] == ["AWARD"]
 
 

@@ -8,7 +8,6 @@ from ledger.aggregates.cluster import ClusterEstablished, MemberAdmitted, Member
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.reprimand import ReprimandDocumentWithdrawn
-from ledger.audit.scrutiny.comparisons import units_moved
 from ledger.audit.signals.catalogue import signals_in
 from ledger.audit.signals.record import season_record
 from ledger.journal.journal import Cut
@@ -18,6 +17,7 @@ from ledger.rulebook.regulation import AwardRule, GradeRule, ScaleRule, ScoringS
 from tests.audit.signals.seasons import FIRST, LAST, NOTICE_DAY, PAPER, REVIEW_DAY, STANDING, Played
 from tests.audit.signals.whole_years import Year, leaf
 
+WITHOUT = "Nếu không có việc này, Đơn vị A có"
 REPRIMAND = {"printed": "Văn bản số 412/UBND-VP"}
 
 
@@ -131,9 +131,15 @@ def test_the_places_of_the_guidance_are_filled_from_the_top():
     season = Played(A="930", B="940", C="920", E="910", F="905")
     assert stake(season, "21").level == "PLACE"
     season.quotas(GOV_FLAG=1, CITY_FLAG=2)
-    assert stake(season, "11").says == "Lên hạng 2, từ hạng 3"
-    assert stake(season, "21").says == "Vào số suất theo điểm: Cờ thi đua Thành phố"
-    assert stake(season, "-11").says == "Ra khỏi số suất theo điểm: Cờ thi đua của Chính phủ"
+    assert stake(season, "11").says == f"{WITHOUT} 919,00 điểm và xếp hạng 3, thay vì 2"
+    assert (
+        stake(season, "21").says
+        == f"{WITHOUT} 909,00 điểm và Cờ thi đua Thành phố thuộc về Đơn vị E"
+    )
+    assert (
+        stake(season, "-11").says
+        == f"{WITHOUT} 941,00 điểm và được Cờ thi đua của Chính phủ thay cho Đơn vị B"
+    )
 
 
 def test_grades_shares_and_per_cent_come_from_the_regulation():
@@ -145,17 +151,23 @@ def test_grades_shares_and_per_cent_come_from_the_regulation():
         grades=[GradeRule(clause="1", code="TOT", name="Loại tốt", threshold_percent="80")],
     )
     season = Played(rules, "120", A="110", B="105", C="96")
-    assert stake(season, "0.01", "C").says == "Đạt mốc 96 điểm: Loại tốt"
-    assert [stake(season, gained).level for gained in ("5", "5.01")] == ["NONE", "AWARD"]
+    assert (
+        stake(season, "0.01", "C").says
+        == "Nếu không có việc này, Đơn vị C có 95,99 điểm và không được mức «Loại tốt»"
+    )
+    assert [stake(season, gained).level for gained in ("4.99", "5")] == ["NONE", "AWARD"]
 
 
 def test_a_tie_that_the_council_has_decided_against_a_unit_gives_it_no_place():
     season = Played(A="941", B="940")
     season.quotas(GOV_FLAG=1)
-    assert stake(season, "1").level == "NONE"
+    assert stake(season, "1").says.endswith("phải phân định giữa Đơn vị A, Đơn vị B")
     order = QuotaTieDecided.model_construct(cluster="C1", level="GOV_FLAG", units=("B", "A"))
     season.add("guidance/2024", order)
-    assert stake(season, "1").says == "Vào số suất theo điểm: Cờ thi đua của Chính phủ"
+    assert (
+        stake(season, "1").says
+        == f"{WITHOUT} 940,00 điểm và Cờ thi đua của Chính phủ thuộc về Đơn vị B"
+    )
 
 
 def test_a_changed_figure_redoes_neither_other_clusters_nor_the_comparison_of_self_scores():
@@ -177,16 +189,3 @@ def test_a_changed_figure_redoes_neither_other_clusters_nor_the_comparison_of_se
     assert {key: signal is before.get(key) for key, signal in after.items()} == {
         "COPIED~A~B": True, "UNEXPLAINED~B": True, "UNEXPLAINED~A": False,
     }  # fmt: skip
-
-
-def test_a_unit_that_was_cut_along_with_its_rivals_is_not_said_to_have_lost_a_place():
-    def moved():
-        return {one.unit.code: one.stake.says for one in units_moved(season.whole())}
-
-    season = Played(A="990", B="970", C="960")
-    season.quotas(CITY_FLAG=1)
-    for unit, points in {"A": -35, "B": -30, "C": -30}.items():
-        season.adjust(unit, points)
-    assert moved() == {}
-    season.adjust("A", -20)
-    assert moved() == {"A": "Ra khỏi số suất theo điểm: Cờ thi đua Thành phố"}

@@ -1,5 +1,6 @@
 """UNEVEN and TWICE: what reprimands cost."""
 
+import statistics
 from decimal import Decimal
 
 import pytest
@@ -30,10 +31,16 @@ def with_tariff(points):
 @pytest.mark.parametrize(
     ("prices", "usual"), [("55", None), ("555", 5), ("552", 5), ("5522", None), ("532", None)]
 )
-def test_the_usual_price_is_that_of_more_than_half_of_three_deductions(prices, usual):
+def test_the_usual_price_is_that_of_more_than_half_of_three_deductions_or_else_the_commonest(
+    prices, usual
+):
     year = priced(*prices).agree("A")
-    assert [row.usual for row in priced_papers(year.record()) if row.unit.code == "A"] == [usual]
-    assert year.strength(uneven) == (usual and "STRONG")
+    (row,) = (row for row in priced_papers(year.record()) if row.unit.code == "A")
+    commonest = min(statistics.multimode(map(int, prices)))
+    assert (row.usual, row.basis) == ((usual, "CLUSTER") if usual else (commonest, "OTHER"))
+    (signal,) = (one for one in uneven(year.record()) if one.units == ("A",))
+    assert signal.strength == ("STRONG" if row.usual == 5 else "WEAK")
+    assert signal.says.endswith(f"trừ {row.usual:.0f},00 điểm.")
 
 
 def test_a_paper_that_cost_nothing_is_told_once_the_card_is_agreed():
