@@ -272,8 +272,8 @@ class CheckedReads:
 
     def expect_present(self, connection: Connection[Any], positions: Collection[int]) -> None:
         """Check that none of some positions was recorded and now lacks its event."""
-        if positions:
-            self._refuse_gaps(_select(connection, _MISSING, [*positions]))
+        if possible := [position for position in positions if abs(position) <= LAST_POSITION]:
+            self._refuse_gaps(_select(connection, _MISSING, possible))
 
     def expect_genuine_at(self, connection: Connection[Any], position: int) -> None:
         """Check event, entry and leaf at a position, if it was recorded, without using the cache.

@@ -126,3 +126,9 @@ def test_no_scan_shows_an_event_that_is_left_out_or_replaced(stand, name):
     replacing.rewritten = histories
     assert [plain(READS[name](overlay)) for overlay in (leaving, replacing)] == [then, then]
     assert leaving.at(6) == stand.journal.at(6)
+
+
+def test_a_position_beyond_the_range_of_the_database_is_unknown(stand):
+    first_three(stand.journal)
+    for journal in stand.journal, Judging(stand.journal):
+        assert (at(journal, 10**21), journal.chosen([10**21])) == ([], [])

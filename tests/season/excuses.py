@@ -39,6 +39,7 @@ class Excuse(Enum):
     KEPT = "11: typed again later, the entry loses a finding or signal that its correction keeps"
     SUPERSEDED = "11: a superseded entry moves an outcome if typed again, and none if corrected"
     ANSWERED = "11: typed again, a nomination comes after the decision that had answered it"
+    IMPOSSIBLE = "15: papers are not inserted into a card that is found to be impossible"
     OVERTAKEN = "15: a certificate of coverage is refused for a rating that a later paper revised"
 
     def covers(self, case: object) -> bool:

@@ -120,6 +120,7 @@ def in_any_order(
         and _first_points_on(ledger, act) <= act.on  # nothing is put before them
         for act in papers
     )
+    is_late = is_late and not Excuse.IMPOSSIBLE.covers(_has_impossible_card(ledger, papers))
     refused = _refused(ledger, papers, late=is_late)
     assert not refused, "\n".join(map(str, ["typed by their days", *papers, "refused", *refused]))
     right = _results(ledger, season) | (_by_day(ledger, papers) if is_late else set())
@@ -166,6 +167,13 @@ def _by_their_days(
     assert not _is_found(ledger, season, head), f"{typed}\ntyped in this order, is a finding"
     figures_add_up(ledger, {Scorecard.stream_id(season, act.path["unit"]) for act in order})
     return "a card's papers go in at their days"
+
+
+def _has_impossible_card(ledger: Ledger, papers: Sequence[Put]) -> bool:
+    """Return whether a finding says that a step of a paper's card cannot be recorded again."""
+    units = {act.path["unit"] for act in papers}
+    found = findings_of_season(ledger, papers[0].path["season"]).findings
+    return any(f.finding == "IMPOSSIBLE_STREAM" and f.unit in units for f in found)
 
 
 def _first_points_on(ledger: Ledger, act: Put) -> date:

@@ -5,7 +5,7 @@ from typing import Annotated
 
 from pydantic import BeforeValidator
 
-from ledger.acts.act import Desk, act
+from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.lookups import held_meeting, rules
 from ledger.acts.needed import FieldRemark, Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import AT_CONFERENCE, HEADS, Offering
@@ -112,7 +112,7 @@ def assign(
     role: LeadingRole,
     from_day: FromDay,
     to_day: TermEnd = None,
-    season: SeasonCode | None = None,
+    season: Annotated[SeasonCode | None, JUDGES_OTHERS] = None,
     document: Document | None = None,
 ) -> Receipt:
     """Assign a member Head or Deputy; without a last day for the whole term.
@@ -225,7 +225,7 @@ def delegate(  # noqa: PLR0913 — each is a field of the body
     scope: Annotated[DelegatedScope | None, Needed("phải nêu phạm vi công việc")] = None,
     from_day: FromDay,
     to_day: Annotated[ToDay | None, Needed("phải có thời hạn")] = None,
-    season: SeasonCode | None = None,
+    season: Annotated[SeasonCode | None, JUDGES_OTHERS] = None,
     document: Paper = None,
     acts: tuple[DelegableAct, ...] = (),
 ) -> Receipt:
@@ -283,7 +283,7 @@ def end_delegation(
     *,
     delegation: DelegationAt,
     to_day: ToDay,
-    season: SeasonCode | None = None,
+    season: Annotated[SeasonCode | None, JUDGES_OTHERS] = None,
     reason: ReasonText | None = None,
     document: Document | None = None,
 ) -> Receipt:
