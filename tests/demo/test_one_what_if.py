@@ -1,0 +1,119 @@
+"""The laws of «without this» and of the one list, on every signal and sampled event of the demo."""
+
+import re
+from dataclasses import asdict
+from decimal import Decimal
+from random import Random
+
+import pytest
+from starlette.testclient import TestClient
+
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.statement import statement
+from ledger.audit.scrutiny.matters import season_matters
+from ledger.audit.signals.query import signals
+from ledger.cli.briefs import short_signals
+from ledger.kernel.events import standing
+from ledger.kernel.values import viet
+from ledger.projections.cluster_result import cluster_result
+from ledger.projections.rosters import rosters
+from ledger.questions.supposing.effect import cluster_events, effect
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
+from tests.demo.whole import demo_application, whole_demo
+from tests.pages.conftest import Visit
+
+pytestmark = pytest.mark.slow
+
+SEASONS = ["2024", "NAM-NAY"]
+
+
+@pytest.fixture(scope="module")
+def ledger(postgres, template):
+    with whole_demo(postgres, template) as known:
+        yield known
+
+
+@pytest.fixture(scope="module")
+def inspector(ledger):
+    app = demo_application(ledger)
+    visit = Visit(ledger, app, TestClient(app))
+    visit.sign_in("p-giam-sat")
+    return visit
+
+
+@pytest.mark.parametrize("season", SEASONS)
+def test_each_claim_of_a_signal_is_the_answer_of_what_if_to_its_scenario(ledger, season):
+    claims = [s for s in signals(ledger, season).signals if s.scenario and s.stake != "NONE"]
+    assert claims
+    for signal in claims:
+        unit = signal.units[0]
+        answer = what_if(ledger, Scenario(season=season, units=[unit], **asdict(signal.scenario)))
+        own = next(one for one in answer.units if one.unit == unit)
+        assert f" có {viet(own.after.figure)} điểm" in signal.at_stake
+        rules = ledger.regulations.by_id(own.after.regulation)
+        moved = [a for a in rules.awards if any(a.code in u.shift.at_stake for u in answer.units)]
+        for award in sorted(moved, key=lambda award: award.beside)[:1]:
+            assert rules.award_name(award.code) in signal.at_stake
+            names = {row.unit: row.name for one in answer.clusters for row in one.after}
+            takers = [names[u.unit] for u in answer.units if award.code in u.shift.gains]
+            assert [name for name in takers if name not in signal.at_stake] == []
+        assert moved or not re.search("thuộc về|thay cho|phân định", signal.at_stake)
+
+
+@pytest.mark.parametrize("season", SEASONS)
+def test_effect_and_what_if_agree_on_any_event_of_a_scorecard(ledger, season):
+    read, rng = ledger.reckoning(), Random(season)  # noqa: S311 — no secret
+    for cluster in rosters(read, season):
+        members = cluster_result(read, season, cluster).staying
+        events = [event for member in members for event in member.card_events]
+        for event in rng.sample(events, min(12, len(events))):
+            shifts = effect(read, season, cluster, frozenset([event.position])).shifts
+            answer = what_if(ledger, Scenario(season=season, without=[event.position]))
+            differing = [u.shift for u in answer.units if u.shift.before != u.shift.after]
+            assert {*shifts} == {*differing}, event
+
+
+@pytest.mark.parametrize("season", SEASONS)
+def test_leaving_out_nothing_or_only_confirmations_changes_no_total(ledger, season):
+    read, tried = ledger.reckoning(), 0
+    for cluster in rosters(read, season):
+        histories = cluster_events(read, season, cluster).histories
+        cards = (standing(history) for s, history in histories.items() if Scorecard.owns(s))
+        rows = [row for card in cards for row in statement(card)]
+        moving = {row.event.position for row in rows if row.amount or not row.criterion}
+        scorings = {row.event.position for row in rows if row.kind == "SCORING"}
+        confirming = sorted(scorings - moving)
+        tried += len(confirming)
+        for without in [], confirming, *([position] for position in confirming[:10]):
+            assert effect(read, season, cluster, frozenset(without)).shifts == []
+    assert tried or season == "NAM-NAY"
+
+
+def test_a_reprimand_can_be_supposed_to_cost_more(ledger):
+    more = {"kind": "DEDUCT_REPRIMAND", "unit": "PA", "criterion": "I.1", "amount": "2.50"}
+    own = what_if(ledger, Scenario(season="2024", decisions=[more])).units[0]
+    assert (own.unit, own.before.figure - own.after.figure) == ("PA", Decimal("2.50"))
+
+
+def test_the_start_page_the_command_and_the_page_begin_with_the_same_matters(ledger, inspector):
+    listed = season_matters(ledger, "NAM-NAY").listed()
+    start = [row.text for row in inspector.read("/").main.all("ol", class_="urgent")[0].all("li")]
+    page = [
+        row.text for row in inspector.read("/seasons/NAM-NAY/matters").main.all(class_="to-see")
+    ]
+    command = short_signals(ledger, signals(ledger, "NAM-NAY"), None, None).rows
+    assert (len(start), len(page), len(command)) == (5, len(listed), len(listed))
+    assert any(matter.otherwise for matter in listed[:5])
+    for matter, *rows in zip(listed, start, page, command, strict=False):
+        for row in rows:
+            assert matter.lead.title in row
+            assert matter.otherwise in row
+
+
+def test_each_claim_on_the_page_links_to_a_scenario_with_its_total(inspector):
+    claims = inspector.read("/seasons/NAM-NAY/matters").main.all(class_="result")
+    assert claims
+    for claim in claims:
+        total = re.search(r" có ([\d.,]+) điểm", claim.text)[1]
+        assert total in inspector.read(claim.one("a").attributes["href"]).main.text
