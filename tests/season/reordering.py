@@ -18,6 +18,7 @@ from typing import Any
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, ReprimandApplied, Scorecard, SelfScoreSubmitted
 from ledger.ledger import Ledger
+from ledger.projections.inversions import stated_day
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibilities
 from ledger.questions.scoring.standings import standings
@@ -178,7 +179,8 @@ def _has_impossible_card(ledger: Ledger, papers: Sequence[Put]) -> bool:
 
 def _first_points_on(ledger: Ledger, act: Put) -> date:
     card = ledger.state(Scorecard, act.path["season"], act.path["unit"])
-    return next((r.on for r in card.past if type(r.facts) is SelfScoreSubmitted), date.min)
+    sent = (r for r in card.past if type(r.facts) is SelfScoreSubmitted)
+    return next((stated_day(r) or date.min for r in sent), date.min)  # undated, it bars no day
 
 
 def _by_day(ledger: Ledger, papers: Sequence[Put]) -> set[Any]:
