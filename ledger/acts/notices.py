@@ -96,7 +96,20 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     notices = [*dict.fromkeys(notices)]
     if not told_all and (more := notices[_MOST:]):
         notices[_MOST:] = [f"Còn {len(more)} điều tương tự; xem ở «Cần xem» sau khi ghi"]
-    return [*notices, *_unstated(events)]
+    return [*notices, *_unstated(events), *_noted(events)]
+
+
+def _noted(events: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield the documents that the ledger has read from the notes of self-scores."""
+    for r in events:
+        if isinstance(sent := r.facts, SelfScoreSubmitted) and sent.noted_papers:
+            leaves, points = sent.summing().leaves, {n.criterion: n.points for n in sent.lines}
+            yield from (
+                f"Theo ghi chú, sổ hiểu là {Scorecard.part(r.stream, 'unit')} đã tự trừ điểm ở "
+                f"tiêu chí {paper.criterion} theo văn bản số {paper.number}"
+                for paper in sent.noted_papers
+                if points[paper.criterion] < leaves[paper.criterion].full
+            )
 
 
 def _unstated(events: Sequence[AnyRecorded]) -> Iterator[str]:

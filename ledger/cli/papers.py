@@ -65,7 +65,7 @@ def _say_paper(paper: ReprimandView, season: str) -> None:
     if applied := paper.application:
         for line in applied.lines:
             moved = f"{viet(line.before)} → {viet(line.after)}"
-            by = DEDUCTED_BY[applied.by]
+            by = DEDUCTED_BY[applied.by] + ", theo ghi chú" * applied.by_note
             say(f"             {line.criterion}: {moved} (số {applied.position}, {by})")
     for again in paper.repeated:
         back = f", đã trả lại tại số {again.given_back}" if again.given_back else ""

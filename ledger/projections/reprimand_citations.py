@@ -1,9 +1,9 @@
 """Finds the reprimand documents that a scorecard event cites (văn bản được dẫn; C.3-2, R-28).
 
 The cluster's head and the council can apply a document by its key in a reprimand batch. A plain
-citation counts too, even before the document arrives in a batch: as evidence in the self-score, or
-as the basis of a score, an adjustment or a council decision. The document's number and symbol are
-enough to cite it.
+citation counts too, even before the document arrives in a batch: as evidence or in a note of the
+self-score, or as the basis of a score, an adjustment or a council decision. The document's number
+and symbol are enough to cite it.
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -48,6 +48,7 @@ class Citation(NamedTuple):
         applies: The event applies the document by its batch key. This counts even at zero points.
         returns: The event responds to the document's withdrawal.
         includes: The criterion's previous points may already reflect the amount.
+        is_noted: The ledger read the reference from a unit's note, so readers must say so.
     """
 
     ground: ScoreGround
@@ -56,6 +57,7 @@ class Citation(NamedTuple):
     applies: bool = False
     returns: bool = False
     includes: bool = False
+    is_noted: bool = False
 
 
 def citations(facts: Event, grounds: Collection[ScoreGround]) -> list[Citation]:
@@ -64,11 +66,13 @@ def citations(facts: Event, grounds: Collection[ScoreGround]) -> list[Citation]:
     placed = {one.ground for one in named}
     if named and type(facts) is ReprimandApplied:  # its title may cite other documents
         return named
+    named += _by_note(facts, grounds)
+    noted = {(one.ground, one.criterion) for one in named if one.is_noted}
     for criterion, documents in _documents(facts):
         named += (
             Citation(ground, criterion)
             for ground in grounds
-            if ground.document and ground not in placed
+            if ground.document and ground not in placed and (ground, criterion) not in noted
             if any(cites(cited, ground.document) for cited in documents)
         )
     return named
@@ -100,6 +104,16 @@ def _by_place(facts: Event, grounds: Collection[ScoreGround]) -> Iterator[Citati
                     )
                 if is_answered and not cited:
                     yield Citation(ground, returns=True)
+
+
+def _by_note(facts: Event, grounds: Collection[ScoreGround]) -> Iterator[Citation]:
+    if not (isinstance(facts, SelfScoreSubmitted) and facts.noted_papers):
+        return
+    self_scored = {line.criterion for line in facts.lines if line.scored_by == "SELF"}
+    for paper in (paper for paper in facts.noted_papers if paper.criterion in self_scored):
+        for ground in grounds:
+            if ground.document and cites(DocumentRef(printed=paper.number), ground.document):
+                yield Citation(ground, paper.criterion, paper.amount, is_noted=True)
 
 
 def _documents(facts: Event) -> Iterator[tuple[str | None, Sequence[DocumentRef]]]:

@@ -41,7 +41,7 @@ def test_the_page_and_its_files_say_the_same_from_the_first_day_on(office, stand
     assert page.main.one("h1").text == "1 đơn vị giảm điểm so với năm 2024"
     assert page.main.one("p", class_="lead").text == (
         "2 đơn vị không có điểm năm 2024 để so sánh. Không tính 4 đơn vị chưa có đủ điểm. "
-        "Điểm năm 2024 quy về thang 100. Điểm của 3 đơn vị còn tạm tính."
+        "Điểm năm 2024 quy về thang 100. Điểm của 3 đơn vị chưa ghi nhận thẩm định."
     )
     assert "Cụm, khối tự thống nhất" in page.main.text
     for link in {link for link in page.links if "report" in link or "/losses" in link}:

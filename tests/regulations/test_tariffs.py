@@ -120,6 +120,32 @@ def test_the_form_proposes_the_points_and_a_card_that_differs_is_shown(office, a
     assert [value for value in kept if value] == ["-30,00"]  # all that the line can lose
 
 
+@pytest.mark.parametrize("cited", [[{"batch": "D1", "document": "V1"}], []])
+@pytest.mark.parametrize("left", ["0", "-4"])
+def test_points_that_the_council_returns_are_no_fault_and_are_not_proposed_again(
+    office, left, cited
+):
+    ward = under(
+        office.stand, WARD + '[[tariffs]]\nclause = "10.1"\n' + ROWS[0].replace("; ", "\n")
+    )
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=[{"code": "V1", "document": REMINDER, "kind": "NHAC_NHO", "units": [A]}],
+    )  # fmt: skip
+    ward.reviewing(A)
+    applied = {"batch": "D1", "document": "V1", "criterion": "P.1", "amount": "10"}
+    ward.put("scorecard.apply-reprimand", HEAD, **applied, **ward.of(A))
+    ward.put("scorecard.complete-review", HEAD, **ward.of(A))
+    ward.put(
+        "scorecard.determine", COUNCIL, document={"printed": "QĐ 30/QĐ-HĐ"}, reason="nộp đúng hạn",
+        lines=[{"criterion": "P.1", "points": left, "seen": "-10"}], reprimands=cited, **ward.of(A),
+    )  # fmt: skip
+    found = findings_of_unit(office.stand.ledger, SEASON, A).findings
+    assert not {"OFF_TARIFF", "UNAPPLIED_REPRIMAND"} & {one.finding for one in found}
+    card = charges_of(office.stand.ledger, SEASON, A)
+    assert (card.proposed, card.to_apply) == (-Decimal(left), 0)
+
+
 @pytest.mark.parametrize(("post", "said"), [(None, True), ("CHIEF", False)])
 def test_a_tariff_for_chiefs_says_that_it_lacks_the_post(office, at_desk, post, said):
     ward, head = under(office.stand, TEXT), at_desk(HEAD.person)

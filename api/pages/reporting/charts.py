@@ -145,7 +145,7 @@ class ReportCharts:
             note += f"Hình chỉ có {len(shown)} cụm, khối cao nhất và thấp nhất trong {len(scored)}."
         meanings = {
             ("dot", ""): "chính thức",
-            ("dot", "open"): "tạm tính",
+            ("dot", "open"): "chưa ghi nhận thẩm định",
             ("mean", ""): "trung bình",
         }
         return ReportChart(title, found, note, _grid(axis, by), _legend(found, meanings))

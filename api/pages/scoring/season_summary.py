@@ -9,6 +9,7 @@ from api.pages.scoring.dots import brief
 from api.pages.short_names import short_names
 from ledger.kernel.values import counted, viet_count, viet_day
 from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgress
+from ledger.questions.awarding.place_views import UNVERIFIED
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.plain_words import for_officials
@@ -65,6 +66,13 @@ def step_reached(
     return behind[0] if steps[-1] in behind else None  # a unit that sent nothing may have a result
 
 
+def awaited(step: ScoringStep, clusters: Sequence[ClusterOverview]) -> str:
+    """Return the words for units that lack a step; after grants, no verification is awaited."""
+    lacking = (cluster for cluster in clusters if len({*cluster.progress[step.layer]}) > 1)
+    has_grants = any(row.granted for cluster in lacking for row in cluster.rows)
+    return UNVERIFIED if step.layer == "COUNCIL" and has_grants else step.awaited
+
+
 def slowest_first(
     clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep]
 ) -> list[ClusterOverview]:
@@ -93,7 +101,7 @@ def heading(
     if closed:
         return f"Năm thi đua đã kết thúc; {of - verified} đơn vị chưa được thẩm định"
     if done:
-        rest = step.awaited if step is steps[-1] else "đang chấm điểm"
+        rest = awaited(step, clusters) if step is steps[-1] else "đang chấm điểm"
         return f"{_counted(done).capitalize()} đã có kết quả; {of - verified} đơn vị còn {rest}"
     return _at_step(clusters, steps, step)
 
@@ -107,7 +115,9 @@ def _at_step(
         return f"{behind} trong {of} đơn vị {step.done}"
     if step is steps[0]:
         return f"{of} đơn vị dự thi đua; chưa đơn vị nào {step.done.removeprefix('đã ')}"
-    return f"{of} đơn vị {steps[steps.index(step) - 1].done}, đang {step.awaited}"
+    lacks = awaited(step, clusters)
+    lacks = lacks if lacks == UNVERIFIED else f"đang {lacks}"
+    return f"{of} đơn vị {steps[steps.index(step) - 1].done}, {lacks}"
 
 
 def _counted(clusters: Sequence[ClusterOverview]) -> str:
@@ -221,7 +231,8 @@ def waiting(
         elif len(there) == 1:
             where = names.get(there[0].cluster, "")
         path = f"/clusters/{there[0].cluster}/standings" if len(there) == 1 else "/units"
-        yield Urgent(f"{left.total()} đơn vị {step.awaited}", f"{where}.", "Xem đơn vị", path)
+        says = f"{left.total()} đơn vị {awaited(step, there)}"
+        yield Urgent(says, f"{where}.", "Xem đơn vị", path)
 
 
 def due(duties: Sequence[DutyOfMany], unrecorded: int = 0) -> Iterator[Urgent]:

@@ -149,6 +149,7 @@ def units_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> 
         steps=summary.steps_of(ledger.regulations.by_id(answer.regulation)),
         many=len(answer.clusters) > MANY,
         step_reached=summary.step_reached,
+        awaited=summary.awaited,
     )
 
 

@@ -22,7 +22,17 @@ from ledger.kernel.values import DocumentRef, viet, viet_day, viet_whole
 
 T = TypeVar("T")
 _FOLLOWING = frozenset(
-    {"before", "figure", "total", "computed", "conflict", "wording", "short_of", "proposed"}
+    {
+        "before",
+        "figure",
+        "total",
+        "computed",
+        "conflict",
+        "wording",
+        "short_of",
+        "proposed",
+        "noted_papers",
+    }
 )
 """Fields that change with what was typed."""
 _OF_AMOUNT = frozenset({"after", "amount", "included"})

@@ -18,7 +18,13 @@ from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.journal import Receipt
 from ledger.kernel.refusals import Faults, OutOfRange, Refused
 from ledger.kernel.values import viet, viet_day
-from ledger.projections.reprimand_account import Account, Accounts, accounts, unattributed
+from ledger.projections.reprimand_account import (
+    Account,
+    Accounts,
+    accounts,
+    self_deducted,
+    unattributed,
+)
 from ledger.rulebook.leaf import NOTHING
 
 
@@ -84,8 +90,10 @@ def check_determination(card: Scorecard, decided: CouncilScoreDetermined, books:
     faults.refuse()
 
 
-def application_notices(card: Scorecard, account: Account, receipt: Receipt) -> Iterator[str]:
-    """Yield what is unusual in an application; `card` and `account` are as they were before it."""
+def application_notices(
+    card: Scorecard, account: Account, books: Accounts, receipt: Receipt
+) -> Iterator[str]:
+    """Yield what is unusual in an application; the card and accounts are as they were before it."""
     for recorded in receipt.events:
         if not isinstance(e := recorded.facts, ReprimandApplied) or e.included:
             continue
@@ -110,12 +118,8 @@ def application_notices(card: Scorecard, account: Account, receipt: Receipt) -> 
                 f"{printed} đã được trừ điểm ở tiêu chí {first.criterion} "
                 f"ngày {viet_day(first.event.on)}; đây là lần trừ thứ hai"
             )
-        rows = (p for p in statement(card.past) if (p.kind, p.criterion) == ("REMAINDER", code))
-        if size and (left := -sum((p.amount for p in rows), NOTHING)) > 0:
-            yield (
-                f"tiêu chí {code} vẫn giảm {viet(left)} điểm của một việc đã bỏ; nếu đó là điểm "
-                "trừ theo văn bản này, hãy đánh dấu «Đã trừ rồi»"
-            )
+        for taken in _taken_for_no_document(card, code, books) if size else ():
+            yield f"{taken}; nếu đó là điểm trừ theo văn bản này, hãy đánh dấu «Đã trừ rồi»"
         later = [
             r
             for r in card.past
@@ -130,6 +134,15 @@ def application_notices(card: Scorecard, account: Account, receipt: Receipt) -> 
                 f"tiêu chí {code} đã được chấm ngày {viet_day(later[-1].on)}, sau việc này; "
                 "hãy xem điểm đó đã trừ văn bản này chưa"
             )
+
+
+def _taken_for_no_document(card: Scorecard, criterion: str, books: Accounts) -> Iterator[str]:
+    """Yield the earlier deductions that an application on `criterion` may be repeating."""
+    rows = (p for p in statement(card.past) if (p.kind, p.criterion) == ("REMAINDER", criterion))
+    if (left := -sum((p.amount for p in rows), NOTHING)) > 0:
+        yield f"tiêu chí {criterion} vẫn giảm {viet(left)} điểm của một việc đã bỏ"
+    for code, points in self_deducted(card, books.values()).items():
+        yield f"đơn vị đã tự trừ {viet(points)} điểm ở tiêu chí {code}"
 
 
 def reversal_notices(account: Account, receipt: Receipt) -> Iterator[str]:

@@ -14,6 +14,7 @@ from ledger.acts.lookups import criteria_for, registered_units
 from ledger.acts.needed import Needed, NeededWhen, Reason
 from ledger.acts.offering import SELF_SCORING, Offering
 from ledger.acts.rights import COUNCIL, DEPUTY, HEAD, STANDING_BODY, UNIT
+from ledger.acts.scoring.cited_numbers import with_noted_papers
 from ledger.acts.scoring.recomputing import others_of
 from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
@@ -156,7 +157,7 @@ def _first_points(
             by_meeting=desk.by_meeting,
         )
         opened = ReviewOpened(submission=sent.submission, implied=True)
-        return (sent, opened) if entered_by else sent
+        return (sent, opened) if entered_by else with_noted_papers(sent)
 
     return desk.on(Scorecard, season, unit).decide(
         decision, relies_on={criteria.stream: criteria.version, **versions}

@@ -26,6 +26,7 @@ from ledger.acts.rights import (
     STANDING_BODY,
 )
 from ledger.acts.scope import resolve
+from ledger.acts.scoring.cited_numbers import with_noted_papers
 from ledger.acts.scoring.recomputing import others_together
 from ledger.acts.scoring.review import OF_CLUSTER, acts_on_lines, on_lines, scorer
 from ledger.acts.scoring.review_table import SelfScoredOn
@@ -274,7 +275,7 @@ def submit_scores(
             own = [line for line in lines if line.unit == unit]
             criteria, leaves = criteria_for(desks[unit], season, unit)
             with _naming(unit):
-                return card.submit(
+                sent = card.submit(
                     [line.scored for line in own],
                     leaves,
                     criteria=criteria.stream,
@@ -286,6 +287,7 @@ def submit_scores(
                     document=documents.get(unit) or document,
                     assumed=("on",) if unit in undated else None,
                 )
+            return with_noted_papers(sent)
 
         return [
             replace(act, mandate=act.under(desks[unit].mandate)) if unit in placed else act

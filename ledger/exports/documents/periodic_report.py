@@ -287,7 +287,10 @@ def _scores(facts: ReportFacts) -> Iterator[Part]:
     )
     if unsettled := _sorted(known, (row.unit for row in scored if not is_past(row, "COUNCIL"))):
         whose = "các đơn vị" if len(unsettled) == len(scored) else "; ".join(unsettled)
-        yield Paragraph(f"Điểm của {whose} còn là tạm tính, nên thứ hạng có thể thay đổi.")
+        if any(row.granted for row in rows):
+            yield Paragraph(f"Chưa ghi nhận việc thẩm định điểm của {whose}.")
+        else:
+            yield Paragraph(f"Điểm của {whose} còn là tạm tính, nên thứ hạng có thể thay đổi.")
     if ranked.compared:
         yield Paragraph(sentence(ranked.compared))
 

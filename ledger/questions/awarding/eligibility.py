@@ -18,6 +18,7 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import SHORTCOMINGS
 from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.season import Season
+from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.refusals import Unknown
@@ -45,6 +46,7 @@ from ledger.questions.awarding.place_views import (
     GradeOfUnit,
     PlaceOfUnit,
     grade_of_unit,
+    has_grants,
     outside_places,
     places_of_units,
     why_outside,
@@ -278,6 +280,23 @@ def eligibilities_at(
     return eligibilities(ledger, season, units, as_of=position, valid_on=valid_on)
 
 
+def is_unverified(ledger: Ledger, answer: Eligibility) -> bool:
+    """Return whether the verdicts are `provisional` although the cluster's awards were granted.
+
+    They are then not called provisional; all that is said is that no verification is recorded.
+    This reads the whole cluster, so it is no field of the answer. `UnitResult` has it as a field.
+    """
+    if not any(verdict.provisional for verdict in answer.verdicts):
+        return False
+    read = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
+    rules = ledger.regulations.by_id(answer.regulation)
+    try:
+        result = result_around(read, answer.season, answer.unit, rules)
+        return result is not None and has_grants(result.placing)
+    except (Damaged, Unknown):  # the unit's own verdicts can be shown all the same
+        return False
+
+
 def _known(
     ledger: Ledger, season: str, units: Sequence[str], as_of: Moment, valid_on: date | None
 ) -> tuple[Mapping[str, KnownFacts], "_Around"]:
@@ -357,7 +376,7 @@ def _judged(
     grade = grade_findings = None
     if rules.grades:
         computed = placing.grades[unit] if placing else grade_of(of.facts, rules)
-        grade = grade_of_unit(computed, of.facts, rules)
+        grade = grade_of_unit(computed, of.facts, rules, placing)
         grade_findings = _finding_views(computed.findings, None)
     return Eligibility(
         as_of=cut_view(around.at),

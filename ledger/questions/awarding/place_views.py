@@ -12,6 +12,8 @@ from ledger.rulebook.regulation import AwardRule, Regulation
 
 IN_PER_CENT = "Các phiếu có thang điểm khác nhau nên so theo phần trăm thang điểm của từng phiếu"
 ROUNDED_AWAY = "tỷ lệ tính riêng trong cụm, khối chưa đủ một suất; sổ không xác nhận được suất này"
+UNVERIFIED = "chưa ghi nhận thẩm định"
+"""All that is said of points without a verification, once awards were granted on them."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -63,13 +65,15 @@ class GradeOfUnit:
 def grades_of_units(placing: Placing, rules: Regulation) -> dict[str, GradeOfUnit]:
     """Return each unit's grade; nothing under a regulation without grades."""
     return {
-        unit: grade_of_unit(computed, placing.grounds[unit].facts, rules)
+        unit: grade_of_unit(computed, placing.grounds[unit].facts, rules, placing)
         for unit, computed in placing.grades.items()
     }
 
 
-def grade_of_unit(computed: GradeVerdict, facts: Facts, rules: Regulation) -> GradeOfUnit:
-    """Return a unit's grade, from what the rules give and what was decided."""
+def grade_of_unit(
+    computed: GradeVerdict, facts: Facts, rules: Regulation, placing: Placing | None = None
+) -> GradeOfUnit:
+    """Return a unit's grade, from what the rules give and what was decided in its cluster."""
     names: dict[str | None, str] = {grade.code: grade.name for grade in rules.grades}
     decided = facts.grade if facts.grade in names else None
     if decided:
@@ -77,7 +81,7 @@ def grade_of_unit(computed: GradeVerdict, facts: Facts, rules: Regulation) -> Gr
         by_rules = f"; theo quy định là {names[computed.grade]}" if differs else ""
         says = f"{names[decided]} (đã quyết định{by_rules})"
     elif computed.grade:
-        early = _may_move(facts)
+        early = _may_move(facts) and not (placing and has_grants(placing))
         says = f"{names[computed.grade]} ({'tạm tính' if early else 'chưa quyết định'})"
     elif computed.pending and computed.by_points and computed.highest:
         says = f"Chưa đủ thông tin; cao nhất là {names[computed.highest]}"
@@ -204,6 +208,11 @@ def _may_move(facts: Facts) -> bool:
     return facts.points_provisional and not (facts.no_self_score and facts.points is None)
 
 
+def has_grants(placing: Placing) -> bool:
+    """Return whether a unit of the cluster holds an award, so that its points count as settled."""
+    return any(grounds.facts.holds for grounds in placing.grounds.values())
+
+
 def _ties_are_overtaken(placing: Placing) -> bool:
     """Tell whether there are open ties, and all places for which they contend are granted."""
     numbers = {code: of.number for code, of in placing.awards.items() if of.contending}
@@ -220,7 +229,7 @@ def is_provisional(placing: Placing) -> bool:
     is_overtaken = _ties_are_overtaken(placing)
     return (
         placing.may_grow
-        or (any(map(_may_move, cases)) and not any(facts.holds for facts in cases))
+        or (any(map(_may_move, cases)) and not has_grants(placing))
         or any(
             (places.unnumbered if is_overtaken else not places.settled)
             or any(_waits(placing, unit, code) for unit in places.inside)

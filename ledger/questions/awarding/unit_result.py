@@ -28,6 +28,7 @@ from ledger.questions.awarding.obstacles import Contender, Obstacle
 from ledger.questions.awarding.place_views import (
     excess,
     grades_of_units,
+    has_grants,
     is_provisional,
     unasked_places,
 )
@@ -81,6 +82,7 @@ class UnitResult(Answer):
     `says` is the answer and `has` what the unit gets; both follow the unit's name.
     `background` are the positions of the facts among the `remarks` that are no obstacle now.
     `owed` is what somebody must still do until the decisions about it have taken effect.
+    `unverified`: awards were granted in its cluster, and no verification of its points is recorded.
     """
 
     season: str
@@ -108,6 +110,7 @@ class UnitResult(Answer):
     stopped_at: AwardStop | None = None
     owed: tuple[Debt, ...] = ()
     background: tuple[int, ...] = ()
+    unverified: bool = False
 
 
 def unit_result(
@@ -156,6 +159,7 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
         "total": result.scores[unit].figure, "granted": bool(own.granted),
         "conflicts": conflicts_in(read, season, [unit])[unit],
         "layer": result.scores[unit].whole_layer,
+        "unverified": own.member.entrant.facts.points_provisional and has_grants(own.among.placing),
     }  # fmt: skip
     if not home and any(unit in dict(of) for of in rosters(read, season, read.valid_on).values()):
         says = "đã rời cụm, khối nên không được xếp hạng, bình xét"

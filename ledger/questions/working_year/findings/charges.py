@@ -49,7 +49,7 @@ class Charge:
     """One matter, since when it is known, and the points that its tariff takes off.
 
     `paper` is set for a reprimand; `application` is the deduction that names the document, and
-    `lines` what the document costs now.
+    `lines` what the document costs now. `relieved`: the council has returned points of it.
     """
 
     says: str
@@ -60,6 +60,13 @@ class Charge:
     paper: ReprimandView | None = None
     application: ReprimandApplication | None = None
     lines: tuple[LineCost, ...] = ()
+    relieved: bool = False
+
+    @property
+    def due(self) -> Decimal:
+        """Return what the card must lose for it: the tariff, or the less that the council left."""
+        left = sum((line.least for line in self.lines), _NOTHING)
+        return min(self.points, left) if self.relieved else self.points
 
     @property
     def cost(self) -> str:
@@ -71,8 +78,9 @@ class Charge:
 class ChargedCard:
     """A unit's charges against its card; all points are those taken off, so none is negative.
 
-    `proposed` is their sum and `room` what may still be taken, both within the scale's `limit` on
-    deductions. `to_apply` is what the card lacks, apart from reprimands that are yet to be applied.
+    `proposed` is their sum, without what the council returned, and `room` what may still be taken,
+    both within the scale's `limit` on deductions.
+    `to_apply` is what the card lacks, apart from reprimands that are yet to be applied.
     `differs` says in Vietnamese how the card departs from the tariffs, since the day `since`.
     `undecided` are the charges that would apply if a leader of unknown post is a chief or a deputy.
     """
@@ -130,7 +138,7 @@ def _reprimands(of: Dossier) -> Iterator[tuple[str, Charge]]:
                 yield paper.unit, Charge(
                     says=paper.document.printed, points=abs(tariff.points), clause=tariff.clause,
                     on=known or of.starts_on, positions=(paper.forwarded,), paper=paper,
-                    application=paper.application, lines=paper.lines,
+                    application=paper.application, lines=paper.lines, relieved=paper.relieved,
                 )  # fmt: skip
 
 
@@ -163,7 +171,10 @@ def _disciplines(
         for ground, charge in own:
             account = books[ground]
             application = None if account.is_wiped else application_of(account.application)
-            yield unit, replace(charge, application=application, lines=(*account.lines.values(),))
+            yield unit, replace(
+                charge, application=application, lines=(*account.lines.values(),),
+                relieved=account.is_relieved,
+            )  # fmt: skip
 
 
 def _late_reports(of: Dossier) -> Iterator[tuple[str, Charge]]:
@@ -191,7 +202,7 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
     limit, deducted = of.rules.scale.penalty_highest, _deducted(card, counted_once)
 
     def in_all(some: Sequence[Charge]) -> Decimal:
-        points = sum((one.points for one in some), _NOTHING)
+        points = sum((one.due for one in some), _NOTHING)
         return points if limit is None else min(points, limit)
 
     due = [one for one in charges if one.application or not one.paper]
@@ -203,7 +214,7 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
     spare = max(deducted - sum(line.least for one in counted_once for line in one.lines), _NOTHING)
     for one in (one for one in charges if one not in mixed):
         least = sum((line.least for line in one.lines), _NOTHING)
-        is_short = least + spare < one.points and room != _NOTHING
+        is_short = least + spare < one.due and room != _NOTHING
         if one.application and (least > one.points or is_short):
             most = sum((line.most for line in one.lines), _NOTHING)
             taken = viet(least) if least == most else f"từ {viet(least)} đến {viet(most)}"
@@ -212,7 +223,7 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
     if to_apply and not differences and card.stage in _PAST_REVIEW:
         ends = (r for r in card.past if isinstance(r.facts, _ENDS_REVIEW))
         ended = min(r.on for r in ends if not is_early(r.facts))
-        named = "; ".join(f"{one.says}: {viet(one.points)}" for one in due)
+        named = "; ".join(f"{one.says}: {viet(one.due)}" for one in due if one.due)
         says = f"đã trừ {viet(deducted)} điểm, mức là {viet(in_all(due))} điểm ({named})"
         differences.append((max(ended, *(one.on for one in due)), says))
     return ChargedCard(

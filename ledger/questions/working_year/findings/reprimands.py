@@ -124,7 +124,7 @@ def _unapplied(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[
         says = f"hết bị trừ điểm do một lần nâng điểm không dẫn văn bản này{_turn(paper)}"
     yield Finding(
         code="UNAPPLIED_REPRIMAND", clause=clause_about("reprimand.batch"), rule="R-28",
-        says=f"{paper.document.printed} nêu {paper.unit} {says}",
+        says=f"{paper.document.printed} nêu {paper.unit} {says}", detail=paper.doubt,
         unit=paper.unit, positions=(paper.forwarded, *([since.position] if since else ())),
         arose_on=since.on if since else paper.sent_on or _day(known, paper.forwarded),
         **cured([applied] if applied and not since else []),

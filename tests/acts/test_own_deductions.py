@@ -1,0 +1,155 @@
+"""A unit that deducts for a reprimand itself is not made to pay twice (C.3-2, ADR 16)."""
+
+from datetime import date
+
+import pytest
+
+from ledger.questions.working_year.calendar import findings_of_unit
+from tests.acts.conftest import COUNCIL, HEAD, INSPECTOR, PAPER, STANDING, A, lines, member
+from tests.acts.reprimanding import agree, apply, determine, forward, paper, told, withdraw
+
+pytestmark = pytest.mark.clause("C.3-2")
+
+SENT = date(2024, 11, 22)
+NOTE = "Tự trừ 5 điểm theo Công văn số 12/UBND-VP"
+
+
+@pytest.fixture
+def named(office):
+    forward(office, "2024-11", paper(), on=SENT)
+    return office
+
+
+def send(office, note=NOTE, deducted="-5", criterion="P.1", **more):
+    return office.put(
+        "scorecard.submit", member(A), lines=lines(P_1=deducted),
+        notes=[{"criterion": criterion, "note": note}], **more, **office.of(A),
+    )  # fmt: skip
+
+
+def findings(office):
+    found = findings_of_unit(office.stand.ledger, "2024", A).findings
+    return [finding for finding in found if finding.rule == "R-28"]
+
+
+def costs(office):
+    return [(one.state, one.points_least, one.points_most) for one in told(office)]
+
+
+def test_a_note_links_a_deduction_to_a_reprimand_that_comes_later_and_the_link_is_shown(office):
+    sent = send(office)
+    forward(office, "2024-11", paper(), on=SENT)
+    assert any("tự trừ điểm ở tiêu chí P.1 theo văn bản số 12/UBND-VP" in n for n in sent.notices)
+    (one,) = told(office)
+    assert (one.application.position, one.application.by) == (sent.position, "UNIT")
+    assert one.standing == (
+        "đã áp dụng, trừ 5 điểm ở tiêu chí P.1 (đơn vị tự trừ, theo ghi chú của đơn vị)"
+    )
+    assert findings(office) == []
+
+
+def test_a_note_in_the_table_of_a_cluster_links_too(named):
+    rows = [{**line, "unit": A} for line in lines(P_1="-5")]
+    rows = [row | {"note": NOTE} if row["criterion"] == "P.1" else row for row in rows]
+    named.put(
+        "cluster.submit-scores", STANDING, season="2024", cluster="C1", lines=rows, document=PAPER
+    )
+    assert costs(named) == [("APPLIED", 5, 5)]
+
+
+@pytest.mark.parametrize(
+    ("note", "deducted", "first", "second"),
+    [
+        ("Theo CV 12/UBND-VP", "-8", ("APPLIED", 8, 8), ("UNAPPLIED", 0, 0)),
+        (NOTE, "-8", ("APPLIED", 5, 5), ("UNAPPLIED", 0, 0)),
+        (NOTE, "-3", ("APPLIED", 3, 3), ("UNAPPLIED", 0, 0)),
+        (f"{NOTE}; trừ 3 điểm theo 13/UBND-VP", "-8", ("APPLIED", 5, 5), ("APPLIED", 3, 3)),
+        (f"{NOTE}; trừ 3 điểm theo 13/UBND-VP", "-5", ("APPLIED", 5, 5), ("UNAPPLIED", 0, 0)),
+        ("Theo 12/UBND-VP và 13/UBND-VP", "-8", ("APPLIED", 0, 8), ("APPLIED", 0, 8)),
+    ],
+)
+def test_a_reprimand_costs_what_the_note_states_as_far_as_the_line_bears_it_out(
+    office, note, deducted, first, second
+):
+    forward(office, "2024-11", paper(), paper("VB2", "13"), on=SENT)
+    send(office, note, deducted)
+    assert costs(office) == [first, second]
+
+
+@pytest.mark.parametrize(
+    ("note", "deducted", "criterion"),
+    [
+        (NOTE, "0", "P.1"),
+        ("Không trừ điểm theo Công văn 12/UBND-VP vì đã giải trình", "-5", "P.1"),
+        ("Tự trừ 5 điểm theo Công văn 112/UBND-VP", "-5", "P.1"),
+        ("Đã khắc phục theo Công văn 12/UBND-VP", "0", "I.3"),
+    ],
+)
+def test_a_note_that_tells_of_no_deduction_for_it_leaves_a_reprimand_unapplied(
+    named, note, deducted, criterion
+):
+    send(named, note, deducted, criterion)
+    assert costs(named) == [("UNAPPLIED", 0, 0)]
+
+
+def test_whoever_would_apply_a_reprimand_is_told_what_the_unit_deducted_for_no_document(named):
+    send(named, "Bị phê bình trong tháng 11")
+    named.put("scorecard.open-review", HEAD, **named.of(A))
+    (asked,) = findings(named)
+    assert asked.says.endswith(
+        "đơn vị đã tự trừ 5 điểm, nếu là theo văn bản này thì đánh dấu «Đã trừ rồi» khi áp dụng"
+    )
+    again = apply(named, points="-10", seen="-5")
+    assert any("đơn vị đã tự trừ 5,00 điểm ở tiêu chí P.1" in n for n in again.notices)
+
+
+def test_an_own_deduction_that_one_reprimand_has_claimed_is_not_offered_for_another(office):
+    forward(office, "2024-11", paper(), paper("VB2", "13"), on=SENT)
+    office.reviewing(A, P_1="-5")
+    assert [one.self_deducted for one in told(office)] == [5, 5]
+    apply(office, amount="5", included=True, points=None, seen=None)
+    assert [one.self_deducted for one in told(office)] == [0, 0]
+
+
+def test_the_council_links_an_own_deduction_after_the_lock_without_deducting_again(named):
+    named.reviewing(A, P_1="-5")
+    agree(named)
+    assert findings(named)[0].says.endswith("nếu là theo văn bản này thì không trừ lại")
+    cited = {"batch": "2024-11", "document": "VB1", "criterion": "P.1", "amount": "5"}
+    determine(named, "-5", "-5", reprimands=[cited])
+    assert costs(named) == [("APPLIED", 5, 5)]
+
+
+def test_a_noted_deduction_is_owed_back_once_the_reprimand_is_withdrawn(named):
+    send(named, deducted="-8")
+    withdraw(named)
+    assert costs(named) == [("WITHDRAWN_UNANSWERED", 5, 5)]
+
+
+def test_correcting_the_note_ends_the_link(named):
+    wrong = send(named)
+    corrects = {"position": wrong.position, "reason": "gõ nhầm"}
+    send(named, "Nộp báo cáo muộn", corrects=corrects)
+    assert costs(named) == [("UNAPPLIED", 0, 0)]
+
+
+def test_the_link_outlasts_the_erasure_of_the_note_and_a_later_correction(named):
+    sent = send(named)
+    named.put(
+        "erasure.order", COUNCIL, council="HD", positions=[sent.position], document=PAPER,
+        law="Điều 14 Luật Bảo vệ dữ liệu cá nhân", approver=INSPECTOR.model_dump(mode="json"),
+    )  # fmt: skip
+    assert costs(named) == [("APPLIED", 5, 5)]
+    named.put(
+        "scorecard.submit", member(A), lines=lines(P_1="-5", I_3="70"),
+        corrects={"position": sent.position, "reason": "gõ nhầm"}, **named.of(A),
+    )  # fmt: skip
+    assert costs(named) == [("APPLIED", 5, 5)]
+
+
+def test_a_correction_that_removes_the_note_ends_the_link(named):
+    named.put(
+        "scorecard.submit", member(A), lines=lines(P_1="-5"),
+        corrects={"position": send(named).position, "reason": "gõ nhầm"}, **named.of(A),
+    )  # fmt: skip
+    assert costs(named) == [("UNAPPLIED", 0, 0)]
