@@ -118,7 +118,7 @@ def application_notices(
                 f"{printed} đã được trừ điểm ở tiêu chí {first.criterion} "
                 f"ngày {viet_day(first.event.on)}; đây là lần trừ thứ hai"
             )
-        for taken in _taken_for_no_document(card, code, books) if size else ():
+        for taken in _taken_for_no_document(card, code, account, books) if size else ():
             yield f"{taken}; nếu đó là điểm trừ theo văn bản này, hãy đánh dấu «Đã trừ rồi»"
         later = [
             r
@@ -136,12 +136,15 @@ def application_notices(
             )
 
 
-def _taken_for_no_document(card: Scorecard, criterion: str, books: Accounts) -> Iterator[str]:
-    """Yield the earlier deductions that an application on `criterion` may be repeating."""
+def _taken_for_no_document(
+    card: Scorecard, criterion: str, account: Account, books: Accounts
+) -> Iterator[str]:
+    """Yield the earlier deductions that applying `account`'s document may be repeating."""
     rows = (p for p in statement(card.past) if (p.kind, p.criterion) == ("REMAINDER", criterion))
     if (left := -sum((p.amount for p in rows), NOTHING)) > 0:
         yield f"tiêu chí {criterion} vẫn giảm {viet(left)} điểm của một việc đã bỏ"
-    for code, points in self_deducted(card, books.values()).items():
+    own = {} if account.deductions else self_deducted(card, books.values())
+    for code, points in own.items():
         yield f"đơn vị đã tự trừ {viet(points)} điểm ở tiêu chí {code}"
 
 

@@ -11,6 +11,7 @@ from collections.abc import Set as AbstractSet
 from datetime import date
 from decimal import Decimal
 
+from ledger.acts.scoring.cited_numbers import with_noted_papers
 from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
 from ledger.aggregates.scorecard import (
     CardStage,
@@ -324,16 +325,18 @@ def _submit(
         At(table, rows[0], "unit"),
         Scorecard,
         stream,
-        lambda card: card.submit(
-            lines,
-            leaves,
-            criteria=criteria.stream,
-            criteria_version=criteria.latest,
-            rescaling=criteria.rescaling(unit),
-            scale=criteria.scale(),
-            others=others,
-            notes=notes,
-            assumed=assumed,
+        lambda card: with_noted_papers(
+            card.submit(
+                lines,
+                leaves,
+                criteria=criteria.stream,
+                criteria_version=criteria.latest,
+                rescaling=criteria.rescaling(unit),
+                scale=criteria.scale(),
+                others=others,
+                notes=notes,
+                assumed=assumed,
+            )
         ),
         on=on,
         behalf=unit,
