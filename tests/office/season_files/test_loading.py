@@ -29,6 +29,14 @@ def state(stand, kind, stream):
     return kind.folded(stream, stand.journal.history(stream))
 
 
+def test_a_reprimand_that_a_note_gives_for_a_deduction_is_recorded(founded, directory):
+    noted = office.SELF_SCORES.replace("P.1,-5,,,", "P.1,-5,,Trừ 5 điểm theo CV 12/UBND-VP,")
+    load(founded, directory(self_scores=noted))
+    (sent,) = founded.journal.history("scorecard/2024/PX01")
+    (paper,) = sent.facts.noted_papers
+    assert (paper.criterion, paper.number, paper.amount) == ("P.1", "12/UBND-VP", 5)
+
+
 def test_a_directory_is_recorded_whole_each_event_on_behalf_of_the_body_whose_act_it_is(
     founded, directory
 ):
