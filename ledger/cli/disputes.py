@@ -10,11 +10,15 @@ from ledger.cli.console import end_with_json, say
 from ledger.cli.event_lines import say_corrections, say_event
 from ledger.cli.in_english.asking import end_in_english, opened_for
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.screen import All, ShortAnswer
+from ledger.journal.journal import Cut
 from ledger.kernel.values import viet, viet_day
 from ledger.office.desk.corrected import corrections_of
-from ledger.questions.disagreements.dispute import dispute, hearing_file
+from ledger.questions.disagreements.dispute import DisputeView, dispute, hearing_file
+from ledger.questions.disagreements.rulings import RulingView, decided_ruling
 from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
+from ledger.questions.organising.directory import NamesView, names_in_season
 from ledger.rulebook.regulation import Regulation
 
 Dispute = Annotated[str, typer.Argument(metavar="Ý_KIẾN", help="Mã ý kiến khác nhau.")]
@@ -28,7 +32,7 @@ def register(app: typer.Typer) -> None:
 
 def dispute_command(
     season: Season, dispute_code: Dispute, as_of: AsOf = None, valid_on: ValidOn = None,
-    json: Json = False,
+    json: Json = False, whole: All = False,
 ) -> None:  # fmt: skip
     """Một ý kiến khác nhau qua từng vòng: các bên, biểu quyết, quyết định, thông báo."""
     with opened_for(season, disagreement=dispute_code) as ledger:
@@ -36,9 +40,14 @@ def dispute_command(
         events = [event for part in answer.rounds for event in part.events]
         clauses, mended = event_clauses(ledger, events), corrections_of(ledger, events)
         answer = with_objections(ledger, answer)
-        end_in_english(ledger, answer, json=json)
-    end_with_json(answer, wanted=json)
-    say(f"{answer.dispute}: {answer.says}")
+        end_in_english(ledger, answer, json=json, whole=whole)
+        end_with_json(answer, wanted=json)
+        cut = Cut(answer.as_of.position, answer.valid_on)
+        names = names_in_season(ledger, season, cut.position, cut.valid_on)
+        short = _in_short(answer, decided_ruling(ledger, season, dispute_code, cut), names)
+    short.end_on_a_terminal(whole=whole)
+    say("\n".join((*short.head, *short.rows)))
+    say(f"\n{answer.dispute}: {answer.says}")
     if answer.figure is not None and answer.points not in {None, answer.figure}:
         say(f"Điểm khi nêu ý kiến {viet(answer.figure)}, sau đó là {viet(answer.points)}")
     for part in answer.rounds:
@@ -50,6 +59,31 @@ def dispute_command(
             say(f"    lưu ý: {flaw}")
     if answer.declined:
         say(f"\nHội đồng đã quyết định, {answer.declined}")
+
+
+def _in_short(answer: DisputeView, ruling: RulingView | None, names: NamesView) -> ShortAnswer:
+    """Return how a disagreement ended or where it stands, and then only what that changed."""
+    ending = f"Hội đồng {ruling.outcome_words}" if ruling else answer.stage_name
+    if answer.figure is not None and answer.points not in {None, answer.figure}:
+        ending += f"; điểm từ {viet(answer.figure)} thành {viet(answer.points)}"
+    elif answer.points is not None:
+        ending += f"; điểm vẫn là {viet(answer.points)}"
+    if answer.claimed not in {None, answer.points}:
+        ending += f" (đề nghị {viet(answer.claimed)})"
+    ending += f", {answer.declined}" if answer.declined else ""
+    ruling = ruling or RulingView()
+    highest = [one.says for one in ruling.handovers[:1]]
+    asked = (f"Đề nghị {one.body} {one.asks}" for one in ruling.follow_ups)
+    changes = (*(says for says in ruling.changes if says not in highest), *ruling.orders, *asked)
+    return ShortAnswer(
+        head=[names.within(f"{says}.") for says in (f"{answer.dispute}: {ending}", *highest)],
+        rows=[f"· {names.within(says)}." for says in changes],
+        foot=[
+            names.within(f"Nội dung: {answer.says}."),
+            *(f"Lưu ý: {flaw}." for flaw in answer.rounds[-1].flaws),
+        ],
+        noun="thay đổi",
+    )
 
 
 def hearing_file_command(

@@ -1,11 +1,13 @@
-"""The choice of what the council votes on (phương án), which fills in a ballot's `motion`."""
+"""The choice of what the council votes on (phương án), and of the order that ends a tie."""
 
 from contextlib import suppress
 
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import points, typed_points
-from ledger.office.desk.forms import Typed
+from ledger.ledger import Ledger
+from ledger.office.desk.forms import Form, Typed
+from ledger.questions.disagreements.ties import has_open_tie
 
 ENDING = "ending"
 """The radio buttons of the hearing: a figure, an outcome, `BACK`, or empty for a typed figure."""
@@ -28,6 +30,26 @@ def with_motion(typed: Typed) -> Typed:
     field = "back" if ending == BACK else "outcome" if ending in OUTCOMES else "points"
     others = [(name, value) for name, value in typed if not name.startswith("motion.")]
     return [*others, (f"motion.{field}", "1" if ending == BACK else ending)]
+
+
+def missing_order(ledger: Ledger, form: Form, *, for_draft: bool) -> dict[str, list[str]]:
+    """Return the fault, by field, of a decision that would leave a tie open.
+
+    A signed decision may really lack the order, so it can be recorded with a named outcome. Without
+    one it would count as keeping a result that does not exist. A draft always needs the order.
+    """
+    if form.act != "dispute.decide":
+        return {}
+    given = {name for name, value in form.typed if value.strip()}
+    has_points = any(name.startswith("effects.") and name.endswith(".points") for name in given)
+    if has_points or "order" in given or ("outcome" in given and not for_draft):
+        return {}
+    is_open = has_open_tie(ledger.reckoning(), form.place["season"], form.place["dispute"])
+    return (
+        {"order": ["các đơn vị còn ngang nhau; hãy chọn đơn vị xét trước, xét sau"]}
+        if is_open
+        else {}
+    )
 
 
 def two_motions(typed: Typed) -> dict[str, list[str]]:

@@ -116,7 +116,7 @@ def hearing_page(
         stake_answer=answer_of(answer),
         chart=stake_chart(answer),
         at_figure=partial(at_figure, answer.stake),
-        outcomes=OUTCOMES,
+        outcomes=_outcomes(answer),
         voided=voided_steps(ledger, Dispute.stream_id(season, dispute), until, contested),
         motion=motion,
         option_of=partial(option_of, answer),
@@ -199,15 +199,20 @@ def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
     return own or next((hat for hat in hats if hat.enters(act)), None)
 
 
+def _outcomes(answer: HearingSheet) -> dict[str, str]:
+    """Return the outcomes to offer, with their names. An open tie has no result to keep."""
+    return {c: name for c, name in OUTCOMES.items() if not (answer.open_tie and c == "STANDS")}
+
+
 def _outcome(
     ledger: Ledger, answer: HearingSheet, filled: Filled, hat: Hat | None
 ) -> tuple[FormField, ...]:
     """Return the choice of an outcome, at first the one that was carried; and of another unit."""
     motion = answer.ballot.motion if answer.ballot and answer.matter.voted else None
-    if not filled.typed and motion and motion.outcome:
+    if not filled.typed and motion and motion.outcome and motion.outcome in _outcomes(answer):
         filled = Filled([("outcome", motion.outcome)])
     [outcome] = _fields(DECISION, filled, "outcome")
-    named = {code: name for code, name in outcome.choices.items() if code}
+    named = {code: name for code, name in outcome.choices.items() if code in _outcomes(answer)}
     by_order = {"": "theo thứ tự xét ở dưới"} if answer.tied else {}
     outcome = replace(outcome, hint="", groups=(ChoiceGroup("", by_order | named),))
     if hat is None or not (answer.matter.level or answer.matter.instead):

@@ -5,6 +5,7 @@ from datetime import date
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
+from api.desk.disagreements.ending_form import missing_order
 from api.desk.forms.slips import slip
 from api.desk.forms.trying import tried
 from api.desk.hats import Hat
@@ -36,8 +37,9 @@ def draft_of(ledger: Ledger, form: Form, day: date | None = None) -> Drafted | F
     lacking = {name: value for name, value in paper.items() if not typed.value(name).strip()}
     ahead = ledger.expecting([str(STAND_IN.file), *(file.sha256 for file in files)])
     found = tried(ahead, form._replace(typed=with_values(form.typed, lacking)), files)
-    if found.faults or found.body is None:
-        return Filled(form.typed, found.faults, files)
+    faults = {**found.faults, **missing_order(ledger, form, for_draft=True)}
+    if faults or found.body is None:
+        return Filled(form.typed, faults, files)
     try:
         return drafted(ahead, form.act, form.place, found.body, form.by)
     except Refused as refusal:

@@ -8,7 +8,7 @@ from fastapi.exceptions import RequestValidationError
 from pydantic import BaseModel
 
 from api.bodies import PartlyReadError, strict_json
-from api.desk.disagreements.ending_form import two_motions
+from api.desk.disagreements.ending_form import missing_order, two_motions
 from api.desk.forms.made_codes import with_code
 from api.desk.forms.sheets import SHEETS
 from ledger.acts.act import ACTIONS
@@ -100,6 +100,8 @@ def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
     filled = Filled(with_files(typed, uploads))  # a row may have a file and nothing else
     wrong = _at_the_day(ledger, form, go_on(typed, moved), uploads, found)
     faults = names_of_faults([(f.path, f.says) for f in wrong], filled) | _conflicts(form, filled)
+    if not is_correction(typed):
+        faults |= missing_order(ledger, form, for_draft=False)
     facts = [r.facts for r in found.rehearsal.events] if found.rehearsal else []
     decided = [line for e in facts if isinstance(e, CouncilScoreDetermined) for line in e.lines]
     if decided and all(line.before == line.after for line in decided):

@@ -925,7 +925,7 @@ def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
     """
     matter, outcome, chosen = remedy.matter, ruling.outcome, ruling.chosen
     if ruling.effects and not (outcome or ruling.order or chosen):
-        outcome = remedy.state.outcome_of(ruling.effects)
+        outcome = remedy.outcome_by_points(ruling.effects)
     if ruling.order and isinstance(remedy, TieRemedy):
         tied = remedy.tied
         says = f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc"

@@ -24,6 +24,7 @@ from ledger.log.view import Proven
 from ledger.questions.awarding.award_register import AwardRegister
 from ledger.questions.awarding.eligibility import Eligibility
 from ledger.questions.disagreements.dispute import DisputeView
+from ledger.questions.disagreements.rulings import decided_ruling
 from ledger.questions.inspecting.history import History
 from ledger.questions.inspecting.proof import ProofView
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained
@@ -31,6 +32,11 @@ from ledger.questions.scoring.reprimand_states import STATES
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.scoring.standings import Standings
 
+_RULED = {
+    "ACCEPTED": "The council accepted the claim",
+    "STANDS": "The council rejected the claim",
+    "OTHERWISE": "The council decided differently from what the sides asked",
+}
 Worded = Explanation | History | Standings | DisputeView | Eligibility | AwardRegister
 """The answers that have English words."""
 
@@ -46,7 +52,7 @@ def said(ledger: Ledger, answer: Worded, *, whole: bool, of_criterion: bool) -> 
         case Standings():
             yield from _standings(words, answer)
         case DisputeView():
-            yield from _dispute(words, answer)
+            yield from _dispute(words, answer, whole=whole)
         case Eligibility():
             yield from eligibility_said(words, answer)
         case AwardRegister():
@@ -192,9 +198,30 @@ def _standings(words: EnglishWords, answer: Standings) -> Iterator[str]:
     yield from (places_said(words, places, provisional=is_open) for places in answer.places)
 
 
-def _dispute(words: EnglishWords, answer: DisputeView) -> Iterator[str]:
-    """Yield what a disagreement is about, and its rounds."""
+def _ending(words: EnglishWords, answer: DisputeView) -> Iterator[str]:
+    """Yield how a disagreement ended or where it stands, and each award that changed hands."""
+    ruling = decided_ruling(words.ledger, answer.season, answer.dispute, words.cut)
+    if ruling is None:
+        ending = f"Stage: {named(answer.stage, names_of(DisputeStage))}"
+    elif ruling.is_partial:
+        ending = "The council accepted the claim in part"
+    elif ruling.is_order and ruling.outcome == "OTHERWISE":
+        ending = "The council ordered the tied units"
+    else:
+        ending = _RULED[ruling.outcome or ""]
+    if answer.figure is not None and answer.points not in {None, answer.figure}:
+        ending += f"; {points(answer.figure)} points became {points(answer.points)}"
+    yield f"{ending}."
+    for one in ruling.handovers if ruling else ():
+        sides = {"goes to": one.gained_by, "tied between": one.tied, "no longer for": one.lost_by}
+        moves = (f"{how} {', '.join(map(words.name, of))}" for how, of in sides.items() if of)
+        yield f"By rank, {words.rung(one.level)}: {listed(*moves)}."
+
+
+def _dispute(words: EnglishWords, answer: DisputeView, *, whole: bool) -> Iterator[str]:
+    """Yield a disagreement's ending and what it is about; with `whole`, also its rounds."""
     matter, stages = answer.matter, names_of(DisputeStage)
+    yield from _ending(words, answer)
     yield f"{answer.dispute}: {words.name(matter.raised_by)} disagrees; " + listed(
         f"matter: {named(matter.kind, names_of(Kind))}",
         matter.criterion and f"criterion {matter.criterion}",
@@ -208,7 +235,7 @@ def _dispute(words: EnglishWords, answer: DisputeView) -> Iterator[str]:
     figures = {"when raised": answer.figure, "claimed": answer.claimed, last: answer.points}
     if told := [f"{points(at)} {when}" for when, at in figures.items() if at is not None]:
         yield f"Points: {', '.join(told)}"
-    for part in answer.rounds:
+    for part in answer.rounds if whole else ():
         outcome = part.outcome and f"outcome: {named(part.outcome, OUTCOMES)}"
         yield ""
         yield listed(f"Round {part.round}: {named(part.stage, stages)}", outcome)
@@ -219,5 +246,10 @@ def _dispute(words: EnglishWords, answer: DisputeView) -> Iterator[str]:
         for flaw in part.flaws:
             yield f"Flaw of procedure, which voids nothing (in Vietnamese): {flaw}"
     yield ""
+    if not whole:
+        flaws = len(answer.rounds[-1].flaws)
+        yield listed(
+            flaws and f"Flaws of procedure: {flaws}.", "For every step, add --all.", between=" "
+        )
     if answer.declined:
         yield "The body to which the council referred its decision has answered, and kept its fact."

@@ -18,6 +18,7 @@ from ledger.exports.documents.scores import ClusterNames, papers, sentence
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.proceedings import subject
+from ledger.questions.disagreements.handovers import FollowUp
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.rulings import RulingView
 from ledger.questions.organising.directory import short_name
@@ -42,11 +43,14 @@ def dispute_decision(
     units = [row.raised_by, row.unit, row.instead, decided and decided.chosen]
     units += (effect.unit for effect in sheet.effects)
     units += (shift.unit for shift in ruling.shifts if shift.at_stake)
-    asked = [ruling.referred_to] if ruling.referred_to else []
+    asked = [one.body for one in _requests(ruling)]
     is_outside = bool(sheet.fact) or row.kind == "SCORE"
-    names = (year.name(code) for code in (*units, *([] if is_outside else asked)) if code)
-    *bound, last = dict.fromkeys((year.standing_body, short_name(known.cluster), *names))
+    units += [] if is_outside else [ruling.referred_to]
+    units += (code for code in asked if code == known.head_unit)
+    cluster, names = short_name(known.cluster), (year.name(code) for code in units if code)
+    *bound, last = dict.fromkeys((year.standing_body, cluster, *names))
     copies = [name for name in map(year.name, asked) if name not in {*bound, last, year.council}]
+    copies += [f"{cluster} (để thực hiện)"] if known.head_unit in asked else []
     notice = Paragraph(f"{row.head} thông báo Quyết định này tới các đơn vị thành viên.")
     notices = [[notice]] if year.rules.asks_for("dispute.notice") else []
     report = papers(sheet.report.documents) if sheet.report else ""
@@ -111,26 +115,29 @@ def _articles(
     row, voted, ruling = sheet.matter, sheet.ballot, sheet.ruling or RulingView()
     unit, decided = year.name(row.raised_by), _decided(sheet, year)
     if decided:
-        said = _ruling(year, unit, decided.outcome, decided.effects)
+        said = _ruling(year, sheet, decided.outcome, decided.effects)
     elif voted and voted.motion and voted.ballot.carried:
         whose, line, points = row.unit or row.raised_by, row.criterion or "", voted.motion.points
         effects = [] if points is None else [Effect(unit=whose, criterion=line, after=points)]
-        said = _ruling(year, unit, voted.motion.outcome, effects)
+        said = _ruling(year, sheet, voted.motion.outcome or ruling.outcome, effects)
+        if sheet.open_tie:  # a vote names no order, so the paper leaves room for it
+            said += f" Thứ tự xét {year.rules.award_name(sheet.open_tie)}: ……………"
     else:
         raise Refused(
             f"{year.council} chưa thông qua phương án nào về ý kiến này; hãy biểu quyết trước, "
             "hoặc lập dự thảo từ phiếu ghi quyết định"
         )
     does = (sentence(known.within(sheet.matter.led(says))) for says in ruling.does)
-    is_open = row.outcome == "OTHERWISE" and row.kind != "SCORE"
+    is_named = decided and (decided.effects or decided.chosen or sheet.orders)
+    is_open = row.outcome != "STANDS" if sheet.is_in_words else row.outcome == "OTHERWISE"
     reasons = decided and decided.reasons
-    why = "Cụ thể" if is_open or (sheet.is_in_words and row.outcome != "STANDS") else "Lý do"
+    why = "Cụ thể" if is_open and not is_named else "Lý do"
     about = "công tác" if row.kind in {"LEADERSHIP", "OTHER"} else "kết quả"
     articles = [
         [
             Paragraph(f"Giải quyết ý kiến của {unit} về {about} thi đua {letter.year} như sau:"),
             Paragraph(f"1. Nội dung: {matter(sheet, known, introduced=True)}"),
-            Paragraph(" ".join(("2. Kết luận:", said, *does, *orders(sheet, known)))),
+            Paragraph(" ".join(filter(None, ("2. Kết luận:", said, *does, *orders(sheet, known))))),
             *([Paragraph(f"3. {why}: {sentence(reasons)}")] if reasons else []),
         ]
     ]
@@ -139,23 +146,41 @@ def _articles(
         articles.append(
             [Paragraph("Theo Điều 1, kết quả của các đơn vị thay đổi như sau:"), *changes]
         )
-    if ruling.referred_to and ruling.asks:
-        title = f" ({row.head})" if ruling.referred_to == known.head_unit else ""
-        asks = f"Đề nghị {year.name(ruling.referred_to)}{title} {known.within(ruling.asks)}"
-        articles.append([Paragraph(f"{asks} và trả lời Hội đồng.")])
+    requests = [
+        f"Đề nghị {year.name(one.body)}{f' ({row.head})' if one.body == known.head_unit else ''} "
+        f"{known.within(one.asks)}."
+        for one in _requests(ruling)
+    ]
+    if requests[1:]:
+        articles.append([Paragraph("Tổ chức thực hiện:"), *listed(requests, numbered=True)])
+    elif requests:
+        articles.append([Paragraph(requests[0])])
     past = _decisions(sheet, year)[: -1 if decided else None]
     if past and any(subject(r) == sheet.dispute for r in year.proceedings.of(DisagreementReopened)):
         articles.append([Paragraph(f"Quyết định này thay thế {past[-1].document.printed}.")])
     return articles
 
 
-def _ruling(year: CouncilYear, unit: str, outcome: str | None, effects: Sequence[Effect]) -> str:
-    """Return what is decided; points that neither side asked for speak for themselves."""
+def _requests(ruling: RulingView) -> list[FollowUp]:
+    """Return what the decision asks of others, beginning with the body that it is referred to."""
+    if not (ruling.referred_to and ruling.asks):
+        return [*ruling.follow_ups]
+    referral = FollowUp(body=ruling.referred_to, asks=f"{ruling.asks} và trả lời Hội đồng")
+    return [referral, *ruling.follow_ups]
+
+
+def _ruling(
+    year: CouncilYear, sheet: HearingSheet, outcome: str | None, effects: Sequence[Effect]
+) -> str:
+    """Return what is decided; an order, or points that nobody asked for, speak for themselves."""
+    unit = year.name(sheet.matter.raised_by)
     lines = [
         f"Điểm tiêu chí {e.criterion} của {year.name(e.unit)} là {viet(e.after)} điểm."
         for e in effects
     ]
-    if outcome and not (lines and outcome == "OTHERWISE"):
+    if sheet.ruling and sheet.ruling.is_partial:
+        lines.insert(0, f"Chấp nhận một phần ý kiến của {unit}.")
+    elif outcome and not (outcome == "OTHERWISE" and (lines or sheet.orders or sheet.open_tie)):
         lines.insert(0, _RULINGS[outcome].format(unit=unit))
     return " ".join(lines)
 
@@ -172,5 +197,7 @@ def _vote(
     if count is None:
         return [f"Theo kết quả xem xét của Hội đồng{at}"] if held else []
     motion = f" với phương án {voted.motion.words()}" if voted and voted.motion else ""
+    if sheet.tied and voted and voted.motion and voted.motion.outcome == "OTHERWISE":
+        motion = f" với phương án không xếp {year.name(sheet.matter.raised_by)} trước"
     agreed = f"{count.votes_for}/{count.members} thành viên đồng ý{motion}"
     return [f"Theo kết quả biểu quyết của Hội đồng{at} ({agreed})"]

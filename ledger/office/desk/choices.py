@@ -28,6 +28,7 @@ from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.matter import Matters
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.meeting.terms import member_called
@@ -58,6 +59,7 @@ from ledger.projections.history import units_of
 from ledger.questions.answer import reason_of
 from ledger.questions.disagreements.dispute_list import arose_on
 from ledger.questions.disagreements.disputed import adverse_facts, ratings_of
+from ledger.questions.disagreements.ties import has_open_tie
 from ledger.questions.inspecting.entries import entered_for
 from ledger.questions.organising.directory import (
     NamesView,
@@ -292,7 +294,9 @@ class Choices(KnownPlace):
             return {held for _, held in self._roles_had} if act == "role.end" else approving
         if names == names_of(CouncilOrDistrict) and act == "award.return-proposal":
             return names.keys() - {role.value}
-        return names
+        dispute = self._place.get("dispute") if names == OUTCOMES else None
+        is_tied = dispute and has_open_tie(self._ledger.reckoning(), self.season, dispute)
+        return names.keys() - {"STANDS"} if is_tied else names
 
     def _levels(self, *, requestable: bool = False) -> Names:
         """Return the awards of the regulation, without those that the unit's own steps rule out."""

@@ -56,7 +56,7 @@ from ledger.questions.disagreements.like_cases import LikeCase, like_cases
 from ledger.questions.disagreements.rulings import RulingView, ruling_of
 from ledger.questions.disagreements.stake import DisputeStake, stake_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
-from ledger.questions.disagreements.ties import tied_units
+from ledger.questions.disagreements.ties import open_levels, tied_units
 from ledger.questions.organising.council_size import ballot_notes, council_size
 from ledger.questions.owed.debts import debts_around
 from ledger.questions.owed.terms import Debt
@@ -192,6 +192,8 @@ class HearingSheet(Answer):
     orders: Mapping[str, tuple[str, ...]] = {}
     standings: tuple[PeerPoints, ...] = ()
     tied: tuple[str, ...] = ()
+    open_tie: str | None = None
+    """The highest award for which the `tied` units are not yet ordered."""
     owed: tuple[Debt, ...] = ()
     ruling: RulingView | None = None
     """What the decision did; before that, what the carried motion or else upholding would do."""
@@ -322,6 +324,7 @@ def sheet_in(
             if (total := result.units[peer].score.figure) is not None
         ),
         tied=tied_units(result, state.matter),
+        open_tie=next(iter(open_levels(result, state.matter)), None),
         owed=tuple(
             debt
             for debt in debts_around(read, season, ledger.today(), row.unit or row.raised_by)

@@ -30,6 +30,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.values import DocumentRef
 from ledger.projections.cluster_result import ClusterResult, cluster_result, result_around
+from ledger.projections.reprimand_account import LineCost
 from ledger.questions.disagreements.disputed import (
     RATED,
     is_applied,
@@ -39,7 +40,7 @@ from ledger.questions.disagreements.disputed import (
     stands_against,
 )
 from ledger.questions.disagreements.leaders import Leaders
-from ledger.questions.disagreements.ties import orders_by_award, tied_units
+from ledger.questions.disagreements.ties import open_levels, orders_by_award, tied_units
 from ledger.questions.organising.coming_season import days_after
 from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
@@ -133,6 +134,77 @@ class DisputeRemedy:
     def upheld(self) -> Upheld | None:
         """Return what to suppose for the stake; None if no rank or award can follow from it."""
         return None
+
+    def award_then(self, unit: str) -> Award:
+        """Return a unit's awards when the council decided, so that its paper keeps its words."""
+        now = self.read.state(Award, self.season, unit)
+        if not self.state.decision:
+            return now
+        return Award.folded(now.stream, [r for r in now.past if r.order < self.decision.order])
+
+    def outcome_by_points(self, effects: Sequence[Effect]) -> Outcome:
+        """Return the outcome of a decision that sets points and names no outcome.
+
+        A complaint about a reprimand seldom claims a figure. It is accepted if the unit gets back
+        what the reprimand costs, or a part of that after the council voted to accept it. A rival's
+        complaint is accepted if the unit loses points.
+        """
+        outcome = self.state.outcome_of(effects)
+        if outcome != "OTHERWISE" or self.state.claimed is not None:
+            return outcome
+        if self.unit != self.matter.raised_by:
+            is_met = self._is_on_reprimand and sum(self._gains(effects).values()) < 0
+            return "ACCEPTED" if is_met else outcome
+        voted = self.state.ballot
+        motion = voted.motion if voted and voted.ballot.carried else None
+        is_met = any(
+            back >= sum(cost.lost for cost in costs) > 0
+            or (motion and motion.outcome == "ACCEPTED")
+            for back, costs in self._returned(effects)
+        )
+        return "ACCEPTED" if is_met else outcome
+
+    def is_partial(self, ruling: Ruling) -> bool:
+        """Return whether a ruling moves the points in the direction asked for, but less far."""
+        if ruling.outcome != "OTHERWISE":
+            return False
+        if (claimed := self.state.claimed) is None:
+            return any(
+                back < sum(cost.lost + cost.returned for cost in costs)
+                for back, costs in self._returned(ruling.effects)
+            )
+        return any(
+            min(e.before, claimed) < e.after < max(e.before, claimed)
+            for e in ruling.effects
+            if e.before is not None and (e.unit, e.criterion) == (self.unit, self.matter.criterion)
+        )
+
+    def _gains(self, effects: Sequence[Effect]) -> dict[str, Decimal]:
+        """Return by criterion the points that a decision adds to the unit; negative for a cut."""
+        own = (e for e in effects if e.unit == self.unit)
+        return {e.criterion: e.after - e.before for e in own if e.before is not None}
+
+    def _returned(self, effects: Sequence[Effect]) -> Iterator[tuple[Decimal, list[LineCost]]]:
+        """Yield the points given back and the costs, for each reprimand that a unit contests.
+
+        Unless the unit named one, it contests those on the disputed criterion, or else any.
+        """
+        matter, gains = self.matter, self._gains(effects)
+        is_on_line = matter.kind == "SCORE" and self.state.figure is not None
+        may_contest = (
+            self._is_on_reprimand if self.fact else is_on_line or matter.kind == "ELIGIBILITY"
+        )
+        if not (gains and may_contest and self.unit == matter.raised_by):
+            return
+        for paper in reprimands_in(self.read, self.season, {self.unit}):
+            costs = [cost for cost in paper.lines if matter.criterion in {None, cost.criterion}]
+            back = sum((gains.get(cost.criterion, Decimal(0)) for cost in costs), Decimal(0))
+            if back > 0 and (self.fact is None or paper.forwarded == self.fact.position):
+                yield back, costs
+
+    @property
+    def _is_on_reprimand(self) -> bool:
+        return bool(self.fact and ReprimandBatch.owns(self.fact.stream))
 
     def outcome_by(self, chosen: str) -> Outcome:
         """Return the outcome of a decision that names a nominee or leader."""
@@ -313,8 +385,7 @@ class TieRemedy(AnsweredRemedy):
     @property
     def open_levels(self) -> list[str]:
         """The awards for which they are still tied, the highest first."""
-        awards = self.result.as_asked.placing.awards if self.result else {}
-        return [code for code, places in awards.items() if {*self.tied} & {*places.contending}]
+        return open_levels(self.result, self.matter)
 
     def parts(self, ruling: Ruling) -> Parts:
         """Return the order, for each award whose tie it breaks."""
@@ -394,7 +465,7 @@ class ReferralRemedy(DisputeRemedy):
     def upheld(self) -> Upheld | None:
         """Suppose the fact gone. A unit's own rating becomes the highest, a rival's one lower."""
         fact, facts = self.fact, vars(self.fact.facts)
-        if ReprimandBatch.owns(fact.stream):
+        if self._is_on_reprimand:
             papers = reprimands_in(self.read, self.season, {self.unit})
             costs = [cost for p in papers if p.forwarded == fact.position for cost in p.lines]
             lines = {cost.criterion for cost in costs}
@@ -413,7 +484,7 @@ class ReferralRemedy(DisputeRemedy):
 
     @property
     def _papers(self) -> list[Any]:
-        papers = self.fact.facts.documents if ReprimandBatch.owns(self.fact.stream) else ()
+        papers = self.fact.facts.documents if self._is_on_reprimand else ()
         return [paper for paper in papers if self.unit in paper.units]
 
     @property
@@ -520,11 +591,7 @@ class RivalRemedy(ReferralRemedy):
 
     @cached_property
     def _award(self) -> Award:
-        """The unit's awards when the council decided, so that its paper keeps its words."""
-        now = self.read.state(Award, self.season, self.unit)
-        if not self.state.decision:
-            return now
-        return Award.folded(now.stream, [r for r in now.past if r.order < self.decision.order])
+        return self.award_then(self.unit)
 
     def _contested(self, ruling: Ruling) -> AnyRecorded | None:
         """Return the last step of the highest award that is granted, or else under way."""

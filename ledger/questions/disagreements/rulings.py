@@ -9,11 +9,12 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from ledger.aggregates.award import Award, NominationEnded
-from ledger.aggregates.award.terms import STEPS
+from ledger.aggregates.award import NominationEnded
 from ledger.aggregates.cluster import Cluster, LeadershipAssigned, LeadershipEnded
 from ledger.aggregates.conduct import ShortcomingWithdrawn
-from ledger.aggregates.dispute import Dispute, Matter
+from ledger.aggregates.dispute import Dispute, Effect, Matter
+from ledger.aggregates.dispute.terms import OUTCOMES
+from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Cut
 from ledger.journal.reckoning import Reckoning
@@ -23,10 +24,11 @@ from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import histories_of
 from ledger.projections.history import units_of
+from ledger.questions.disagreements.handovers import FollowUp, Handover, follow_ups, handovers
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.remedies import DisputeRemedy, Ruling, remedy_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
-from ledger.questions.supposing.shifts import Allotment, Shift, shifts
+from ledger.questions.supposing.shifts import Shift, shifts
 from ledger.questions.supposing.supposed_cards import imagined
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.placing import Placing
@@ -38,7 +40,8 @@ class RulingView:
     """What a ruling `does` besides points and ties, and what it `asks` of the body `referred_to`.
 
     `shifts` are the totals, ranks and awards that it changes by itself, as of its own moment;
-    `changes` has them in words.
+    `changes` has them in words. `handovers` are the awards among them, the highest first, and
+    `follow_ups` what other bodies must do about those. `is_partial`: it grants a part of the claim.
     """
 
     outcome: str | None = None
@@ -47,6 +50,20 @@ class RulingView:
     asks: str | None = None
     shifts: tuple[Shift, ...] = ()
     changes: tuple[str, ...] = ()
+    handovers: tuple[Handover, ...] = ()
+    follow_ups: tuple[FollowUp, ...] = ()
+    is_partial: bool = False
+    is_order: bool = False
+    """Whether it orders tied units."""
+
+    @property
+    def outcome_words(self) -> str:
+        """What the council did, in Vietnamese words that follow «Hội đồng»."""
+        if self.is_partial:
+            return "chấp nhận một phần ý kiến"
+        if self.is_order and self.outcome == "OTHERWISE":
+            return "xếp thứ tự các đơn vị ngang nhau"
+        return next((name for code, name in OUTCOMES.items() if code == self.outcome), "")
 
     @property
     def orders(self) -> tuple[str, ...]:
@@ -91,14 +108,29 @@ def ruling_of(
         return _recorded(ledger, remedy, cluster)
     motion = state.ballot.motion if state.ballot and state.ballot.ballot.carried else None
     if motion and motion.points is not None:
-        line = {(remedy.unit, matter.criterion or ""): motion.points}
-        return _view(remedy, Ruling(), (), None, (cluster, cluster.placing(line)))
+        unit, criterion, points = remedy.unit, matter.criterion or "", motion.points
+        now = cluster.figure(unit, criterion)
+        effects = [Effect(unit=unit, criterion=criterion, before=now, after=points)]
+        voted = Ruling(remedy.outcome_by_points(effects), effects)
+        return _view(
+            remedy, voted, (), None, (cluster, cluster.placing({(unit, criterion): points}))
+        )
     ruling = Ruling((motion and motion.outcome) or "ACCEPTED")
     if ruling.outcome == "STANDS" or (matter.kind == "SCORE" and not remedy.fact):
         return None
     parts = supposed_parts(read, remedy.parts(ruling))
     after = SupposedCluster(read, remedy.season, remedy.unit, parts) if parts else cluster
     return _view(remedy, ruling, parts, remedy.referee(ruling, read), (cluster, after.placing({})))
+
+
+def decided_ruling(ledger: Ledger, season: str, code: str, cut: Cut) -> RulingView | None:
+    """Return what the decision on a disagreement did; None if its present round has none."""
+    read = ledger.reckoning(cut)
+    state = read.state(Dispute, season, code)
+    if not (state.decision and (matter := state.matter)):
+        return None
+    cluster = SupposedCluster(read, season, matter.unit or matter.raised_by)
+    return ruling_of(ledger, read, state, cluster)
 
 
 def _recorded(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:
@@ -135,8 +167,11 @@ def _view(
 ) -> RulingView:
     """Return the view; `sides` are the cluster without the ruling, and its placing with it."""
     before, after = sides
-    moved, rules, units = shifts(before.placing({}), after), before.rules, before.result.units
-    said = (f"{s.unit}: {'; '.join(_changes(s, units[s.unit].award, rules))}" for s in moved)
+    moved, rules = shifts(before.placing({}), after), before.rules
+    said = [f"{s.unit}: {'; '.join(own)}" for s in moved if (own := [*_changes(s, rules)])]
+    handed = tuple(handovers(moved, after, rules))
+    ended = [(units_of(r)[0], r.facts.level) for r in parts if type(r.facts) is NominationEnded]
+    awards = {unit: remedy.award_then(unit) for unit in before.result.units if handed or ended}
     does = (says for r in parts if (says := _operative(remedy, r.facts, units_of(r))))
     return RulingView(
         outcome=ruling.outcome,
@@ -144,7 +179,11 @@ def _view(
         referred_to=body,
         asks=remedy.request(ruling) if body else None,
         shifts=tuple(moved),
-        changes=tuple(said),
+        changes=(*said, *(one.says for one in handed)),
+        handovers=handed,
+        follow_ups=follow_ups(remedy, handed, ended, awards),
+        is_partial=remedy.is_partial(ruling),
+        is_order=any(type(r.facts) is QuotaTieDecided for r in parts),
     )
 
 
@@ -163,31 +202,13 @@ def _operative(remedy: DisputeRemedy, part: Event, units: Sequence[str]) -> str 
     return None
 
 
-def _changes(shift: Shift, award: Award, rules: Regulation) -> Iterator[str]:
-    """Yield in Vietnamese how a unit's total, rank, award and grade change."""
+def _changes(shift: Shift, rules: Regulation) -> Iterator[str]:
+    """Yield in Vietnamese how a unit's total, rank and grade change."""
     was, now = shift.before, shift.after
     if was.total != now.total:
         yield f"tổng điểm từ {viet(was.total)} thành {viet(now.total)}"
     if was.rank != now.rank:
         yield f"từ hạng {was.rank or '—'} sang hạng {now.rank or '—'}"
-    beaten = [level for level in was.tied if level not in now.reach]
-    if beaten:
-        lost = dict.fromkeys((*beaten, *shift.loses))
-        yield f"không được xét {', '.join(map(rules.award_name, lost))}"
-        yield from filter(None, [_reach(now, rules)])
-    elif (was.awards, was.tied) != (now.awards, now.tied):
-        old, new = (_reach(side, rules) for side in (was, now))
-        yield f"{new}, thay vì {old}" if old and new else new or f"không còn {old}"
-    for level in filter(award.stages_in_quota, (*beaten, *shift.loses)):
-        step = STEPS.get(award.status(level), "đề nghị")
-        yield f"việc đã {step} {rules.award_name(level)} cần được xem xét lại"
     if was.grade != now.grade:
         names = {grade.code: f"«{grade.name}»" for grade in rules.grades}
         yield f"xếp loại theo quy định: {names.get(now.grade or '', 'chưa có')}"
-
-
-def _reach(has: Allotment, rules: Regulation) -> str:
-    awards, tied = (", ".join(map(rules.award_name, codes)) for codes in (has.awards, has.tied))
-    return ", ".join(
-        filter(None, (tied and f"ngang nhau ở suất {tied}", awards and f"được xét {awards}"))
-    )

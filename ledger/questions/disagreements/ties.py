@@ -2,10 +2,13 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
+from datetime import date
 
-from ledger.aggregates.dispute import Matter
+from ledger.aggregates.dispute import Dispute, Matter
 from ledger.aggregates.dispute.terms import Outcome
-from ledger.projections.cluster_result import ClusterResult
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning
+from ledger.projections.cluster_result import ClusterResult, result_around
 
 
 def tied_units(result: ClusterResult | None, matter: Matter | None) -> tuple[str, ...]:
@@ -19,6 +22,26 @@ def tied_units(result: ClusterResult | None, matter: Matter | None) -> tuple[str
     ties = [p.order or tuple(u for u in p.tied if u in p.contending) for p in awards]
     own = [tie for tie in ties if {*tie} & {*matter.parties}]
     return next(filter(None, own if own or matter.unit else ties), ())
+
+
+def open_levels(result: ClusterResult | None, matter: Matter | None) -> list[str]:
+    """Return the awards for which that tie is not yet ordered, the highest first."""
+    tied = {*tied_units(result, matter)}
+    awards = result.as_asked.placing.awards if result and tied else {}
+    return [code for code, places in awards.items() if tied & {*places.contending}]
+
+
+def has_open_tie(read: Reckoning, season: str, code: str) -> bool:
+    """Return whether a disagreement is about a tie that nobody has ordered yet.
+
+    Such a tie has no result that could stand, so forms ask for the order instead.
+    """
+    matter = read.state(Dispute, season, code).matter
+    if matter is None or matter.kind != "RANKING":
+        return False
+    rules = read.regulations.of(read.state(Season, season), read.valid_on or date.max)
+    result = result_around(read, season, matter.unit or matter.raised_by, rules)
+    return bool(open_levels(result, matter))
 
 
 def orders_by_award(result: ClusterResult, order: tuple[str, ...]) -> dict[str, tuple[str, ...]]:

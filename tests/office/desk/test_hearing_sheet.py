@@ -4,6 +4,7 @@ from collections import Counter
 from datetime import date
 from decimal import Decimal
 from functools import partial
+from urllib.parse import urlencode
 
 import pytest
 
@@ -581,6 +582,36 @@ def test_the_council_hears_the_rival_and_orders_the_tie_on_the_sheet(tied, at_de
         on_paper(tied, PaperKind.DISPUTE_DECISION),
     ):
         assert f": Phường {B}, Phường {A}" in text
+
+
+def test_no_page_offers_to_keep_an_open_tie_though_a_program_may(tied, at_desk):
+    sit(tied, "HD-23", 23)
+    council = at_desk(COUNCIL.person)
+    slips = (f"{AT_COUNCIL}/dispute.{act}?{urlencode(YK)}" for act in ("record-ballot", "decide"))
+    for path in (SHEET, *slips):
+        page = council.read(path).main
+        offered = {one.attributes.get("value") for one in (*page.all("input"), *page.all("option"))}
+        assert offered & {"STANDS", "ACCEPTED"} == {"ACCEPTED"}, path
+    assert decide(tied, None, outcome="STANDS").events[0].facts.outcome == "STANDS"
+
+
+@pytest.mark.parametrize(
+    ("do", "given", "asked"),
+    [
+        ("draft", {}, True),
+        ("draft", {"outcome": "ACCEPTED"}, True),
+        ("draft", {"order": [B, A]}, False),
+        ("check", {}, True),
+        ("check", {"outcome": "ACCEPTED"}, False),
+    ],
+)
+def test_the_form_asks_for_the_order_of_an_open_tie_before_it_drafts(
+    tied, at_desk, do, given, asked
+):
+    typed = {**PLACE, "reasons": "Đã xem", "document.printed": "QĐ 30", "on_page": "1", **given}
+    page = at_desk(COUNCIL.person).send(f"{AT_COUNCIL}/dispute.decide", **typed, _do=do).main
+    assert ("hãy chọn đơn vị xét trước" in page.text) is asked
+    assert bool(page.all(class_="faults")) is asked
 
 
 def test_an_order_is_corrected_and_voided_with_its_decision(tied):

@@ -43,6 +43,7 @@ from tests.acts.conftest import (
     member,
 )
 from tests.audit.evidence.published import Log
+from tests.cli.conftest import thidua  # noqa: F401
 from tests.conftest import standing
 from tests.office.desk.debtors import Debtors
 from tests.office.desk.matters import (
@@ -254,9 +255,7 @@ def test_a_passed_holder_is_named_at_the_hearing_and_owed_until_its_award_is_can
     report(office, CASES["SCORE"])
     assert sheet(office).under_way[A].status == "GRANTED"
     uphold(office, CASES["SCORE"])
-    assert (
-        "việc đã tặng Cờ thi đua Thành phố cần được xem xét lại" in sheet(office).ruling.changes[1]
-    )
+    assert sheet(office).ruling.follow_ups[0].body == CITY.body
     [debt] = office.owed(unit=A)
     assert debt.says.startswith("đã được tặng Cờ")
     assert [way.act for way in debt.ways] == ["award.close-review", "award.cancel"]
@@ -300,6 +299,117 @@ def test_a_grant_whose_nomination_the_council_ends_is_reviewed(office):
     report(office, CASES["NOMINATION"])
     uphold(office, CASES["NOMINATION"])
     assert [(d.code, d.unit) for d in office.owed()] == [("REFERRED", C), ("PLACE_LOST", B)]
+
+
+# The paper that the chair signs
+
+FLAG_NAME, MERIT_NAME = "Cờ thi đua Thành phố", "Bằng khen của Chủ tịch UBND Thành phố"
+ASKS_HEAD = f"Đề nghị Phường {HEAD_UNIT} (Cụm trưởng) tổ chức suy tôn lại"
+
+
+def decide_on_c(office, points):
+    """Decide the claim of C, which has 380 and asks for 390; return the decision's paper."""
+    line = {"unit": C, "criterion": "I.1", "points": points, "seen": "380"}
+    office.put("dispute.decide", COUNCIL, effects=[line], **DECISION, **YK)
+    return on_paper(office, PaperKind.DISPUTE_DECISION)
+
+
+@pytest.mark.parametrize(
+    ("points", "says"),
+    [
+        ("379", "Điểm tiêu chí"),
+        ("380", "Không chấp nhận"),
+        ("380.5", "Chấp nhận một phần ý kiến"),
+        ("389.5", "Chấp nhận một phần ý kiến"),
+        ("390", "Chấp nhận ý kiến"),
+        ("391", "Điểm tiêu chí"),
+    ],
+)
+def test_only_points_between_the_figure_and_the_claim_are_accepted_in_part(office, points, says):
+    report(office, CASES["SCORE"])
+    vote = {"ballot": {"members": 4, "votes_for": 4}, "motion": {"points": points}}
+    office.put("dispute.record-ballot", COUNCIL, **vote, **YK)
+    assert f"Kết luận: {says}" in on_paper(office, PaperKind.DISPUTE_DECISION)
+    assert f"Kết luận: {says}" in decide_on_c(office, points)
+
+
+def test_the_paper_names_each_award_that_moves_and_asks_the_cluster_to_nominate_again(office):
+    report(office, CASES["SCORE"])
+    paper = decide_on_c(office, "390")
+    assert f"{FLAG_NAME}: xét cho {C} thay cho {A};" in paper
+    assert f"{MERIT_NAME}: xét cho {A} thay cho {B};" in paper
+    assert f"{ASKS_HEAD} {FLAG_NAME}, {MERIT_NAME} theo kết quả trên." in paper
+    assert "Cụm thi đua số 1" in paper.partition("Như Điều")[2]
+    obey(office)
+    assert on_paper(office, PaperKind.DISPUTE_DECISION) == paper
+
+
+def test_a_decision_that_moves_no_award_asks_nothing_of_anybody(office):
+    report(office, CASES["SCORE"])
+    assert "Đề nghị" not in decide_on_c(office, "381")
+
+
+@pytest.mark.parametrize(("kind", "unit", "level"), [("SCORE", A, FLAG), ("NOMINATION", B, MERIT)])
+def test_the_grantor_of_an_award_that_moves_is_asked_and_gets_the_paper(office, kind, unit, level):
+    office.granted(unit, level)
+    report(office, CASES[kind])
+    uphold(office, CASES[kind])
+    paper = on_paper(office, PaperKind.DISPUTE_DECISION)
+    name = FLAG_NAME if level == FLAG else MERIT_NAME
+    assert f"Đề nghị {CITY.body} xem xét lại việc đã tặng {name} cho {unit}" in paper
+    assert f"{CITY.body};" in paper.partition("Như Điều")[2]
+    given = {"ground": "UNLAWFUL_APPRAISAL", "document": PAPER, "reason": "Theo đề nghị"}
+    office.put("award.cancel", CITY, unit=unit, level=level, **given, **YEAR)
+    assert on_paper(office, PaperKind.DISPUTE_DECISION) == paper
+
+
+def test_a_proposal_that_loses_its_place_is_reviewed_before_the_cluster_nominates(office):
+    office.put("award.propose", COUNCIL, unit=A, level=FLAG, document=PAPER, **YEAR)
+    report(office, CASES["SCORE"])
+    paper = decide_on_c(office, "390")
+    assert f"Phòng Nội vụ trình Hội đồng xem xét lại việc đã đề nghị {FLAG_NAME} cho {A}" in paper
+    assert f"{ASKS_HEAD} {FLAG_NAME}, {MERIT_NAME} sau khi có kết quả xem xét lại." in paper
+
+
+def test_a_decision_that_makes_a_tie_says_who_brings_it_to_the_council(office):
+    report(office, CASES["SCORE"])
+    paper = decide_on_c(office, "385")
+    assert f"{FLAG_NAME}: {A}, {C} ngang nhau, chưa phân định;" in paper
+    assert "Đề nghị Phòng Nội vụ trình Hội đồng xếp thứ tự" in paper
+
+
+def test_an_order_that_puts_the_rival_first_is_not_said_to_differ_from_all_sides(office):
+    report(office, CASES["RANKING"])
+    vote = {"ballot": {"members": 4, "votes_for": 4}, "motion": {"outcome": "OTHERWISE"}}
+    office.put("dispute.record-ballot", COUNCIL, **vote, **YK)
+    assert f"Thứ tự xét {FLAG_NAME}: ……" in on_paper(office, PaperKind.DISPUTE_DECISION)
+    office.put("dispute.decide", COUNCIL, order=[A, B], **DECISION, **YK)
+    assert "khác với ý kiến" not in on_paper(office, PaperKind.DISPUTE_DECISION)
+    assert sheet(office).ruling.outcome_words == "xếp thứ tự các đơn vị ngang nhau"
+
+
+@pytest.mark.parametrize(
+    ("language", "answer", "step"),
+    [
+        ("vi", "YK-01: Hội đồng chấp nhận một phần ý kiến; điểm từ 380,00 thành", "Vòng 1"),
+        ("en", "The council accepted the claim in part; 380.00 points became 384.00.", "Round 1"),
+    ],
+)
+def test_the_command_begins_with_the_ending_and_a_terminal_gets_only_what_changed(
+    office, thidua, monkeypatch, language, answer, step  # noqa: F811
+):  # fmt: skip
+    report(office, CASES["SCORE"])
+    decide_on_c(office, "384")
+    words = "--lang", language, "dispute", "2024", "YK-01"
+    piped = thidua(office, *words)[1]
+    monkeypatch.setenv("COLUMNS", "200")
+    monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
+    brief = thidua(office, *words)[1]
+    for first, second, *_ in (piped.splitlines(), brief.splitlines()):
+        assert first.startswith(answer)
+        assert (B in second, C in second) == (True, True)
+    assert (step in piped, step in brief, A in brief) == (True, False, False)
+    assert thidua(office, *words, "--all")[1] == piped
 
 
 # Each kind's own rules
@@ -490,8 +600,8 @@ def test_a_nominee_that_loses_its_tie_is_a_task(office):
     uphold(office, CASES["RANKING"])
     assert (A, FLAG) in [(debt.unit, debt.level) for debt in office.owed(code="PLACE_LOST")]
     paper = on_paper(office, PaperKind.DISPUTE_DECISION)
-    assert f"{A}: không được xét Cờ thi đua Thành phố;" in paper
-    assert "việc đã suy tôn Cờ thi đua Thành phố cần được xem xét lại" in paper
+    assert f"Cờ thi đua Thành phố: xét cho {B}; không xét cho {A};" in paper
+    assert "tổ chức suy tôn lại Cờ thi đua Thành phố" in paper
 
 
 def test_a_ruling_on_one_award_excuses_no_nomination_for_a_higher_one(office):

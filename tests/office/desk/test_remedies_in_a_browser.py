@@ -117,5 +117,7 @@ def test_from_the_letter_to_the_notice(open_page, office, kind):
     print(kind, hand.clicks)  # noqa: T201 — with -s
     assert kind != "SCORE" or hand.clicks <= MOST_CLICKS
     page.goto("/seasons/2024/disputes/YK-01/hearing")
+    widths = "parts => parts.map(part => part.offsetWidth / part.parentNode.offsetWidth)"
+    assert min(page.eval_on_selector_all(".decided > *", widths)) > 0.9
     pdf = page.request.get(page.get_attribute("a:text-is('Quyết định (PDF)')", "href"))
     assert pdf.body().startswith(b"%PDF")

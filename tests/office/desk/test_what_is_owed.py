@@ -342,6 +342,37 @@ def test_a_reprimand_whose_whole_deduction_is_returned(office, way):
 
 
 @pytest.mark.parametrize("start", ["locked"])
+@pytest.mark.parametrize(
+    ("named", "voted", "kept_back", "outcome", "says"),
+    [
+        ("reprimand", True, 0, "ACCEPTED", "Chấp nhận ý kiến"),
+        ("reprimand", False, 0, "ACCEPTED", "Chấp nhận ý kiến"),
+        ("reprimand", True, 1, "ACCEPTED", "Chấp nhận ý kiến"),
+        ("reprimand", False, 1, "OTHERWISE", "Chấp nhận một phần ý kiến"),
+        ("criterion", False, 0, "ACCEPTED", "Chấp nhận ý kiến"),
+        ("criterion", False, 1, "OTHERWISE", "Chấp nhận một phần ý kiến"),
+    ],
+)
+def test_returning_a_reprimands_points_accepts_a_complaint_that_claims_no_figure(
+    office, named, voted, kept_back, outcome, says
+):
+    on_line = {"kind": "SCORE", "criterion": "II.4"}
+    disagree(
+        office, **on_line if named == "criterion" else subject(office, "reprimand.batch-forwarded")
+    )
+    step(office, "escalate")
+    if voted:
+        office.put(
+            "dispute.record-ballot", COUNCIL, season="2024", dispute="YK", document=PAPER,
+            ballot={"members": 5, "votes_for": 5}, motion={"outcome": "ACCEPTED"},
+        )  # fmt: skip
+    decide_points(office, 20 - kept_back, "II.4", outcome=None)
+    state = office.stand.ledger.state(Dispute, "2024", "YK")
+    assert (state.outcome, "NOT_AS_VOTED" in state.flaws) == (outcome, False)
+    assert f"Kết luận: {says}" in on_paper(office, PaperKind.DISPUTE_DECISION)
+
+
+@pytest.mark.parametrize("start", ["locked"])
 def test_a_referral_that_the_council_did_not_make_is_shown_and_can_be_left_out(office):
     disagree(office, kind="SCORE", criterion="II.4", claimed="20")
     step(office, "escalate")
