@@ -75,11 +75,16 @@ def _in_short(answer: DisputeView, ruling: RulingView | None, names: NamesView) 
     highest = [one.says for one in ruling.handovers[:1]]
     asked = (f"Đề nghị {one.body} {one.asks}" for one in ruling.follow_ups)
     changes = (*(says for says in ruling.changes if says not in highest), *ruling.orders, *asked)
+    grounds = []
+    if decision := answer.decision:
+        papers = "; ".join(paper.printed for paper in decision.documents)
+        grounds = [f"Theo {papers}{f': «{decision.reason}»' if decision.reason else ''}."]
     return ShortAnswer(
         head=[names.within(f"{says}.") for says in (f"{answer.dispute}: {ending}", *highest)],
         rows=[f"· {names.within(says)}." for says in changes],
         foot=[
             names.within(f"Nội dung: {answer.says}."),
+            *grounds,
             *(f"Lưu ý: {flaw}." for flaw in answer.rounds[-1].flaws),
         ],
         noun="thay đổi",

@@ -247,6 +247,7 @@ def _dispute(words: EnglishWords, answer: DisputeView, *, whole: bool) -> Iterat
             yield f"Flaw of procedure, which voids nothing (in Vietnamese): {flaw}"
     yield ""
     if not whole:
+        yield from words.source(answer.decision) if answer.decision else ()
         flaws = len(answer.rounds[-1].flaws)
         yield listed(
             flaws and f"Flaws of procedure: {flaws}.", "For every step, add --all.", between=" "

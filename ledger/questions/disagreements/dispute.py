@@ -13,6 +13,7 @@ from typing import NamedTuple
 from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.dispute import (
     CouncilBallotRecorded,
+    CouncilDecisionIssued,
     DisagreementEscalated,
     DisagreementReopened,
     Dispute,
@@ -97,6 +98,12 @@ class DisputeView(Answer):
     stage_name: str
     rounds: tuple[RoundView, ...]
     declined: str | None = None
+
+    @property
+    def decision(self) -> EventView | None:
+        """The council's valid decision in the last round, if there is one."""
+        valid = (event for event in self.rounds[-1].events if not event.voided_by)
+        return next((event for event in valid if event.topic == CouncilDecisionIssued.topic), None)
 
 
 class HearingFileView(Answer):
