@@ -373,6 +373,16 @@ def test_returning_a_reprimands_points_accepts_a_complaint_that_claims_no_figure
 
 
 @pytest.mark.parametrize("start", ["locked"])
+@pytest.mark.parametrize(("change", "outcome"), [(-1, "ACCEPTED"), (1, "OTHERWISE")])
+def test_a_rivals_complaint_about_a_reprimand_is_accepted_by_a_cut(office, change, outcome):
+    about = subject(office, "reprimand.batch-forwarded") | {"cluster": "C1", "reason": "trừ ít"}
+    office.put("dispute.raise", member(RIVAL), code="YK", **about, **OF_A)
+    step(office, "escalate")
+    decide_points(office, points(office, "II.4") + change, "II.4", outcome=None)
+    assert ending(office, "YK") == outcome
+
+
+@pytest.mark.parametrize("start", ["locked"])
 def test_a_referral_that_the_council_did_not_make_is_shown_and_can_be_left_out(office):
     disagree(office, kind="SCORE", criterion="II.4", claimed="20")
     step(office, "escalate")
