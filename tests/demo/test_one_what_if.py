@@ -91,7 +91,7 @@ def test_leaving_out_nothing_or_only_confirmations_changes_no_total(ledger, seas
 
 
 def test_a_reprimand_can_be_supposed_to_cost_more(ledger):
-    more = {"kind": "DEDUCT_REPRIMAND", "unit": "PA", "criterion": "I.1", "amount": "2.50"}
+    more = {"kind": "DEDUCT_REPRIMAND", "unit": "PA", "criterion": "I.1", "points": "2.50"}
     own = what_if(ledger, Scenario(season="2024", decisions=[more])).units[0]
     assert (own.unit, own.before.figure - own.after.figure) == ("PA", Decimal("2.50"))
 

@@ -18,7 +18,7 @@ from ledger.audit.signals.view import (
 )
 from ledger.kernel.values import viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult
-from ledger.questions.supposing.effect import ClusterEvents, Effect
+from ledger.questions.supposing.effect import ClusterEffect, ClusterEvents
 from ledger.questions.supposing.shifts import allotment
 from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
@@ -125,7 +125,7 @@ class Stakes:
             SignalFigure(name=_TOTAL_WITH, value=unit.total, part="AFTER", unit=code),
             *figures,
         )  # fmt: skip
-        deductions = (SignalDeduction(unit=u, criterion=c, amount=-p) for u, c, p in amounts)
+        deductions = (SignalDeduction(unit=u, criterion=c, points=-p) for u, c, p in amounts)
         scenario = SignalScenario(without=left_out, decisions=tuple(deductions))
         stake = Stake("AWARD", "", total, mark, figures, scenario)
         says = f"{lead}, {unit.name} có {viet(total)} điểm"
@@ -141,7 +141,7 @@ class Stakes:
             )
         return stake._replace(level="NONE", says="Không đổi mốc điểm hay thứ hạng")
 
-    def _goes(self, effect: Effect, rung: Rung, unit: str) -> str:
+    def _goes(self, effect: ClusterEffect, rung: Rung, unit: str) -> str:
         """Say who would get an award or a grade, and who would not; `unit` is the subject."""
         code, name = rung.code, self._name(rung)
         name = name if isinstance(rung, AwardRule) else f"mức «{name}»"

@@ -49,12 +49,12 @@ class SignalFigure:
 
 @dataclass(frozen=True, kw_only=True)
 class SignalDeduction:
-    """Points that a scenario deducts from a criterion; a negative `amount` gives points back."""
+    """Points that a scenario deducts from a criterion; negative ones are given back."""
 
     kind: Literal["DEDUCT_REPRIMAND"] = "DEDUCT_REPRIMAND"
     unit: str
     criterion: str
-    amount: Decimal
+    points: Decimal
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -67,7 +67,7 @@ class SignalScenario:
     @property
     def deductions(self) -> str:
         """The deductions as the address of a page has them, such as `I.1:5.00,II:-2.00`."""
-        return ",".join(f"{one.criterion}:{one.amount}" for one in self.decisions)
+        return ",".join(f"{one.criterion}:{one.points}" for one in self.decisions)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -31,7 +31,7 @@ Amounts = tuple[tuple[str, str, Decimal], ...]
 """Points to add: the unit, the criterion, and the points, which are negative for a deduction."""
 
 
-class Effect(NamedTuple):
+class ClusterEffect(NamedTuple):
     """A cluster as it is and as it would be, and the units that differ.
 
     Both sides fill only the award slots that are requested today (ADR 63).
@@ -51,7 +51,9 @@ class ClusterEvents(NamedTuple):
     in_order: Sequence[AnyRecorded]
     present: Mapping[int, AnyRecorded]
 
-    def effect(self, result: ClusterResult, without: Collection[int], amounts: Amounts) -> Effect:
+    def effect(
+        self, result: ClusterResult, without: Collection[int], amounts: Amounts
+    ) -> ClusterEffect:
         """Return `effect`, given the cluster's result for these events."""
         before, season, histories = result.as_asked, self.season.code(1), self.histories
         named = [self.present.get(r.position, r) for r in self.in_order if r.position in without]
@@ -79,13 +81,13 @@ class ClusterEvents(NamedTuple):
         anew = result_of(season, before.cluster, changed, before.rules, supposed)
         units = {m.unit: anew.units.get(m.unit) or before.units[m.unit] for m in members}
         after = replace(before, members=members, units=units, guidance=anew.guidance)
-        return Effect(before, after, shifts(before.placing, after.placing))
+        return ClusterEffect(before, after, shifts(before.placing, after.placing))
 
 
 @reckoned
 def effect(
     read: Reckoning, season: str, cluster: str, without: frozenset[int], amounts: Amounts = ()
-) -> Effect:
+) -> ClusterEffect:
     """Return the cluster without some events and those that depend on them, and with `amounts`.
 
     A position of a replaced event means its present version. A position of an error declaration

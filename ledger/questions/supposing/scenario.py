@@ -63,7 +63,7 @@ class DeductReprimand(Value):
     kind: Annotated[Literal["DEDUCT_REPRIMAND"], _KIND]
     unit: UnitCode
     criterion: CriterionCode
-    amount: Annotated[Points, Called("Số điểm trừ thêm", "Số âm là trừ ít đi.", "5.00")]
+    points: Annotated[Points, Called("Số điểm trừ thêm", "Số âm là trừ ít đi.", "5.00")]
 
 
 class RateParty(Value):

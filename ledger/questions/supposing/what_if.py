@@ -309,7 +309,7 @@ def _points(
         points = supposed[Scorecard.stream_id(scenario.season, deduction.unit)]
         if deduction.criterion not in points:
             raise _no_criterion(deduction.unit, deduction.criterion)
-        points[deduction.criterion] -= deduction.amount
+        points[deduction.criterion] -= deduction.points
     return supposed
 
 
