@@ -236,7 +236,7 @@ def unit_record(
             p.forwarded,
             (*_costs(a),),
             (a.least, a.most),
-            _is_returned(a, postings),
+            a.is_relieved,
         )
         for one in papers
         if (p := one.view).state == "UNAPPLIED" and (p.belongs_to or p.season) == season
@@ -287,16 +287,6 @@ def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Deci
         scored.add(line)
         if line and row.amount and row.kind in {"SCORING", "CHANGE"} and not provisional:
             yield row.event, line, row.before, row.after
-
-
-def _is_returned(account: Account, postings: Sequence[Posting]) -> bool:
-    """Return whether the council raised a criterion after it had lost points for a reprimand."""
-    return any(
-        row.criterion == deduction.criterion and row.event.order > deduction.event.order
-        for row in postings
-        if row.amount > 0 and row.event.author.role is Role.COUNCIL
-        for deduction in account.deductions
-    )
 
 
 def _costs(account: Account) -> Iterator[PaperCost]:
