@@ -11,7 +11,7 @@ from starlette.staticfiles import StaticFiles
 from api.pages import disputes, regulations
 from api.pages.asked_cut import asked_cut
 from api.pages.awarding import awards, changed_awards, unit_years
-from api.pages.inspecting import event_list, events, log, proving, search, suppositions
+from api.pages.inspecting import event_list, events, log, outcomes, proving, search, suppositions
 from api.pages.rendering import Page, render
 from api.pages.reporting import routes as reports
 from api.pages.scoring import comparing, results, seasons, units
@@ -30,9 +30,8 @@ def mount(app: FastAPI) -> None:
         start.router, seasons.router, calendars.router, awards.router, results.router,
         changed_awards.router, duties.router, event_list.router, comparing.router, events.router,
         disputes.router, log.router, search.router, suppositions.router, proving.router,
-        regulations.router, guide.router, units.router, scrutiny.router, matter_list.router,
-        reports.router,
-        unit_years.router,
+        regulations.router, guide.router, units.router, outcomes.router, scrutiny.router,
+        matter_list.router, reports.router, unit_years.router,
     ):  # fmt: skip
         app.router.routes += router.routes
     app.add_route("/docs", _explorer, include_in_schema=False)

@@ -19,6 +19,7 @@ from ledger.cli.console import (
 from ledger.cli.event_lines import layer_said, say_corrections, say_event, say_source, void_mark
 from ledger.cli.in_english.asking import end_in_english, opened_for
 from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.screen import All, ShortAnswer
 from ledger.exports.reporting.feed_requests import (
     FeedRequest,
     decimals_of,
@@ -28,6 +29,7 @@ from ledger.exports.reporting.feed_requests import (
 )
 from ledger.kernel import durable
 from ledger.kernel.values import viet, viet_day
+from ledger.ledger import Ledger
 from ledger.office.desk.corrected import corrections_of, corrections_said, replacement
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.awarding.award_words import RATINGS
@@ -43,7 +45,8 @@ from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.inspecting.history import PAGE_MAX, event, events, history
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
-from ledger.questions.plain_words import as_nominated
+from ledger.questions.organising.directory import names_in_season
+from ledger.questions.plain_words import as_nominated, for_officials
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
 from ledger.questions.reporting.feeds import LIMIT_MAX, FeedRow
 from ledger.questions.scoring.comparison import comparison
@@ -51,6 +54,7 @@ from ledger.questions.scoring.scorecard import LayerPoints, ScorecardView, score
 from ledger.questions.scoring.standings import Standing, standings
 from ledger.questions.supposing.left_out import Affected
 from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.supposed_words import changed_units, supposition_said
 from ledger.questions.supposing.what_if import Supposition, what_if
 from ledger.questions.working_year.year import LISTS, MeetingView, year
 from ledger.rulebook.assessments import assess_input
@@ -375,6 +379,8 @@ def what_if_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
+    *,
+    whole: All = False,
 ) -> None:
     """Nếu quyết định khác đi thì sao: điểm, điều kiện, xếp hạng trước và sau; không ghi gì."""
     scenario = _at_cut(model_in_file(Scenario, file), as_of=moment(as_of), valid_on=day(valid_on))
@@ -383,7 +389,10 @@ def what_if_command(
         under = {one.regulation for unit in answer.units for one in (unit.before, unit.after)}
         named = {code: _named(ledger.regulations.by_id(code)) for code in under}
         rules = rules_at_hand(ledger, answer.season, answer.valid_on)
-    end_with_json(answer, wanted=json)
+        end_with_json(answer, wanted=json)
+        short = _short_supposition(ledger, answer)
+    short.end_on_a_terminal(whole=whole)
+    say("\n".join([*short.head, ""]))
     _say_supposition(answer, named, rules)
 
 
@@ -393,6 +402,31 @@ def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
     if twice := [name for name in given if getattr(scenario, name) is not None]:
         raise typer.BadParameter(f"tệp giả định đã nêu {', '.join(twice)}")
     return scenario.model_copy(update=given)
+
+
+def _short_supposition(ledger: Ledger, answer: Supposition) -> ShortAnswer:
+    """Return the answer in one or two sentences, then only what would differ for each unit."""
+    names = names_in_season(ledger, answer.season, answer.as_of.position, answer.valid_on)
+    rows = []
+    for unit in changed_units(answer, ledger.regulations):
+        figures = (
+            ("điểm", viet(unit.before.figure), viet(unit.after.figure)),
+            ("hạng", unit.shift.rank_before or "–", unit.shift.rank or "–"),
+        )
+        moved = ", ".join(f"{name} {was} → {would}" for name, was, would in figures if was != would)
+        lines = [f"· {unit.unit}{moved and f': {moved}'}"]
+        lines += (f"    {name}: {a} → {b}" for name, a, b in unit.in_words() if a != b)
+        rows.append("\n".join(for_officials(line, names) for line in lines))
+    foot = [
+        f"{len(events)} việc đã ghi {says}."
+        for events, says in (
+            (answer.consequences, "cũng bị bỏ theo"),
+            (answer.resting, "vẫn giữ, nhưng dựa trên điều theo giả định không có"),
+        )
+        if events
+    ]
+    head = (f"{for_officials(s, names)}." for s in supposition_said(answer, ledger.regulations))
+    return ShortAnswer([*head], rows, foot, noun="đơn vị")
 
 
 def _say_supposition(answer: Supposition, named: Mapping[str, str], rules: Regulation) -> None:

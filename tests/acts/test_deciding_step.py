@@ -21,21 +21,22 @@ def blamed(office):
     return [step.event.position for step in steps if step.decisive]
 
 
-@pytest.mark.parametrize(("back", "is_blamed"), [(49, True), (50, False)])
-def test_a_cut_that_was_given_back_is_not_blamed(office, back, is_blamed):
+@pytest.mark.parametrize("back", [49, 50])
+def test_a_cut_whose_line_got_a_new_figure_is_not_blamed(office, back):
     office.reviewing(A)
-    first = change(office, "I.1", -50)
-    change(office, "I.2", -48)
+    change(office, "I.1", -50)
+    lasting = change(office, "I.2", -48)
     change(office, "I.1", back)
-    assert (first in blamed(office)) == is_blamed
+    assert blamed(office) == [lasting]
 
 
-def test_a_cut_is_not_blamed_for_the_points_of_a_void_one(office):
+def test_a_figure_that_repeats_a_void_cut_is_claimed_with_all_that_it_costs(office):
     office.reviewing(A)
     first, second = change(office, "I.1", -45), change(office, "I.1", -5)
     assert blamed(office) == [second]
     office.put("event.declare-error", HEAD, position=first, reason="nhầm")
-    assert blamed(office) == []
+    [claim] = (s.claim for s in unit_result(office.stand.ledger, "2024", A).steps if s.claim)
+    assert (claim.without, str(claim.total)) == ((second,), "947.50")
 
 
 def test_a_cut_keeps_its_row_in_the_feed_when_the_self_score_is_void(office):
@@ -50,8 +51,7 @@ def test_a_cut_keeps_its_row_in_the_feed_when_the_self_score_is_void(office):
 def test_a_fall_below_a_threshold_is_blamed_only_if_it_cost_a_place(office, flags, is_blamed):
     quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": flags}]
     office.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
-    office.reviewed(UNITS[3])
+    office.submitted(UNITS[3], I_1="381")
     office.reviewing(A)
-    change(office, "I.1", -45)
-    cut = change(office, "I.2", -5)
-    assert blamed(office) == [cut] * is_blamed
+    cuts = [change(office, "I.1", -45), change(office, "I.2", -5)]
+    assert blamed(office) == cuts * is_blamed

@@ -192,12 +192,9 @@ def test_each_total_of_a_hearing_leads_to_the_trial_of_its_own_figure(office, at
     heard = client.get("/seasons/2024/disputes/YK/hearing").text
     links = re.findall(r'href="([^"]*what-if[^"]*)">([\d,]+)<', heard)
     trials = {total: text_of(client, unescape(link)) for link, total in links}
-    assert "932,50, không đổi" in trials["932,50"]
+    assert "Không có gì thay đổi" in trials["932,50"]
     assert "từ 932,50 thành 941,50" in trials["941,50"]
-    headline = "là 374,00 điểm, Phường .* đứng đầu, được xét Cờ thi đua Thành phố thay vì Bằng khen"
+    headline = "là 374,00 điểm: .* đứng thứ 1, được xét Cờ thi đua Thành phố thay vì Bằng khen"
     assert re.search(headline, trials["941,50"])
-    unchanged = re.findall(
-        r"([\w ]+) (?:Đủ điều kiện|Chưa đủ thông tin)[^,]*, không đổi", trials["941,50"]
-    )
-    assert [name.strip() for name in unchanged] == ["Cờ thi đua Chính phủ"]
-    assert re.search(f"Phường {A}: .*từ được xét Cờ.* thành được xét Bằng khen", trials["941,50"])
+    assert "không đổi" not in trials["941,50"]
+    assert re.search(f"{A} đứng thứ 2, được xét Bằng khen.* thay vì Cờ", trials["941,50"])

@@ -15,6 +15,7 @@ from tests.demo.whole import demo_application, whole_demo
 from tests.pages.conftest import Visit
 from tests.pages.test_event_list import pages_from
 from tests.season.laws import named_acts_decide
+from tests.season.statements import deciding_steps_decided
 
 pytestmark = pytest.mark.slow
 
@@ -99,18 +100,15 @@ def test_the_named_acts_decide_in_every_cluster(ledger):
         named_acts_decide("2024", cluster, SimpleNamespace(ledger=ledger))
 
 
-def test_passing_over_is_not_drawn_as_a_shared_file(inspector):
-    for kind, drawn in (("SAME_FILE", True), ("PASSED_OVER", False)):
-        signs = inspector.read(f"/seasons/NAM-NAY/signals?kind={kind}").main.one(
-            "section", class_="matters"
-        )
-        assert bool(signs.all("path", class_="leaf")) is drawn
+def test_each_claim_of_a_unit_s_result_is_its_what_if_in_every_cluster(ledger):
+    for cluster in {unit.cluster for unit in outcome_changes(ledger, "2024").units}:
+        deciding_steps_decided("2024", cluster, SimpleNamespace(ledger=ledger))
 
 
 def test_the_page_is_beside_the_signals_and_answers_for_a_day_before_any_score(inspector):
     assert "/seasons/2024/outcomes" in inspector.read("/seasons/2024/signals").links
     early = inspector.read("/seasons/2024/outcomes?valid_on=2024-02-01&cluster=CUM-06")
-    assert early.main.one("h1").text.startswith("Không có việc")
+    assert early.main.one("h1").text.startswith("Không đơn vị nào")
     inspector.read("/seasons/2024/outcomes?cluster=CUM-99", 404)
 
 

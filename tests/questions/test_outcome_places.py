@@ -41,8 +41,8 @@ def test_a_cut_decides_for_both_rivals_though_its_meeting_gave_a_third_its_first
             r.model_copy(update={"act_from": begins}) if r.position >= begins else r
             for r in history
         ]
-    upheld = played.adjust("A", 0)
-    assert deciding(played, "FIRST_SCORE") == {"A": [cut, upheld], "B": [cut, upheld]}
+    played.adjust("A", 0)  # It only confirms the points.
+    assert deciding(played, "FIRST_SCORE") == {"A": [cut], "B": [cut]}
 
 
 def test_while_a_layer_lacks_a_line_the_last_whole_one_counts():

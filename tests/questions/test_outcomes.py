@@ -10,6 +10,8 @@ from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.scorecard import ReviewOpened, ScorecardReturned, ScoreVerified
 from ledger.kernel.events import EnteredInError
 from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts
+from ledger.questions.awarding.missed_places import costly_papers
+from ledger.questions.awarding.obstacles import Contender
 from ledger.questions.awarding.outcome_changes import before_and_now
 from ledger.questions.awarding.outcomes import (
     AwardOutcome,
@@ -17,7 +19,7 @@ from ledger.questions.awarding.outcomes import (
     OutcomeHistory,
     cluster_outcomes,
 )
-from ledger.questions.awarding.result_steps import _costly, _moved_by_others
+from ledger.questions.awarding.result_steps import _costly
 from ledger.rulebook.regulation import regulation
 from tests.audit.signals.seasons import FIRST, LAST, PAPER, Played
 
@@ -29,6 +31,12 @@ def histories(played, cluster="C1"):
 def deciding(played, since="NOTICE"):
     acts = deciding_acts(played.reckoning(), "2024", "C1", LAST, since)
     return {unit: [at for act in own for at in act.decisive] for (unit, _), own in acts.items()}
+
+
+def costly(played, unit, award="GOV_FLAG"):
+    obstacles = Contender(played.record().result, unit).obstacles(award)
+    papers = costly_papers(played.reckoning(), "2024", "C1", unit, obstacles)
+    return [(paper.unit, *claim.without) for paper, claim in papers]
 
 
 def causes(history, kind="NOTICE"):
@@ -67,13 +75,13 @@ def test_a_notice_that_was_declared_an_error_still_counts():
     assert causes(histories(played)["A"]) == [raised]
 
 
-def test_a_verification_that_upholds_an_agreed_total_decides_with_the_agreement():
+def test_a_verification_that_upholds_an_agreed_total_is_no_cause_and_nor_is_the_agreement():
     played = Played(A=890)
-    played.adjust("A", 20, layer="AGREED")
+    raised = played.adjust("A", 20, layer="AGREED")
     played.notify("A")
     played.agree_on("A")
-    verified = played.on_card("A", ScoreVerified(total=910))
-    assert deciding(played) == {"A": [verified - 1, verified]}
+    played.on_card("A", ScoreVerified(total=910))
+    assert (deciding(played), deciding(played, "FIRST_SCORE")) == ({"A": []}, {"A": [raised]})
 
 
 def test_a_card_sent_again_is_compared_with_the_first_one():
@@ -218,7 +226,7 @@ def test_a_quota_paper_older_than_the_first_score_decides_nothing_whenever_it_is
             played.quotas(date(2024, 11, 15), CITY_MERIT=1)
         cuts += [played.adjust("A", -3, ("I", "II")[n])] if n < 2 else []
     assert histories(played)["A"].baseline("FIRST_SCORE").outcome.inside == ("CITY_MERIT",)
-    assert deciding(played, "FIRST_SCORE") == {"A": cuts[1:], "B": cuts[1:]}
+    assert deciding(played, "FIRST_SCORE") == {"A": cuts, "B": cuts}
 
 
 def test_a_quota_paper_that_replaces_another_is_a_step_though_it_is_dated_back():
@@ -233,7 +241,7 @@ def test_the_meeting_s_change_decides_and_not_the_agreement_that_made_it_count()
     raised = played.adjust("B", 10, layer="AGREED")
     played.agree_on("B")
     assert deciding(played) == {"A": [raised], "B": [raised]}
-    assert _moved_by_others(played.reckoning(), "2024", "C1", "A") == ({raised: "B"}, True)
+    assert costly(played, "A") == [("B", raised)]
 
 
 def test_minutes_that_only_close_the_review_give_way_to_its_cuts():
@@ -247,13 +255,46 @@ def test_minutes_that_only_close_the_review_give_way_to_its_cuts():
     assert deciding(played, "FIRST_SCORE") == {"A": [first, second]}
 
 
-def test_of_a_rival_s_minutes_only_the_change_that_moved_the_place_is_a_step():
+def test_of_a_rival_s_minutes_the_changes_are_one_cause_and_the_opening_is_none():
     played = contested()
     played.on_card("B", ReviewOpened(submission=1, implied=True))
-    raised, _ = played.adjust("B", 10), played.adjust("B", 1, "II")
+    raised = played.adjust("B", 10), played.adjust("B", 1, "II")
     card = played.known["scorecard/2024/B"]
     card[-2:] = [r.model_copy(update={"recorded_at": card[-3].recorded_at}) for r in card[-2:]]
-    assert _moved_by_others(played.reckoning(), "2024", "C1", "A") == ({raised: "B"}, True)
+    assert costly(played, "A") == [("B", *raised)]
+
+
+def test_every_paper_that_suffices_alone_is_a_cause():
+    played = contested()
+    both = [played.adjust("A", -3), played.adjust("B", 3)]
+    assert deciding(played) == {"A": both, "B": both}
+    assert costly(played, "A") == [("A", both[0]), ("B", both[1])]
+
+
+def test_a_cut_without_which_a_tied_unit_would_lead_is_a_cause_by_itself():
+    played = Played(A=930, B=930)
+    played.quotas(GOV_FLAG=1)
+    played.notify("A")
+    played.adjust("B", -1)
+    cut = played.adjust("A", -8)
+    assert deciding(played) == {"A": [cut]}
+
+
+def test_papers_that_only_count_together_are_claimed_together():
+    played = contested()
+    both = played.adjust("A", -6), played.adjust("B", 6)
+    played.adjust("C", 9)
+    assert costly(played, "A") == [("A", *both), ("B", *both)]
+
+
+def test_a_rival_s_revised_rating_is_a_cause_and_its_first_one_is_not():
+    played = contested()
+    rate(played, "A", "EXCELLENT")
+    assert costly(played, "B") == []
+    played = contested()
+    rate(played, "A", "GOOD")
+    revised = rate(played, "A", "EXCELLENT")
+    assert costly(played, "B") == [("A", revised)]
 
 
 def test_a_rating_decides_only_for_a_unit_whose_points_reach_a_place():

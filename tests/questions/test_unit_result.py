@@ -50,8 +50,10 @@ def test_a_reprimand_costs_the_flag_by_half_a_point(commune):
     )
     assert (answer.award, answer.granted, answer.taken_by) == ("GK", True, "THCSTK")
     assert [(one.needed, one.clauses) for one in answer.obstacles] == [(Decimal("95.01"), ("5",))]
-    [step] = (step for step in answer.steps if step.decisive)
+    causes = {step.claim.total: step for step in answer.steps if step.decisive}
+    step = causes[Decimal("96.5")]
     assert "214/UBND-VP" in step.says
+    assert step.claim.says == "Nếu không có việc này, đơn vị có 96,50 điểm, có suất Cờ thi đua"
     for kind in (PaperKind.RESULT_STATEMENT, PaperKind.SCORE_SHEET):
         assert "214/UBND-VP" in on_paper(commune, kind, "TK1")
     for cut in ({"as_of": step.event.position - 1}, {"valid_on": date(2023, 12, 1)}):
@@ -85,7 +87,9 @@ def test_a_decision_against_the_places_is_told_to_both_units(postgres, template)
             answers_hold(SEASON, block, stand)
 
 
-def test_a_cut_after_which_the_unit_kept_its_place_is_not_blamed(postgres, template):
+def test_a_rival_s_raise_and_a_cut_after_which_the_unit_kept_its_place_are_named_only_conditionally(
+    postgres, template
+):
     with standing(postgres, tan_khe.year(postgres, template, decided=False)) as stand:
         deciding_steps_decided(SEASON, "TRUONG", stand)
         for unit, seen, points in (("THCSTK", "0", "-0.25"), ("TK1", "-2", "-1.6")):
@@ -96,8 +100,11 @@ def test_a_cut_after_which_the_unit_kept_its_place_is_not_blamed(postgres, templ
             )  # fmt: skip
         answer = public.unit_result(stand.ledger, SEASON, "THCSTK")
         assert [one.needed for one in answer.obstacles] == [Decimal("94.91")]
-        assert [step.rival for step in answer.steps if step.decisive] == ["TK1"]
-        [row] = (row for row in paper_rows(stand.ledger, SEASON, "THCSTK") if "mất suất" in row[1])
+        assert [step.rival for step in answer.steps if step.decisive] == [None, None, "TK1"]
+        deciding_steps_decided(SEASON, "TRUONG", stand)
+        rows = paper_rows(stand.ledger, SEASON, "THCSTK")
+        assert not any("mất suất" in text for _, text, _ in rows)
+        *_, row = (row for row in rows if "Nếu không có việc này, đơn vị có" in row[1])
         assert row[0].startswith("19/12/")
         assert "xét lại" not in row[1]
 

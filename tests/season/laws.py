@@ -57,8 +57,9 @@ from ledger.kernel.refusals import LedgerError, NotAllowed, WrongStage
 from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
+from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.award_register import AWARD_STATUSES, award_register
-from ledger.questions.awarding.deciding_acts import changed_traits, is_change, traits_of
+from ledger.questions.awarding.deciding_acts import changed_traits, is_change
 from ledger.questions.awarding.eligibility import eligibilities, eligibility
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.awarding.outcomes import AwardOutcome
@@ -92,7 +93,7 @@ from tests.season.inserting import appended
 from tests.season.late_files import by_acts, by_files, with_grants
 from tests.season.oracle import Put
 from tests.season.oracle_facts import SEASON
-from tests.season.outcomes import moved, outcome_without, outcomes_of
+from tests.season.outcomes import moved, moves_back, outcome_without, outcomes_of
 from tests.season.playing import told
 from tests.season.readers import Addresses
 from tests.season.statements import deciding_steps_decided, postings_agree
@@ -730,34 +731,37 @@ def no_outcome_moves_unseen(walk: Any, _: Sequence[AnyRecorded], *, whole: bool)
 
 
 def named_acts_decide(season: str, cluster: str, walk: Any) -> None:
-    """Without its deciding acts a change is gone. None can be spared, and no other does it alone."""
+    """Without a cause the change moves back, as claimed. Of a set, no act can be spared.
+
+    If no single cause is named, no act that changed a figure or a fact would do alone.
+    """
     without = cache(partial(outcome_without, walk.ledger, season))
     chosen = walk.ledger.reckoning().chosen
+    rules = cluster_result(walk.ledger.reckoning(), season, cluster).rules
     for unit in outcome_changes(walk.ledger, season, cluster=cluster).units:
         for one in unit.comparisons:
             then, now = (
                 AwardOutcome(*attrgetter(*AwardOutcome._fields)(v)) for v in (one.then, unit.now)
             )
-            change = changed_traits(then, now)
-            # An act that only made earlier changes count gives way to those.
-            changing = [
-                act for act in unit.acts
-                if any(map(is_change, chosen([e.position for e in act.events])))
-            ]  # fmt: skip
-            named, steps = (
-                [frozenset(e.position for e in act.events) for act in acts]
-                for acts in (one.deciding, changing)
-            )
-            said = f"{unit.unit} in {season} since {one.position}: {change} by {named}"
-            assert bool(named) == bool(change), said
-            whole = frozenset().union(*named)
-            fewer = [whole - act for act in named] + [s for s in steps if min(s) > one.position]
-            enough = whole, frozenset(at for act in one.deciding for at in act.decisive)
-            for gone in filter(None, [*enough, *(fewer if named[1:] else ())]):
-                outcome = without(unit.unit, gone)
-                if not Excuse.NO_OUTCOME.covers(not outcome):
-                    is_back = change.isdisjoint(traits_of(then) ^ traits_of(outcome))
-                    assert is_back == (gone in enough), f"{said}; without {gone}: {outcome}"
+            said = f"{unit.unit} in {season} since {one.position}: {[a.claim for a in one.causes]}"
+            if not changed_traits(then, now):
+                assert not one.causes, said
+                continue
+            is_together = any(act.claim.together for act in one.causes)
+            assert one.deciding == (one.causes if is_together else one.causes[-1:]), said
+            claims = {frozenset(act.claim.without): act.claim.total for act in one.causes}
+            others = [whole - {*a.decisive} for whole in claims for a in one.causes if is_together]
+            if not one.causes:
+                acts = (chosen([e.position for e in act.events]) for act in unit.acts)
+                later = (act for act in acts if act[0].position > one.position)
+                plain = (act for act in later if not any(r.corrects for r in act))
+                others = [frozenset(r.position for r in act if is_change(r)) for act in plain]
+            for gone in filter(None, [*claims, *(s for s in others if s not in claims)]):
+                supposed = without(unit.unit, gone)
+                if not Excuse.NO_OUTCOME.covers(not supposed):
+                    is_back = moves_back(then, now, supposed[0], rules)
+                    assert is_back == (gone in claims), f"{said}; without {gone}: {supposed}"
+                    assert claims.get(gone, supposed[1]) == supposed[1], said
 
 
 def causes_are_named(season: str, cluster: str, walk: Any) -> None:

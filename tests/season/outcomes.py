@@ -4,19 +4,23 @@ from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date
+from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.scorecard import CriterionScored, Layer, Scorecard
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.deciding_acts import traits_of, weightiest_part
 from ledger.questions.awarding.eligibility import VerdictView, eligibilities
 from ledger.questions.awarding.outcomes import AwardOutcome, KnownYear
 from ledger.questions.awarding.place_views import places_of_units
 from ledger.questions.scoring.standings import standings
+from ledger.questions.supposing.left_out import left_out
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import _supposed
 
 
 class Outcome(NamedTuple):
@@ -93,35 +97,26 @@ def moved(before: dict[str, Outcome], after: dict[str, Outcome]) -> set[str]:
 
 def outcome_without(
     ledger: Ledger, season: str, unit: str, positions: Collection[int]
-) -> AwardOutcome | None:
-    """Return an outcome worked out afresh as if some events had never been; None: in no cluster.
-
-    A correction goes as a whole, and an event takes its carried copies along. A line that is then
-    left unscored is scored as the unit scored it.
-    """
-    read = ledger.reckoning(ledger.cut(None)[0])
-    every = ledger.journal.chosen(range(1, ledger.journal.head()[0] + 1))
-    corrections = {r.act for r in every if r.corrects} & {
-        r.act for r in every if r.position in positions
-    }
-    gone = {}
-    for r in every:
-        carries = r.corrects.replaced[-1:] if r.corrects and not r.corrects.changes else ()
-        if r.position in positions or r.act in corrections or gone.keys() & carries:
-            gone[r.position] = r
-    bare, unchanged = read.supposing(without=gone.values()), []
-    for r in gone.values():
-        if isinstance(r.facts, CriterionScored) and r.facts.self_scored is not None:
-            card = Scorecard.folded(r.stream, bare.histories([r.stream])[r.stream])
-            if r.facts.criterion not in card.figures(Layer.REVIEW):
-                own = card.figures(Layer.SELF).get(r.facts.criterion, r.facts.self_scored)
-                same = r.facts.model_copy(update={"after": own})
-                unchanged.append(r.model_copy(update={"facts": same}))
-    supposed = read.supposing(unchanged, gone.values())
+) -> tuple[AwardOutcome, Decimal | None] | None:
+    """Return a unit's outcome and total from the events of a what-if; None: in no cluster."""
+    scenario, cut = Scenario(season=season, without=tuple(positions)), ledger.cut(None)[0]
+    read = ledger.reckoning(cut)
+    supposed = _supposed(read, scenario, left_out(ledger.journal, scenario, cut).events)
     homes = [c for c, members in rosters(supposed, season).items() if unit in dict(members)]
     results = [_with_todays_places(ledger, supposed, season, cluster) for cluster in homes]
     if not results:
         return None
-    return KnownYear(season, date.max, read.regulations, {}, {}, results[0].units, results).outcome(
-        unit
-    )
+    year = KnownYear(season, date.max, read.regulations, {}, {}, results[0].units, results)
+    return year.outcome(unit), year.units[unit].score.figure
+
+
+def moves_back(then: AwardOutcome, now: AwardOutcome, supposed: AwardOutcome, rules) -> bool:
+    """Tell whether the weightiest changed part differs from today as it did at a baseline."""
+    part, order = weightiest_part(then, now), [one.code for one in (*rules.awards, *rules.grades)]
+
+    def has(outcome: AwardOutcome) -> list[bool]:
+        traits = {(of, code) for of, code in traits_of(outcome) if of in part}
+        ranked = [(of, code) for code in order for of in part]
+        return [*(trait in traits for trait in ranked), bool(traits - {*ranked})]
+
+    return has(supposed) != has(now) and (has(supposed) > has(now)) == (has(then) > has(now))

@@ -7,12 +7,12 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import movements
 from ledger.cli.score_brief import short_explanation
 from ledger.exports.documents.result_statement import steps_table
-from ledger.journal.journal import Cut
 from ledger.projections.cluster_result import cluster_result
-from ledger.questions.awarding.obstacles import Contender
 from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.explanation import explanation
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
 from tests.pages.reading import Read
 
 
@@ -77,43 +77,32 @@ def postings_agree(season, unit, walk):
 
 
 def deciding_steps_decided(season, cluster, walk):
-    """Such a step crossed the threshold, or moved the unit among its rivals as they then stood."""
+    """Each claim of a unit's result is what the what-if of its scenario answers, and is a gain."""
     ledger = walk.ledger
     for unit, score in cluster_result(ledger.reckoning(), season, cluster).scores.items():
         answer = None if score.figure is None else unit_result(ledger, season, unit)
-        for step in answer.steps if answer and answer.cluster == cluster else ():
-            if not (step.decisive and step.postings):
-                continue
-            was = step.total - sum(row.effect for row in step.postings)
-            marks = [one.threshold for one in answer.obstacles if one.threshold]
-            assert any(was >= mark > step.total for mark in marks) or any(
-                _moves_place(_when_it_counted(ledger, answer, at), unit, was, step.total)
-                for at in {*step.event.order}
-            ), (unit, step.says)
+        steps = answer.steps if answer and answer.cluster == cluster else ()
+        assert all(step.claim for step in steps if step.decisive and step.postings), unit
+        for claim in {step.claim for step in steps if step.claim}:
+            scenario = Scenario(season=season, without=claim.without, units=(unit,))
+            [supposed] = (one for one in what_if(ledger, scenario).units if one.unit == unit)
+            assert supposed.after.figure == claim.total, (unit, claim)
+            assert _is_gain(claim, supposed, ledger.regulations.by_id(answer.regulation)), claim
 
 
-def _when_it_counted(ledger, answer, position):
-    """Return the cluster after an event's act, or after the one that gave its review a total."""
-    for r in ledger.journal.history(Scorecard.stream_id(answer.season, answer.unit)):
-        if r.position >= position:
-            read = ledger.reckoning(Cut(ledger.journal.with_its_act(r)[-1].position))
-            result = cluster_result(read, answer.season, answer.cluster)
-            then = explanation(ledger, answer.season, answer.unit, as_of=read.cut.position)
-            if [p.total for p in then.postings[-1:]] == [result.scores[answer.unit].figure]:
-                return result
-    raise AssertionError(f"event {position} has never counted")
-
-
-def _moves_place(result, unit, was, now):
-    own, ranked_by = Contender(result, unit), result.scores[unit].figure
-    entrant = result.units[unit].entrant
-    supposed = (
-        entrant._replace(
-            facts=entrant.facts._replace(points=total),
-            ranks_by=entrant.ranks_by + total - ranked_by,
+def _is_gain(claim, supposed, rules):
+    """Tell whether a what-if gives the unit what a claim says, and the unit lacks that today."""
+    now, would = supposed.shift.before, supposed.shift.after
+    if mark := re.search(r"đạt mốc\s([\d.,]+)$", claim.says):
+        return now.total < figure(mark[1]) <= would.total
+    if not rules.awards:
+        return any(
+            claim.says.endswith(f"«{g.name}»") and g.code == would.grade for g in rules.grades
         )
-        for total in (was, now)
-    )
-    before, after = (result.placing_with({unit: one}, result.room_for_all) for one in supposed)
-    tied = [[unit in places.contending for places in p.awards.values()] for p in (before, after)]
-    return own.gets(before, unit) != own.gets(after, unit) or tied[0] != tied[1]
+    [*_, code] = (a.code for a in rules.awards if claim.says.endswith(rules.award_label(a.code)))
+    if "ngang điểm" in claim.says:
+        return code in {*would.tied} - {*now.reach}
+    # Until an award has a number, the standings give it to nobody; the verdict tells.
+    verdicts = {v.merit if v.headline == "PENDING" else v.award for v in supposed.after.verdicts}
+    allowed = would.reach if "có suất" in claim.says else (*would.reach, *verdicts)
+    return code in allowed and code not in now.awards

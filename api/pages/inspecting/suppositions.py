@@ -1,27 +1,38 @@
 """Pages of suppositions (giả định): what would follow from another decision. Nothing is recorded.
 
-They answer what follows if a disagreement is upheld, from any figure, and under another regulation.
+They answer what follows if a disagreement is upheld, from any figure, under another regulation, and
+without some events. Each «Nếu không có …» on another page links to the last of these.
 """
 
 from typing import Annotated, NamedTuple
 
 from fastapi import Query
+from pydantic import ValidationError
 from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
+from ledger.journal.cut import Cut
 from ledger.kernel.refusals import Invalid, Refused
 from ledger.kernel.values import Code, Points, points, viet
 from ledger.ledger import Ledger
 from ledger.office.desk.adoptions import regulations_named
-from ledger.questions.answer import unknown_season
+from ledger.questions.answer import unknown_season, views_at
 from ledger.questions.disagreements.dispute import dispute as dispute_of
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import directory, names_in_season
 from ledger.questions.scoring.card_page import awards_on_card
 from ledger.questions.scoring.scorecard import scorecard
-from ledger.questions.supposing.scenario import Scenario, SetLine, Supposed, UpholdDisagreement
+from ledger.questions.supposing.consequences import is_correction
+from ledger.questions.supposing.scenario import (
+    DeductReprimand,
+    Scenario,
+    SetLine,
+    Supposed,
+    UpholdDisagreement,
+)
+from ledger.questions.supposing.supposed_words import changed_units, supposition_said
 from ledger.questions.supposing.what_if import Supposition, what_if
 
 router = page_router()
@@ -105,6 +116,53 @@ def other_regulation(
     )
 
 
+@router.get("/seasons/{season}/without")
+def without_events(
+    request: Request,
+    ledger: Asked,
+    season: Code,
+    cut: CutAsked,
+    *,
+    events: Annotated[str, Query(pattern=r"^([1-9][0-9]{0,14}(,[1-9][0-9]{0,14})*)?$")] = "",
+    unit: Code | None = None,
+    deduct: Annotated[str, Query(max_length=2000)] = "",
+) -> Response:
+    """Return what would follow without the events at some positions; `unit` is asked about too.
+
+    `deduct` has further points that reprimands cost that unit, such as `I.1:5.00,II:-2.00`.
+    """
+    positions = tuple(map(int, filter(None, events.split(","))))
+    amounts = (item.rpartition(":") for item in deduct.split(",") if item)
+    try:
+        deductions = tuple(
+            DeductReprimand(kind="DEDUCT_REPRIMAND", unit=unit or "", criterion=c, points=points(n))
+            for c, _, n in amounts
+        )
+    except ValidationError:
+        raise Refused("chưa rõ trừ điểm của đơn vị nào, ở tiêu chí nào", field="deduct") from None
+    scenario = Scenario(
+        season=season, without=positions, decisions=deductions, units=(unit,) if unit else (),
+        **cut._asdict(),
+    )  # fmt: skip
+    answer, left_out = what_if(ledger, scenario), ledger.journal.chosen(positions)
+    title = f"Nếu không có {'các ' if positions[1:] else ''}việc này"
+    title = "Nếu trừ điểm khác đi" if deductions else title
+    return render(
+        request,
+        "what_if_without.html",
+        Page(f"{title}, năm {season}", *cut),
+        title=title,
+        season=season,
+        answer=answer,
+        said=supposition_said(answer, ledger.regulations),
+        changed_units=changed_units(answer, ledger.regulations),
+        left_out=views_at(ledger, left_out, Cut(answer.as_of.position, cut.valid_on)),
+        corrections=[event.position for event in left_out if is_correction(event)],
+        deductions=deductions,
+        names=names_in_season(ledger, season, **cut._asdict()),
+    )
+
+
 def _supposed(ledger: Ledger, season: str, decision: Supposed, cut: PageCut) -> Supposition:
     return what_if(ledger, Scenario(season=season, decisions=(decision,), **cut._asdict()))
 
@@ -146,7 +204,8 @@ def _page(
         question=question,
         answer=answer,
         own=next((o for o in found if o.unit == unit), None),
-        others=[o for o in found if o.unit != unit],
+        said=supposition_said(answer, ledger.regulations) if answer else (),
+        others=[o for o in found if o.unit != unit and o.reads_otherwise],
         awards=awards_on_card(ledger, season, unit, **cut._asdict()),
         names=names,
     )

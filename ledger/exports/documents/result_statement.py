@@ -30,7 +30,7 @@ _NAMED_RIVALS = 6
 def result_statement(
     ledger: Ledger, result: UnitResult, names: NamesView, letter: Letterhead
 ) -> PrintedPaper:
-    """Return the sheet. Of rivals it tells totals, awards, and when one took its place."""
+    """Return the sheet. Of rivals it tells totals, awards, and which change cost a place."""
     whose = (names.get(code, code) for code in (result.unit, result.cluster) if code)
     said = result_sentences(ledger, result, names)
     return letter.paper(
@@ -99,8 +99,10 @@ def steps_table(
             text += f" {sentence('; '.join(source))}"
         if step.rival and not with_rivals:
             what = "Điểm" if Scorecard.owns(event.stream) else "Kết quả xét"
-            text = f"{what} của {step.rival} thay đổi, nên đơn vị mất suất theo thứ hạng"
+            text = f"{what} của {step.rival} thay đổi"
             text = sentence(for_officials(text, names, event.on))
+        if step.claim:
+            text += f" {sentence(step.claim.says)}"
         total = "" if step.total is None else viet(step.total)
         cells = Cell(viet_day(event.on)), Cell(text, bold=step.decisive), Cell(total, "right")
         rows.append(PrintedRow(cells))

@@ -1,31 +1,25 @@
-"""What counts as a change of a unit's outcome, and the acts without which it would not be.
+"""What counts as a change of a unit's outcome, and the papers that caused it.
 
-They are found by supposition. Without an act, all other events stay as they were recorded. A
-criterion that it scored counts as scored with the points that it had: otherwise the review would
-be incomplete without any one scorer, and each of them would decide.
+A paper is a cause if, without it, the weightiest changed part of the outcome moves back. For
+example, a unit falls from 905 to 896 points by cuts of 8 and 1: only the cut of 8 is a cause. From
+900 points, neither is a cause alone, and both are named together. `effect` works out each case.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
-from functools import cache, lru_cache, partial
-from itertools import chain, combinations, filterfalse, islice
-from typing import NamedTuple
+from decimal import Decimal
+from functools import partial
+from itertools import chain
+from typing import NamedTuple, TypeVar
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.scorecard import (
-    CouncilScoreDetermined,
-    CriterionAdjusted,
-    CriterionScored,
-    ReviewCompleted,
-    ReviewOpened,
-    ScoresAgreed,
-    ScoreVerified,
-)
-from ledger.aggregates.scorecard.movements import SETTING_TOPICS, lines_set
+from ledger.aggregates.scorecard import ReviewCompleted, ReviewOpened, ScoresAgreed, ScoreVerified
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, EnteredInError, standing
-from ledger.projections.versions import carried_from, is_forestalled, keeps_agreed
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import VIETNAM, Points, viet
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -37,20 +31,78 @@ from ledger.questions.awarding.outcomes import (
     replayed_year,
     telling_events,
 )
+from ledger.questions.supposing.consequences import is_correction
+from ledger.questions.supposing.effect import effect
 
+P = TypeVar("P")
 Traits = set[tuple[str, str]]
 """Fields of an outcome, each with an award or a grade that it has."""
-MOST_SETS = 60
-"""So many sets of several acts are tried in the search for a smaller one."""
-_SETTLING = frozenset({ScoresAgreed, ScoreVerified, CriterionAdjusted, CouncilScoreDetermined})
-"""These can make a total count, or uphold it, without changing a line."""
+_PLACE = "inside", "tied"
+_WEIGHTIEST_FIRST = (
+    "left", "open", *_PLACE, "grade", "graded", "granted", "nominated", "outside", "waiting",
+)  # fmt: skip
+
+
+@dataclass(frozen=True, kw_only=True)
+class CauseClaim:
+    """What a unit would have without a paper. A what-if `without` these positions gives `total`.
+
+    `together`: no paper suffices alone, and `without` has the events of all that are named.
+    """
+
+    without: tuple[int, ...]
+    total: Points | None
+    together: bool
+    says: str
 
 
 class Cause(NamedTuple):
-    """A deciding act, and the positions of its events that did it: an act may fill a table."""
+    """A paper that is a cause, and the positions of its events that did it: it may fill a table.
+
+    `without` has the positions to leave out, by paper; several if they only count together. Then
+    the unit has `total`, and `supposed` is its present outcome with the part that moves back.
+    """
 
     events: ActEvents
     decisive: tuple[int, ...]
+    without: Sequence[Collection[int]]
+    total: Decimal | None
+    supposed: AwardOutcome
+
+
+def cause_claim(papers: Sequence[Collection[int]], total: Decimal | None, gets: str) -> CauseClaim:
+    """Return the claim that a unit has a total and `gets` something without some papers."""
+    others = len(papers) - 1
+    what = f"cả việc này và {others} việc khác nêu ở đây" if others else "việc này"
+    has = "chưa có điểm" if total is None else f"có {viet(total)} điểm"
+    return CauseClaim(
+        without=tuple(sorted(chain(*papers))), total=total, together=bool(others),
+        says=f"Nếu không có {what}, đơn vị {', '.join(filter(None, (has, gets)))}",
+    )  # fmt: skip
+
+
+def causes_among(
+    papers: Sequence[P], suffice: Callable[[Sequence[P]], bool], *, only_singly: bool = False
+) -> list[Sequence[P]]:
+    """Return each paper that suffices alone; if none does, one set that can spare no paper.
+
+    The set keeps the later papers where there is a choice, and need not be the smallest.
+
+    >>> causes_among([1, 9, 12], lambda some: sum(some) >= 9)
+    [[9], [12]]
+    >>> causes_among([1, 2, 3, 4, 5], lambda some: sum(some) >= 9)
+    [[4, 5]]
+    """
+    singles: list[Sequence[P]] = [[paper] for paper in papers if suffice([paper])]
+    if singles or only_singly or not (papers[1:] and suffice(papers)):
+        return singles
+    needed, size = papers, 0
+    while size != len(needed):  # Sparing one paper can make an earlier one needless.
+        size = len(needed)
+        for paper in needed:
+            if (rest := [other for other in needed if other is not paper]) and suffice(rest):
+                needed = rest
+    return [needed]
 
 
 def traits_of(outcome: AwardOutcome) -> Traits:
@@ -93,12 +145,15 @@ def changed_traits(then: AwardOutcome, now: AwardOutcome) -> Traits:
 def deciding_acts(
     read: Reckoning, season: str, cluster: str, on: date, since: BaselineKind
 ) -> Mapping[tuple[str, int], Sequence[Cause]]:
-    """Return the acts that decided each change, by unit and by the position of its baseline."""
+    """Return by day the causes of each change, by unit and by the position of its baseline."""
     year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003
-    overwritten = {at for history in year.events.values() for at in _overwritten(history)}
-    without = lru_cache(maxsize=256)(
-        lambda gone: year.now if gone <= overwritten else _without(year, gone)
-    )
+
+    def without(positions: frozenset[int]) -> KnownYear:
+        # Without a move between clusters, a unit would be in a neighbouring one.
+        results = [effect(read, season, r.cluster, positions, ()).after for r in year.now.results]
+        units = {unit: member for result in results for unit, member in result.units.items()}
+        return replace(year.now, units={**year.now.units, **units}, results=results)
+
     return {
         (unit, baseline.position): [*_causes(year, without, history, baseline)]
         for unit, history in year.histories.items()
@@ -107,94 +162,108 @@ def deciding_acts(
     }
 
 
+def weightiest_part(then: AwardOutcome, now: AwardOutcome) -> tuple[str, ...]:
+    """Return the fields by which the causes of a change of outcome are judged.
+
+    A place and a tie for it are one part, in which the place is the higher.
+    """
+    part = min((part for part, _ in changed_traits(then, now)), key=_WEIGHTIEST_FIRST.index)
+    return _PLACE if part in _PLACE else (part,)
+
+
 def _causes(
     year: ReplayedYear,
     without: Callable[[frozenset[int]], KnownYear],
     history: OutcomeHistory,
     baseline: Baseline,
 ) -> Iterator[Cause]:
-    """Yield the fewest acts that decided a change; none if no such set is found."""
-    change, had = changed_traits(baseline.outcome, history.outcome), traits_of(baseline.outcome)
-    since = {a[0].position: a for a in reversed(year.acts) if a[0].position > baseline.position}
-    acts = _as_papers(since)
+    """Yield the causes of one unit's change since a baseline; none if no papers explain it."""
+    unit, part = history.unit, weightiest_part(baseline.outcome, history.outcome)
+    rules = (*history.regulations.values(), year.now.units[unit].rules)
+    ranks = {code: n for one in rules for code, n in {**one.rank, **one.grade_rank}.items()}
 
-    def is_undone(*gone: Iterable[int]) -> bool:
-        supposed = without(frozenset(chain(*gone))).outcome(history.unit)
-        return change.isdisjoint(traits_of(supposed) ^ had)
+    def height(outcome: AwardOutcome) -> list[tuple[int, bool, str]]:
+        traits = ((of, code) for of, code in traits_of(outcome) if of in part)
+        return sorted(((-ranks.get(c, 0), of != "tied", c) for of, c in traits), reverse=True)
 
-    def undo(some: Sequence[int]) -> bool:
-        return is_undone(r.position for at in some for r in acts[at])
+    now, was_higher = height(history.outcome), height(baseline.outcome) > height(history.outcome)
 
-    def undo_changes(some: Sequence[int]) -> bool:
-        return is_undone(
-            r.position for at in some for r in acts[at] if _is_corrected(r) or is_change(r)
-        )
+    def moves_back(*papers: Iterable[AnyRecorded]) -> bool:
+        # Only the direction counts: without a cut, a unit may rise above the place that it had.
+        supposed = height(without(frozenset(r.position for r in chain(*papers))).outcome(unit))
+        return supposed > now if was_higher else supposed < now
 
-    # Preferred is the latest step that moved the unit, then its other steps, then any other act.
-    # A step that only brought it back to where it had been, as after a typo, comes last.
-    # So does the first quota paper: it only shows which places the points had won.
-    steps, been, order = history.since(baseline), set(), {}
-    for step in steps:
-        is_back = (step.after, step.total_after) in been
-        had_places = step.before.inside or step.before.tied or step.before.outside
-        is_last = is_back or (Guidance.owns(step.events[0].stream) and not had_places)
-        order[step.position] = 3 if is_last and step.moved else 0 if step.moved else 1
-        been.add((step.before, step.total_before))
-    ends = {at: telling_events(act)[-1].position for at, act in since.items()}
-    likely = sorted(
-        acts.keys() - year.idle - history.counted, key=lambda at: (order.get(ends[at], 2), -at)
+    def suffice(some: Sequence[ActEvents]) -> bool:
+        return moves_back(*map(_changes, some))
+
+    # The first baseline counts the rivals' first scores, and with them their admission.
+    admitted = max(history.counted, default=0)
+    later = (
+        act
+        for act in year.acts
+        if act[0].position > baseline.position
+        if not (Cluster.owns(act[0].stream) and act[0].position < admitted)
     )
-    # An act that changed no figure can uphold one without the first: the same points set again, a
-    # voiding of replaced points, a verification after an agreement.
-    upholding = {*SETTING_TOPICS, EnteredInError.topic, ScoresAgreed.topic, ScoreVerified.topic}
-    idle = [at for at in acts if at in year.idle and since[at][0].topic in upholding]
-    fewest = fewest_that(undo, likely) or fewest_that(undo, likely + idle)
-    # An agreement or the like gives way to the changes that it made count.
-    changing = [at for at in likely + idle if any(map(is_change, acts[at]))]
-    if not {*fewest} <= {*changing}:
-        fewest = fewest_that(undo, changing) or fewest
-    # So do tables without which the cuts of other papers would only wait for a review to begin.
-    if fewest[1:] and not undo_changes(fewest):
-        changes = fewest_that(undo_changes, changing)
-        if (
-            changes
-            and undo(changes)
-            and not any(map(undo, combinations(changes, len(changes) - 1)))
-        ):
-            fewest = changes
-
-    gone = {at: [r.position for r in acts[at]] for at in fewest}
-    for at in sorted(gone):
-        events = (*telling_events(since[at]), *filter(keeps_agreed, acts[at]))
-        # A correction goes as a whole, and so does an act that moves units between clusters.
-        if events[1:] and not any(_is_corrected(r) or Cluster.owns(r.stream) for r in acts[at]):
-            own_first = sorted(events, key=lambda r: not is_about(history.unit, r))
-            suffice = partial(is_undone, *(gone[other] for other in gone if other != at))
-            moving = [r.position for r in own_first if is_change(r)]
-            settling = [
-                r.position for r in own_first if type(r.facts) in _SETTLING and not is_change(r)
-            ]
-            some = fewest_that(suffice, moving) or fewest_that(suffice, moving + settling)
-            gone[at] = [*some] or gone[at]
-        yield Cause(events, tuple(r.position for r in events if r.position in gone[at]))
+    acts = [act for act in later if act[0].position not in history.counted and _changes(act)]
+    acts.sort(key=lambda act: (_day(act), _changes(act)[-1].order))
+    last = _tried_last(history, baseline)
+    ordinary = [act for act in acts if telling_events(act)[-1].position not in last]
+    causes = causes_among(ordinary, suffice)
+    for named in causes or (causes_among(acts, suffice) if len(acts) > len(ordinary) else ()):
+        rows = [_changes(act) for act in named]
+        for n, paper in enumerate(rows):
+            rows[n] = _narrowed(paper, unit, partial(moves_back, *rows[:n], *rows[n + 1 :]))
+        gone = [[r.position for r in paper] for paper in rows]
+        known = without(frozenset(chain(*gone)))
+        moved = known.outcome(unit)
+        supposed = history.outcome._replace(**{field: getattr(moved, field) for field in part})
+        for act, positions in zip(named, gone, strict=True):
+            events = telling_events(act)
+            decisive = [r.position for r in events if r.position in positions]
+            decisive = decisive or [r.position for r in events]
+            yield Cause(events, (*decisive,), gone, known.units[unit].score.figure, supposed)
 
 
-def _as_papers(acts: Mapping[int, ActEvents]) -> dict[int, ActEvents]:
-    """Return acts as if they had been typed in order: no late paper takes later steps with it."""
-    added = [(r, r.corrects) for act in acts.values() for r in act if keeps_agreed(r)]
-    return {
-        at: (
-            *own,
-            *(r for r, minutes in added if minutes and (r.stream, minutes.act_from) in whose),
-        )
-        for at, act in acts.items()
-        for own in [[r for r in act if not r.makes_room] or act]
-        for whose in [{(r.stream, r.act_from) for r in own}]
-    }
+def _tried_last(history: OutcomeHistory, baseline: Baseline) -> set[int]:
+    """Return the positions of the steps that are causes only if other papers explain nothing.
+
+    The first quota paper only shows which places the points had won. A step that brings the unit
+    back to where it had been mends a typo.
+    """
+    positions, been = set(), set()
+    for step in history.since(baseline):
+        had_places = step.before.inside or step.before.tied or step.before.outside
+        is_first_quota = Guidance.owns(step.events[0].stream) and not had_places
+        if step.moved and (is_first_quota or (step.after, step.total_after) in been):
+            positions.add(step.position)
+        been.add((step.before, step.total_before))
+    return positions
 
 
-def _is_corrected(recorded: AnyRecorded) -> bool:
-    return bool(recorded.corrects) and not recorded.makes_room
+def _changes(act: ActEvents) -> ActEvents:
+    """Return the events to leave out for an act; none if it changed no figure or fact.
+
+    A what-if takes an error declaration of a correction for the whole correction.
+    """
+    own = tuple(r for r in act if not r.makes_room)
+    declarations = {r.stream: r for r in reversed(own) if is_correction(r)}
+    return tuple(declarations.values()) or tuple(filter(is_change, own))
+
+
+def _day(act: ActEvents) -> date:
+    """Return the day of a paper; for a correction, the day on which it was made."""
+    last = _changes(act)[-1]
+    return last.recorded_at.astimezone(VIETNAM).date() if last.corrects else last.on
+
+
+def _narrowed(paper: ActEvents, unit: str, suffice: Callable[[ActEvents], bool]) -> ActEvents:
+    """Return the rows of a table that suffice, if they are about one unit; its own come first."""
+    streams = dict.fromkeys(r.stream for r in sorted(paper, key=lambda r: not is_about(unit, r)))
+    # A correction goes as a whole, and so does an act that moves units between clusters.
+    if len(streams) == 1 or any(r.corrects or Cluster.owns(r.stream) for r in paper):
+        return paper
+    rows = (tuple(r for r in paper if r.stream == stream) for stream in streams)
+    return next(filter(suffice, rows), paper)
 
 
 def is_about(unit: str, recorded: AnyRecorded) -> bool:
@@ -207,68 +276,3 @@ def is_change(recorded: AnyRecorded) -> bool:
     if lines := lines_set(recorded.facts):
         return any(line.before != line.after for line in lines)
     return type(recorded.facts) not in {ReviewOpened, ReviewCompleted, ScoresAgreed, ScoreVerified}
-
-
-def deciding_place(year: ReplayedYear, unit: str, among: Sequence[int]) -> Sequence[int]:
-    """Return the fewest of some positions without which a unit's place would now be another."""
-    now = year.histories[unit].outcome
-
-    @cache
-    def moves(gone: frozenset[int]) -> bool:
-        supposed = _without(year, gone).outcome(unit)
-        return (supposed.inside, supposed.tied) != (now.inside, now.tied)
-
-    if not (among and moves(frozenset(among))):
-        return ()
-    return fewest_that(lambda some: moves(frozenset(some)), among)
-
-
-def fewest_that(suffice: Callable[[Sequence[int]], bool], among: Sequence[int]) -> Sequence[int]:
-    """Return the fewest items that suffice, preferring the first; none if no such set is found.
-
-    Each is tried alone. Beyond `MOST_SETS`, a set may not be the smallest, but it can spare none.
-
-    >>> fewest_that(lambda some: sum(some) >= 9, [1, 2, 3, 4, 5])
-    (4, 5)
-    """
-    if single := next(([item] for item in among if suffice([item])), None):
-        return single
-    needed = next((among[:n] for n in range(2, len(among) + 1) if suffice(among[:n])), ())
-    size = 0
-    while size != len(needed):
-        size = len(needed)
-        for item in reversed(needed):
-            if suffice(rest := [other for other in needed if other != item]):
-                needed = rest
-    smaller = (some for n in range(2, size or len(among)) for some in combinations(among, n))
-    return next(filter(suffice, islice(smaller, MOST_SETS)), needed)
-
-
-def _overwritten(history: Sequence[AnyRecorded]) -> Iterator[int]:
-    """Yield the positions of changes of points that have no effect now: all were set again."""
-    later: set[tuple[str, str]] = set()
-    for recorded in filterfalse(is_forestalled, reversed(standing(history))):
-        if type(recorded.facts) in {CriterionAdjusted, CouncilScoreDetermined}:
-            lines = {(line.layer, line.criterion) for line in lines_set(recorded.facts)}
-            if lines and lines <= later:
-                yield recorded.position
-            later |= lines
-
-
-def _without(year: ReplayedYear, positions: frozenset[int]) -> KnownYear:
-    """Return the year without some events, and without the copies that corrections made of them."""
-    gone = set(positions)
-    streams = {r.stream for act in year.acts for r in act if r.position in gone}
-    histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
-    for stream, kept in histories.items():
-        for recorded in filterfalse(is_forestalled, year.events[stream]):
-            if gone.isdisjoint((recorded.position, carried_from(recorded))):
-                kept.append(recorded)
-                continue
-            gone.add(recorded.position)
-            if type(facts := recorded.facts) is CriterionScored:
-                points = {n.criterion: n.after for r in standing(kept) for n in lines_set(r.facts)}
-                if points.get(facts.criterion) is not None:
-                    same = facts.model_copy(update={"after": points[facts.criterion]})
-                    kept.append(recorded.model_copy(update={"facts": same}))
-    return year.now.after(histories)

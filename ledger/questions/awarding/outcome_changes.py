@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 from typing import NamedTuple, get_args
 
 from pydantic import Field
@@ -13,12 +13,14 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import ScorecardReturned
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, Points, Value, viet
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import cluster_result
 from ledger.projections.history import units_of
 from ledger.projections.versions import mistaken
 from ledger.questions.answer import (
@@ -32,6 +34,8 @@ from ledger.questions.answer import (
 )
 from ledger.questions.awarding.deciding_acts import (
     Cause,
+    CauseClaim,
+    cause_claim,
     changed_traits,
     deciding_acts,
     is_about,
@@ -85,6 +89,9 @@ _UNDONE = OutcomeDifference(gained=None, says="đã đổi, rồi trở lại nh
 _UNASKED = OutcomeDifference(
     gained=None, says="chỉ đổi suất vì có mức khen thưởng không hoặc chưa ai được suy tôn"
 )
+_OUT_OF_ORDER = OutcomeDifference(
+    gained=None, says="suất có đổi lúc vào sổ, nhưng chỉ vì văn bản được ghi không theo thứ tự ngày"
+)
 
 
 class OutcomeView(Value):
@@ -131,9 +138,13 @@ class CitedAct(Value):
 
 
 class DecidingAct(CitedAct):
-    """An act without which a change would not be; `decisive`: the positions of what did it."""
+    """An act that caused a change; `decisive`: the positions of what did it.
+
+    `claim` says what the unit would have without it.
+    """
 
     decisive: tuple[int, ...]
+    claim: CauseClaim
 
     @property
     def telling(self) -> list[EventView]:
@@ -144,8 +155,9 @@ class DecidingAct(CitedAct):
 class OutcomeComparison(Value):
     """What was known at a baseline, and how the present differs.
 
-    `deciding`: the fewest acts without which the unit would not have gained or lost since then;
-    none if it has only got what it stood to get, or if none were found.
+    `causes`: by day, each act without which the weightiest part of the change moves back; if no act
+    suffices alone, a set that can spare none. `deciding`: the latest such act, or that set. Both
+    are empty if the unit has only got what it stood to get, or if no act explains the change.
     """
 
     baseline: BaselineKind
@@ -154,6 +166,7 @@ class OutcomeComparison(Value):
     then: OutcomeView
     differences: tuple[OutcomeDifference, ...]
     deciding: tuple[DecidingAct, ...]
+    causes: tuple[DecidingAct, ...] = ()
 
 
 class OutcomeAct(CitedAct):
@@ -228,7 +241,7 @@ def outcome_changes(
     histories = (h for c in asked.clusters for h in _as_in_standings(read, season, c, on))
     changed = sorted(filter(_compared, histories), key=lambda h: (_rank(h), h.unit))
     acts = [step.events for history in changed for step in history.steps]
-    acts += (act.events for h in changed for one in _compared(h) for act in asked.deciding(h, one))
+    acts += (act.events for h in changed for one in _compared(h) for act in asked.causes(h, one))
     events = asked.views(acts)
     units = read.histories([Unit.stream_id(history.unit) for history in changed])
     names = (Unit.folded(*unit).names.on(asked.day) for unit in units.items())
@@ -261,7 +274,7 @@ class MovedUnit(NamedTuple):
 
 
 class OutcomeRow(NamedTuple):
-    """The same in Vietnamese, with the acts that decided it. `notice`: the first one's position."""
+    """The same in Vietnamese, with every act that caused it. `notice`: the first one's position."""
 
     unit: str
     cluster: str
@@ -280,7 +293,7 @@ class SeasonOutcomes:
     ) -> None:
         """Raise Unknown if there is no such season or cluster by then."""
         cut, at = ledger.cut(as_of, valid_on)
-        self.season, self.read = season, ledger.reckoning(cut)
+        self.season, self.read, self._ledger = season, ledger.reckoning(cut), ledger
         self.answer = Answer(as_of=cut_view(at), valid_on=valid_on)
         year = self.read.state(Season, season)
         if year.ends_on is None:
@@ -305,10 +318,10 @@ class SeasonOutcomes:
 
     def rows(self, units: Sequence[MovedUnit]) -> list[OutcomeRow]:
         """Return the rows of some of those."""
-        deciding = [self.deciding(history, baseline) for _, history, baseline in units]
+        deciding = [self.causes(history, baseline) for _, history, baseline in units]
         events, rows = self.views(act.events for acts in deciding for act in acts), []
         for (_, history, baseline), acts in zip(units, deciding, strict=True):
-            cited = [_decided(history.unit, act, events) for act in acts]
+            cited = [_decided(history, act, events, self.rules) for act in acts]
             notice = history.baseline("NOTICE")
             said = before_and_now(baseline, history, self.rules, *history.regulations.values())
             rows.append(
@@ -319,9 +332,37 @@ class SeasonOutcomes:
         return rows
 
     def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[Cause]:
-        """Return the fewest acts without which a unit would not have gained or lost."""
+        """Return the latest cause of a unit's gain or loss, or all that only count together."""
+        causes = self.causes(history, since)
+        return causes[-len(causes[-1].without) :] if causes else ()
+
+    def causes(self, history: OutcomeHistory, since: Baseline) -> Sequence[Cause]:
+        """Return by day every cause of a unit's gain or loss."""
         acts = deciding_acts(self.read, self.season, history.cluster, self.on, since.kind)
         return acts.get((history.unit, since.position), ())
+
+    def is_due_to_typing_order(self, history: OutcomeHistory, step: OutcomeStep) -> bool:
+        """Tell whether a step moved a place only because the papers were typed out of order.
+
+        The standings of its day then do not show that move. They cannot tell of a correction, nor
+        of several moves in one day.
+        """
+        day, was, now = step.day, {*step.before.inside}, {*step.after.inside}
+        if was == now or step.corrector or type(step.events[0].facts) is EnteredInError:
+            return False
+        moves = [s for s in history.steps if s.day == day and s.before.inside != s.after.inside]
+        histories = cluster_outcomes(self.read, self.season, history.cluster, self.on).values()
+        others = (s for one in histories for s in one.steps if s.day != day and not s.corrector)
+        if moves[1:] or all((s.day < day) == (s.position < step.position) for s in others):
+            return False
+
+        def places_on(on: date) -> set[str]:
+            read = self._ledger.reckoning(Cut(self.read.cut.position, on))
+            result = cluster_result(read, self.season, history.cluster).as_asked
+            return {*result.placing.gives(history.unit)} if result.has_places else set()
+
+        before, after = places_on(day - timedelta(days=1)), places_on(day)
+        return not (now - was <= after - before and was - now <= before - after)
 
     def views(self, acts: Iterable[ActEvents]) -> dict[int, EventView]:
         """Return the events of acts by position; they are read again, now with their reasons."""
@@ -357,6 +398,16 @@ def moved_said(count: int, since: BaselineKind) -> str:
     """Return the heading of a list of so many units."""
     who = f"{count} đơn vị được hoặc mất" if count else "Không đơn vị nào được hay mất"
     return f"{who} so với lúc {BASELINES[since]}"
+
+
+def winners_and_losers(rows: Sequence[OutcomeRow]) -> str:
+    """Return in one line the first units that gained and that lost, by their codes."""
+    said = []
+    for gained, lead in ((True, "Được"), (False, "Mất")):
+        if units := [row.unit for row in rows if row.gained == gained]:
+            more = f" và {len(units) - 2} đơn vị khác" if units[2:] else ""
+            said.append(f"{lead}: {', '.join(units[:2])}{more}.")
+    return " ".join(said)
 
 
 def before_and_now(
@@ -515,8 +566,15 @@ def _cited(unit: str, act: ActEvents, events: Mapping[int, EventView]) -> CitedA
     return CitedAct(events=tuple(events[r.position] for r in act), own=own, rivals=rivals)
 
 
-def _decided(unit: str, cause: Cause, events: Mapping[int, EventView]) -> DecidingAct:
-    return DecidingAct(**vars(_cited(unit, cause.events, events)), decisive=cause.decisive)
+def _decided(
+    history: OutcomeHistory, cause: Cause, events: Mapping[int, EventView], rules: Regulation
+) -> DecidingAct:
+    changes = differences(history.outcome, cause.supposed, rules, *history.regulations.values())
+    stays = history.outcome.left and not cause.supposed.left
+    gets = "vẫn ở cụm, khối" if stays else ", ".join(says for _, says in changes)
+    claim = cause_claim(cause.without, cause.total, gets)
+    cited = _cited(history.unit, cause.events, events)
+    return DecidingAct(**vars(cited), decisive=cause.decisive, claim=claim)
 
 
 def _unit(
@@ -537,24 +595,32 @@ def _unit(
         own = cluster_outcomes(asked.read, asked.season, history.cluster, asked.on)[history.unit]
         return _UNDONE if any(step.moved for step in own.since(since)) else _UNASKED
 
+    def cited(causes: Sequence[Cause]) -> tuple[DecidingAct, ...]:
+        return tuple(_decided(history, cause, events, asked.rules) for cause in causes)
+
     baselines = _compared(history)
     comparisons = (
         OutcomeComparison(
             baseline=one.kind, position=one.position, on=one.on,
             then=OutcomeView(total=one.total, **one.outcome._asdict()),
             differences=tuple(changed(one)) or (unchanged(one),),
-            deciding=tuple(_decided(history.unit, a, events) for a in asked.deciding(history, one)),
+            deciding=cited(asked.deciding(history, one)), causes=cited(asked.causes(history, one)),
         )
         for one in baselines
     )  # fmt: skip
-    decisive = {at for b in baselines for act in asked.deciding(history, b) for at in act.decisive}
+    decisive = {at for b in baselines for act in asked.causes(history, b) for at in act.decisive}
 
     def told(step: OutcomeStep) -> OutcomeAct:
         cited, was, now = _cited(history.unit, step.events, events), step.before, step.after
         is_placed = (was.inside, was.tied) != (now.inside, now.tied)
+        said = tuple(between(was, now))
+        is_valid = not any(event.voided_by for event in cited.events)
+        if is_valid and asked.is_due_to_typing_order(history, step):
+            unmoved = now._replace(inside=was.inside, tied=was.tied, outside=was.outside)
+            said, is_placed = (*between(was, unmoved), _OUT_OF_ORDER), False
         return OutcomeAct(
             **vars(cited), total_before=step.total_before, total_after=step.total_after,
-            after_notice=step.late, differences=tuple(between(was, now)),
+            after_notice=step.late, differences=said,
             decisive=tuple(r.position for r in step.events if r.position in decisive)[:3],
             is_shared=is_placed and bool(cited.own and cited.rivals),
         )  # fmt: skip

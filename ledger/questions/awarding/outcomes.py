@@ -110,6 +110,11 @@ class OutcomeStep(NamedTuple):
         return self.events[-1].position
 
     @property
+    def day(self) -> date:
+        """The day of its paper."""
+        return max(event.on for event in self.events)
+
+    @property
     def author(self) -> Actor:
         """The body and role whose act it is."""
         return self.corrector or self.events[0].author

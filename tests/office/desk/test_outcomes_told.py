@@ -75,8 +75,7 @@ def test_a_card_sent_again_is_told_with_its_return_and_the_comparisons_point_the
         f"số {sent.own[0]} "
         in read("/seasons/2024/outcomes").main.one(class_="outcome").one("li").text
     )
-    for page in ("crossings", "changes?cluster=C1"):
-        assert pointer in read(f"/seasons/2024/{page}").main.text
+    assert pointer in read("/seasons/2024/changes?cluster=C1").main.text
 
 
 def notify(office) -> int:
@@ -102,13 +101,15 @@ def test_two_notices_are_told_apart_and_each_late_act_says_so(office, at_desk):
     adjust(office, "300", "200")
     page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes").main
     (unit,) = outcome_changes(office.stand.ledger, "2024").units
-    assert [(c.position, len(c.deciding)) for c in unit.comparisons[1:]] == [
-        (first, 2),
-        (second, 1),
+    # Without the last cut, the one before it stands; without that one, the last figure does.
+    last = unit.acts[-1].own
+    assert [(c.position, *(a.decisive for a in c.causes)) for c in unit.comparisons[1:]] == [
+        (first, last),
+        (second, last),
     ]
     assert [act.after_notice for act in unit.acts] == [False, True, True]
     late = ["ghi sau thông báo" in act.text for act in page.one(class_="outcome").all("li")]
-    assert late == [True, True]
+    assert late == [True]
 
 
 def test_a_change_that_was_undone_after_the_notice_is_named_but_not_counted(office, at_desk):
@@ -117,7 +118,7 @@ def test_a_change_that_was_undone_after_the_notice_is_named_but_not_counted(offi
     adjust(office, "380", "300")
     adjust(office, "300", "380")
     page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes")
-    assert page.main.one("h1").text.startswith("Không có việc")
+    assert page.main.one("h1").text.startswith("Không đơn vị nào được hay mất")
     assert f"/seasons/2024/units/{A}/history" in page.links
 
 
@@ -162,7 +163,8 @@ def test_a_place_that_a_rival_s_row_of_the_same_paper_gave_is_told_with_that_row
     named = {unit: [*map(act.rival, act.telling)] for unit, act in acts.items()}
     assert named == {A: [""], UNITS[3]: [A, ""]}
     page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes").main
-    assert "Tính cả 2 việc chỉ hiện khi lọc" in page.text
+    assert page.one("h1").text.startswith("2 đơn vị được hoặc mất")
+    assert f"Được: {UNITS[3]}. Mất: {A}." in page.text
 
 
 def test_an_award_that_was_granted_and_cancelled_is_told_in_each_comparison(office):

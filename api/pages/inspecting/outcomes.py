@@ -1,0 +1,53 @@
+"""The page of who gained and who lost in a season, and by which papers."""
+
+from starlette.requests import Request
+from starlette.responses import Response
+
+from api.asking import Asked, page_router
+from api.pages.rendering import CutAsked, Page, render
+from ledger.kernel.values import Code
+from ledger.questions.awarding.outcome_changes import (
+    BASELINES,
+    SeasonOutcomes,
+    moved_said,
+    winners_and_losers,
+)
+from ledger.questions.awarding.outcomes import BaselineKind
+from ledger.questions.organising.directory import names_in_season
+
+router = page_router()
+_CLUSTERS_AT_ONCE = 12
+"""With more clusters than this, the reader chooses one: each paper of each costs a what-if."""
+
+
+@router.get("/seasons/{season}/outcomes")
+def outcomes_page(
+    request: Request,
+    ledger: Asked,
+    season: Code,
+    cut: CutAsked,
+    cluster: str = "",
+    since: BaselineKind = "FIRST_SCORE",
+) -> Response:
+    """Return the units whose outcome differs from that at a baseline, each with its causes."""
+    asked = SeasonOutcomes(ledger, season, *cut, cluster or None)
+    moved = asked.moved(since)
+    clusters = sorted({unit.history.cluster for unit in moved})
+    is_long = len(clusters) > _CLUSTERS_AT_ONCE
+    rows = [] if is_long else asked.rows(moved)
+    return render(
+        request,
+        "outcomes.html",
+        Page(f"Ai được, ai mất, năm {season}", *cut),
+        season=season,
+        cluster=cluster,
+        since=since,
+        baselines=BASELINES,
+        answer=asked.answer,
+        heading=moved_said(len(moved), since),
+        lead=winners_and_losers(rows),
+        rows=rows,
+        clusters=clusters if is_long else (),
+        undone=asked.undone(),
+        names=names_in_season(ledger, season, *cut),
+    )

@@ -1,0 +1,150 @@
+"""The papers without which a unit would get more than it does. ADR 63.
+
+Only the valid events and their own days are read, and never what the ledger knew at some moment.
+So the order in which the papers were typed changes nothing.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from decimal import Decimal
+from itertools import chain
+from typing import NamedTuple
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.grade import UnitGrade
+from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
+from ledger.aggregates.scorecard import ReprimandApplied, Scorecard
+from ledger.aggregates.scorecard.statement import statement
+from ledger.aggregates.season import Season
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.values import viet_whole
+from ledger.projections.cluster_result import ClusterResult, cluster_result, histories_of
+from ledger.projections.history import units_of
+from ledger.questions.answer import documents_of
+from ledger.questions.awarding.deciding_acts import CauseClaim, cause_claim, causes_among
+from ledger.questions.awarding.obstacles import Contender, Obstacle
+from ledger.questions.supposing.effect import effect
+
+
+class CostlyPaper(NamedTuple):
+    """What one paper changed for one unit; `unit` is None for a paper on quotas or ties.
+
+    `points` is its net change of that unit's points, and zero for a change of another fact.
+    """
+
+    unit: str | None
+    events: tuple[AnyRecorded, ...]
+    points: Decimal = Decimal(0)
+
+    @property
+    def positions(self) -> frozenset[int]:
+        """The positions of its events."""
+        return frozenset(event.position for event in self.events)
+
+
+def costly_papers(
+    read: Reckoning, season: str, cluster: str, unit: str, obstacles: Sequence[Obstacle]
+) -> list[tuple[CostlyPaper, CauseClaim]]:
+    """Return each paper without which the unit would get more, and what it would then have."""
+    now = Contender(cluster_result(read, season, cluster).as_asked, unit)
+    ranks = now.placing.ranks
+    lacks_place = any(one.kind == "POINTS" or one.fact == "quota" for one in obstacles)
+    if unit not in ranks or not (lacks_place or now.placing.may_give(unit)):
+        return []
+    threshold = next((one.threshold for one in obstacles if one.threshold), None)
+
+    def without(papers: Collection[CostlyPaper]) -> ClusterResult:
+        gone = frozenset(chain.from_iterable(paper.positions for paper in papers))
+        return effect(read, season, cluster, gone, ()).after
+
+    def gain(papers: Collection[CostlyPaper]) -> str:
+        supposed = without(papers)
+        if unit not in supposed.placing.ranks:
+            return ""
+        if (more := _gain(now, Contender(supposed, unit))) or not supposed.ceilings:
+            return more
+        # An award may have lapsed only because this unit fell below its threshold. Today's ceilings
+        # then give nobody that place, so only the threshold is claimed.
+        if threshold and (supposed.placing.grounds[unit].facts.points or 0) >= threshold:
+            is_placed = _gain(now, Contender(replace(supposed, ceilings={}), unit))
+            return is_placed and f"đạt mốc\u00a0{viet_whole(threshold)}"
+        return ""
+
+    rivals = {other for other, rank in ranks.items() if rank <= ranks[unit] and other != unit}
+    rivals = rivals if now.result.is_placed else set()
+    every = _papers(read, season, cluster)
+    harms = [p for p in every if (p.points < 0 if p.unit == unit else p.points > 0)]
+    harms = [paper for paper in harms if paper.unit == unit or paper.unit in rivals]
+    facts = [paper for paper in every if not paper.points and paper.unit in {None, *rivals}]
+    # A fact may as well have helped the unit, so facts are tried only one by one.
+    causes: list[Sequence[CostlyPaper]] = [[paper] for paper in facts if gain([paper])]
+    causes += causes_among(harms, lambda papers: bool(gain(papers)), only_singly=bool(causes))
+    return [
+        (paper, cause_claim([p.positions for p in papers], total, gain(papers)))
+        for papers in causes
+        for total in [without(papers).placing.grounds[unit].facts.points]
+        for paper in papers
+    ]
+
+
+def _gain(now: Contender, supposed: Contender) -> str:
+    """Return in Vietnamese the higher rung that a unit would get or be tied for; else nothing."""
+    unit, rules, ladder = now.unit, now.rules, [*now.ladder]
+
+    def reach(among: Contender) -> tuple[int, bool]:
+        """Return the index of the unit's highest rung, and whether it is only tied for it."""
+        tied = ((ladder.index(c), True) for c in among.placing.may_give(unit) if c in ladder)
+        return min([(ladder.index(sure) if (sure := among.sure) else len(ladder), False), *tied])
+
+    index, is_tied = reach(supposed)
+    if (index, is_tied) >= reach(now):
+        return ""
+    if {*ladder[:index]} & {*now.result.units[unit].entrant.facts.holds}:
+        return ""  # It was granted more than that.
+    code = ladder[index]
+    if not rules.awards:
+        return f"đạt loại «{now.ladder[code].name}»"
+    if is_tied:
+        verb = "ngang điểm ở suất cuối"
+    elif any(finding.effect == "PENDING" for finding in supposed.findings(code)):
+        verb = "có thể được xét"
+    else:
+        verb = "có suất" if code in supposed.result.numbered else "đủ điều kiện xét"
+    return f"{verb} {rules.award_label(code)}"
+
+
+@reckoned
+def _papers(read: Reckoning, season: str, cluster: str) -> Sequence[CostlyPaper]:
+    """Return by day the valid papers that changed a member's points, or revised a fact."""
+    result, papers = cluster_result(read, season, cluster), list[CostlyPaper]()
+    for member in result.staying:
+        papers += _changes_of_points(member.unit, member.card_events)
+    for stream, history in histories_of(read, season, cluster, result.members).items():
+        if any(kind.owns(stream) for kind in (Scorecard, Award, UnitGrade, Season)):
+            continue
+        # Without the first rating or quota paper there would be no fact at all, not another one.
+        for n, event in enumerate(standing(history)):
+            if Guidance.owns(stream):
+                if type(event.facts) is not AnnualGuidanceIssued or event.facts.replaces:
+                    papers.append(CostlyPaper(None, (event,)))
+            elif n and (units := [unit for unit in units_of(event) if unit in result.units]):
+                papers.append(CostlyPaper(units[0], (event,)))
+    return sorted(papers, key=lambda p: (p.events[0].on, p.unit or "", p.points))
+
+
+def _changes_of_points(unit: str, card: Sequence[AnyRecorded]) -> Iterator[CostlyPaper]:
+    """Yield the changes on a scorecard; those of one command and one basis are one paper."""
+    events: dict[object, dict[int, AnyRecorded]] = defaultdict(dict)
+    points: dict[object, Decimal] = defaultdict(Decimal)
+    for row in statement(card):
+        if row.amount and row.kind not in {"FIRST", "REMAINDER"}:
+            event, facts = row.event, row.event.facts
+            # A replayed copy belongs to the command that first recorded it.
+            command = (event.corrects.act_from,) if event.corrects else event.act
+            reprimand = facts.reprimand_code if type(facts) is ReprimandApplied else None
+            paper = command, event.on, reprimand, *(one.printed for one in documents_of(facts))
+            events[paper][event.position] = event
+            points[paper] += row.amount
+    return (CostlyPaper(unit, (*events[p].values(),), net) for p, net in points.items() if net)

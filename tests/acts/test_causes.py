@@ -1,0 +1,143 @@
+"""The causes that letters and pages name: true without each paper, in any order of typing."""
+
+# ruff: noqa: S311 — seeded draws are no secrets
+
+import json
+import re
+import sys
+from html import unescape
+from random import Random
+
+import pytest
+
+from ledger.questions.awarding.outcome_changes import outcome_changes
+from ledger.questions.awarding.unit_result import unit_result
+from tests.acts.conftest import DISTRICT, INSPECTOR, PAPER, A, Office, with_office
+from tests.acts.late_clerk import SENT, B, Clerk, Paper, december
+from tests.cli.conftest import thidua  # noqa: F401 — a fixture
+from tests.conftest import standing
+from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.season.laws import named_acts_decide
+from tests.season.statements import deciding_steps_decided, paper_rows
+
+SEEDS = [
+    pytest.param(seed, marks=[pytest.mark.rotates(only_pinned=True)] * (seed > 3))
+    for seed in range(24)
+]
+
+
+def drawn(rng):
+    """Return papers on two units that begin level, by day. Reviews may set a line again."""
+
+    def moves(lines, sizes=(-9, -6, -4, -1, 2)):
+        return {(rng.choice([A, B]), line): rng.choice(sizes) for line in lines}
+
+    second, decided, *deducted = rng.sample(range(3, 10), 4)
+    papers = [
+        Paper("review", december(2), moves(["I.1", "I.2"])),
+        Paper("review", december(second), moves(["I.1"])),
+        *(
+            Paper("deduction", december(day), {(unit, "P.1"): -rng.randint(1, 8)}, f"VB{day}")
+            for day, unit in zip(deducted, (A, B), strict=True)
+        ),
+        Paper("preparatory", december(10), moves(["II.1"])),
+        Paper("decision", december(rng.choice([decided, 14])), moves(["I.3"], (-7, -2))),
+    ]
+    return sorted(papers, key=lambda paper: paper.day)
+
+
+def typed(office, papers, order):
+    quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": 1}]
+    office.put("guidance.issue", DISTRICT, SENT, season="2024", quotas=quotas, document=PAPER)
+    clerk = Clerk(office, papers)
+    for paper in order:
+        clerk.type(paper)
+    return clerk.ledger
+
+
+def causes_in_letters(ledger):
+    return {
+        unit: sorted(
+            (day, claim[0])
+            for day, text, _ in paper_rows(ledger, "2024", unit)
+            if (claim := re.search("Nếu không có.*", text))
+        )
+        for unit in (A, B)
+    }
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_typing_order_changes_no_cause_in_a_letter_and_each_claim_is_its_what_if(
+    postgres, template, seed
+):
+    rng, letters = Random(seed), []
+    papers = drawn(rng)
+    for order in (papers, rng.sample(papers, len(papers))):
+        with standing(postgres, with_office(postgres, template)) as stand:
+            letters.append(causes_in_letters(typed(Office(stand), papers, order)))
+            deciding_steps_decided("2024", "C1", stand)
+            named_acts_decide("2024", "C1", stand)
+    assert letters[0] == letters[1]
+    assert any(letters[0].values())
+
+
+LEAD = Paper("review", december(2), {(B, "I.1"): "-1"})
+EARLY = Paper("deduction", december(4), {(A, "P.1"): "-8"}, "VB1")
+LATE = Paper("deduction", december(8), {(B, "P.1"): "-5"}, "VB2")
+
+
+def test_no_place_is_told_that_a_unit_held_only_by_the_order_of_typing(office):
+    """By the days A is behind from the 4th on; as typed, it led until that paper came last."""
+    papers = [Paper("review", december(2), {(A, "I.1"): "-1"}), EARLY, LATE]
+    ledger = typed(office, papers, [papers[0], LATE, EARLY])
+    says = "Nếu không có việc này, đơn vị có 946,50 điểm, có thể được xét Cờ thi đua Thành phố."
+    assert causes_in_letters(ledger) == {A: [("04/12/2024", says)], B: []}
+    assert not any("suất" in text for _, text, _ in paper_rows(ledger, "2024", A))
+    [unit] = (one for one in outcome_changes(ledger, "2024").units if one.unit == A)
+    told = [act.effect for act in unit.acts if act.events[0].on > december(2)]
+    assert [says.startswith("suất có đổi lúc vào sổ") for says in told] == [True, True]
+
+
+@pytest.mark.parametrize("page", [f"units/{A}/scorecard", "outcomes"])
+def test_each_claim_on_a_page_links_to_its_what_if(office, at_desk, page):  # noqa: F811
+    typed(office, [LEAD, EARLY], [LEAD, EARLY])
+    visit = at_desk(INSPECTOR.person)
+    claims = visit.read(f"/seasons/2024/{page}").main.all("a", class_="claim")
+    link = next(one for one in claims if "việc này, đơn vị có 947,50 điểm" in one.text)
+    supposed = visit.read(unescape(link.attributes["href"])).main
+    assert re.match(
+        f"Nếu không có việc này: {A} có 947,50 điểm thay vì 939,50, đứng thứ 1, được xét Cờ",
+        supposed.one("h1").text,
+    )
+    assert "không đổi" not in supposed.text
+
+
+def test_a_scenario_s_page_takes_deductions_and_refuses_what_is_none(office, at_desk):  # noqa: F811
+    typed(office, [LEAD], [LEAD])
+    visit, page = at_desk(INSPECTOR.person), "/seasons/2024/without"
+    text = visit.read(f"{page}?unit={A}&deduct=P.1:5.00").main.text
+    assert f"{A} có 942,50 điểm thay vì 947,50, đứng thứ 2, không còn được xét Cờ" in text
+    assert "bị trừ thêm 5,00 điểm" in text
+    for query in ("", "events=999999", "events=x", "deduct=P.1:5", f"unit={A}&deduct=P.1:x"):
+        assert 400 <= visit.client.get(f"{page}?{query}").status_code < 500, query
+
+
+def test_what_if_begins_with_its_answer_and_a_terminal_gets_only_what_differs(
+    office,
+    thidua,  # noqa: F811
+    monkeypatch,
+):
+    ledger = typed(office, [LEAD, EARLY, LATE], [LEAD, EARLY, LATE])
+    [claim] = (step.claim for step in unit_result(ledger, "2024", A).steps if step.claim)
+    scenario = json.dumps({"season": "2024", "without": claim.without})
+    piped = thidua(office, "what-if", "-", given=scenario)[1]
+    monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
+    monkeypatch.setenv("COLUMNS", "200")
+    brief = thidua(office, "what-if", "-", given=scenario)[1]
+    first, second, *_ = brief.splitlines()
+    assert first.startswith(f"{A} có 947,50 điểm thay vì 939,50, đứng thứ 1, được xét Cờ")
+    assert second.startswith(f"{B} đứng thứ 2, không còn được xét Cờ")
+    assert piped.splitlines()[:2] == [first, second]
+    assert not re.search(r"(?m): (.*) → \1$|Xếp hạng", brief)
+    assert thidua(office, "what-if", "-", "--all", given=scenario)[1] == piped
+    assert "Xếp hạng C1 sau giả định" in piped
