@@ -8,7 +8,6 @@ from collections.abc import Iterable, Mapping
 
 from ledger.audit.scrutiny.matters import matters_said, season_matters
 from ledger.audit.signals.query import SignalsView
-from ledger.cli.score_brief import source_said
 from ledger.cli.screen import ShortAnswer
 from ledger.kernel.values import counted
 from ledger.ledger import Ledger
@@ -23,9 +22,6 @@ from ledger.questions.awarding.award_faults import (
 )
 from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
 from ledger.questions.awarding.loose_ends import loose_ends
-from ledger.questions.awarding.outcome_changes import SeasonOutcomes, moved_said
-from ledger.questions.awarding.outcomes import BaselineKind
-from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.directory import names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials
 from ledger.questions.working_year.calendar import (
@@ -59,23 +55,6 @@ def short_signals(
     )
     head = [matters_said(len(rows)), _scope(ledger, answer, _places([cluster], names))]
     return ShortAnswer(head, rows, [caveat], noun="việc", abridged=bool(answer.signals))
-
-
-def short_outcomes(
-    ledger: Ledger, asked: SeasonOutcomes, as_of: Moment, since: BaselineKind
-) -> ShortAnswer:
-    """Return who gained and who lost: before, now, the deciding acts and their authors."""
-    names, rows = names_in_season(ledger, asked.season, as_of, asked.answer.valid_on), []
-    objections = with_objections(ledger, asked.answer).contested
-    for rank, row in enumerate(asked.rows(asked.moved(since)), start=1):
-        lines = [f"{rank}. {names[row.unit]}: {row.before} → {row.now}"]
-        for act in row.deciding:
-            event = act.telling[0]
-            about = f"{names[rival]}: " if (rival := act.rival(event)) else ""
-            says = for_officials(event.says, names, about=[row.cluster])
-            lines.append(f"   · {about}{says} — {source_said(ledger, names, event, objections)}")
-        rows.append("\n".join(lines))
-    return ShortAnswer([moved_said(len(rows), since)], rows, noun="đơn vị")
 
 
 def short_findings(

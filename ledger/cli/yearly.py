@@ -27,9 +27,6 @@ from ledger.cli.opening import (
 from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All
 from ledger.kernel.values import viet_day
-from ledger.questions.answer import EventView
-from ledger.questions.awarding.outcome_changes import BASELINES, SeasonOutcomes, outcome_changes
-from ledger.questions.awarding.outcomes import BaselineKind
 from ledger.questions.working_year import calendar as calendars
 from ledger.questions.working_year.calendar import DutyView, FindingView
 from ledger.questions.working_year.ics_feed import ics, ledger_mark
@@ -44,7 +41,6 @@ def register(app: typer.Typer) -> None:
     app.command("calendar")(calendar_command)
     app.command("findings")(findings_command)
     app.command("signals")(signals_command)
-    app.command("outcomes")(outcomes_command)
     app.command("calendar-address")(address_command)
 
 
@@ -176,63 +172,6 @@ def signals_command(
         say(f"   Có thể có lý do chính đáng: {signal.rule_out}")
     say("Dấu hiệu không phải là kết luận; không có dấu hiệu cũng chưa chắc là không có sai sót.")
     short.say()
-
-
-def outcomes_command(
-    season: Season,
-    cluster: Annotated[str | None, typer.Option("--cluster", help="Mã cụm, khối.")] = None,
-    as_of: AsOf = None,
-    valid_on: ValidOn = None,
-    json: Json = False,
-    *,
-    since: Annotated[
-        BaselineKind | None,
-        typer.Option(
-            case_sensitive=False,
-            metavar="MỐC",
-            help="Bản rút gọn so với lúc có điểm lần đầu (FIRST_SCORE), thông báo kết quả (NOTICE)"
-            " hay thống nhất điểm (AGREEMENT).",
-        ),
-    ] = None,
-    whole: All = False,
-) -> None:
-    """Ai được, ai mất khen thưởng, xếp loại, do việc nào."""
-    at, on = moment(as_of), day(valid_on)
-    with opened() as ledger:
-        if not json:
-            from ledger.cli import briefs  # noqa: PLC0415 — slow to load
-
-            asked = SeasonOutcomes(ledger, season, at, on, cluster)
-            short = briefs.short_outcomes(ledger, asked, at, since or "FIRST_SCORE")
-            short.end_on_a_terminal(whole=whole)
-            if since and not whole:
-                short.say(title="")
-                return
-        answer = outcome_changes(ledger, season, as_of=at, valid_on=on, cluster=cluster)
-    end_with_json(answer, wanted=json)
-    say(f"Năm {season}: {len(answer.units)} đơn vị có kết quả khác trước")
-    for unit in answer.units:
-        say(f"{unit.name} ({unit.unit})")
-        for one in unit.comparisons:
-            differs = "; ".join(difference.says for difference in one.differences)
-            say(f"  So với lúc {BASELINES[one.baseline]} (sự kiện số {one.position}): {differs}")
-            for cause in one.deciding:
-                for event in cause.telling:
-                    say(f"    Việc quyết định: số {_act_said(event, cause.rival(event))}")
-        for act in unit.acts:
-            for event in act.telling:
-                about = "".join(event.stream.split("/")[2:3]) if not act.own else ""
-                say(f"    Số {_act_said(event, act.rival(event) or about)}")
-            for reason in dict.fromkeys(event.reason for event in act.telling if event.reason):
-                say(f"      Lý do: {reason}")
-            say(f"      Hệ quả: {act.effect}")
-    short.say()
-
-
-def _act_said(event: EventView, rival: str) -> str:
-    by = f"{event.author.role_name}, {event.author.body}"
-    by += " (Thường trực ghi thay)" if event.represented else ""
-    return f"{event.position}, {viet_day(event.on)}, {by}: {rival and f'{rival}: '}{event.says}"
 
 
 def address_command(
