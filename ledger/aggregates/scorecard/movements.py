@@ -64,6 +64,12 @@ def moves_by_amount(facts: Event) -> bool:
     return isinstance(facts, ReprimandReversed)
 
 
+def lowers_points(facts: Event) -> bool:
+    """Return whether an event sets points, and only to less than they were."""
+    lines = lines_set(facts)
+    return bool(lines) and all(n.before is not None and n.after < n.before for n in lines)
+
+
 def is_early(facts: Event) -> bool:
     """Return whether an event is a council decision on points made before the cluster finished."""
     return type(facts) is CouncilScoreDetermined and bool(facts.early)

@@ -11,10 +11,11 @@ from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.events import AnyRecorded, standing, voided
 from ledger.kernel.values import signed, viet_day
+from ledger.questions.inspecting.overrides import has_day_of_document
 
 BACKDATED = SignalKind(
     "BACKDATED",
-    "Ghi sau thông báo, đề ngày trước",
+    "Ghi muộn, sau thông báo kết quả",
     "Giấy tờ được nhập vào sổ không theo thứ tự; hãy so với tổng điểm trong thông báo.",
     rests_on="FACT",
 )
@@ -34,8 +35,11 @@ def backdated(record: ClusterRecord) -> Iterator[SignalView]:
         stake = record.stakes.of_changes(unit, changes)
         days = sorted({change.on for change in changes})
         dated = " đến ".join(map(viet_day, dict.fromkeys((days[0], days[-1]))))
+        entered = f"đề ngày {dated} nhưng được ghi vào sổ"
+        if all(has_day_of_document(change.event) for change in changes):
+            entered = f"theo văn bản ngày {dated} được ghi muộn,"
         yield BACKDATED.seen(
-            f"Thay đổi {signed(points)} điểm của {unit.name} đề ngày {dated} nhưng được ghi vào sổ "
+            f"Thay đổi {signed(points)} điểm của {unit.name} {entered} "
             f"sau thông báo kết quả ngày {viet_day(notice.on)}.",
             cluster=unit.cluster,
             units=[unit.code],

@@ -11,7 +11,7 @@ from datetime import date
 from difflib import SequenceMatcher
 from typing import Literal, NamedTuple
 
-from ledger.aggregates.award import AwardBallotRecorded
+from ledger.aggregates.award import Award, AwardBallotRecorded, AwardNominated
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.complaint import ComplaintReceived
 from ledger.aggregates.conduct import InspectionOpened
@@ -29,6 +29,7 @@ from ledger.aggregates.inquiry import InquiryPut
 from ledger.aggregates.matter import MatterOpened
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import Objections
+from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.audit.signals.catalogue import signals_within
@@ -50,6 +51,7 @@ from ledger.questions.inspecting.overrides import (
     ClusterSpan,
     Override,
     OverrideLink,
+    has_day_of_document,
     is_statement,
     replaces,
 )
@@ -85,6 +87,7 @@ _BALLOTS = AwardBallotRecorded, CouncilBallotRecorded
 _SAME_NAME = 0.8
 """Two spellings of one name are at least so alike."""
 _CONFERRED = ("nominated", "granted", "graded")
+_STAGES = {"GRANTED": "tặng", "PROPOSED": "đề nghị tặng", "NOMINATED": "suy tôn"}
 _GONE = AwardOutcome(left=True)
 
 
@@ -92,12 +95,14 @@ class OverrideEffect(NamedTuple):
     """A change of a unit's outcome, or something that was removed, in the words that it had.
 
     `has_lapsed`: it moved a place only by counting an award that in the end nobody asked for.
+    `held`: in words, the nomination, proposal or grant whose award the unit thereby lost.
     """
 
     kind: EffectKind
     unit: str | None
     says: str
     has_lapsed: bool = False
+    held: str = ""
 
 
 class _Seen(NamedTuple):
@@ -117,6 +122,25 @@ class _Seen(NamedTuple):
         capped = [replace(r, ceilings=ceilings) for r in self.known.results if r.cluster == cluster]
         return replace(self.known, results=capped).outcome(unit)
 
+    def held_and_lost(self, unit: str, later: AwardOutcome) -> str:
+        """Return in words the furthest step of an award that a unit can have here, but not later.
+
+        It is empty if there is none, or if the unit gave that place up for a higher one.
+        """
+        if not (self.known and (was := self.outcomes.get(unit))):
+            return ""
+        award, rank = self.known.units[unit].award, self.rules.rank
+        won = [rank[code] for code in later.inside if code in rank and code not in was.inside]
+        lost = ({*was.inside} - {*later.inside}) | ({*was.open} - {*later.open})
+        steps = (
+            f"{said} {self.rules.award_name(code)}"
+            for stage, said in _STAGES.items()
+            for code in self.rules.in_order(lost)
+            if stage in award.stages_in_quota(code)
+            if all(other > rank.get(code, -1) for other in won)
+        )
+        return next(steps, "")
+
 
 def effects_of(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
     """Return what an override changed, the weightiest first, without what was mended as a slip."""
@@ -134,17 +158,54 @@ def effects_of(read: Reckoning, override: Override, on: date) -> list[OverrideEf
 
 
 def is_strong(read: Reckoning, override: Override, on: date) -> bool:
-    """Tell whether it is a strong signal; outcomes may move while nothing rests on them."""
+    """Return whether it is a strong signal; outcomes may move while nothing rests on them."""
+    if override.objections or _awards_taken(read, override, on):
+        return True
     light = {"REMARK", "OUTCOME"} if override.is_plain else {"REMARK"}
-    return bool(override.objections) or (
+    return (
         not override.is_clerical
         and any(not (e.kind in light or e.has_lapsed) for e in effects_of(read, override, on))
+        and not _follows_places(read, override, on)
     )
+
+
+def _awards_taken(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
+    """Return how a correction took from units the awards that they had been put forward for.
+
+    Being clerical is no excuse: the ledger cannot tell a true correction from a false one, and a
+    nomination, proposal or grant went by the figure as it was. A slip in such a step itself is
+    weighed like any other override.
+    """
+    streams = [link.event.stream for link in override.links if link.event.corrects]
+    if not (streams and override.is_after_awards) or any(map(Award.owns, streams)):
+        return []
+    effects = (e for span in override.spans for e in _changed(read, override.season, span, on))
+    return [effect for effect in effects if effect.held and not effect.has_lapsed]
+
+
+def _follows_places(read: Reckoning, override: Override, on: date) -> bool:
+    """Return whether it only nominates units anew, for places that they have won since.
+
+    Whatever moved the places is weighed by itself.
+    """
+    season, cluster = override.season, next(iter(override.clusters), "")
+    for kind, event, earlier, _ in override.links:
+        is_anew = kind == "ANEW" and type(event.facts) is AwardNominated and not event.corrects
+        if not (is_anew and earlier and cluster in rosters(read, season)):
+            return False
+        [unit], ceilings = units_of(event), cluster_result(read, season, cluster).as_asked.ceilings
+        then, now = (
+            _seen(read, season, cluster, on, at).outcome_under(unit, cluster, ceilings)
+            for at in (earlier.position, override.spans[0].own[0])
+        )
+        if event.facts.level not in {*now.inside} - {*then.inside}:
+            return False
+    return True
 
 
 def is_harmless(read: Reckoning, change: Override, on: date) -> bool:
     """Tell whether a plain correction mended a slip in time, or changed nothing that is judged."""
-    is_plain = change.is_plain and not _cleared_by_day(change)
+    is_plain = change.is_plain and not (_cleared_by_day(change) or _awards_taken(read, change, on))
     return is_plain and (change.is_clerical or not effects_of(read, change, on))
 
 
@@ -168,7 +229,8 @@ def override_signals(
         mended = {span.mended for span in one.spans}
         story = (o for o in overrides if any(span.mended in mended for span in o.spans))
         cited = told.keys() & (link.event.position for o in story for link in o.links)
-        if [*kinds] == ["OUTCOME"] and not one.objections and cited:
+        taken = _awards_taken(read, one, on)
+        if [*kinds] == ["OUTCOME"] and cited and not (one.objections or taken):
             yield told[min(cited)]
             continue
         moved = [effect.unit for effect in effects if effect.unit]
@@ -177,7 +239,7 @@ def override_signals(
         clusters = rosters(read, one.season)
         homes = (c for unit in units for c in one.clusters if unit in dict(clusters.get(c, ())))
         yield OVERRIDE.seen(
-            _sentence(read, one, units) + (" Lần sửa này đã bị bỏ." if len(undoing) % 2 else ""),
+            _sentence(read, one, units, taken) + " Lần sửa này đã bị bỏ." * (len(undoing) % 2),
             cluster=next(homes, None) or next(iter(one.clusters or clusters), ""),
             units=units,
             about=[str(one.event.position)],
@@ -223,8 +285,10 @@ def override_deed(override: Override) -> str:
         return f"{did} {'một văn bản ghi muộn' if undone.declaration.makes_room else what}"
     if earlier and type(earlier.facts) is EnteredInError:
         return "khôi phục một việc đã bỏ"
-    if kind == "BACKDATED" and rested and not override.losing:
-        return f"ghi lùi ngày {new} khi đã có quyết định ngày {viet_day(rested.on)}"
+    keeps_day = event.corrects and (earlier is None or earlier.on == event.on)
+    if kind == "BACKDATED" and rested and not (override.losing or keeps_day):
+        did = "ghi muộn" if has_day_of_document(event) else "ghi lùi ngày"
+        return f"{did} {new} khi đã có quyết định ngày {viet_day(rested.on)}"
     if NameRegister.owns(event.stream) and not earlier:
         return f"sửa hoặc xóa họ tên một {'thành viên đã biểu quyết' if rested else 'người'}"
     did = _did(override.links[0], new, old)
@@ -251,17 +315,29 @@ def _did(link: OverrideLink, new: str, old: str) -> str:
     if event.corrects:
         return f"ghi bổ sung {new}"
     again = " lần nữa" if earlier and new == old else ""
-    entered = f"{'ghi thay' if event.entered_for else 'ghi'} {new}{again}"
-    return f"sửa {old}" if kind == "OTHERS" else entered
+    is_late = rested and event.on < rested.on and has_day_of_document(event)
+    entered = "ghi muộn" if is_late else "ghi thay" if event.entered_for else "ghi"
+    return f"sửa {old}" if kind == "OTHERS" else f"{entered} {new}{again}"
 
 
-def _sentence(read: Reckoning, override: Override, units: Sequence[str]) -> str:
+def _sentence(
+    read: Reckoning, override: Override, units: Sequence[str], taken: Sequence[OverrideEffect]
+) -> str:
     year = read.state(Season, override.season)
     day = year.within(override.event.on) if year.starts_on else override.event.on
     who = override.by.role.called(read.regulations.of(year, day).names)
-    name = units and (read.state(Unit, units[0]).names.on(day) or units[0])
+
+    def name(unit: str) -> str:
+        return read.state(Unit, unit).names.on(day) or unit
+
+    if not units:
+        return f"{who} {override_said(override)}."
+    if taken:
+        what = f"việc «{override.event.facts.called_in_short}» ngày {viet_day(override.event.on)}"
+        held = "; ".join(f"{name(e.unit)} đã được {e.held}" for e in taken if e.unit)
+        return f"{name(units[0])}: {who} sửa {what} khi {held}. Lần sửa làm đổi kết quả đó."
     more = f" và {len(units) - 1} đơn vị khác" if units[1:] else ""
-    return f"{f'{name}{more}: ' if name else ''}{who} {override_said(override)}."
+    return f"{name(units[0])}{more}: {who} {override_said(override)}."
 
 
 @reckoned
@@ -279,7 +355,9 @@ def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[
             ceilings = dict(_final_ceilings(read, season, span.cluster))
             sides = (side.outcome_under(unit, span.cluster, ceilings) for side in (before, after))
             says, has_lapsed = "; ".join(w for _, w in said), bool(ceilings) and not _moved(*sides)
-            effects.append(OverrideEffect("OUTCOME", unit, says, has_lapsed))
+            effects.append(
+                OverrideEffect("OUTCOME", unit, says, has_lapsed, before.held_and_lost(unit, now))
+            )
     removed = first.removable.keys() - after.removable.keys() - last.removable.keys()
     return [*effects, *(effect for key, effect in before.removable.items() if key in removed)]
 
@@ -338,10 +416,19 @@ def _takes_words(link: OverrideLink) -> bool:
         return False
     if not (event.corrects and replaces(link)):
         return type(event.facts) is EnteredInError and is_statement(earlier)
+    # A locked change of points cannot be dropped, so its correction leaves the line as it was and
+    # the ledger writes a reason of its own. That reason is nobody's words.
+    was_idle, is_idle = map(_moves_no_points, (earlier, event))
+    if was_idle != is_idle and (is_idle or earlier.corrects):
+        return False
     model: type[Event] = type(earlier.facts)
     stated = (words_of(model.model_fields[name]) for name in fields_with(model, STATED))
     labels = {(words.label if words else "nội dung").lower() for words in stated}
     return any(change.lower() in labels for change in event.corrects.changes)
+
+
+def _moves_no_points(event: AnyRecorded) -> bool:
+    return all(line.before == line.after for line in lines_set(event.facts))
 
 
 def _is_said_again(read: Reckoning, said: AnyRecorded, until: int) -> bool:

@@ -40,6 +40,25 @@ def is_asked_for(read: Reckoning, cluster: str, step: AnyRecorded) -> bool:
     return not step.corrects and _is_asked_for(read, cluster, step.stream, step.position)
 
 
+def is_requested_by(heard: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
+    """Return whether the council asked for a document in one disagreement, whose events are given.
+
+    Its decision asks the body to which it refers the matter. Sending the matter back asks for
+    whatever other bodies say about the unit from that day on. Such a document may bear a day before
+    the decision, and still be typed after it.
+    """
+    for event in heard:
+        facts = event.facts
+        if isinstance(facts, dispute.CouncilDecisionIssued):
+            if not lines_set(step.facts) and carries_out(facts, event.stream, step):
+                return True
+        elif isinstance(facts, dispute.DisagreementSentBack):
+            is_on_unit = kind_of(step.stream) in OUTSIDE and facts.matter.unit in units_of(step)
+            if is_on_unit and event.on <= step.on:
+                return True
+    return False
+
+
 @reckoned
 def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> bool:
     step = next((r for r in read.histories([own])[own] if r.position == position), None)

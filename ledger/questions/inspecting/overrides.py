@@ -13,7 +13,7 @@ from itertools import chain, groupby
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
-from ledger.aggregates.award import AwardNominated, AwardReviewFlagged
+from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed, AwardReviewFlagged
 from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import DisagreementRaised, Dispute, PositionStated
 from ledger.aggregates.erasure_register import ErasureRegister
@@ -39,6 +39,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event
 from ledger.kernel.fields import STATED, fields_with, values_in
+from ledger.kernel.values import LAST_POSITION, printed_day
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.projections.versions import (
@@ -56,7 +57,7 @@ from ledger.projections.versions import (
 )
 from ledger.questions.answer import documents_of
 from ledger.questions.disagreements.moved_places import answers_referral
-from ledger.questions.inspecting.asked_steps import is_asked_for
+from ledger.questions.inspecting.asked_steps import is_asked_for, is_requested_by
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.season_streams import ELSEWHERE, parts_of, season_of, streams_of
 
@@ -88,6 +89,7 @@ _STEPS = {
     DisagreementRaised, PositionStated,
 }  # fmt: skip
 """What only tells how the procedure went."""
+_AWARD_STEPS = {AwardNominated, AwardProposed, AwardDecided}
 _BY_POSITION = attrgetter("position")
 
 
@@ -117,6 +119,7 @@ class Override:
     `is_clerical`: it is a first entry from a paper, or it mends the typist's own slip before
     anything rested on that; both within `GRACE`. Or a body restores its own event.
     `undoes` is the correction that it takes back, or puts in force again.
+    `is_after_awards`: one of its clusters had a nomination, proposal or decision on an award.
     """
 
     season: str
@@ -126,6 +129,7 @@ class Override:
     objections: tuple[AnyRecorded, ...] = ()
     council: str = ""
     undoes: Undoing | None = None
+    is_after_awards: bool = False
 
     @property
     def is_plain(self) -> bool:
@@ -196,6 +200,12 @@ def is_statement(r: AnyRecorded) -> bool:
     return is_addressed and bool(fields_with(model, STATED))
 
 
+def has_day_of_document(event: AnyRecorded) -> bool:
+    """Return whether an event bears the date of a document that it cites or was typed from."""
+    cited = filter(None, (event.source, *documents_of(event.facts)))
+    return any((paper.date or printed_day(paper.printed)) == event.on for paper in cited)
+
+
 def changes_in(
     read: Reckoning, season: str, streams: Collection[str] | None = None
 ) -> list[Override]:
@@ -221,6 +231,7 @@ def changes_in(
                 _objections(read).get(act, ()),
                 council,
                 next((part.undoes for part in parts if part.undoes), None),
+                any(part.is_after_awards for part in parts),
             )
         )
     return joined
@@ -309,6 +320,8 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
     entries = {r.facts.entry for some in _objections(read).values() for r in some}
     found: list[Override] = []
     slips: set[object] = set()
+    steps = (r.position for r in versions.events.values() if type(r.facts) in _AWARD_STEPS)
+    first_award = next(steps, LAST_POSITION)
     for _, (*act,) in groupby(versions.events.values(), attrgetter("act")):
         links = past.links(act)
         retyped = past.retypes(act)
@@ -324,7 +337,8 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
                     slips.add(act[0].act)
                     is_clerical = all(map(_keeps_to_the_paper, links))
             spans, undoes = (ClusterSpan(cluster, span, span),), versions.undoing(act)
-            found.append(Override(season, tuple(links), spans, is_clerical, undoes=undoes))
+            override = Override(season, tuple(links), spans, is_clerical, undoes=undoes)
+            found.append(replace(override, is_after_awards=first_award <= span[0]))
         if mended:
             excused = {at for at in slips & retyped.keys() if _same_source(retyped[at], act[0])}
             found = _together(found, {*mended, act[0].act}, span[1], excused)
@@ -624,9 +638,16 @@ class _Settled:
         void = mistaken(self.mending)
         for one in self._rested(r, 0):
             is_before = day < one.on or (day == one.on and r.dated and not is_soon(r, one))
-            if is_before and one.facts.nature == "DECISION" and one.position not in void:
+            is_decision = one.facts.nature == "DECISION" and one.position not in void
+            if is_before and is_decision and not self._is_requested(r, one, void):
                 return OverrideLink("BACKDATED", r, None, one)
         return None
+
+    def _is_requested(self, r: AnyRecorded, decision: AnyRecorded, void: Collection[int]) -> bool:
+        """Return whether the council asked for an event in the disagreement that it decided."""
+        stream = vars(decision.facts).get("dispute") or decision.stream
+        heard = [one for one in self.exchanges.get(stream, ()) if one.position not in void]
+        return not r.corrects and _has_paper(r) and is_requested_by(heard, r)
 
     def _since(self, r: AnyRecorded) -> int:
         """Return from where on something can have rested on what an event is about."""

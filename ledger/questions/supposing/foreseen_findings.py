@@ -14,6 +14,7 @@ from ledger.aggregates.cluster import Cluster, ClusterEstablished
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard.movements import lowers_points
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.aggregates.year import ClusterYear
@@ -165,8 +166,7 @@ def _findings(
     where: dict[Finding, list[str]] = {}
     for cluster in clusters:
         now, then = (_of_cluster(read, code, cluster, today) for read in (before, after))
-        # No notice can come before its decision.
-        for finding in (f for f in _new(now, then) if f.code != "DECISION_NOT_TOLD"):
+        for finding in (f for f in _new(now, then) if _needs_warning(after, f)):
             where.setdefault(finding, []).append(cluster)
     rules = after.regulations.of(season, today).id
     return [
@@ -176,6 +176,13 @@ def _findings(
         )
         for f, within in where.items()
     ]  # fmt: skip
+
+
+def _needs_warning(read: Reckoning, finding: Finding) -> bool:
+    """Return False for a decision's missing notice, and for a head that lowers its own score."""
+    if finding.code == "OWN_UNIT":
+        return not all(lowers_points(event.facts) for event in read.chosen(finding.positions))
+    return finding.code != "DECISION_NOT_TOLD"  # no notice can come before its decision
 
 
 @reckoned

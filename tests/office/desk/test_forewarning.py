@@ -88,6 +88,12 @@ def test_an_honest_change_is_quiet_and_a_warning_needs_no_answer(head):
     assert strong(head)
 
 
+def test_a_head_is_warned_of_deciding_its_own_matter_unless_it_lowers_its_score(head):
+    for points, is_warned in (("329", False), ("331", True)):
+        check = adjusting(head, HEAD_UNIT, "330", points).main.text
+        assert ("quyết định việc của chính mình" in check) == is_warned
+
+
 def test_the_reason_given_there_is_the_reason_of_a_change_that_had_none(office, at_desk):
     table = [{**one, "scored_by": "HEAD"} if one["code"] == "I.1" else one for one in CRITERIA]
     office.put(

@@ -118,6 +118,7 @@ def test_a_ballot_dated_before_the_decision_is_foretold_and_listed(office, at_de
     ballot |= {"results.0.unit": A, "results.0.in_favour": "9", "document.printed": "Biên bản 5"}
     check = clerk.send(f"{CLERK}/acts/award.record-ballot", **ballot, members="9", present="9")
     assert "ghi lùi ngày" in check.main.text
+    assert not any(says in check.main.text for says in (FORETOLD, "thanh tra xem"))
     submit(clerk, check)
     [row] = clerk.client.get("/v1/feeds/overrides").json()["rows"]
     assert (row["kinds"], row["units"], row["person"]) == ("BACKDATED", A, STANDING.person)
@@ -132,8 +133,9 @@ def test_a_spelling_that_gives_a_result_another_name_is_shown_first(office, at_d
     own, other = (office.stand.journal.history(f"unit/{unit}")[0] for unit in (A, UNITS[3]))
     clerk, typed = at_desk(STANDING.person), {"name": other.facts.name, "reason": "Sai chính tả"}
     page = clerk.read(f"/events/{own.position}/correction")
-    assert FORETOLD in page.main.all("form")[0].text
+    assert "lịch sử sửa đổi" in page.main.all("form")[0].text
     check = submit(clerk, page, _do="respell", **typed)
+    assert FORETOLD in check.main.text
     assert "nay mang tên" in check.main.text
     assert not listed(clerk)
     submit(clerk, check, _do="respell", **typed)
