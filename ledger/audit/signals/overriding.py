@@ -29,12 +29,13 @@ from ledger.aggregates.inquiry import InquiryPut
 from ledger.aggregates.matter import MatterOpened
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import Objections
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.audit.signals.catalogue import signals_within
 from ledger.audit.signals.record import ClusterRecord, season_record
-from ledger.audit.signals.view import SignalKind, SignalView, Stake
+from ledger.audit.signals.view import SignalKind, SignalView, Stake, StakeLevel
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrected, standing
@@ -43,6 +44,7 @@ from ledger.kernel.values import fold_marks, viet_day
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
+from ledger.projections.versions import mistaken
 from ledger.questions.answer import reason_of
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
 from ledger.questions.awarding.outcome_changes import differences
@@ -56,6 +58,7 @@ from ledger.questions.inspecting.overrides import (
     replaces,
 )
 from ledger.questions.organising.season_streams import streams_of
+from ledger.questions.supposing.consequences import is_correction
 from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.kinds import kind_by_code
@@ -238,18 +241,40 @@ def override_signals(
         stake = [*map(EFFECT_KINDS.__getitem__, kinds), *["bị phản đối"][: len(one.objections)]]
         clusters = rosters(read, one.season)
         homes = (c for unit in units for c in one.clusters if unit in dict(clusters.get(c, ())))
+        home = next(homes, None) or next(iter(one.clusters or clusters), "")
+        level: StakeLevel = "AWARD" if kinds.keys() & {"OUTCOME", "FINDING"} else "NONE"
+        is_on_points = [*kinds] == ["OUTCOME"] and Scorecard.owns(one.event.stream)
+        supposed = _stake(read, one, home, units, on) if taken or is_on_points else None
         yield OVERRIDE.seen(
             _sentence(read, one, units, taken) + " Lần sửa này đã bị bỏ." * (len(undoing) % 2),
-            cluster=next(homes, None) or next(iter(one.clusters or clusters), ""),
+            cluster=home,
             units=units,
             about=[str(one.event.position)],
             positions=(*positions, *(r.position for r in one.objections)),
             strong=True,
-            stake=Stake(
-                "AWARD" if kinds.keys() & {"OUTCOME", "FINDING"} else "NONE",
-                "; ".join(stake).capitalize(),
-            ),
+            stake=supposed or Stake(level, "; ".join(stake).capitalize()),
         )
+
+
+def _stake(
+    read: Reckoning, override: Override, cluster: str, units: Sequence[str], on: date
+) -> Stake | None:
+    """Return the total and the award that would differ today without an override, if any would.
+
+    The total is that of the first of the `units`.
+    """
+    record = season_record(read, override.season, on, units[:1]).clusters.get(cluster)
+    if not (record and (unit := record.units.get(units[0]))) or override.undoes:
+        return None
+    # One error declaration stands for the whole correction that recorded it.
+    act = (r for r in record.events.in_order if r.act == override.event.act)
+    without = [*filter(is_correction, act)][:1] or [link.event for link in override.links]
+    for event in without:
+        is_voiding = type(event.facts) is EnteredInError and not is_correction(event)
+        if is_voiding or event.position in mistaken(record.events.histories.get(event.stream, ())):
+            return None  # a what-if can leave out neither a voiding nor what is void
+    stake = record.stakes.of(unit, without=[event.position for event in without])
+    return stake if stake.is_award and stake.scenario else None
 
 
 def override_said(override: Override) -> str:

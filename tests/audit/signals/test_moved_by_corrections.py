@@ -6,6 +6,8 @@ import pytest
 
 from ledger.audit.signals.override_list import OverrideFilter, overrides
 from ledger.audit.signals.query import signals
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
 from tests.acts.conftest import (
     COUNCIL,
     DISTRICT,
@@ -79,6 +81,12 @@ def test_a_correction_that_moves_an_award_is_strong_and_says_who_would_have_had_
     assert right.position in signal.positions
     assert signal.units == (A, B)
     assert f"Phường {A} đã được {stage} Cờ thi đua Thành phố" in signal.says
+    assert signal.at_stake.startswith(
+        f"Nếu không có việc này, Phường {A} có 939,50 điểm và được Cờ thi đua Thành phố"
+    )
+    assert f"Phường {B}" in signal.at_stake
+    supposed = what_if(year.ledger, Scenario(**YEAR, without=signal.scenario.without, units=[A]))
+    assert [str(row.after.figure) for row in supposed.units if row.unit == A] == ["939.50"]
 
 
 @pytest.mark.parametrize(("nominee", "points"), [(A, "101"), (B, "99")])
