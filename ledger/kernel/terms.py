@@ -210,7 +210,7 @@ SCORECARD_STAGES = {
 
 Conflict = Literal["OWN_UNIT"]
 name_codes(Conflict, {"OWN_UNIT": "người quyết định thuộc chính đơn vị"})
-Conflicted = Annotated[Conflict | None, Called("Xung đột lợi ích")]
+Conflicted = Annotated[Conflict | None, Called("Việc của chính đơn vị")]
 """OWN_UNIT if someone acts on a matter of their own unit; accepted, but always shown (R-12)."""
 FromMinutes = Annotated[Literal[True] | None, Called("Theo biên bản cuộc họp")]
 """True if done by a meeting that the ledger omits, because the regulation does not define it."""
