@@ -35,7 +35,7 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.audit.signals.catalogue import signals_within
 from ledger.audit.signals.record import ClusterRecord, season_record
-from ledger.audit.signals.view import SignalKind, SignalView, Stake, StakeLevel
+from ledger.audit.signals.view import MOVES_AWARD, SignalKind, SignalView, Stake, StakeLevel
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrected, standing
@@ -234,7 +234,7 @@ def override_signals(
         cited = told.keys() & (link.event.position for o in story for link in o.links)
         taken = _awards_taken(read, one, on)
         if [*kinds] == ["OUTCOME"] and cited and not (one.objections or taken):
-            yield told[min(cited)]
+            yield _at_the_top(told[min(cited)])
             continue
         moved = [effect.unit for effect in effects if effect.unit]
         units = [*dict.fromkeys((*(u for u in one.units if u in moved), *moved))] or one.units
@@ -245,7 +245,7 @@ def override_signals(
         level: StakeLevel = "AWARD" if kinds.keys() & {"OUTCOME", "FINDING"} else "NONE"
         is_on_points = [*kinds] == ["OUTCOME"] and Scorecard.owns(one.event.stream)
         supposed = _stake(read, one, home, units, on) if taken or is_on_points else None
-        yield OVERRIDE.seen(
+        signal = OVERRIDE.seen(
             _sentence(read, one, units, taken) + " Lần sửa này đã bị bỏ." * (len(undoing) % 2),
             cluster=home,
             units=units,
@@ -254,6 +254,16 @@ def override_signals(
             strong=True,
             stake=supposed or Stake(level, "; ".join(stake).capitalize()),
         )
+        yield _at_the_top(signal)
+
+
+def _at_the_top(signal: SignalView) -> SignalView:
+    """Return the signal of a strong override, sorted before all other kinds.
+
+    It often removes the very signal or finding that would have stood there, and a season's doubtful
+    awards alone can fill the first page.
+    """
+    return replace(signal, priority=(MOVES_AWARD - 1, signal.priority[1]))
 
 
 def _stake(
