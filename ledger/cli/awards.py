@@ -10,7 +10,6 @@ from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_register import (
-    AWARD_STATUSES,
     AwardProgress,
     QuotaView,
     award_register,
@@ -86,6 +85,6 @@ def _award(award: AwardProgress) -> str:
         went_by = award.corrected.says if award.corrected else viet(award.points_then)
         then = f"{since} (khi xét ngày {viet_day(award.points_then_on)}: {went_by})"
     return (
-        f"{award.unit:<10}{_name(award):<21} {AWARD_STATUSES[award.status]}, "
+        f"{award.unit:<10}{_name(award):<21} {award.status_name}, "
         f"{viet(award.points)} điểm{then}{file}{flagged}"
     )

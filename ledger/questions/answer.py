@@ -256,7 +256,9 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
         author = _by(by["person"], fields["on_behalf_of"], role, fields["regulation"])
         fields["represented"], fields["represented_name"] = author.role, author.role_name
     fields["conflict"] = own["conflict"] if conflict else None
-    fields["by_meeting"] = bool(own.get("by_meeting") or (meeting and own["meeting"]))
+    fields["by_meeting"] = bool(
+        own.get("by_meeting") or (meeting and own["meeting"] and not own.get("after_meeting"))
+    )
     fields["implied"] = bool(own.get("implied"))
     fields["voided_by"] = voided_by
     return fields

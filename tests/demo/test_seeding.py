@@ -13,10 +13,12 @@ from psycopg.conninfo import make_conninfo
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.dispute import Dispute, DisputeStage
+from ledger.aggregates.season import Season
 from ledger.demo import DemoSummary, seed, seed_state, summary
 from ledger.ledger import Ledger
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.owed.debts import debts
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.scoring.standings import standings
@@ -292,3 +294,10 @@ def test_the_calendars_of_all_clusters_are_those_of_each(demo, on):
     each = [calendar(demo.ledger, "2024", cluster, valid_on=on) for cluster in clusters]
     assert calendars(demo.ledger, "2024", valid_on=on) == each
     assert len(each) == 6
+
+
+def test_an_award_that_never_had_its_place_is_no_task(demo):
+    ledger = demo.ledger
+    for season in ledger.states(Season):
+        owed = debts(ledger.reckoning(), season, ledger.today())
+        assert not [debt for debt in owed if debt.code in {"PLACE_LOST", "TIE_UNORDERED"}]

@@ -320,8 +320,9 @@ def _suggested(
         return filled
     if filled.value(UPWARD):
         above = (a for a in one.awards if a.goes_upward and title == (a.level if a.beside else ""))
-        return Filled([(f"{name}level", award.level) for award in above][:1])
+        return Filled([(f"{name}level", a.level) for a in above if a.level not in one.lost][:1])
     done = {award.level for award in one.awards if step.is_done(award) or award.authority}
+    done |= {*one.lost}
     if step.act == "award.propose-all":  # the council does not propose what it voted down
         done |= {award.level for award in one.awards if award.ballot_met is False}
     if not title:
@@ -377,6 +378,7 @@ def _upward(
             for row in rows
             for award in row.candidate.awards
             if not row.about and award.level == level and award.goes_upward
+            if level not in row.candidate.lost
         ]
         if waiting:
             says = f"Điền {len(waiting)} đơn vị để {rules.name_of('DISTRICT')} trình cấp trên"

@@ -91,7 +91,8 @@ def marks_of(award: AwardProgress, rules: Regulation, *, files: bool) -> dict[st
     ahead = {*(rule.before if rule else ()), "CONDITIONS", "PROPOSED", "GRANTED"}
     if files:
         ahead.add("FILE")
-    if award.dropped or award.status not in {"PREPARED", "NOMINATED", "PROPOSED", "DEFERRED"}:
+    has_ended = award.dropped or award.ended
+    if has_ended or award.status not in {"PREPARED", "NOMINATED", "PROPOSED", "DEFERRED"}:
         ahead = set()
     elif proposed:
         ahead.discard("NOMINATED")

@@ -6,6 +6,7 @@ verdict was computed (optimistic concurrency).
 """
 
 from collections.abc import Iterable, Sequence
+from datetime import date
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
@@ -44,6 +45,7 @@ from ledger.aggregates.award.terms import (
 )
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.complaint import Complaint
+from ledger.aggregates.meeting import Meeting, MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
@@ -140,7 +142,8 @@ def nominate(
 ) -> Receipt:
     """Nominate a member of the cluster for an award.
 
-    If the regulation has a year-end conference, `meeting` must name it.
+    If the regulation has a year-end conference, `meeting` must name it. A nomination of a later
+    day is not told as made at that conference.
     """
     must_be_award(desk, level, desk.scope.rules.requestable)
     held = cluster_meeting(desk, season, meeting, "YEAREND")
@@ -160,10 +163,17 @@ def nominate(
             document=document,
             conflict=conflict(desk, unit),
             by_meeting=desk.by_meeting,
+            after_meeting=bool(held and not desk.by_meeting and _is_after(held, desk.mandate.on)),
             rules=desk.scope.rules,
         ),
         relies_on={held.stream: held.version, **relies_on} if held else relies_on,
     )
+
+
+def _is_after(meeting: Meeting, day: date) -> bool:
+    """Return whether a day is later than a meeting, and is not the day of its minutes."""
+    held = (r for r in meeting.past if type(r.facts) is MeetingHeld)
+    return all(day > r.facts.held_on and day != r.on for r in held)
 
 
 @act(
@@ -472,7 +482,7 @@ def close_review(
     """Record that an award was reviewed and is upheld; a later change requires a new review.
 
     This closes a grant's open review flags, and the review of a nomination, proposal or grant that
-    lost its award slot through a decision. Alternatively it closes a `complaint` whose ruling
+    lost its award slot. Alternatively it closes a `complaint` whose ruling
     amends the grant, which is the only case open to the granting authority. A complaint whose
     ruling cancels the grant cannot be closed this way.
     """

@@ -5,7 +5,7 @@ Points can change afterwards, so each of these events stores what the rules conc
 The commands, and the order in which the events can happen, are in `ledger.aggregates.award`.
 """
 
-from typing import Annotated
+from typing import Annotated, Literal
 
 from ledger.aggregates.award.terms import (
     CAUSES,
@@ -127,14 +127,15 @@ class AwardNominated(
     """The cluster nominated the unit (suy tôn), at a meeting if its regulation requires one.
 
     `beside` is true for a title that a unit can hold in addition to an award. Such a nomination
-    does not replace the unit's nomination for another award.
+    does not replace the unit's nomination for another award. `after_meeting` is true if it has a
+    later day than its `meeting`, which then only gives the members and the quorum.
     """
 
     settles = True
     identity = ("level",)
     sets = (Sets("nomination", of="own_title", to="level"),)
     rests_on = (AT_ITS_MEETING, mentions("award.nominated", same=()))
-    as_known = ("verdict", "contradicts", "wording", "by_meeting")
+    as_known = ("verdict", "contradicts", "wording", "by_meeting", "after_meeting")
 
     level: NominatedLevel
     meeting: MeetingNamed | None = None
@@ -144,6 +145,7 @@ class AwardNominated(
     conflict: Conflicted = None
     beside: Annotated[bool | None, Called("Danh hiệu xét riêng")] = None
     by_meeting: FromMinutes = None
+    after_meeting: Annotated[Literal[True] | None, Called("Ghi sau ngày hội nghị")] = None
 
     @property
     def own_title(self) -> Level | None:
@@ -164,7 +166,8 @@ class AwardNominated(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         own = " (đơn vị cụm trưởng, khối trưởng tự suy tôn)" if self.conflict else ""
-        at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        meeting = None if self.after_meeting else self.meeting
+        at = f" tại cuộc họp {meeting.rpartition('/')[2]}" if meeting else ""
         return f"Cụm, khối suy tôn {self.said.award(self.level)}{at}{_against(self)}{own}"
 
     def happens_under(self) -> str | None:

@@ -297,7 +297,8 @@ def _quota(words: EnglishWords, quota: QuotaView) -> str:
 
 
 def _status(award: AwardProgress) -> str:
-    return "no longer nominated" if award.dropped else named(award.status, AWARD_STATUSES)
+    has_ended = award.dropped or award.ended
+    return "no longer nominated" if has_ended else named(award.status, AWARD_STATUSES)
 
 
 def _award(words: EnglishWords, award: AwardProgress) -> Iterator[str]:

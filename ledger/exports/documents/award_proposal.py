@@ -57,7 +57,7 @@ def proposed(register: AwardRegister) -> list[AwardProgress]:
         passed = award.ballot_met
         if passed is None and "BALLOT" not in award.steps and not begun:
             passed = award.status == "NOMINATED" and award.allowed_now == award.level
-        ready = passed and award.standards_met is not False
+        ready = passed and not award.ended and award.standards_met is not False
         if "COUNCIL" in award.proposed_by or ready:
             best.setdefault((award.unit, award.level if award.beside else ""), award)
     return list(best.values())

@@ -17,7 +17,7 @@ from ledger.questions.awarding.award_register import (
     listed_units,
 )
 from ledger.questions.awarding.eligibility import Eligibility, VerdictView, eligibilities
-from ledger.questions.awarding.empty_places import empty_places
+from ledger.questions.awarding.empty_places import empty_places, vacated_places
 from ledger.questions.awarding.place_views import PlaceOfUnit, places_of_units
 from ledger.questions.disagreements.moved_places import LostPlace, lost_places
 from ledger.questions.organising.clauses import rules_at_hand
@@ -54,6 +54,10 @@ class AwardCandidate:
     by_place: tuple[str, ...] = ()
     free_place: str | None = None
     """The award that its rank gives it and that has room, once its cluster has nominated."""
+    lost: tuple[str, ...] = ()
+    """Its awards that lost their place and wait for a review; no form fills them in."""
+    vacated: str | None = None
+    """The award of a cancelled grant that its rank gives it, if that needs no nomination."""
 
     def question(self, rules: Regulation) -> str | None:
         """Return what to ask before proposing it, if its rank gives more than is suggested."""
@@ -71,9 +75,11 @@ class AwardCandidate:
     def suggested(self, rules: Regulation) -> str | None:
         """Return the award to fill in: by its nomination as far as its place gives, or a ballot."""
         ladder = [award for award in self.awards if not award.beside]
+        if self.vacated:
+            return self.vacated
         if not self.nominated:
             settled = any(award.proposed_by or award.authority for award in ladder)
-            voted = (award.level for award in ladder if award.ballot_met)
+            voted = (award.level for award in ladder if award.ballot_met and not award.ended)
             return None if settled else _on_ladder((*voted, *self.by_place), rules)
         if any(one.ballot_met and one.level == self.free_place for one in ladder):
             return self.free_place
@@ -121,7 +127,8 @@ def candidates(
         placed = placed_awards(ledger, season, code, register.awards)
         has_nominated = any(row.unit in nominated for row in rows)
         empty = empty_places(ledger.reckoning(), season, code, rules) if has_nominated else {}
-        lost = lost_places(ledger.reckoning(), season, code) if has_nominated else ()
+        lost = lost_places(ledger.reckoning(), season, code)
+        vacated = {one.unit: one.level for one in vacated_awards(ledger, season, code)}
         for place in rows:
             if place.left_on is not None:
                 continue
@@ -142,6 +149,8 @@ def candidates(
                     by_place=tuple(one.level for one in placed if one.unit == place.unit),
                     free_place=_on_ladder((of for of in empty if place.unit in empty[of]), rules),
                     awaited=_awaited(award, verdict, rules, lost) if award else None,
+                    lost=tuple(one.level for one in lost if one.unit == place.unit),
+                    vacated=vacated.get(place.unit),
                 )
             )
     return found
@@ -165,12 +174,22 @@ def placed_awards(
     ]
 
 
+def vacated_awards(ledger: Ledger, season: str, cluster: str) -> list[AwardProgress]:
+    """Return the places of a cluster's cancelled grants that need no new nomination."""
+    rules = rules_at_hand(ledger, season)
+    return [
+        AwardProgress(unit=unit, cluster=cluster, level=level, status="", steps=rule.before)
+        for unit, level in vacated_places(ledger.reckoning(), season, cluster)
+        if (rule := rules.award(level)) and not (rule.beside or "NOMINATED" in rule.before)
+    ]
+
+
 def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
     """Return, by nominated unit, the award that pages may fill in or remind of.
 
     It is the one that the verdict allows, or the nominated one while facts are missing. A unit is
     left out if the verdict allows none, if it is proposed for a higher one or was granted that, or
-    if a decision took its place.
+    if that award lost its place or was cancelled.
     """
     read, rules = ledger.reckoning(), rules_at_hand(ledger, season)
     parts = (_awaited_in(read, season, cluster, rules.id) for cluster in listed_units(read, season))
@@ -205,6 +224,9 @@ def _awaited(
         return None
     pending = verdict is None or (verdict.award is None and verdict.headline == "PENDING")
     level = verdict.award if verdict and not pending else award.nominated
+    decision = award.decisions.get(level or "")
+    if decision and decision.cancelled > award.nominated_at:
+        return None
     undecided = {of for _, of in award.proposals} - award.decisions.keys()
     for step in (code for code in rules.rank if code not in rules.titles):  # the highest first
         if step == level:

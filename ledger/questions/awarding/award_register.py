@@ -44,7 +44,12 @@ from ledger.projections.versions import mistaken
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
 from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
 from ledger.questions.awarding.lowering import lost_place, lowered_once
-from ledger.questions.awarding.nominations import came_too_late, dropped_among, is_passed_over
+from ledger.questions.awarding.nominations import (
+    came_too_late,
+    dropped_among,
+    ended_by_event,
+    is_passed_over,
+)
 from ledger.questions.awarding.place_views import ROUNDED_AWAY, outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
 from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
@@ -75,6 +80,7 @@ AWARD_STATUSES: dict[str, str] = {
     "CANCELLED": "đã hủy",
 }
 name_codes(AwardStatus, AWARD_STATUSES)
+NO_LONGER_NOMINATED = "không còn được suy tôn"
 
 MENDED, LAPSED = "AGAINST_RULES_THEN", "AGAINST_RULES_NOW"
 """Faults of awards whose conditions were unmet only at an earlier step, or only today."""
@@ -182,11 +188,18 @@ class AwardProgress:
     """Why a mere nomination has ended. It waits for nothing, and later facts are no fault of it."""
     remarks: tuple[str, ...] = ()
     """What no paper confirms of a proposal or grant, though it breaks no rule."""
+    ended: str | None = None
+    """Why an award with the status `PREPARED` is no longer nominated, if it once was."""
+
+    @property
+    def status_name(self) -> str:
+        """The name of its status, in Vietnamese."""
+        return NO_LONGER_NOMINATED if self.ended else AWARD_STATUSES[self.status]
 
     @property
     def status_says(self) -> str:
         """How far it has come, in Vietnamese."""
-        says = AWARD_STATUSES[self.status]
+        says = self.status_name
         return f"{says}, dừng lại vì {self.dropped}" if self.dropped else says
 
     @property
@@ -517,6 +530,7 @@ class _ClusterRegister:
             beside=level in rules.titles,
             passed_over=passed_over,
             dropped=dropped,
+            ended=ended_by_event(award, level),
             remarks=(*award_remarks(self._listed, award, level, self._placing),),
             within_quota=member.unit in inside if quota and quota.quota is not None else None,
             papers=fates(cited, noted_in(self._read)),

@@ -43,6 +43,26 @@ def empty_places(
     return empty
 
 
+def vacated_places(read: Reckoning, season: str, cluster: str) -> list[tuple[str, str]]:
+    """Return the units, each with its award, whose rank gives them the place of a cancelled grant.
+
+    A unit is left out once it is nominated, proposed or decided on for that award.
+    """
+    whole = cluster_result(read, season, cluster)
+    awards = {one.unit: one.award for one in whole.staying}
+    cancelled = [(u, c) for u, a in awards.items() for c, d in a.decisions.items() if d.cancelled]
+    if not (cancelled and whole.has_places):
+        return []
+    vacated = []
+    for level, places in whole.as_asked.placing.awards.items():
+        freed = [u for u, of in cancelled if of == level and u not in places.inside]
+        taken = sum(bool(award.stages_in_quota(level)) for award in awards.values())
+        due = [unit for unit in places.inside if awards[unit].status(level) == "PREPARED"]
+        room = min(len(freed), max((places.number or 0) - taken, 0))
+        vacated += [(unit, level) for unit in due[:room]]
+    return vacated
+
+
 def places_left(
     ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView, *, whole: bool
 ) -> Iterator[str]:

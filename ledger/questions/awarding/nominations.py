@@ -1,12 +1,19 @@
 """When a nomination (suy tôn) ends without a proposal; it then uses no place.
 
-No event records that. It follows from the facts, so the nomination is on again if they change back.
+Mostly no event records that. It follows from the facts, so the nomination is on again if they
+change back.
 """
 
 from collections.abc import Mapping
 from typing import Literal
 
-from ledger.aggregates.award import Award, AwardNominated, Level
+from ledger.aggregates.award import (
+    Award,
+    AwardBallotRecorded,
+    AwardNominated,
+    Level,
+    NominationEnded,
+)
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.cluster_result import ClusterResult, MemberResult
 from ledger.questions.awarding.award_grounds import AwardGrounds
@@ -40,6 +47,23 @@ def dropped_among(units: ClusterResult, placing: Placing | None) -> Dropped:
         if member.award.status(level) == "NOMINATED"
         and (ending := _ending(member, level, units, placing))
     }
+
+
+def ended_by_event(award: Award, level: Level) -> str | None:
+    """Return in Vietnamese how an event ended a nomination, if the award has not gone on since."""
+    if award.status(level) != "PREPARED" or level == award.lowered_to:
+        return None
+    why, is_nominated = None, False
+    for event in (r.facts for r in award.past):
+        if type(event) is AwardNominated and event.level == level:
+            why, is_nominated = None, True
+        elif is_nominated and type(event) is NominationEnded and event.level == level:
+            why, is_nominated = "Hội đồng đã quyết định thôi suy tôn", False
+        elif is_nominated and type(event) is AwardNominated and not event.beside:
+            why = "cụm, khối đã suy tôn đơn vị ở mức khác"
+        elif type(event) is AwardBallotRecorded and event.level == level:
+            why = None
+    return why
 
 
 def _ending(

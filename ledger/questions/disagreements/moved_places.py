@@ -1,10 +1,12 @@
-"""Query: the places that a decision on a disagreement moved, and the steps that lost theirs.
+"""Query: the nominations, proposals and grants that lost their place, and the acts that took it.
 
-A place is lost if a unit had it when it was nominated, proposed or granted the award. A nomination
-that never had a place loses none: clusters vote.
+A place is lost if the unit is outside today's places, and was inside at one of the award's steps,
+either as the ledger knew it then or by the days of the papers. A nomination that never had a place
+loses none: clusters vote.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
@@ -13,25 +15,27 @@ from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, standing
-from ledger.projections.cluster_result import ClusterResult, cluster_result
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.projections.cluster_result import ClusterResult, cluster_result, histories_of, result_of
 from ledger.projections.history import units_of
+from ledger.projections.inversions import happened_after
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import bearing_on, rosters
 from ledger.questions.awarding.nominations import ENDINGS, dropped_in
 from ledger.questions.awarding.outcomes import OutcomeStep, cluster_outcomes
 from ledger.questions.disagreements.disputed import is_referred, outside_fact
+from ledger.rulebook.placing import AwardPlaces
 
 OUTSIDE = ("party-rating", "reprimand", "conduct")
 """The kinds of streams whose facts a decision refers to their bodies."""
 
 
 class MovedPlace(NamedTuple):
-    """A step that changed a unit's places, and the decision that it carried out."""
+    """A step that changed a unit's places, and the decision that it carried out, if any."""
 
     unit: str
     step: OutcomeStep
-    decision: AnyRecorded
+    decision: AnyRecorded | None
 
     @property
     def lost(self) -> set[str]:
@@ -46,12 +50,16 @@ class MovedPlace(NamedTuple):
 
 
 class LostPlace(NamedTuple):
-    """An award that has come to a `step`, though a decision took its place or its nomination."""
+    """An award that has come to a `step`, though it has lost its place or its nomination.
+
+    `cause` is the event that took it, or the `decision` on a disagreement that led to that event.
+    """
 
     unit: str
     level: str
     step: AnyRecorded
-    decision: AnyRecorded
+    cause: AnyRecorded
+    decision: AnyRecorded | None
     is_by_rank: bool
 
 
@@ -110,18 +118,22 @@ def decisions_in(read: Reckoning, season: str, cluster: str) -> Sequence[AnyReco
     return sorted((r for r in own if r.facts.outcome != "STANDS"), key=lambda r: r.order)
 
 
-@reckoned
 def moved_places(read: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
     """Return, by unit and in order, how decisions changed the places in a cluster."""
-    if not (decisions := decisions_in(read, season, cluster)):
-        return ()
+    moves = _moves(read, season, cluster) if decisions_in(read, season, cluster) else ()
+    return [move for move in moves if move.decision]
+
+
+@reckoned
+def _moves(read: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
+    """Return every change of a place in a cluster. This replays its year, so ask for it last."""
+    decisions = decisions_in(read, season, cluster)
     on = read.valid_on or read.state(Season, season).ends_on or date.max
     return [
-        MovedPlace(unit, step, causes[-1])
+        MovedPlace(unit, step, next(reversed(_causes(decisions, step.events)), None))
         for unit, history in cluster_outcomes(read, season, cluster, on).items()
         for step in history.steps
         if (step.before.inside, step.before.tied) != (step.after.inside, step.after.tied)
-        if (causes := _causes(decisions, step.events))
     ]
 
 
@@ -147,20 +159,24 @@ def _obeys(decision: AnyRecorded, step: AnyRecorded) -> bool:
 @reckoned
 def lost_places(read: Reckoning, season: str, cluster: str) -> Sequence[LostPlace]:
     """Return those of a cluster, until the step ends, the place returns or a review keeps it."""
-    if not decisions_in(read, season, cluster):
+    if not cluster:
         return ()
-    result = (whole := cluster_result(read, season, cluster)).as_asked
+    whole = cluster_result(read, season, cluster)
+    if not any(member.award.past for member in whole.staying):
+        return ()
+    result = whole.as_asked
     dropped, lost = dropped_in(result), []
     for member in result.staying:
         own = member.award
         for level in result.rules.in_order(filter(own.stages_in_quota, own.levels)):
             reviews = (r for r in own.past if type(r.facts) is award.AwardReviewClosed)
-            kept = [r.position for r in reviews if r.facts.level == level and not r.facts.complaint]
+            kept = (r for r in reviews if r.facts.level == level and not r.facts.complaint)
+            reviewed = max(map(_typed_at, kept), default=0)
             ending = dropped.get((member.unit, level))
             is_open = ending == ENDINGS["REPLACED"] and due_instead(whole, member.unit, level)
             if is_open or not ending:
                 losses = [*_losses(read, result, own, level)]
-                lost += [one for at, one in losses[-1:] if at > max(kept, default=0)]
+                lost += [one for at, one in losses[-1:] if at > reviewed]
     return lost
 
 
@@ -180,18 +196,89 @@ def _losses(
 ) -> Iterator[tuple[int, LostPlace]]:
     """Yield each time that an award lost its place or its nomination, with the position."""
     (season, unit), steps = (own.code(1), own.code(2)), own.judged(level)
-    places = result.placing.awards.get(level) if result.has_places else None
-    has_place = not places or unit in places.inside
-    for moved in () if has_place else moved_places(read, season, result.cluster):
-        step, act = moved.step, moved.step.events[0]
-        if (
-            moved.unit == unit
-            and level in moved.lost
-            and any(r.order < act.order or r.on < act.on for r in steps)
-        ):
-            yield step.position, LostPlace(unit, level, steps[-1], moved.decision, is_by_rank=True)
+    if by_rank := _loss_by_rank(read, result, own, level):
+        yield by_rank
     for ended in () if own.is_nominated(level) else own.past:
         is_ended = type(ended.facts) is award.NominationEnded and ended.facts.level == level
         if is_ended and any(r.order < ended.order for r in steps[1:]):
             for one in _causes(decisions_in(read, season, result.cluster), [ended]):
-                yield ended.position, LostPlace(unit, level, steps[-1], one, is_by_rank=False)
+                yield ended.position, LostPlace(unit, level, steps[-1], one, one, is_by_rank=False)
+
+
+def _loss_by_rank(
+    read: Reckoning, result: ClusterResult, own: award.Award, level: str
+) -> tuple[int, LostPlace] | None:
+    """Return when and how an award lost its place; None if it has it, or never had it."""
+    season, unit, cluster = own.code(1), own.code(2), result.cluster
+    places = result.placing.awards.get(level) if result.has_places else None
+    if not places or unit in places.inside:
+        return None
+    is_overtaken, steps = _is_overtaken(result, unit, level), own.judged(level)
+    if not (is_overtaken or decisions_in(read, season, cluster)):
+        return None
+    moments = (at for step in reversed(steps) for at in (_typed_at(step), step.on))
+    earlier = (_places_at(read, season, cluster, at).get(level) for at in moments)
+    # A tie that was open at the step, and still is, has taken nothing.
+    if not any(
+        unit in then.inside or unit in {*then.contending} - {*places.contending}
+        for then in filter(None, earlier)
+    ):
+        return None
+    losses = [m for m in _moves(read, season, cluster) if m.unit == unit and level in m.lost]
+    # The replay has no loss if the paper that gave the place was typed after the one that took it.
+    if not losses:
+        lost = LostPlace(unit, level, steps[-1], steps[-1], None, is_by_rank=True)
+        return (_typed_at(steps[0]), lost) if is_overtaken else None
+    _, move, decision = losses[-1]
+    # A vote or a grant that moves a place is the offices' own choice, not news to them.
+    grounds = [r for r in move.events if not award.Award.owns(r.stream)]
+    if not (decision or (is_overtaken and grounds)):
+        return None
+    cause = decision or grounds[0]
+    return move.position, LostPlace(unit, level, steps[-1], cause, decision, is_by_rank=True)
+
+
+def _is_overtaken(result: ClusterResult, unit: str, level: str) -> bool:
+    """Tell whether only its rank keeps a unit from an award, and it has not risen to a higher one.
+
+    If its own case bars or lowers it, the verdict on the award already says so.
+    """
+    placing, rules = result.placing, result.rules
+    ladder = {*placing.gives(unit), *placing.may_give(unit)} - {*rules.titles}
+    has_risen = level not in rules.titles and any(rules.rank[c] < rules.rank[level] for c in ladder)
+    grounds = placing.grounds[unit]
+    return grounds.admits(level) and not grounds.lowers and not has_risen
+
+
+@reckoned
+def _places_at(
+    read: Reckoning, season: str, cluster: str, moment: int | date
+) -> Mapping[str, AwardPlaces]:
+    """Return the places as known at a position, or by the papers up to a day.
+
+    They have today's members and ceilings (ADR 63), so that only points and facts differ.
+    """
+    today = cluster_result(read, season, cluster).as_asked
+    histories, earlier = histories_of(read, season, cluster, today.members), {}
+    for stream, history in histories.items():
+        if isinstance(moment, int):
+            kept = [r for r in history if r.position <= moment]
+        else:
+            kept = [r for r in history if not happened_after(r, moment) or _is_declaration(r)]
+        if len(kept) < len(history) and not Season.owns(stream):
+            earlier[stream] = kept
+    result = today
+    if not all(map(award.Award.owns, earlier)) or (earlier and decisions_in(read, season, cluster)):
+        then = result_of(season, cluster, today.members, today.rules, {**histories, **earlier})
+        result = replace(today, units=then.units, guidance=then.guidance)
+    return result.placing.awards if result.has_places else {}
+
+
+def _is_declaration(event: AnyRecorded) -> bool:
+    """Tell whether an event voids another, which it does from the start, whatever its own day."""
+    return type(event.facts) is EnteredInError
+
+
+def _typed_at(step: AnyRecorded) -> int:
+    """Return the position at which a step was first recorded, before any correction."""
+    return min(step.corrects.replaced if step.corrects else (), default=step.position)

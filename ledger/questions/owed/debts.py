@@ -13,7 +13,7 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.projections.rosters import bearing_on, clusters_by_unit, rosters
 from ledger.questions.disagreements.leaders import Leaders
-from ledger.questions.owed.on_awards import award_debts, place_debts
+from ledger.questions.owed.on_awards import award_debts, place_debts, tie_debts
 from ledger.questions.owed.on_cards import card_debts, withdrawal_debts
 from ledger.questions.owed.on_disputes import dispute_debts
 from ledger.questions.owed.terms import Debt, OwedAct
@@ -46,13 +46,19 @@ def _of_cluster(read: Reckoning, season: str, cluster: str | None, on: date) -> 
     for stream, history in read.histories([Award.stream_id(season, u) for u in units]).items():
         owed += award_debts(leaders, Award.folded(stream, history))
     disputes = bearing_on(read, cluster, prefix) if cluster else read.streams(prefix)
+    is_ranking_disputed = False
     for state in (Dispute.folded(*one) for one in read.histories(disputes).items()):
         if (matter := state.matter) and homes.get(matter.unit or matter.raised_by) == cluster:
             owed += dispute_debts(leaders, cluster, state, matter)
+            is_ranking_disputed |= matter.kind == "RANKING" and not state.is_closed
     # While the council waits for the grantor, it has nothing to review itself.
     referred = {debt.fact for debt in owed if debt.code == "REFERRED"}
     owed = [d for d in owed if d.code != "MOVED_AFTER_AWARD" or d.fact not in referred]
     owed += place_debts(leaders, season, cluster) if cluster else ()
+    # A tie that is before the head or the council as a disagreement is on a list already.
+    if cluster and not is_ranking_disputed and all(d.code != "TIE_UNORDERED" for d in owed):
+        reviewed = {debt.level for debt in owed if debt.code == "PLACE_LOST"}
+        owed += tie_debts(leaders, season, cluster, reviewed)
     owed += withdrawal_debts(leaders, season, cluster, units)
     for history in read.histories([Scorecard.stream_id(season, u) for u in units]).values():
         owed += card_debts(leaders, cluster, history)

@@ -1,6 +1,6 @@
-"""Debts on awards: a basis that moved, a place that was lost, a decision that was overruled."""
+"""Debts on awards: a basis that moved, a place that is lost or tied, an overruled decision."""
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -8,6 +8,7 @@ from ledger.aggregates.award import Award, AwardCancelled, AwardDecided, AwardRe
 from ledger.aggregates.award.terms import STEPS
 from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.complaint import Complaint, ComplaintDecided
+from ledger.aggregates.scorecard.stages import TAKES
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, successors
@@ -111,7 +112,7 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
 
 
 def place_debts(leaders: Leaders, season: str, cluster: str) -> Iterator[Debt]:
-    """Yield the reviews that the council owes for steps whose place its decisions took."""
+    """Yield the reviews that the council owes for steps that lost their place or nomination."""
     for lost in lost_places(leaders.read, season, cluster):
         unit, level = lost.unit, lost.level
         result = cluster_result(leaders.read, season, cluster)
@@ -121,15 +122,46 @@ def place_debts(leaders: Leaders, season: str, cluster: str) -> Iterator[Debt]:
             why, anew = _by_rank(leaders, result, lost)
         anew = anew if status == "NOMINATED" else []  # until then the place is not free
         step, ending = _ending(leaders, lost, status)
+        dispute = lost.decision.stream.split("/")[2] if lost.decision else None
         yield Debt(
-            code="PLACE_LOST", unit=unit, level=level, dispute=lost.decision.stream.split("/")[2],
+            code="PLACE_LOST", unit=unit, level=level, dispute=dispute,
             says=f"đã được {STEPS.get(status, 'đề nghị')} {leaders.rules.award_name(level)}, "
             f"nhưng {why}",
-            fact=lost.step.position, cause=lost.decision.position,
+            fact=lost.step.position, cause=lost.cause.position,
             debtor=leaders.owes(Role.COUNCIL, None),
             step=f"xem xét lại: {step}, hoặc ghi lý do giữ nguyên",
             ways=(OwedAct("award.close-review", {"unit": unit, "level": level}), *ending, *anew),
         )  # fmt: skip
+
+
+def tie_debts(
+    leaders: Leaders, season: str, cluster: str, reviewed: Container[str | None]
+) -> Iterator[Debt]:
+    """Yield the highest open tie that decides an award, once the cluster's points are settled.
+
+    Proposing or granting tied units for all the places left is an answer too, unless that award is
+    among the `reviewed` ones, whose holder lost its place to the tie.
+    """
+    whole = cluster_result(leaders.read, season, cluster)
+    scored = [one.score for one in whole.staying if one.score.figure is not None]
+    is_settled = whole.has_nominations or not any(score.stage in TAKES for score in scored)
+    if not (scored and is_settled and whole.has_places):
+        return
+    for level, places in whole.as_asked.placing.awards.items():
+        tied = [whole.units[unit] for unit in places.contending]
+        chosen = [one for one in tied if one.award.stages_in_quota(level) - {"NOMINATED"}]
+        left = (places.number or 0) - len(places.inside) - len(places.used_by)
+        if places.state != "OPEN" or (len(chosen) >= left and level not in reviewed):
+            continue
+        first, *others = (one.unit for one in tied)
+        last_scored = max(one.score.position or 0 for one in tied)
+        yield Debt(
+            code="TIE_UNORDERED", unit=first, level=level, fact=last_scored, cause=last_scored,
+            says=f"ngang điểm với {', '.join(others)} ở suất {leaders.rules.award_name(level)}",
+            debtor=leaders.owes(Role.COUNCIL, None), step="xếp thứ tự các đơn vị ngang điểm",
+            ways=(OwedAct("guidance.decide-tie", {"cluster": cluster, "level": level}),),
+        )  # fmt: skip
+        return
 
 
 def _by_rank(leaders: Leaders, result: ClusterResult, lost: LostPlace) -> tuple[str, list[OwedAct]]:
@@ -145,7 +177,7 @@ def _by_rank(leaders: Leaders, result: ClusterResult, lost: LostPlace) -> tuple[
         lost.unit: due_instead(result, lost.unit, lost.level)
     }
     season = Award.part(lost.step.stream, "season")
-    return f"sau quyết định của Hội đồng, {says}", [
+    return f"sau quyết định của Hội đồng, {says}" if lost.decision else says, [
         replace(
             nominating(leaders.read, season, result.cluster, unit, level),
             by=leaders.reviewer(result.cluster),

@@ -13,7 +13,7 @@ DebtCode = Literal[
 ]  # fmt: skip
 DEBTS: dict[DebtCode, str] = {
     "COMPLAINT_UPHELD": "Chưa thi hành quyết định giải quyết khiếu nại",
-    "PLACE_LOST": "Suất đã đổi sau quyết định của Hội đồng",
+    "PLACE_LOST": "Suất khen thưởng đã đổi",
     "MOVED_AFTER_AWARD": "Khen thưởng cần xem xét lại",
     "REFERRED": "Chưa trả lời đề nghị xem xét lại của Hội đồng",
     "TIE_UNORDERED": "Chưa phân định các đơn vị ngang điểm",

@@ -34,14 +34,17 @@ from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
-from ledger.questions.awarding.award_candidates import awaited_awards, placed_awards
+from ledger.questions.awarding.award_candidates import awaited_awards, placed_awards, vacated_awards
 from ledger.questions.awarding.award_register import (
     AwardProgress,
     AwardRegister,
     asks_for_files,
     award_register,
 )
+from ledger.questions.awarding.empty_places import vacated_places
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.disagreements.moved_places import lost_places
+from ledger.questions.disagreements.remedies import nominating
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body, names_now
@@ -105,7 +108,7 @@ def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
         *_complaints(*in_clusters), *_meetings(*in_clusters),
         *_reviews(*in_clusters), *_changes(*in_clusters), *_cards(*in_clusters),
         *_closing(*in_clusters), *_guidance(*alone), *_conditions(*in_clusters),
-        *_grades(*in_clusters), *_awards(*alone),
+        *_grades(*in_clusters), *_nominations(*in_clusters), *_awards(*alone),
     )  # fmt: skip
 
 
@@ -350,7 +353,9 @@ def _debts(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[
     """Yield what a role owes; those above also see what nobody can do, or what they prepare."""
     clusters = _of_role(ledger, read, season, by) if by.role in _OF_UNITS else None
     for debt in debts(read, season, ledger.today(), clusters):
-        named = names_now(ledger).within if debt.code == "PLACE_LOST" else str  # it names rivals
+        is_on_place = debt.code in {"PLACE_LOST", "TIE_UNORDERED"}
+        named = names_now(ledger).within if is_on_place else str  # it names rivals
+        is_prepared = (debt.dispute or is_on_place) and debt.debtor.role == Role.COUNCIL
         says, way = named(debt.says[0].upper() + debt.says[1:]), debt.ways[0]
         turn = partial(
             Turn, cluster=debt.cluster, units=(debt.unit,), dispute=debt.dispute, debt=debt,
@@ -362,7 +367,7 @@ def _debts(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[
             yield turn(says=f"{says}: {named(own.step or '')}", act=own.act, asked=own.asked)
         elif not debt.debtor.code and by.role in {Role.COUNCIL, Role.STANDING_BODY}:
             yield turn(says=f"{says}: cần phân công {debt.debtor.role_name}")
-        elif by.role is Role.STANDING_BODY and debt.dispute and debt.debtor.role == Role.COUNCIL:
+        elif by.role is Role.STANDING_BODY and is_prepared:
             yield turn(says=f"{says}: trình Hội đồng")
 
 
@@ -476,6 +481,21 @@ def _grades(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator
 _TO_GRADE = frozenset({CardStage.VERIFIED, CardStage.MISSING})
 
 
+def _nominations(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+    """Yield the nominations for the places of cancelled grants."""
+    rules = rules_at_hand(ledger, season)
+    if by.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
+        return
+    for cluster in _of_role(ledger, read, season, by):
+        for unit, level in vacated_places(read, season, cluster):
+            if (rule := rules.award(level)) and "NOMINATED" in rule.before:
+                way = nominating(read, season, cluster, unit, level)
+                yield Turn(
+                    says=f"Suy tôn {rules.award_name(level)} thay cho quyết định tặng đã hủy",
+                    cluster=cluster, units=(unit,), act=way.act, asked=way.asked,
+                )  # fmt: skip
+
+
 def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the proposed awards that the role decides, or the steps that it takes towards them."""
     rules = rules_at_hand(ledger, season)
@@ -486,8 +506,8 @@ def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
             if units and rules.grantor(level) == authority:
                 says = f"Quyết định {rules.award_name(level)}"
                 yield Turn(says=says, units=units, act="award.decide-all")
-        units = tuple(dict.fromkeys(award.unit for award in proposed if award.goes_upward))
-        if units and by.role is Role.DISTRICT:
+        upward = (a for a in proposed if a.goes_upward and by.role is Role.DISTRICT)
+        if units := tuple(dict.fromkeys(a.unit for a in upward if not _is_lost(ledger, season, a))):
             says = "Trình cấp trên khen thưởng"
             yield Turn(says=says, units=units, act="award.propose-all", asked={UPWARD: 1})
     elif by.role in {Role.STANDING_BODY, Role.COUNCIL}:
@@ -504,6 +524,12 @@ def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
             )
 
 
+def _is_lost(ledger: Ledger, season: str, award: AwardProgress) -> bool:
+    """Tell whether an award lost its place, so that the council's review comes first."""
+    lost = lost_places(ledger.reckoning(), season, award.cluster or "")
+    return any((one.unit, one.level) == (award.unit, award.level) for one in lost)
+
+
 def council_ballots(ledger: Ledger, season: str) -> tuple[Turn, ...]:
     """Return the ballots that the council has still to hold, one for each award."""
     return tuple(_ballots(before_council(ledger, season), rules_at_hand(ledger, season)))
@@ -515,13 +541,18 @@ def before_council(
     """Return the awards that wait for the council's proposal.
 
     They are the nominations that can still lead to an award, what passed a ballot without one, and
-    the awards that need none, in each cluster whose sent cards the council has verified.
+    the awards that need none: in each cluster whose sent cards the council has verified, and in
+    the place of a cancelled grant.
     """
     rules, read = rules_at_hand(ledger, season), ledger.reckoning()
     awards = (register or award_register(ledger, season)).awards
     nominated = _undecided(awards, rules)
     awaited = awaited_awards(ledger, season) if nominated else {}
-    waiting = [award for award in nominated if award.beside or award.unit in awaited]
+    waiting = [
+        award
+        for award in nominated
+        if (not _is_lost(ledger, season, award) if award.beside else award.unit in awaited)
+    ]
     settled = {
         a.unit for a in awards if not a.beside and (a.nominated or a.proposed_by or a.authority)
     }
@@ -530,7 +561,9 @@ def before_council(
         a for a in waiting if not a.passed_over and not (a.dropped and a.allowed_now == a.level)
     ]
     waiting += (
-        a for a in awards if a.status == "PREPARED" and a.ballot_met and a.unit not in settled
+        a
+        for a in awards
+        if a.status == "PREPARED" and a.ballot_met and not a.ended and a.unit not in settled
     )
     for cluster in () if rules.is_shipped else rosters(read, season, None):
         if {*stages_in(read, season, cluster).values()} <= _TO_GRADE | _UNSENT:
@@ -540,25 +573,31 @@ def before_council(
                 if not (award.authority or award in waiting)
                 and (award.level in rules.titles or award.unit not in settled)
             )
+    known = {(award.unit, award.level): award for award in awards}
+    for cluster in sorted({a.cluster for a in awards if a.cluster and a.status == "CANCELLED"}):
+        vacated = (known.get((a.unit, a.level), a) for a in vacated_awards(ledger, season, cluster))
+        waiting += [award for award in vacated if award not in waiting]
     return waiting
 
 
 def _undecided(awards: Sequence[AwardProgress], rules: Regulation) -> list[AwardProgress]:
     """Return the nominations on which the council has taken no decision.
 
-    A unit that is proposed for a lower award, or has been granted one, no longer waits for more.
+    A unit that is proposed for a lower award, or has been granted one, no longer waits for more,
+    unless it was nominated on a later day.
     """
     rung, waiting = rules.rank, [one for one in awards if one.level in rules.rank]
     lowest = {
-        one.unit: rung[one.level]
-        for one in waiting
-        if one.status in {"PROPOSED", "GRANTED"} and not one.beside
+        one.unit: one for one in waiting if one.status in {"PROPOSED", "GRANTED"} and not one.beside
     }
-    return [
-        one
-        for one in waiting
-        if one.status == "NOMINATED" and (one.beside or lowest.get(one.unit, -1) <= rung[one.level])
-    ]
+
+    def is_settled(nominated: AwardProgress) -> bool:
+        other = lowest.get(nominated.unit)
+        if nominated.beside or not other or rung[other.level] <= rung[nominated.level]:
+            return False
+        return (nominated.points_then_on or date.min) <= (other.points_then_on or date.max)
+
+    return [one for one in waiting if one.status == "NOMINATED" and not is_settled(one)]
 
 
 def _on_the_way(

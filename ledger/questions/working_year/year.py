@@ -217,7 +217,8 @@ def _outcomes(
     for history in ledger.journal.histories(streams, cut, whole=True).values():
         versions = FactVersions(history, ledger.journal)
         for recorded in versions.listed():
-            if at := recorded.facts.__dict__.get("meeting"):
+            facts = recorded.facts.__dict__
+            if (at := facts.get("meeting")) and not facts.get("after_meeting"):
                 found.setdefault(at, []).append(version_view(recorded, versions))
     return found
 
