@@ -11,6 +11,7 @@ from types import SimpleNamespace
 import pytest
 from fastapi.testclient import TestClient
 
+from ledger.questions.owed.debts import debts
 from tests.cli.readme import OF_EXAMPLE, is_shown, readme_commands, readme_sessions
 from tests.pages.conftest import application
 from tests.server import CLONE
@@ -97,6 +98,7 @@ def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_day_of_a_pa
     assert "Chưa ghi nhận trong sổ" in page
     assert "Không có việc cần xem" in page
     assert "Đã tặng 3 trên 3" in run("awards", "2024")
+    assert not debts(stand.ledger.reckoning(), "2024", stand.ledger.today())
     assert "vì cán bộ, công chức, viên chức của đơn vị bị khởi tố" in run("explain", "2024", "MAI")
     assert "45/UBND-VP: đã áp dụng, trừ 5 điểm" in run("explain", "2024", "CUC")
     events = [stand.ledger.journal.at(n + 1) for n in range(head(stand))]

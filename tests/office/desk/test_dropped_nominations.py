@@ -4,6 +4,7 @@ import pytest
 
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.changed_awards import changed_awards
+from ledger.questions.owed.debts import debts
 from ledger.questions.working_year.turns import before_council
 from tests.conftest import standing
 from tests.tan_khe import AWARDS, COUNCIL, MINUTES, SEASON, decide, enter, propose, year
@@ -67,8 +68,10 @@ def test_a_lost_place_is_told_until_the_council_goes_on_even_with_places_to_spar
     heading = council.read(f"{AT}/awards").main.one("h1").text
     assert heading == (
         "5 đơn vị đang được xét, chưa trình khen; 2 suy tôn chưa đúng quy định; "
-        "1 trường hợp còn việc chưa xong"
+        "2 trường hợp còn việc chưa xong"
     )
+    owed = debts(stand.ledger.reckoning(), SEASON, stand.ledger.today())
+    assert {debt.unit for debt in owed if debt.code == "PLACE_LOST"} == {"HOASEN", "TK1"}
     propose(stand, {"TK1": "GK"})
     assert "còn việc chưa xong" not in council.read(f"{AT}/awards").main.one("h1").text
     assert not any(award.faults for award in rows(stand).values())
