@@ -56,9 +56,9 @@ CONFLICTS: Final = names_of(Conflict)
 
 
 def is_own_decision(event: EventView) -> bool:
-    """Tell whether a conflict is warned of: not a meeting's choice, nor the end of a review."""
+    """Return whether to warn of a conflict: not for a meeting's choice, a review's end or a cut."""
     is_routine = event.topic == ReviewCompleted.topic or is_clusters_choice(event)
-    return bool(event.conflict and not is_routine)
+    return bool(event.conflict and not (is_routine or event.is_own_loss))
 
 
 def attributed(event: EventView) -> str:

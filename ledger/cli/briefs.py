@@ -20,7 +20,7 @@ from ledger.questions.awarding.award_faults import (
     awards_with_tasks,
     open_ends,
 )
-from ledger.questions.awarding.award_register import AWARD_STATUSES, AwardRegister
+from ledger.questions.awarding.award_register import AwardRegister
 from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.organising.directory import names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials
@@ -102,7 +102,7 @@ def short_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> ShortA
         waiting.setdefault(TASK_TITLES[codes[0]], []).append(award.unit)
     foot = [f"Việc chưa xong. {task}: {_places(units, names)}." for task, units in waiting.items()]
     for level in dict.fromkeys(award.level_name for award in answer.awards):
-        counts = Counter(AWARD_STATUSES[a.status] for a in answer.awards if a.level_name == level)
+        counts = Counter(a.status_name for a in answer.awards if a.level_name == level)
         foot.append(f"{level}: {', '.join(f'{n} {status}' for status, n in counts.most_common())}.")
     foot += (f"{names.get(of, of)}. {says}." for of, says in answer.unrecorded.items())
     head = [awards_said(answer.awards, faults, tasks), _scope(ledger, answer)]

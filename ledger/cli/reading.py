@@ -38,9 +38,10 @@ from ledger.questions.awarding.eligibility import (
     Lowered,
     VerdictView,
     eligibility,
+    is_unverified,
     verdict_words,
 )
-from ledger.questions.awarding.place_views import PlacesOfAward
+from ledger.questions.awarding.place_views import UNVERIFIED, PlacesOfAward
 from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.inspecting.history import PAGE_MAX, event, events, history
 from ledger.questions.organising.clauses import clause as clause_of
@@ -242,10 +243,12 @@ def eligibility_command(
         end_in_english(ledger, answer, json=json)
         rules = ledger.regulations.by_id(answer.regulation)
         earlier = ledger.regulations.by_id((answer.under_previous or answer).regulation)
+        settled = not json and is_unverified(ledger, answer)
     end_with_json(answer, wanted=json)
     rating = RATINGS[answer.party_rating] if answer.party_rating else "—"
     rated = f", xếp loại tổ chức đảng: {rating}" if rules.party_levels else ""
-    say(f"{unit}, năm {season}: {viet(answer.points)} điểm{rated}")
+    unverified = f" ({UNVERIFIED})" if settled else ""
+    say(f"{unit}, năm {season}: {viet(answer.points)} điểm{unverified}{rated}")
     if answer.party_basis:
         say(f"    {answer.party_basis}")
     say_regulation(rules, answer.regulation_status)
@@ -257,14 +260,14 @@ def eligibility_command(
     if answer.lowered:
         say(f"{answer.lowered.says} ({rules.cited(answer.lowered.clause)})")
     for verdict in answer.verdicts:
-        _say_verdict(verdict, rules, answer.lowered)
+        _say_verdict(verdict, rules, answer.lowered, settled=settled)
     for asked in answer.confirmations:
         state = {None: "chưa xác nhận", True: "có", False: "không"}[asked.applies]
         say(f"Thuộc trường hợp «{asked.name}» ({rules.cited(asked.clause)}): {state}")
     if before := answer.under_previous:
         say(before.says + (f"; xếp loại: {before.grade.says}" if before.grade else ""))
         for verdict in before.verdicts:
-            _say_verdict(verdict, earlier)
+            _say_verdict(verdict, earlier, settled=settled)
     for conflict in answer.conflicts:
         say(f"Căn cứ cần đối chiếu: {conflict.says}")
 
@@ -281,8 +284,10 @@ def _named(rules: str | Regulation) -> str:
     return f"quy định {rules.id}" if rules.is_shipped else rules.known_as
 
 
-def _say_verdict(verdict: VerdictView, rules: Regulation, lowered: Lowered | None = None) -> None:
-    provisional = " (tạm tính)" if verdict.provisional else ""
+def _say_verdict(
+    verdict: VerdictView, rules: Regulation, lowered: Lowered | None = None, *, settled: bool
+) -> None:
+    provisional = " (tạm tính)" if verdict.provisional and not settled else ""
     say(f"{rules.award_label(verdict.requested)}: {verdict_words(verdict, lowered)}{provisional}")
     _say_findings(verdict.findings, rules)
 

@@ -9,12 +9,13 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime
 from functools import cache, lru_cache
 from operator import not_
-from typing import Any, NamedTuple, get_args
+from typing import Annotated, Any, NamedTuple, get_args
 
 from pydantic import Field
 
 from ledger.aggregates.award.events import AwardNominated
 from ledger.aggregates.scorecard import ScoresAgreed, SelfScoreSubmitted
+from ledger.aggregates.scorecard.movements import lowers_points
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
@@ -141,6 +142,8 @@ class EventView:
     causation: int | None = None
     correlation: str | None = None
     conflict: str | None = None
+    is_own_loss: Annotated[bool, Field(exclude=True)] = False
+    """Whether the author of an event with a `conflict` only lowered their own unit's points."""
     voided_by: int | None = None
     corrects: InPlace | None = None
     """Set if a correction recorded this event to replace another."""
@@ -260,6 +263,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
         own.get("by_meeting") or (meeting and own["meeting"] and not own.get("after_meeting"))
     )
     fields["implied"] = bool(own.get("implied"))
+    fields["is_own_loss"] = lowers_points(facts) if fields["conflict"] else False
     fields["voided_by"] = voided_by
     return fields
 

@@ -84,7 +84,8 @@ def test_only_what_was_typed_is_vietnamese(run, stand):
         assert vietnamese_in(run(command, *asked), stand.ledger) == [], command
     assert "prosecution" in (barred := run("explain", "2024", "MAI")).lower()
     assert "no award" in barred
-    assert "excluded from awards (provisional: the points are not final yet)" in barred
+    assert "excluded from awards" in barred
+    assert "provisional" not in barred  # the awards of its cluster are granted
     assert re.search(r"\(MAI\).*; excluded from awards\n", ranks := run("standings", "2024", "C1"))
     assert ranks.count("excluded") == 2  # and Cúc, for its party rating
     assert "points lost: 5.00" in run("explain", "2024", "CUC")

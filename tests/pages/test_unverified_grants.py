@@ -10,9 +10,10 @@ from ledger.office.desk import papers
 from ledger.questions.awarding.eligibility import eligibility, is_unverified
 from ledger.questions.awarding.unit_result import unit_result
 from tests.acts.conftest import STANDING, UNITS, A, office, template
+from tests.cli.conftest import thidua
 from tests.office.desk.conftest import at_desk
 
-__all__ = ["at_desk", "office", "template"]
+__all__ = ["at_desk", "office", "template", "thidua"]
 
 STILL_OPEN = re.compile("tạm tính|chờ thẩm định|có thể thay đổi", re.IGNORECASE)
 NOT_RECORDED = re.compile("chưa ghi nhận (việc )?thẩm định", re.IGNORECASE)
@@ -62,3 +63,19 @@ def test_verdicts_stay_provisional_and_are_unverified_from_a_grant_until_a_verif
     assert state() == (True, True)
     agreed.put("scorecard.verify", STANDING, **agreed.of(other))
     assert state() == (False, False)
+
+
+def test_commands_say_only_that_no_verification_is_recorded(agreed, thidua):
+    agreed.granted(A)
+    for unit in UNITS[:2]:
+        said = {
+            (language, command): thidua(agreed, "--lang", language, command, "2024", of)[1]
+            for language in ("vi", "en")
+            for command, of in (("eligibility", unit), ("explain", unit), ("standings", "C1"))
+        }
+        assert all(said.values())
+        assert [
+            k for k, text in said.items() if STILL_OPEN.search(text) or "provisional" in text
+        ] == []
+        assert NOT_RECORDED.search(said["vi", "eligibility"])
+        assert "No verification of these points is recorded" in said["en", "eligibility"]

@@ -9,7 +9,8 @@ from ledger.aggregates.award.terms import CAUSES
 from ledger.aggregates.award.wording import Wording
 from ledger.audit.signals.grants import standing_grants
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView
+from ledger.audit.signals.stake import rank_of
+from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView, Stake
 from ledger.kernel.values import viet
 from ledger.questions.awarding.award_grounds import AwardGrounds
 
@@ -44,10 +45,15 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
             since = f"tổng điểm nay là {viet(unit.total)}"
         else:
             continue
-        stake = record.stakes.of_points(unit, gained) if unit and gained else NO_STAKE
+        stake = NO_STAKE
+        if unit and gained and unit.lasting(changes)[1] == gained:
+            stake = record.stakes.of(unit, without={change.position for change in changes})
+        elif unit and gained:  # a correction or a voiding has moved the total
+            stake = record.stakes.of_points(unit, gained, lead="Nếu tính như khi tặng")
         is_unmet = grounds.is_unmet if unflagged else last and last.contradicts
-        if is_unmet and not grant.decided.facts.against_rules:
-            stake = stake._replace(level="AWARD", says=f"Không còn đủ điều kiện: {grant.award}")
+        if is_unmet and not (grant.decided.facts.against_rules or stake.is_award):
+            rank = rank_of(record.rules, grant.decided.facts.level)
+            stake = Stake("AWARD", f"Không còn đủ điều kiện: {grant.award}", rank=rank)
         total = "" if then.points is None else f" khi có {viet(then.points)} điểm"
         total = f" khi {corrected.says}" if corrected else total
         yield AWARD_MOVED.seen(

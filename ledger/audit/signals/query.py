@@ -29,6 +29,8 @@ _CITERS = 4
 class SignalsView(Answer):
     """The signals of a season or of one of its clusters as of a day, the listed ones first.
 
+    Routine review comes last, also where it is listed.
+
     `regulation` is the one in force on the day, `regulation_status` whether a document has it.
     """
 

@@ -24,7 +24,7 @@ name_codes(StakeLevel, STAKES)
 
 FigurePart = Literal["BEFORE", "AFTER", "MARK", "OWN", "PEER", "OTHER"]
 NO_POINTS = Decimal("0.00")
-MOVES_AWARD, CROSSES_MARK, ONLY_STRONG, ROUTINE, UNLISTED = range(5)
+MOVES_AWARD, CROSSES_MARK, ONLY_STRONG, UNLISTED = range(4)
 """The parts of the inspectors' list, in order."""
 NO_AWARD = 1_000
 """A rank below that of every award."""
@@ -107,7 +107,7 @@ class SignalView:
     def order(self) -> tuple[int, int, bool, int, Decimal]:
         """The key that sorts signals: listed ones by part and award, routine review last."""
         part, rank = self.priority
-        part = max(part, ROUTINE) + (part == UNLISTED) if self.routine else part
+        part += UNLISTED + 1 if self.routine else 0
         return part, rank, self.strength != "STRONG", [*STAKES].index(self.stake), -self.points
 
     @property

@@ -26,6 +26,7 @@ from ledger.questions.awarding.eligibility import (
     VerdictView,
     eligibility,
     fits_lowered,
+    is_unverified,
 )
 from ledger.questions.awarding.ground_conflicts import GroundConflict
 from ledger.questions.awarding.loose_ends import loose_ends
@@ -75,6 +76,8 @@ def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
     """Yield a unit's verdict on each award, with its grounds."""
     total = words.total(answer.points, answer.layer)
     yield f"{words.name(answer.unit)}, season {answer.season}: {total}"
+    if settled := is_unverified(words.ledger, answer):
+        yield "No verification of these points is recorded."
     if words.rules.party_levels:
         rating = answer.party_rating and named(answer.party_rating, names_of(PartyLevel))
         yield f"Party rating: {rating or 'none that counts is recorded'}"
@@ -88,7 +91,7 @@ def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
     if lowered := answer.lowered:
         yield f"It was {_lowering(words, lowered)}."
     for verdict in answer.verdicts:
-        yield _verdict(words, verdict, answer.lowered)
+        yield _verdict(words, verdict, answer.lowered, settled=settled)
         rule = words.rules.award(verdict.requested)
         mark = rule.threshold if rule else None
         is_short = mark is not None and answer.points is not None and answer.points < mark
@@ -100,7 +103,7 @@ def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
         yield f"Before {before.since}, the regulation {before.regulation} would have said:"
         if before.grade:
             yield f"    Grade: {grade_said(words, before.grade)}"
-        yield from (f"    {_verdict(words, verdict)}" for verdict in before.verdicts)
+        yield from (f"    {_verdict(words, was, settled=settled)}" for was in before.verdicts)
     for one in answer.referred:
         asked_to = f"{words.name(one.body)} to look again at event {one.position}"
         yield f"In {one.dispute} the council asked {asked_to}, which counts meanwhile."
@@ -136,7 +139,9 @@ def _grade(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
         yield from _findings(words, answer.grade_findings)
 
 
-def _verdict(words: EnglishWords, verdict: VerdictView, lowered: Lowered | None = None) -> str:
+def _verdict(
+    words: EnglishWords, verdict: VerdictView, lowered: Lowered | None = None, *, settled: bool
+) -> str:
     says = named(verdict.headline, HEADLINES)
     if fits_lowered(verdict, lowered):
         says = "may be considered, and is not lowered again"
@@ -146,7 +151,7 @@ def _verdict(words: EnglishWords, verdict: VerdictView, lowered: Lowered | None 
         says = f"{named('NOT_ELIGIBLE', HEADLINES)}, and {says}"
     if verdict.award not in {None, verdict.requested} and not fits_lowered(verdict, lowered):
         says += f"; at most {words.rung(verdict.award)}"
-    awaited = " (provisional: the points are not final yet)" * verdict.provisional
+    awaited = " (provisional: the points are not final yet)" * (verdict.provisional and not settled)
     return f"{words.rung(verdict.requested)}: {says}{awaited}"
 
 
@@ -172,9 +177,7 @@ def grade_said(words: EnglishWords, grade: GradeOfUnit) -> str:
     differs = grade.grade != grade.by_rules and f"the rules give {words.rung(grade.by_rules)}"
     return listed(
         words.rung(grade.grade) if grade.grade else "none",
-        f"decided in event {grade.decided}"
-        if grade.decided
-        else "provisional, as it is not decided yet",
+        f"decided in event {grade.decided}" if grade.decided else "not decided yet",
         differs,
         grade.pending and "the rules wait for a fact",
         between=", ",
@@ -246,7 +249,7 @@ def _case(words: EnglishWords, result: UnitResult) -> Iterator[str]:
     for verdict in case.verdicts:
         grounds = [one for one in verdict.findings if one.ground != "SCORE"]
         if grounds and verdict.requested in {result.wanted, result.award or lowest}:
-            yield _verdict(words, verdict, case.lowered)
+            yield _verdict(words, verdict, case.lowered, settled=result.unverified)
             yield from _findings(words, grounds)
     if result.cluster:
         for places in standings(ledger, season, result.cluster, as_of=at, valid_on=day).places:

@@ -45,6 +45,7 @@ from ledger.questions.awarding.empty_places import vacated_places
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.disagreements.moved_places import lost_places
 from ledger.questions.disagreements.remedies import nominating
+from ledger.questions.disagreements.ties import has_open_tie
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body, names_now
@@ -322,7 +323,7 @@ def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
             yield Turn(
                 says=says, cluster=row.cluster, dispute=row.dispute,
                 units=tuple(dict.fromkeys((row.raised_by, row.unit or row.raised_by))),
-                voted=signs,
+                voted=signs and not has_open_tie(ledger.reckoning(), season, row.dispute),
                 due=row.due if row.sent_back and _has_turn(row, by) else None,
             )  # fmt: skip
 

@@ -12,7 +12,7 @@ from ledger.office.case_reports.sections import report_sections
 from tests.acts.conftest import HEAD, HEAD_UNIT, INSPECTOR, PAPER, STANDING, A
 from tests.office.case_files.test_case_pages import ONE, OTHER, favoured, raise_own
 
-SIGNALS, WAITING = "/seasons/2024/signals?kind=OWN_UNIT", "1 dấu hiệu nên kiểm tra trước"
+SIGNALS, WAITING = "/seasons/2024/signals?kind=OWN_UNIT", "1 việc cần xem"
 
 
 def test_a_closed_signal_waits_no_more_for_those_of_the_case_until_it_comes_back(office, at_desk):
@@ -31,7 +31,7 @@ def test_a_closed_signal_waits_no_more_for_those_of_the_case_until_it_comes_back
     assert told(inspector, "/") == told(inspectorate, "/") == (WAITING, [])
     remarks.close_signal(ledger, case, ONE, matter, outcome="EXPLAINED", reason="Có minh chứng.")
     assert told(inspector, SIGNALS)[1] == ["Đã được giải thích"]
-    assert told(inspector, "/")[0].startswith("Đã kết luận 1 dấu hiệu")
+    assert told(inspector, "/")[0].startswith("Đã kết luận 1 việc")
     assert told(inspector, f"{SIGNALS}&as_of={now}")[1] == []
     assert told(inspectorate, SIGNALS)[1] == told(at_desk(HEAD.person), SIGNALS)[1] == []
     readers = inspector, inspectorate, at_desk(HEAD.person)

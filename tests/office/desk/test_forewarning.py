@@ -92,6 +92,20 @@ def test_a_head_is_warned_of_deciding_its_own_matter_unless_it_lowers_its_score(
     for points, is_warned in (("329", False), ("331", True)):
         check = adjusting(head, HEAD_UNIT, "330", points).main.text
         assert ("quyết định việc của chính mình" in check) == is_warned
+        assert ("Xung đột lợi ích" in check) == is_warned
+
+
+@pytest.mark.parametrize(("points", "is_shown"), [("329", False), ("331", True)])
+def test_a_head_that_lowers_its_own_score_is_shown_no_conflict_but_keeps_the_field(
+    head, points, is_shown
+):
+    confirm(head, adjusting(head, HEAD_UNIT, "330", points))
+    at = head.recorded
+    for path in (f"/events/{at}", f"/seasons/2024/units/{HEAD_UNIT}/scorecard"):
+        assert ("Xung đột lợi ích" in head.read(path).main.text) == is_shown
+    answer = head.client.get(f"/v1/events/{at}").text
+    assert '"conflict":"OWN_UNIT"' in answer
+    assert "is_own_loss" not in answer
 
 
 def test_the_reason_given_there_is_the_reason_of_a_change_that_had_none(office, at_desk):

@@ -245,7 +245,7 @@ ELIGIBILITY = declare(
         "không đủ điều kiện. Chỉ theo điểm thì xem by_points",
     ),
     flag("requested_met", "Đủ điều kiện cho hình thức được xét"),
-    flag("provisional", "Kết luận còn là tạm thời"),
+    flag("provisional", "Điểm dùng để xét chưa ghi nhận thẩm định"),
     points("points", "Tổng điểm dùng để xét"),
     text("layer", "Mã lớp điểm dùng để xét", Layer),
     text("party_rating", "Mã mức xếp loại của tổ chức đảng", PartyLevel),
