@@ -15,7 +15,12 @@ def test_a_paper_is_told_with_its_application_and_whose_turn_it_is(review):
     (told,) = review.get(PAPERS).json()["papers"]
     assert (told["state"], told["turn"], told["unit"]) == ("APPLIED", None, "PX03")
     line = {"criterion": "P.1", "before": "-2.00", "after": "-5.00"}
-    assert told["application"] == {"position": applied, "by": "HEAD", "lines": [line]}
+    assert told["application"] == {
+        "position": applied,
+        "by": "HEAD",
+        "lines": [line],
+        "by_note": False,
+    }
     (before,) = review.get(f"{PAPERS}?as_of={applied - 1}").json()["papers"]
     assert (before["state"], before["turn"]) == ("UNAPPLIED", "HEAD")
     assert review.get(f"{PAPERS}?unit=PX01").json()["papers"] == []

@@ -30,7 +30,7 @@ def terminal(monkeypatch):
     [
         ("explain 2024 PX03 I.1", "điểm (tối đa"),
         ("explain 2024 PX03", "năm 2024: tổng"),
-        ("signals 2024", "dấu hiệu"),
+        ("signals 2024", "việc cần xem"),
         ("outcomes 2024", "so với lúc"),
         ("findings 2024", "phát hiện"),
         ("findings 2024 --unit PX03", "phát hiện"),

@@ -82,7 +82,7 @@ def test_the_pages_read_are_of_every_kind(pages):
     for end in ("/standings", "/history", "/hearing", "/work", "/forms/{id}", "/events/{position}"):
         assert any(route.endswith(end) for route in routes), end
     assert {"/cases", "/cases/{id}", "/cases/{case}/report", "/guide/excel"} <= routes
-    for leaf in ("matters", "signals", "changes", "crossings", "reprimands", "reports", "losses"):
+    for leaf in ("matters", "signals", "changes", "outcomes", "reprimands", "reports", "losses"):
         assert f"/seasons/{{season}}/{leaf}" in routes
     assert any("inquiry" in seen.page.response.url.params for seen in pages)
     assert sum(bool(seen.page.main.all("button", value="record")) for seen in pages) > 20

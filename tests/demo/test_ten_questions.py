@@ -10,16 +10,13 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.pages.rendering import ENVIRONMENT
-from ledger.audit.scrutiny.comparisons import units_moved
 from ledger.audit.signals import catalogue
-from ledger.audit.signals.query import read_record, signals
+from ledger.audit.signals.query import signals
 from ledger.audit.signals.view import SignalKind
 from ledger.exports.workbooks.results import cluster_results, season_results
-from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.inspecting.event_list import Wanted, whole_list
 from ledger.questions.inspecting.overrides import changes_in
-from ledger.questions.organising.directory import directory, names_in_season
-from ledger.questions.plain_words import for_officials
+from ledger.questions.organising.directory import directory
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.demo.whole import demo_application, whole_demo
@@ -80,7 +77,7 @@ def said(page) -> list[str]:
 def test_the_start_page_leads_with_the_signals_and_asks_ten_questions(inspector):
     start = inspector.read("/")
     assert "việc cần xem" in heading(clicked(inspector, "Mọi việc cần xem"))
-    assert heading(start).endswith("dấu hiệu nên kiểm tra trước")
+    assert heading(start) == heading(clicked(inspector, "Mọi việc cần xem"))
     assert len(start.main.all(class_="ready")[0].all("a")) == 10
 
 
@@ -103,10 +100,10 @@ def test_1_the_head_s_own_unit_was_treated_better(inspector):
     assert {"+8", "+6"} <= set(own)
 
 
-def test_2_who_crossed_a_threshold(inspector):
-    crossed = said(clicked(inspector, "Ai qua mốc"))
-    assert any("Phòng Mẫu 04" in row and "Đạt mốc 930" in row for row in crossed)
-    assert any("Phòng Mẫu 12" in row and "Đạt mốc 880" in row for row in crossed)
+def test_2_who_gained_and_by_which_paper(inspector):
+    page = clicked(inspector, "Ai được, ai mất").main.text
+    for words in "Phòng Mẫu 04", "Phòng Mẫu 12", "Nếu không có":
+        assert words in page
 
 
 def test_3_one_reprimand_cost_four_units_three_prices(inspector):
@@ -206,29 +203,10 @@ def test_the_list_tells_all_that_the_checks_say_once_and_each_row_has_a_pin(
             f for f in findings_of_season(ledger, season).findings if not f.is_unrecorded_step
         ],
         "override": changes_in(read, season),
-        "crossing": units_moved(read_record(ledger, read, season, None)),
     }.items():
         assert sum(len(row.all(class_=source)) for row in matters) == len(answers), source
     pins = {row.all("input", name="subject")[0].attributes["value"] for row in matters}
     assert len(pins) == len(matters)
-
-
-@pytest.mark.parametrize("season", ["2024", "NAM-NAY"])
-def test_a_unit_has_one_row_with_the_sentence_of_its_page(inspector, ledger, season):
-    page, names = (
-        inspector.read(f"/seasons/{season}/matters").main,
-        names_in_season(ledger, season, None, None),
-    )
-    told = [
-        (link.attributes["href"].split("/")[-2], row.one(class_="result").text)
-        for row in page.all(class_="to-see")
-        for link in row.one("h3").all("a")
-    ]
-    assert len(dict(told)) == len(told) > 5
-    for unit, text in told:
-        says = for_officials(unit_result(ledger, season, unit).says, names)
-        assert text.lower().split() == f"{says}.".lower().split()
-    assert not page.all(class_="outcome")
 
 
 def test_a_missing_duty_is_pinned_and_reported_though_it_has_no_event(inspector):
@@ -251,7 +229,7 @@ def test_the_workbook_holds_every_signal_in_its_rank(inspector, ledger):
     assert [row[head.index("Nội dung")] for row in table] == [signal.says for signal in found]
 
 
-@pytest.mark.parametrize("leaf", ["signals", "changes", "crossings", "reprimands"])
+@pytest.mark.parametrize("leaf", ["signals", "changes", "outcomes", "reprimands"])
 def test_each_page_answers_for_a_day_before_any_score_and_refuses_an_unknown_cluster(
     inspector, leaf
 ):
@@ -270,10 +248,10 @@ def test_a_signal_that_changes_nothing_is_folded_unless_it_is_strong(inspector):
 
 def test_the_flag_after_a_failed_ballot_is_the_first_row_with_all_its_checks(inspector):
     first, *others = inspector.read("/seasons/2024/matters").main.all(class_="to-see")
-    assert "không đủ phiếu" in first.all("p")[0].text
+    assert "dù thiếu phiếu" in first.all("p")[0].text
     assert not any("Mẫu 02" in other.one("h3").text for other in others)
     row = first.text
-    for words in ("Mẫu 02", "3/5 phiếu đồng ý, cần 4", "Đã tặng, cần xem xét lại", "Tụt dưới mốc"):
+    for words in ("Mẫu 02", "3/5 phiếu đồng ý, cần 4", "Đã tặng, cần xem xét lại"):
         assert words in row
 
 

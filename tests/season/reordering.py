@@ -19,7 +19,6 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, ReprimandApplied, Scorecard, SelfScoreSubmitted
 from ledger.ledger import Ledger
 from ledger.projections.inversions import stated_day
-from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibilities
 from ledger.questions.scoring.standings import standings
@@ -140,8 +139,6 @@ def in_any_order(
         elif _is_found(ledger, season, head):
             ended["a finding names both papers"] += 1
             same_conflicts(ledger, season)
-        elif _is_beside_verdict(ledger, order[0], head):
-            ended["a unit in no cluster has the conflict beside its verdict"] += 1
         elif not Excuse.OVERTAKEN.covers(refused and all(map(_is_overtaken, refused))):
             typed = "\n".join(map(str, order))
             alike(f"{typed}\ntyped in this order, and by their days", results, right)
@@ -227,18 +224,6 @@ def _results(ledger: Ledger, season: str) -> set[Any]:
         *((award.unit, award.level, award.status, award.within_quota) for award in register.awards),
         *((places.cluster, places.level, places.quota) for places in register.structure),
     }
-
-
-def _is_beside_verdict(ledger: Ledger, act: Put, head: int) -> bool:
-    """Return whether the eligibility of a unit outside all clusters names two of the papers.
-
-    Findings are made by cluster, so such a unit has none.
-    """
-    season, unit = act.path["season"], act.path.get("unit")
-    members = {member.unit for of in rosters(ledger.reckoning(), season).values() for member in of}
-    cases = eligibilities(ledger, season, [unit]) if unit and unit not in members else ()
-    conflicts = (conflict for case in cases for conflict in case.conflicts)
-    return any(sum(at > head for at in conflict.positions) > 1 for conflict in conflicts)
 
 
 def _is_found(ledger: Ledger, season: str, head: int) -> bool:

@@ -13,18 +13,17 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
-from ledger.journal.cut import Cut
 from ledger.kernel.refusals import Invalid, Refused
 from ledger.kernel.values import Code, Points, points, viet
 from ledger.ledger import Ledger
 from ledger.office.desk.adoptions import regulations_named
-from ledger.questions.answer import unknown_season, views_at
+from ledger.questions.answer import unknown_season
 from ledger.questions.disagreements.dispute import dispute as dispute_of
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import directory, names_in_season
 from ledger.questions.scoring.card_page import awards_on_card
 from ledger.questions.scoring.scorecard import scorecard
-from ledger.questions.supposing.consequences import is_correction
+from ledger.questions.supposing.left_out import named_events
 from ledger.questions.supposing.scenario import (
     DeductReprimand,
     Scenario,
@@ -144,7 +143,7 @@ def without_events(
         season=season, without=positions, decisions=deductions, units=(unit,) if unit else (),
         **cut._asdict(),
     )  # fmt: skip
-    answer, left_out = what_if(ledger, scenario), ledger.journal.chosen(positions)
+    answer = what_if(ledger, scenario)
     title = f"Nếu không có {'các ' if positions[1:] else ''}việc này"
     title = "Nếu trừ điểm khác đi" if deductions else title
     return render(
@@ -156,8 +155,7 @@ def without_events(
         answer=answer,
         said=supposition_said(answer, ledger.regulations),
         changed_units=changed_units(answer, ledger.regulations),
-        left_out=views_at(ledger, left_out, Cut(answer.as_of.position, cut.valid_on)),
-        corrections=[event.position for event in left_out if is_correction(event)],
+        left_out=named_events(ledger, scenario, answer.as_of.position),
         deductions=deductions,
         names=names_in_season(ledger, season, **cut._asdict()),
     )

@@ -62,15 +62,21 @@ class Strip(NamedTuple):
 
 
 def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
-    """Return the latest season's first signal about a unit's total, with its figures by part."""
+    """Return the latest season's first signal about a unit's total, with its figures by part.
+
+    One that rests on a file which was changed after signing is preferred, as the tour shows that.
+    """
     for season in directory(ledger).seasons:
-        for signal in signals(ledger, season.season).signals:
+        cited = cited_pdfs(ledger, season.season, ledger.cut(None)[0])
+        altered = {
+            p.event.position: p.document.file for p in cited if p.report.verdict == "CHANGED"
+        }
+        raised = signals(ledger, season.season).signals
+        for signal in sorted(raised, key=lambda one: altered.keys().isdisjoint(one.positions)):
             parts = {figure.part.lower(): str(figure.value) for figure in signal.figures}
             if {"before", "after"} <= parts.keys() and parts["before"] != parts["after"]:
-                cited = cited_pdfs(ledger, season.season, ledger.cut(None)[0])
-                altered = [one.document.file for one in cited if one.report.verdict == "CHANGED"]
                 return parts | {
-                    "file": str(altered[0]) if altered else "",
+                    "file": str(next(iter(altered.values()), "")),
                     "season": season.season, "unit": signal.units[0], "title": signal.title,
                     "name": names_now(ledger)[signal.units[0]], "event": str(signal.positions[-1]),
                 }  # fmt: skip

@@ -44,7 +44,7 @@ from ledger.kernel.values import fold_marks, viet_day
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
-from ledger.projections.versions import mistaken
+from ledger.projections.versions import is_correction, mistaken
 from ledger.questions.answer import reason_of
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
 from ledger.questions.awarding.outcome_changes import differences
@@ -58,7 +58,6 @@ from ledger.questions.inspecting.overrides import (
     replaces,
 )
 from ledger.questions.organising.season_streams import streams_of
-from ledger.questions.supposing.consequences import is_correction
 from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.kinds import kind_by_code

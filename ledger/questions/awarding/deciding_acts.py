@@ -20,6 +20,7 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import VIETNAM, Points, viet
+from ledger.projections.versions import is_correction
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -31,8 +32,6 @@ from ledger.questions.awarding.outcomes import (
     replayed_year,
     telling_events,
 )
-from ledger.questions.supposing.consequences import is_correction
-from ledger.questions.supposing.effect import effect
 
 P = TypeVar("P")
 Traits = set[tuple[str, str]]
@@ -146,6 +145,8 @@ def deciding_acts(
     read: Reckoning, season: str, cluster: str, on: date, since: BaselineKind
 ) -> Mapping[tuple[str, int], Sequence[Cause]]:
     """Return by day the causes of each change, by unit and by the position of its baseline."""
+    from ledger.questions.supposing.effect import effect  # noqa: PLC0415 — `explain` seldom needs it
+
     year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003
 
     def without(positions: frozenset[int]) -> KnownYear:

@@ -25,7 +25,6 @@ from ledger.projections.history import units_of
 from ledger.questions.answer import documents_of
 from ledger.questions.awarding.deciding_acts import CauseClaim, cause_claim, causes_among
 from ledger.questions.awarding.obstacles import Contender, Obstacle
-from ledger.questions.supposing.effect import effect
 
 
 class CostlyPaper(NamedTuple):
@@ -53,6 +52,8 @@ def costly_papers(
     lacks_place = any(one.kind == "POINTS" or one.fact == "quota" for one in obstacles)
     if unit not in ranks or not (lacks_place or now.placing.may_give(unit)):
         return []
+    from ledger.questions.supposing.effect import effect  # noqa: PLC0415 — `explain` seldom needs it
+
     threshold = next((one.threshold for one in obstacles if one.threshold), None)
 
     def without(papers: Collection[CostlyPaper]) -> ClusterResult:

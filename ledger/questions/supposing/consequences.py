@@ -12,7 +12,7 @@ from typing import NamedTuple
 from ledger.aggregates.conduct import ConductAttributed
 from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
-from ledger.projections.versions import carried_from
+from ledger.projections.versions import carried_from, is_correction
 from ledger.questions.inspecting.entry import positions_named
 from ledger.questions.supposing.causes import Key, given_before, gives, leanings, needs, rested_on
 
@@ -42,11 +42,6 @@ def read_from(named: Sequence[AnyRecorded]) -> int:
     """Return the position after which events may be affected by leaving out the `named` ones."""
     begins = (r.act_from or r.position if is_correction(r) else r.stands_at for r in named)
     return min(begins) - _ACT
-
-
-def is_correction(event: AnyRecorded) -> bool:
-    """Return whether an event is an error declaration that a correction recorded."""
-    return type(event.facts) is EnteredInError and bool(event.corrects) and not event.makes_room
 
 
 def dependants(

@@ -14,15 +14,16 @@ from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Position, Value
+from ledger.ledger import Ledger
 from ledger.projections.reprimand_account import accounts
 from ledger.projections.reprimand_citations import ScoreGround
-from ledger.projections.versions import FactVersions, as_corrected
+from ledger.projections.versions import FactVersions, as_corrected, is_correction
+from ledger.questions.answer import EventView, views_at
 from ledger.questions.supposing.consequences import (
     WITHDRAWN,
     ExclusionCause,
     Paper,
     dependants,
-    is_correction,
     read_from,
 )
 from ledger.questions.supposing.resting import resting
@@ -94,6 +95,13 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
         consequences=_affected_events(counted, left),
         resting=_affected_events(counted, {**outcome.leaning, **found}),
     )
+
+
+def named_events(ledger: Ledger, scenario: Scenario, upto: int) -> list[tuple[EventView, bool]]:
+    """Return the events that a scenario names, each with whether it stands for a correction."""
+    events = ledger.journal.chosen(scenario.without)
+    views = views_at(ledger, events, Cut(upto, scenario.valid_on))
+    return [*zip(views, map(is_correction, events), strict=True)]
 
 
 def _present(journal: Journal, recorded: AnyRecorded, cut: Cut) -> AnyRecorded:

@@ -359,11 +359,11 @@ def test_signals_are_listed_by_award_then_threshold_then_strength_and_routine_re
 
     expected = [
         of(Stake("AWARD", rank=0), strong=True), of(Stake("AWARD", rank=0)), of(Stake("AWARD", rank=1), strong=True),
-        of(Stake("AWARD", mark=Decimal(900))), of(Stake(), strong=True), of(Stake("AWARD", rank=0), routine=True),
-        of(Stake("PLACE")), of(Stake()), of(Stake("PLACE"), routine=True),
+        of(Stake("AWARD", mark=Decimal(900))), of(Stake(), strong=True), of(Stake("PLACE")), of(Stake()),
+        of(Stake("AWARD", rank=0), routine=True), of(Stake("PLACE"), routine=True),
     ]  # fmt: skip
     assert all(one.order < other.order for one, other in pairwise(expected))
-    assert [signal.listed for signal in expected] == [True] * 6 + [False] * 3
+    assert [signal.listed for signal in expected] == [*[True] * 5, False, False, True, False]
 
 
 @pytest.mark.parametrize(

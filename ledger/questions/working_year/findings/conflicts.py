@@ -1,12 +1,18 @@
 """Findings on grounds that conflict (ADR 66). No hearing file freezes them."""
 
 from collections.abc import Iterator
+from dataclasses import replace
+from datetime import date
 
+from ledger.aggregates.award import Award
+from ledger.aggregates.grade import UnitGrade
 from ledger.aggregates.scorecard import Scorecard
-from ledger.journal.reckoning import Reckoning
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import standing
 from ledger.projections.events import cluster_of
 from ledger.projections.history import units_of
-from ledger.projections.inversions import inversions
+from ledger.projections.inversions import Inversion, inversions
+from ledger.projections.rosters import rosters
 from ledger.questions.awarding.ground_conflicts import (
     GroundConflict,
     conflicts_in,
@@ -31,6 +37,10 @@ def conflicting_grounds(read: Reckoning, of: Dossier) -> Iterator[Finding]:
         yield from (finding(one, unit, {}) for one in conflicts if one.code != "OUT_OF_ORDER")
         card = of.streams.get(Scorecard.stream_id(of.code, unit), ())
         yield from (finding(one, unit, {}) for one in on_other_criteria(read, card))
+    for unit, one in _outside_clusters(read, of.code, of.on):
+        conflict = out_of_order(one)
+        named = replace(conflict, says=f"{unit}: {conflict.says}")
+        yield finding(named, None, cured(filter(None, [one.ended_by])))
     for valid in of.streams.values():
         # Of two events that share several lines, one that is still open is told.
         for one in sorted(inversions(valid), key=lambda one: bool(one.ended_by)):
@@ -39,3 +49,19 @@ def conflicting_grounds(read: Reckoning, of: Dossier) -> Iterator[Finding]:
             yield from (finding(conflict, unit, cure) for unit in members if unit in named)
             if not named and cluster_of(valid[0]) in {None, of.cluster.code(1)}:
                 yield finding(conflict, None, cure)
+
+
+@reckoned
+def _outside_clusters(read: Reckoning, season: str, on: date) -> tuple[tuple[str, Inversion], ...]:
+    """Return the inversions in the awards and grades of units that are in no cluster, by unit."""
+    members = {member.unit for roster in rosters(read, season, on).values() for member in roster}
+    units = {
+        stream: unit
+        for kind in (Award, UnitGrade)
+        for stream in read.streams(kind.stream_prefix(season))
+        if (unit := kind.part(stream, "unit")) not in members
+    }
+    histories = read.histories([*units]).items()
+    return tuple(
+        (units[s], one) for s, history in histories for one in inversions(standing(history))
+    )
