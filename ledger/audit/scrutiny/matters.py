@@ -139,7 +139,8 @@ class SeasonMatter:
                 award = item.facts.said.award(item.facts.level)
                 return f"{self.lead.title} {award}, ngày {viet_day(item.on)}."
             case "finding":
-                return str(item.as_unknown or item.says)
+                says = str(item.as_unknown or item.says)
+                return says if (item.unit or "") in says else f"{item.unit}: {says}"
             case source:
                 return item.says if source == "signal" else ""
 

@@ -39,8 +39,8 @@ def conflicting_grounds(read: Reckoning, of: Dossier) -> Iterator[Finding]:
         yield from (finding(one, unit, {}) for one in on_other_criteria(read, card))
     for unit, one in _outside_clusters(read, of.code, of.on):
         conflict = out_of_order(one)
-        named = replace(conflict, says=f"{unit}: {conflict.says}")
-        yield finding(named, None, cured(filter(None, [one.ended_by])))
+        conflict = replace(conflict, says=f"{unit}: {conflict.says}")
+        yield finding(conflict, None, cured(filter(None, [one.ended_by])))
     for valid in of.streams.values():
         # Of two events that share several lines, one that is still open is told.
         for one in sorted(inversions(valid), key=lambda one: bool(one.ended_by)):
