@@ -14,6 +14,7 @@ from ledger.audit.scrutiny.matters import season_matters
 from ledger.audit.signals.query import signals
 from ledger.cli.briefs import short_signals
 from ledger.kernel.events import standing
+from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
@@ -94,6 +95,8 @@ def test_a_reprimand_can_be_supposed_to_cost_more(ledger):
     more = {"kind": "DEDUCT_REPRIMAND", "unit": "PA", "criterion": "I.1", "points": "2.50"}
     own = what_if(ledger, Scenario(season="2024", decisions=[more])).units[0]
     assert (own.unit, own.before.figure - own.after.figure) == ("PA", Decimal("2.50"))
+    with pytest.raises(Refused, match=r"I\.1"):
+        what_if(ledger, Scenario(season="2024", decisions=[more | {"points": "900"}]))
 
 
 def test_the_start_page_the_command_and_the_page_begin_with_the_same_matters(ledger, inspector):

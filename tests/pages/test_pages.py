@@ -210,9 +210,10 @@ def test_a_changed_line_says_who_when_why_on_which_paper_under_which_clause(visi
     why = explained(visit.read(CARD), "I.3")
     for part in (
         "95,00 thành 84,25", "84,25 thành 88,75", "Cụm trưởng", "05/12/2024", "140/UBND-TĐKT",
-        HOSTILE, "Người quyết định thuộc chính đơn vị", "Hội đồng TĐKT quận",
+        HOSTILE, "Hội đồng TĐKT quận",
     ):  # fmt: skip
         assert part in why.text, part
+    assert "thuộc chính đơn vị" not in why.text  # the head only lowered its own points
     links = [a.attributes["href"] for a in why.all("a")]
     assert "/clauses/B.II.2" in links
     assert "/events/47" in links  # the explanation it answers

@@ -17,6 +17,7 @@ from ledger.audit.scrutiny.matters import (
 )
 from ledger.audit.signals.catalogue import signals_within
 from ledger.audit.signals.override_list import OverrideView, bodies_concerned, override_views
+from ledger.audit.signals.query import in_order
 from ledger.audit.signals.record import season_record
 from ledger.audit.signals.view import SignalView
 from ledger.journal.reckoning import Reckoning
@@ -77,12 +78,13 @@ def unit_matters(
     read = ledger.reckoning(ledger.cut(*cut)[0])
     record = season_record(read, season, valid_on or ledger.today(), units)
     if own := record.clusters.get(cluster):
-        signals = sorted(signals_within(read, own), key=lambda signal: signal.order)
+        overrides = changes_in(read, season, [*map(Unit.stream_id, units)])
+        within = signals_within(read, own)
         checks = CheckAnswers(
             record,
             borne_out(findings_of_cluster(ledger, season, cluster, **cut._asdict()).findings),
-            [signal for signal in signals if signal.signal not in _COMPARING],
-            changes_in(read, season, [*map(Unit.stream_id, units)]),
+            [s for s in in_order(read, within, overrides, record.on) if s.signal not in _COMPARING],
+            overrides,
         )
         matters = [m for m in matters_of(ledger, read, checks) if {*units} & {*m.units}]
     rows = matter_rows(ledger, None, read, cut, [m for m in matters if not m.part], season)

@@ -15,13 +15,20 @@ from typing import Any, Literal, NamedTuple
 
 from ledger.aggregates.award import Award, AwardCancelled
 from ledger.aggregates.season import Season
-from ledger.audit.scrutiny.same_matters import SIGNAL_OF
+from ledger.audit.scrutiny.same_matters import SIGNAL_OF, tells
 from ledger.audit.signals.overriding import is_harmless, is_strong
 from ledger.audit.signals.postdated import POSTDATED
 from ledger.audit.signals.query import SignalsView, read_record, signals
 from ledger.audit.signals.record import SeasonRecord
 from ledger.audit.signals.stake import rank_of
-from ledger.audit.signals.view import MOVES_AWARD, NO_AWARD, STAKES, UNLISTED, SignalView
+from ledger.audit.signals.view import (
+    MOVES_AWARD,
+    NO_AWARD,
+    ONLY_STRONG,
+    STAKES,
+    UNLISTED,
+    SignalView,
+)
 from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
@@ -263,12 +270,7 @@ def _of_cluster(
         groups[teller.outcome if teller else remark].append(remark)
     for finding in by_harm(one for one in items if isinstance(one, FindingView)):
         remark = _of_finding(finding, events, raised, rules)
-        same = (
-            s.outcome
-            for s in raised
-            if (s.signal, s.units[:1]) == (SIGNAL_OF.get(finding.finding), (*remark.units[:1],))
-            if not {*s.positions}.isdisjoint(finding.positions) and not finding.cured_on
-        )
+        same = (s.outcome for s in raised if s.listed and tells(s, finding, remark.units))
         is_of_award = remark.units and not remark.fold and remark.order[1] != NO_AWARD
         alone = (remark.units[0], "award", remark.order[1]) if is_of_award else remark
         groups[next(same, alone)].append(remark)
@@ -313,7 +315,7 @@ def _of_finding(
     kind, topic = kind_of(finding), topic_of(finding)
     fold = "late" if kind.code == "DEADLINES" else "minor"
     if (finding.serious or kind.code == "PAPERS") and not finding.cured_on and fold != "late":
-        fold = "" if finding.serious else "other"
+        fold = ""
     # Different duties cite the one event that set their days.
     cited = [events[at] for at in finding.positions if at in events and fold != "late"]
     units = [finding.unit] if finding.unit else [*{*filter(None, map(unit_of, cited))}]
@@ -324,10 +326,12 @@ def _of_finding(
     tag = UNRECORDED if finding.is_absence else ""
     levels = (vars(r.facts).get("level") for r in cited if Award.owns(r.stream))
     rank = min((rank_of(rules, level) for level in levels), default=NO_AWARD)
+    # That a step is not recorded, or a signature fails, is not yet a breach.
+    part = MOVES_AWARD if finding.serious and not finding.is_absence else ONLY_STRONG
     return CheckRemark(
         "finding", finding, fold, (topic, finding.finding, kind.code), topic_name(topic) or "",
         units, cited, tag=CURED if finding.cured_on else tag,
-        order=(UNLISTED if fold else MOVES_AWARD, rank, False, _LAST),
+        order=(UNLISTED if fold else part, rank, False, _LAST),
     )  # fmt: skip
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 
 from ledger.audit.signals.view import SignalView
 from ledger.questions.supposing.foreseen_findings import ForeseenFinding
+from ledger.questions.working_year.calendar import FindingView
 
 SIGNAL_OF = {
     "MOVED_AFTER_AWARD": "AWARD_MOVED",
@@ -16,6 +17,16 @@ SIGNAL_OF = {
     "OFF_TARIFF": "UNEVEN",
 }
 """By a finding's code, the kind of signal that can say the same."""
+
+
+def tells(signal: SignalView, finding: FindingView, units: Sequence[str]) -> bool:
+    """Return whether a signal is about the same thing as an open finding on some units."""
+    if finding.cured_on or [*signal.units[:1]] != [*units[:1]]:
+        return False
+    if finding.finding == "MOVED_AFTER_NOTICE":
+        return signal.signal in {"CROSSED", "OVERRIDE", "BACKDATED"}
+    is_alike = signal.signal == SIGNAL_OF.get(finding.finding)
+    return is_alike and not {*signal.positions}.isdisjoint(finding.positions)
 
 
 def not_among(raised: Sequence[SignalView], caused: Iterable[ForeseenFinding]) -> list[SignalView]:

@@ -20,6 +20,7 @@ AWARD_MOVED = SignalKind(
     "Cấp quyết định đã xem lại và giữ nguyên khen thưởng.",
     rests_on="FACT",
 )
+_AS_THEN = "Nếu điểm không đổi sau khi tặng"
 
 
 def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
@@ -47,9 +48,9 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
             continue
         stake = NO_STAKE
         if unit and gained and unit.lasting(changes)[1] == gained:
-            stake = record.stakes.of(unit, without={change.position for change in changes})
+            stake = record.stakes.of(unit, without=[c.position for c in changes], lead=_AS_THEN)
         elif unit and gained:  # a correction or a voiding has moved the total
-            stake = record.stakes.of_points(unit, gained, lead="Nếu tính như khi tặng")
+            stake = record.stakes.of_points(unit, gained, lead=_AS_THEN)
         is_unmet = grounds.is_unmet if unflagged else last and last.contradicts
         if is_unmet and not (grant.decided.facts.against_rules or stake.is_award):
             rank = rank_of(record.rules, grant.decided.facts.level)

@@ -34,9 +34,7 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
         distance = (unit.net - median(nets)).quantize(NO_POINTS)
         if unit.net <= nets[-1] or distance < unit.scaled(ABOVE_MEDIAN):
             continue
-        stake = NO_STAKE
-        if unit.net > 0:
-            stake = cluster.stakes.of(unit, without={change.position for change in unit.judged})
+        stake = cluster.stakes.of_lasting(unit, unit.judged) if unit.net > 0 else NO_STAKE
         fared = "giữ nguyên điểm"
         if unit.net:
             fared = f"{'được cộng' if unit.net > 0 else 'bị giảm'} {viet(abs(unit.net))} điểm"

@@ -17,7 +17,7 @@ from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.inspecting.document import units_citing
-from ledger.questions.inspecting.overrides import changes_in
+from ledger.questions.inspecting.overrides import Override, changes_in
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
@@ -60,16 +60,21 @@ def signals(
     rules = ledger.regulations.of(year, record.on)
     beside = streams_outside_seasons([rules.id], record.clusters, record.units)
     found = signals_in(read, record, cited_pdfs(ledger, season, cut, beside))
-    overrides = override_signals(read, changes_in(read, season), record.on, found)
-    ranked = sorted(
-        {s.key: s for s in (*found, *overrides)}.values(), key=lambda s: (s.order, s.key)
-    )
+    ranked = in_order(read, found, changes_in(read, season), record.on)
     return SignalsView(
         as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
         regulation=rules.id,
         regulation_status=ledger.regulations.status(rules, year, record.on, cut),
         signals=tuple(s for s in ranked if cluster in {None, s.cluster}),
     )  # fmt: skip
+
+
+def in_order(
+    read: Reckoning, found: Sequence[SignalView], overrides: Sequence[Override], on: date
+) -> list[SignalView]:
+    """Return some signals together with those of the strong overrides, sorted."""
+    every = {s.key: s for s in (*found, *override_signals(read, overrides, on, found))}
+    return sorted(every.values(), key=lambda signal: (signal.order, signal.key))
 
 
 def read_record(ledger: Ledger, read: Reckoning, season: str, cluster: str | None) -> SeasonRecord:

@@ -22,7 +22,7 @@ from ledger.aggregates.unit import Unit
 from ledger.audit.signals.changes import UnitRecord, unit_record
 from ledger.audit.signals.stake import Stakes
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.projections.rosters import rosters
 from ledger.projections.versions import FactVersions, figures_of
@@ -170,6 +170,7 @@ def cluster_record(read: Reckoning, season: str, cluster: str, on: date) -> Clus
 
     days = (change.on for unit in units.values() for change in unit.judged)
     state, reviewed = dossier.cluster, dossier.season.within(max(days, default=day))
+    is_mended = any(r.corrects or type(r.facts) is EnteredInError for r in acts)
     council = read.state(Council, dossier.season.council)
     return ClusterRecord(
         code=cluster, name=state.names.on(day), head=state.holder("HEAD", reviewed, season),
@@ -178,7 +179,7 @@ def cluster_record(read: Reckoning, season: str, cluster: str, on: date) -> Clus
         dossier=dossier, members=members, units=units, tables=[*_tables(read, units.values())],
         outcomes=outcomes, names=names, histories=read.histories([*{r.stream for r in acts}]),
         reasoned=reasoned, bodies={getattr(r.facts, "body", None) for r in council.past},
-        clerical=clerical_acts(read, season, cluster) if any(r.corrects for r in acts) else (),
+        clerical=clerical_acts(read, season, cluster) if is_mended else (),
     )  # fmt: skip
 
 

@@ -1,4 +1,7 @@
-"""RIVAL: a unit that scored itself just above the head's was cut most, and now stands below it."""
+"""RIVAL: a unit that scored itself just above the head's was cut hard, and now stands below it.
+
+It was cut most of all members, or the cut gives the head's unit an award.
+"""
 
 from collections.abc import Iterator
 from decimal import Decimal
@@ -11,7 +14,7 @@ from ledger.kernel.values import viet
 
 RIVAL = SignalKind(
     "RIVAL",
-    "Đơn vị sát điểm bị giảm nhiều nhất",
+    "Đơn vị sát điểm bị giảm nhiều",
     "Đơn vị tự chấm quá cao; hãy xem cơ quan khác có giảm điểm của đơn vị này không.",
     rests_on="FACT",
 )
@@ -38,10 +41,12 @@ def _claimed(unit: UnitRecord) -> Decimal:
 
 def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> SignalView | None:
     others = [u for u in cluster.units.values() if u is not unit and u is not head]
-    nets = [u.net for u in others]
-    if not nets or unit.net > min(nets) or median(nets) - unit.net < unit.scaled(UNDER_MEDIAN):
+    nets = [u.lasting(u.judged)[1] for u in others]  # without what the council gave back
+    if not nets or median(nets) - unit.net < unit.scaled(UNDER_MEDIAN):
         return None
-    stake = cluster.stakes.of_changes(unit, unit.judged)
+    stake, is_most = cluster.stakes.of_changes(unit, unit.judged), unit.net <= min(nets)
+    if not (is_most or head.code in stake.losers):
+        return None
     without = unit.per_cent(stake.without or NO_POINTS)
     if not unit.per_cent(unit.total) < head.per_cent(head.total) <= without:
         return None
@@ -49,10 +54,9 @@ def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> Si
     claimed = f"cao hơn {head.name} (cụm, khối trưởng) {viet(lead.quantize(NO_POINTS))} điểm"
     if not lead:
         claimed = f"bằng {head.name} (cụm, khối trưởng)"
-    cut = -unit.net
+    cut, most = -unit.net, ", nhiều nhất trong các thành viên" if is_most else ""
     return RIVAL.seen(
-        f"{unit.name} tự chấm {claimed}, bị giảm {viet(cut)} điểm, nhiều nhất trong các thành "
-        "viên, và nay xếp sau.",
+        f"{unit.name} tự chấm {claimed}, bị giảm {viet(cut)} điểm{most}, và nay xếp sau.",
         cluster=cluster.code,
         units=[unit.code, head.code],
         positions=(change.position for change in unit.judged),

@@ -7,10 +7,12 @@ signal carries. A threshold is at stake only if the unit's party rating and disc
 from collections.abc import Iterable, Mapping, Sequence
 from decimal import ROUND_CEILING, Decimal
 
+from ledger.aggregates.scorecard.movements import moves_by_amount
 from ledger.audit.signals.changes import ScoreChange, UnitRecord
 from ledger.audit.signals.view import (
     NO_AWARD,
     NO_POINTS,
+    NO_STAKE,
     SignalDeduction,
     SignalFigure,
     SignalScenario,
@@ -53,17 +55,32 @@ class Stakes:
         return {least: ", ".join(called) for least, called in names.items()}
 
     def of_changes(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
-        """Return what some changes decide; its figures are the totals around them.
-
-        The reviewers' later changes of the same criteria are left out too. Otherwise trimming a
-        raise by one point would hide it.
-        """
-        first = {change.criterion: change.event.order for change in reversed(changes)}
-        later = (c for c in unit.judged if c.event.order > first.get(c.criterion, c.event.order))
-        stake = self.of(unit, without={change.position for change in (*changes, *later)})
+        """Return what some changes decide; its figures are the totals around them."""
+        stake = self.of_lasting(unit, changes)
         marks = (figure for figure in stake.figures if figure.part == "MARK")
         totals = totals_around(unit.code, *unit.around(changes)) if changes else ()
         return stake._replace(figures=(*totals, *marks))
+
+    def of_lasting(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
+        """Return what is at stake in the points that are left of some changes.
+
+        A later figure for the same criterion would stand, so trimming a raise by one point would
+        hide it. The reviewers' later changes are therefore left out too. After a change by anybody
+        else, the points that are left are taken back instead.
+        """
+        first = {change.criterion: change.event.order for change in reversed(changes)}
+        positions = {change.position for change in changes}
+        later = [
+            change
+            for change in unit.changes
+            if change.event.order > first.get(change.criterion, change.event.order)
+            if not (change.position in positions or moves_by_amount(change.event.facts))
+        ]
+        if all(change.judged for change in later):
+            return self.of(unit, without=positions | {change.position for change in later})
+        return self.of(
+            unit, deducted=unit.net_of(changes), lead="Nếu bỏ số điểm còn lại của việc này"
+        )
 
     def of_points(
         self, unit: UnitRecord, gained: Decimal, lines: Sequence[str] = (), lead: str = WITHOUT_THIS
@@ -71,7 +88,7 @@ class Stakes:
         """Return what points decide that a unit has gained, or lost if they are negative.
 
         They are taken from the first criterion that has room for them: one of `lines`, a penalty,
-        or any other.
+        or any other. If none has, nothing is claimed.
         """
         leaves = unit.card.leaves
         penalties = (code for code, leaf in leaves.items() if leaf.type == "penalty")
@@ -80,7 +97,9 @@ class Stakes:
         ]
         spans = ((code, *leaves[code].span()) for code in known)
         fitting = (code for code, low, high in spans if low <= unit.lines[code] - gained <= high)
-        return self.of(unit, deducted={next(fitting, known[0]): gained}, lead=lead)
+        return next(
+            (self.of(unit, deducted={code: gained}, lead=lead) for code in fitting), NO_STAKE
+        )
 
     def of(  # noqa: PLR0911 — one for each thing that can be at stake
         self,
@@ -101,9 +120,8 @@ class Stakes:
             (code, line, -points) for line, points in (deducted or {}).items() if points
         )
         effect = self._events.effect(self._result, left_out, amounts)
-        card = effect.after.units[code].card
-        if not card.leaves:
-            return Stake()
+        if code not in effect.after.units or not (card := effect.after.units[code].card).leaves:
+            return NO_STAKE
         total = card.summing.total(present_points(card))
         low, high = sorted((total, unit.total))
         thresholds = self.thresholds(unit)
@@ -127,7 +145,8 @@ class Stakes:
         )  # fmt: skip
         deductions = (SignalDeduction(unit=u, criterion=c, points=-p) for u, c, p in amounts)
         scenario = SignalScenario(without=left_out, decisions=tuple(deductions))
-        stake = Stake("AWARD", "", total, mark, figures, scenario)
+        losers = frozenset(shift.unit for shift in effect.shifts if shift.loses)
+        stake = Stake("AWARD", "", total, mark, figures, scenario, losers=losers)
         says = f"{lead}, {unit.name} có {viet(total)} điểm"
         moved = {rung for shift in effect.shifts for rung in shift.at_stake}
         for rank, rung in enumerate(_rungs(self._rules)):

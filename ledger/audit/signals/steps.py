@@ -61,7 +61,7 @@ def weighed(
                     weight == "INTERESTED" or not _is_tariff(record, history.unit, step)
                 ):
                     groups[weight].append(step)
-            elif _replaces_card(step) and (not step.corrector or step.author.role in _INTERESTED):
+            elif _replaces_card(step) and not _is_clerks_mend(record, step):
                 late = any(step.position > at for at in notified)
                 groups["INTERESTED" if late else "SENT_AGAIN"].append(step)
         if groups:
@@ -81,6 +81,13 @@ def _replaces_card(step: OutcomeStep) -> bool:
     return is_own and (
         step.total_after is None or bool(kinds & {SelfScoreSubmitted, ScorecardReturned})
     )
+
+
+def _is_clerks_mend(record: ClusterRecord, step: OutcomeStep) -> bool:
+    """Return whether a clerk only put right her own entry, in place or by typing it again."""
+    typist = step.corrector or step.events[0].by
+    is_mend = step.corrector or step.events[0].act in record.clerical
+    return bool(is_mend) and typist.role not in _INTERESTED
 
 
 def beyond_tariff(record: ClusterRecord, events: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:

@@ -107,12 +107,16 @@ def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[Priced
 
 def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView]:
     """Yield one signal for each such paper and unit; strong if the difference decides an award."""
-    for row in priced_papers(record, of_season):
-        unit, paper, first, cost, usual, basis, _ = row
-        if not row.is_uneven or usual is None or basis is None:
+    rows = [row for row in priced_papers(record, of_season) if row.is_uneven]
+    for unit, paper, first, cost, usual, basis, _ in rows:
+        if usual is None or basis is None:
             continue
-        lead = f"Nếu trừ {viet(usual)} điểm"
-        stake = record.stakes.of_points(unit, usual - cost, first.criteria if first else (), lead)
+        gained, lead = usual - cost, f"Nếu trừ {viet(usual)} điểm"
+        spared = [row.usual or NO_POINTS for row in rows if row.unit is unit and not row.first]
+        if not first and spared[1:]:  # Each alone may be too small to decide anything.
+            gained = sum(spared, NO_POINTS)
+            lead = f"Nếu trừ {viet(gained)} điểm cho cả {len(spared)} văn bản chưa trừ"
+        stake = record.stakes.of_points(unit, gained, first.criteria if first else (), lead)
         taken = f"và đã bị trừ {viet(cost)} điểm" if first else "nhưng chưa bị trừ điểm"
         yield UNEVEN.seen(
             f"{unit.name} bị {names_of(ReprimandKind)[paper.kind]} tại «{paper.document.printed}» "
@@ -121,7 +125,7 @@ def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView
             units=[unit.code],
             about=[unit.code, paper.batch, paper.code],
             positions=[paper.forwarded, *([first.position] if first else ())],
-            strong=stake.is_award and abs(usual - cost) >= unit.scaled(_STRONG_FROM),
+            strong=stake.is_award and abs(gained) >= unit.scaled(_STRONG_FROM),
             points=usual - cost,
             stake=stake,
             figures=[

@@ -126,7 +126,7 @@ class Stake(NamedTuple):
     """What some points decide for a unit, and the figures that show it.
 
     `without` is its total without them, `mark` the threshold that lies between the two totals.
-    `rank` is that of the highest award at stake, from 0.
+    `rank` is that of the highest award at stake, from 0. `losers` would lose an award.
     """
 
     level: StakeLevel = "NONE"
@@ -136,6 +136,7 @@ class Stake(NamedTuple):
     figures: tuple[SignalFigure, ...] = ()
     scenario: SignalScenario | None = None
     rank: int = NO_AWARD
+    losers: frozenset[str] = frozenset()
 
     @property
     def is_award(self) -> bool:

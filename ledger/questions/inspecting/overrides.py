@@ -335,7 +335,7 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
                 mended |= {link.earlier.act for link in links if link.earlier}
                 if all(is_soon(link.event, link.rested) for link in links if link.rested):
                     slips.add(act[0].act)
-                    is_clerical = all(map(_keeps_to_the_paper, links))
+                    is_clerical = all(_keeps_to_the_paper(link, act) for link in links)
             spans, undoes = (ClusterSpan(cluster, span, span),), versions.undoing(act)
             override = Override(season, tuple(links), spans, is_clerical, undoes=undoes)
             found.append(replace(override, is_after_awards=first_award <= span[0]))
@@ -365,11 +365,16 @@ def _together(
     return [story.get(n, one) for n, one in enumerate(found)]
 
 
-def _keeps_to_the_paper(link: OverrideLink) -> bool:
-    """Tell whether another body's act still stands, from the same paper. A void one does not."""
-    if link.kind != "OTHERS" or not link.earlier:
+def _keeps_to_the_paper(link: OverrideLink, act: Sequence[AnyRecorded]) -> bool:
+    """Return whether another body's act still stands, from the same paper.
+
+    A void one does not, unless the same command enters it again.
+    """
+    if link.kind != "OTHERS" or not (earlier := link.earlier):
         return True
-    return type(link.event.facts) is not EnteredInError and _same_source(link.event, link.earlier)
+    if type(link.event.facts) is not EnteredInError:
+        return _same_source(link.event, earlier)
+    return any(r.subject == earlier.subject and _same_source(r, earlier) for r in act)
 
 
 def _same_source(one: AnyRecorded, other: AnyRecorded) -> bool:

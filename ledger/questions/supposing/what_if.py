@@ -306,10 +306,11 @@ def _points(
                 least, most = sum(n.least for n in lines), sum(n.most for n in lines)
                 points[code] = min(max(points[code], base + least), base + most)
     for deduction in deductions:
-        points = supposed[Scorecard.stream_id(scenario.season, deduction.unit)]
-        if deduction.criterion not in points:
-            raise _no_criterion(deduction.unit, deduction.criterion)
-        points[deduction.criterion] -= deduction.points
+        code, card = deduction.criterion, read.state(Scorecard, scenario.season, deduction.unit)
+        if code not in (points := supposed[card.stream]) or code not in card.leaves:
+            raise _no_criterion(deduction.unit, code)
+        points[code] -= deduction.points
+        card.leaves[code].check(code, points[code])
     return supposed
 
 

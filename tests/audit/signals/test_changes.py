@@ -426,3 +426,25 @@ def test_a_head_that_reviews_itself_first_is_weighed_against_its_reviewed_rival(
     played.adjust("A", -20, on=NOTICE_DAY)
     record = played.record()
     assert record.stakes.of_changes(record.units["H"], record.units["H"].changes).is_award
+
+
+def test_a_trim_by_the_council_does_not_hide_that_a_head_raised_itself():
+    season = with_one_flag(H="915", A="920", B="800")
+    season.adjust("H", "12")
+    season.adjust("H", "-1", by=COUNCIL, on=NOTICE_DAY)
+    (signal,) = own_unit(season.record())
+    assert (signal.strength, signal.stake) == ("STRONG", "AWARD")
+    assert "số điểm còn lại của việc này, Đơn vị H có 915,00 điểm" in signal.at_stake
+
+
+@pytest.mark.parametrize(("returned", "strength"), [("0", "WEAK"), ("10", "STRONG")])
+def test_a_larger_cut_elsewhere_does_not_hide_the_cut_that_gives_the_head_an_award(
+    returned, strength
+):
+    season = with_one_flag(H="940", A="948", B="925", C="915", E="895", F="875")
+    season.adjust("A", "-12")
+    season.adjust("B", "-15")
+    season.adjust("B", returned, by=COUNCIL)
+    (signal,) = rival(season.record())
+    assert (signal.units, signal.strength, signal.listed) == (("A", "H"), strength, True)
+    assert ("nhiều nhất" in signal.says) == (strength == "STRONG")

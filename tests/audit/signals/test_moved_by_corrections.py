@@ -4,6 +4,8 @@ from datetime import date
 
 import pytest
 
+from api.pages.scrutiny.matter_rows import unit_matters
+from ledger.acts.series import ActSeries
 from ledger.audit.signals.override_list import OverrideFilter, overrides
 from ledger.audit.signals.query import signals
 from ledger.questions.supposing.scenario import Scenario
@@ -17,6 +19,7 @@ from tests.acts.conftest import (
     STANDING,
     UNITS,
     A,
+    lines,
     office,
     template,
 )
@@ -173,3 +176,19 @@ def test_a_document_that_the_council_asked_for_does_not_override_it(year, asked,
         on_behalf_of=OFFICE.body, **batch,
     )  # fmt: skip
     assert [one.over for one in listed(year)] == [(COUNCIL.body,)] * overridden
+
+
+def test_a_strong_override_is_on_the_page_of_its_unit_too(year):
+    year.verified().granted().mend("cut", reason="không nộp")
+    rows = unit_matters(year.ledger, "2024", "C1", [A]).rows
+    assert strong(year)[0] in [signal for row in rows for signal in row.matter.of("signal")]
+
+
+def test_a_self_score_that_the_clerk_types_again_at_once_is_no_matter(year):
+    sent = {"on_behalf_of": A, "represented": "MEMBER", "source": PAPER, "unit": A, **YEAR}
+    typo = year.office.put("scorecard.submit", STANDING, lines=lines(I_1="238"), **sent)
+    series = ActSeries(year.ledger, STANDING)
+    series.put("event.declare-error", position=typo.position, reason="gõ nhầm")
+    series.put("scorecard.submit", lines=lines(), **sent)
+    series.record_all((), ())
+    assert (signals(year.ledger, "2024").signals, len(listed(year))) == ((), 1)

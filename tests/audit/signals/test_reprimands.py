@@ -128,3 +128,11 @@ def test_one_deduction_for_two_papers_is_compared_with_both_prices(paid, differe
     both = {"printed": "Trừ theo số 412/UBND-VP và số 413/UBND-VP"}
     year.adjust("A", -Decimal(paid), "P", documents=[both])
     assert [signal.points for signal in uneven(year.agree().record())] == differences
+
+
+def test_a_unit_s_undeducted_reprimands_are_weighed_together():
+    year = priced("5", total="907")
+    year.reprimand(413, "A")
+    first, second = uneven(year.agree("A").record())
+    assert (first.strength, first.outcome) == ("STRONG", second.outcome)
+    assert first.at_stake.startswith("Nếu trừ 10,00 điểm cho cả 2 văn bản chưa trừ")
