@@ -11,6 +11,7 @@ from enum import Enum
 from functools import cache
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
+from unicodedata import normalize
 
 import annotated_types
 from hypothesis import strategies as st
@@ -167,7 +168,8 @@ _SPECIAL: dict[Any, st.SearchStrategy[Any]] = {
     values.line: TEXTS.map(values.on_one_line),
 }  # fmt: skip
 _ANY: dict[Any, st.SearchStrategy[Any]] = {
-    bool: st.booleans(), int: st.integers(2, 40), date: DAYS, str: TEXTS, NoneType: st.none(),
+    bool: st.booleans(), int: st.integers(2, 40), date: DAYS, NoneType: st.none(),
+    str: TEXTS.map(lambda text: normalize("NFC", text)),  # only the ledger writes a plain `str`
 }  # fmt: skip
 
 
