@@ -64,7 +64,9 @@ def _say_paper(paper: ReprimandView, season: str) -> None:
         say(f"             {paper.cost}")
     if applied := paper.application:
         for line in applied.lines:
-            moved = f"{viet(line.before)} → {viet(line.after)}"
+            # A self-score sets a criterion's first points, so none were recorded before it.
+            was = "tự chấm" if applied.by == "UNIT" else f"{viet(line.before)} →"
+            moved = f"{was} {viet(line.after)}"
             by = DEDUCTED_BY[applied.by] + ", theo ghi chú" * applied.by_note
             say(f"             {line.criterion}: {moved} (số {applied.position}, {by})")
     for again in paper.repeated:

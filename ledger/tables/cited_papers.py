@@ -92,9 +92,14 @@ class _Token(NamedTuple):
 
 @lru_cache(maxsize=256)  # a row's note stands on each of its cells
 def read_note(note: str) -> CellNote:
-    """Return what a note cites.
+    """Return what a note in a table of reviewed points cites, and cache the note."""
+    return parse_note(note)
 
-    >>> said = read_note("Trừ 5 điểm theo CV 305/UBND-VP; nhắc nhở tại 412/UBND-VP (−2,5)")
+
+def parse_note(note: str) -> CellNote:
+    """Return what a note cites. Nothing is cached, so an erased note leaves no copy in memory.
+
+    >>> said = parse_note("Trừ 5 điểm theo CV 305/UBND-VP; nhắc nhở tại 412/UBND-VP (−2,5)")
     >>> [(one.number, str(one.amount)) for one in said.mentions]
     [('305/UBND-VP', '5'), ('412/UBND-VP', '2.5')]
     """

@@ -5,8 +5,12 @@ from datetime import date
 import pytest
 
 from ledger.questions.working_year.calendar import findings_of_unit
+from ledger.tables.cited_papers import read_note
 from tests.acts.conftest import COUNCIL, HEAD, INSPECTOR, PAPER, STANDING, A, lines, member
 from tests.acts.reprimanding import agree, apply, determine, forward, paper, told, withdraw
+from tests.cli.conftest import thidua
+
+__all__ = ["thidua"]
 
 pytestmark = pytest.mark.clause("C.3-2")
 
@@ -153,3 +157,49 @@ def test_a_correction_that_removes_the_note_ends_the_link(named):
         corrects={"position": send(named).position, "reason": "gõ nhầm"}, **named.of(A),
     )  # fmt: skip
     assert costs(named) == [("UNAPPLIED", 0, 0)]
+
+
+def noted(sent):
+    return [one.number for one in sent.events[0].facts.noted_papers or ()]
+
+
+def test_only_official_numbers_are_kept_beyond_an_erasure(office):
+    official = ["12/UBND-VP", "7/2024/QĐ-UBND", "88/TB/QU", "5/BCĐ-ATTP", "9/LĐTB&XH", "3/CAQ"]
+    personal = [
+        "ĐT 0912345678/Zalo", "0912345678/ĐT", "0912 345 678/ZALO", "nhà 12/Nguyễn-Trãi",
+        "nhà 12/LÊ-LỢI", "14/LE-LOI", "15/TRANPHU", "16/UBND-BINH", "17/VP-0912345678",
+        "xe 29-H1-12345", "18/an-ha",
+    ]  # fmt: skip
+    assert noted(send(office, "; ".join(["Trừ 5 điểm", *personal, *official]))) == official
+
+
+def test_the_note_of_a_self_score_is_not_cached(office):
+    read_note.cache_clear()
+    assert noted(send(office)) == ["12/UBND-VP"]
+    assert read_note.cache_info().currsize == 0
+
+
+@pytest.mark.parametrize(
+    ("note", "state"),
+    [
+        ("Đã xóa 3 điểm tập kết rác theo Công văn 12/UBND-VP", "UNAPPLIED"),
+        ("Đã loại trừ 3 điểm tập kết rác theo Công văn 12/UBND-VP", "UNAPPLIED"),
+        ("Kiểm tra các trụ điểm cứu hỏa theo Công văn 12/UBND-VP", "UNAPPLIED"),
+        ("Đã xóa 3 điểm rác theo Công văn 12/UBND-VP, trừ 5 điểm do nộp muộn", "UNAPPLIED"),
+        ("Trừ 3 điểm theo Công văn 12/UBND-VP", "APPLIED"),
+        ("Bị trừ theo Công văn 12/UBND-VP", "APPLIED"),
+        ("Công văn 12/UBND-VP (tru 2,5 diem)", "APPLIED"),
+    ],
+)
+def test_outside_penalty_lines_a_note_needs_a_verb_of_deducting(named, note, state):
+    send(named, note, "0", "I.2")
+    assert [one.state for one in told(named)] == [state]
+
+
+def test_the_maximum_of_a_criterion_is_not_shown_as_points_before_a_self_score(named, thidua):
+    send(named, "Trừ 3 điểm theo Công văn 12/UBND-VP", "0", "I.2")
+    [line] = told(named)[0].application.lines
+    assert (line.before, line.after) == (None, 120)
+    said = thidua(named, "reprimands", "2024")[1]
+    assert "I.2: tự chấm 120,00 (số" in said
+    assert "125" not in said

@@ -30,6 +30,7 @@ from ledger.acts.rights import (
 )
 from ledger.aggregates.award import (
     Award,
+    AwardNominated,
     AwardReviewFlagged,
     Level,
 )
@@ -142,8 +143,8 @@ def nominate(
 ) -> Receipt:
     """Nominate a member of the cluster for an award.
 
-    If the regulation has a year-end conference, `meeting` must name it. A nomination of a later
-    day is not told as made at that conference.
+    If the regulation has a year-end conference, `meeting` must name it. A nomination is not told
+    as made at that conference if `on` is a later day, or if it later replaces one of its nominees.
     """
     must_be_award(desk, level, desk.scope.rules.requestable)
     held = cluster_meeting(desk, season, meeting, "YEAREND")
@@ -163,11 +164,39 @@ def nominate(
             document=document,
             conflict=conflict(desk, unit),
             by_meeting=desk.by_meeting,
-            after_meeting=bool(held and not desk.by_meeting and _is_after(held, desk.mandate.on)),
+            after_meeting=bool(held and _is_made_after(desk, held, season, level)),
             rules=desk.scope.rules,
         ),
         relies_on={held.stream: held.version, **relies_on} if held else relies_on,
     )
+
+
+def _is_made_after(desk: Desk, meeting: Meeting, season: str, level: Level) -> bool:
+    """Return whether a nomination was made after its conference, and not merely typed late.
+
+    Without a day from its author, that is known only if it replaces a nomination of the conference
+    for the same award: one that has ended or has lost its place.
+    """
+    if desk.by_meeting or not _is_after(meeting, desk.mandate.on):
+        return False
+    if desk.mandate.dated:
+        return True
+    read = desk.ledger.reckoning()
+    streams = [Award.stream_id(season, unit) for unit in meeting.members]
+    awards = (Award.folded(stream, past) for stream, past in read.histories(streams).items())
+    nominees = {
+        award.code(2): award
+        for award in awards
+        for r in award.past
+        if type(e := r.facts) is AwardNominated and (e.meeting, e.level) == (meeting.stream, level)
+    }
+    if any(
+        not award.is_nominated(level) or award.status(level) in {"REFUSED", "CANCELLED"}
+        for award in nominees.values()
+    ):
+        return True
+    lost = lost_places(read, season, meeting.cluster or "") if nominees else ()
+    return any(one.level == level and one.unit in nominees for one in lost)
 
 
 def _is_after(meeting: Meeting, day: date) -> bool:

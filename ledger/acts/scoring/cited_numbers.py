@@ -1,13 +1,30 @@
 """The numbers by which a deduction cites reprimands, also those that are recorded later."""
 
+from decimal import Decimal
 from typing import Annotated
 
 from pydantic import AfterValidator
 
 from ledger.aggregates.scorecard import NotedPaper, SelfScoreSubmitted
+from ledger.kernel import patterns as re
 from ledger.kernel.fields import Called
-from ledger.kernel.values import DocumentRef, Text, fold_marks, numbers_cited
-from ledger.tables.cited_papers import read_note
+from ledger.kernel.values import DocumentRef, Text, numbers_cited
+from ledger.tables.cited_papers import Mention, parse_note
+
+_CONSONANT = "[BCDĐGHKLMNPQRSTVX]"
+_INITIALS = (
+    rf"(?:{_CONSONANT}{{1,8}}|[QTHĐ]U|CA[HPQTX]?"
+    rf"|{_CONSONANT}{{0,4}}(?:UB|YT|ANTT|ATGT|ATTP|QLDA){_CONSONANT}{{0,6}})\d{{0,2}}"
+)
+"""One part of an official symbol. Names have vowels, so only these abbreviations may have one."""
+_OFFICIAL_NUMBER = re.compile(
+    rf"\d{{1,5}}[a-z]?/(?:20\d\d/)?{_INITIALS}(?:[-/&.]{_INITIALS}){{0,3}}"
+)
+_DEDUCTS = re.compile(
+    r"(?<!loại )(?<!ngoại )(?<!diệt )(?<!phòng )(?<!bài )\btr[ừu](?: đi)?:? ?"
+    r"(?:[-−–]?(?P<amount>\d{1,4}(?:[.,]\d\d?)?) ?)?(?:điểm|diem|đ|theo)\b"
+)
+"""The verb «trừ» (deduct), but not its compounds, which mean to exclude or to eradicate."""
 
 
 def _with_numbers(text: str) -> str:
@@ -34,17 +51,26 @@ def numbered(cited: str | None) -> list[DocumentRef]:
 def with_noted_papers(sent: SelfScoreSubmitted) -> SelfScoreSubmitted:
     """Return a self-score with the documents for which its notes say that the unit deducted points.
 
-    A document needs its number and symbol. On a criterion that is not for deductions, the note must
-    also speak of deducting, since it may cite a reprimand only to say that the fault was mended.
+    These can never be erased, so only an official number is taken: «12/UBND-VP», but not the
+    address «12/Nguyễn-Trãi». On a criterion that is not for deductions, the note must also speak of
+    deducting, since it may cite a reprimand only to say that the fault was mended.
     """
     penalties = {line.criterion for line in sent.lines if line.type == "penalty"}
     papers = tuple(
         NotedPaper(criterion=note.criterion, number=mention.number, amount=mention.amount)
         for note in sent.notes
-        for mention in read_note(note.note).mentions
-        if "/" in mention.number and mention.may_reprimand and not mention.is_spared
-        if note.criterion in penalties
-        or mention.amount
-        or "tru diem" in fold_marks(mention.sentence)
+        for mention in parse_note(note.note).mentions
+        if _OFFICIAL_NUMBER.fullmatch(mention.number)
+        if mention.may_reprimand and not mention.is_spared
+        if note.criterion in penalties or _speaks_of_deducting(mention)
     )
     return sent.model_copy(update={"noted_papers": papers}) if papers else sent
+
+
+def _speaks_of_deducting(mention: Mention) -> bool:
+    """Return whether a document's sentence deducts its amount; «3 điểm» can also be three sites."""
+    amounts = (verb["amount"] for verb in _DEDUCTS.finditer(mention.sentence.lower()))
+    return any(
+        not (amount and mention.amount) or Decimal(amount.replace(",", ".")) == mention.amount
+        for amount in amounts
+    )

@@ -127,8 +127,8 @@ class AwardNominated(
     """The cluster nominated the unit (suy tôn), at a meeting if its regulation requires one.
 
     `beside` is true for a title that a unit can hold in addition to an award. Such a nomination
-    does not replace the unit's nomination for another award. `after_meeting` is true if it has a
-    later day than its `meeting`, which then only gives the members and the quorum.
+    does not replace the unit's nomination for another award. `after_meeting` is true if it was
+    made later than its `meeting`, which then only gives the members and the quorum.
     """
 
     settles = True

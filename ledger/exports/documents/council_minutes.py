@@ -1,6 +1,6 @@
 """The records (biên bản) of the council: the minutes of a session, and the count of a ballot."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date
 
 from ledger.aggregates.award.procedure_events import AwardBallotRecorded
@@ -41,11 +41,15 @@ _ATTENDANCE = {"PRESENT": "Có mặt", "IN_WRITING": "Vắng, gửi ý kiến b�
 
 
 def council_minutes(
-    roll: RollCall, year: CouncilYear, matter: Callable[[str], str], letter: Letterhead
+    roll: RollCall,
+    year: CouncilYear,
+    matter: Callable[[str], str],
+    letter: Letterhead,
+    outcomes: Mapping[int, str] | None = None,
 ) -> PrintedPaper:
     """Return the minutes of a session. `matter` says what a disagreement is about, by its code."""
     stream, known = Meeting.stream_id(roll.season, roll.meeting), year.proceedings
-    items = [*_disagreements(roll, stream, year, matter), *_awards(stream, year)]
+    items = [*_disagreements(roll, stream, year, matter, outcomes or {}), *_awards(stream, year)]
     if grades := known.of(GradeDecided, lambda e: e.meeting == stream):
         last = {r.stream: r for r in grades}
         items.append(("Xếp loại thi đua", [grade_list(year, [*last.values()])]))
@@ -156,9 +160,16 @@ def _attendance(roll: RollCall) -> PrintedTable:
 
 
 def _disagreements(
-    roll: RollCall, stream: str, year: CouncilYear, matter: Callable[[str], str]
+    roll: RollCall,
+    stream: str,
+    year: CouncilYear,
+    matter: Callable[[str], str],
+    outcomes: Mapping[int, str],
 ) -> Iterator[Item]:
-    """Yield each disagreement with its ballots; one without any, if it was decided there."""
+    """Yield each disagreement with its ballots; one without any, if it was decided there.
+
+    `outcomes` has the words for the decisions that still stand, by their positions.
+    """
     known = year.proceedings
     ballots = known.of(CouncilBallotRecorded, lambda e: e.meeting == stream)
     decisions = known.of(CouncilDecisionIssued, lambda e: e.meeting == stream)
@@ -169,7 +180,10 @@ def _disagreements(
     for code, about in heard.items():
         said = [one for r in ballots if subject(r) == code for one in _voted(r.facts, roll)]
         said = said or [
-            one for r in decisions if subject(r) == code for one in _ruled(r.facts, year)
+            one
+            for r in decisions
+            if subject(r) == code
+            for one in _ruled(r.facts, year, outcomes.get(r.position))
         ]
         faults = (f for r in counted if subject(r) == code for f in known.faults(r))
         said += [Paragraph(f"{says}.", "Lưu ý:") for says in dict.fromkeys(faults)]
@@ -199,12 +213,14 @@ def _voted(ballot: CouncilBallotRecorded, roll: RollCall) -> Iterator[Paragraph]
         yield Paragraph(sentence(ballot.dissent), "Ý kiến không đồng tình:")
 
 
-def _ruled(decision: CouncilDecisionIssued, year: CouncilYear) -> Iterator[Paragraph]:
+def _ruled(
+    decision: CouncilDecisionIssued, year: CouncilYear, outcome: str | None
+) -> Iterator[Paragraph]:
     points = "".join(
         f"; tiêu chí {e.criterion} của {year.name(e.unit)} được {viet(e.after)} điểm"
         for e in decision.effects
     )
-    yield Paragraph(sentence(f"{OUTCOMES[decision.outcome]}{points}"), "Kết luận:")
+    yield Paragraph(sentence(f"{outcome or OUTCOMES[decision.outcome]}{points}"), "Kết luận:")
     if decision.ballot:
         yield Paragraph(_tally(decision.ballot), "Kết quả biểu quyết:")
     if decision.dissent:

@@ -10,6 +10,7 @@ from ledger.aggregates.award import AwardProposed
 from ledger.aggregates.dispute import (
     CouncilBallotRecorded,
     CouncilDecisionIssued,
+    Dispute,
     DisputeStage,
 )
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
@@ -51,6 +52,7 @@ from ledger.questions.disagreements.dispute import hearing_file
 from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, sheet_in
 from ledger.questions.disagreements.roll_call import RollCall, roll_call
+from ledger.questions.disagreements.rulings import decided_words
 from ledger.questions.inspecting.attribution import concerning, objections_at, positions_in
 from ledger.questions.inspecting.corrected import corrected_figures
 from ledger.questions.inspecting.log_root import made_from
@@ -220,7 +222,9 @@ class Drawing:
         year, about = self._council_year, wanted.about
         match wanted.kind:
             case PaperKind.COUNCIL_MINUTES:
-                return council_minutes(self._roll(about), year, self._matter, letter)
+                return council_minutes(
+                    self._roll(about), year, self._matter, letter, self._outcomes()
+                )
             case PaperKind.BALLOT_RECORD:
                 ballots = year.proceedings.last_ballot(about)
                 held = ballots[-1].facts.meeting if ballots else None
@@ -447,6 +451,14 @@ class Drawing:
         return roll_call(
             self._ledger, self._code, meeting, self._seer, self._read.cut, named_at=vote
         )
+
+    def _outcomes(self) -> dict[int, str]:
+        """Return the words for the outcome of each standing decision, by its position."""
+        histories = self._read.below(Dispute.stream_prefix(self._code))
+        states = (Dispute.folded(stream, history) for stream, history in histories.items())
+        return {
+            s.result: says for s in states if s.result and (says := decided_words(self._read, s))
+        }
 
     def _matter(self, dispute: str) -> str:
         sheet = self._sheet(dispute)

@@ -172,7 +172,7 @@ def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
 def _decided(sheet: HearingSheet, decision: EventView, known: ClusterNames) -> str:
     """Return what the council decided, when, on which document and why."""
     points = sheet.matter.decided
-    result = f"tính {viet(points)} điểm" if points is not None else sheet.matter.outcome_name or ""
+    result = f"tính {viet(points)} điểm" if points is not None else sheet.matter.outcome_says or ""
     papers = "; ".join(document.printed for document in decision.documents)
     result += f", theo {papers}" if papers else ""
     says = f"Ngày {viet_day(decision.on)}: {result}{known.within(sheet.matter.but_declined)}."

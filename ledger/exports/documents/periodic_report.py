@@ -323,7 +323,7 @@ def _disputes(facts: ReportFacts) -> Iterator[Part]:
                 sentence(for_officials(row.says, facts.known.names)),
                 viet_day(row.raised_on),
                 sentence(
-                    (row.outcome_name or row.settlement or row.stage_name)
+                    (row.outcome_says or row.settlement or row.stage_name)
                     + facts.known.within(row.but_declined)
                 ),
             )

@@ -98,6 +98,8 @@ class DisputeRow:
     in_dispute: Points | None = None
     outcome: str | None = None
     outcome_name: str | None = None
+    outcome_says: str | None = None
+    """The outcome for readers; unlike the name of the code, it tells an acceptance in part."""
     decided: Points | None = None
     decided_on: date | None = None
     voted: bool = False
@@ -270,6 +272,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
         in_dispute=state.claimed - state.figure if claims else None,  # type: ignore[operator]
         outcome=state.outcome if decided else None,
         outcome_name=OUTCOMES[state.outcome] if decided and state.outcome else None,
+        outcome_says=remedy.outcome_says() if decided else None,
         decided=points if decided else None,
         decided_on=decided.on if decided else None,
         voted=voted,

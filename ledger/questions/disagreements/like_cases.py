@@ -13,6 +13,7 @@ from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.disputed import declined_referral
 from ledger.questions.disagreements.ending import ending_of
+from ledger.questions.disagreements.rulings import decided_words
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -29,6 +30,7 @@ class LikeCase:
     figure: Points | None = None
     claimed: Points | None = None
     outcome_name: str | None = None
+    outcome_says: str | None = None
     declined: str | None = None
     decided: Points | None = None
     reasons: str | None = None
@@ -72,6 +74,7 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
                 figure=state.figure,
                 claimed=state.claimed,
                 outcome_name=OUTCOMES[decision.outcome] if decision else None,
+                outcome_says=decided_words(read, state),
                 declined=declined_referral(read, state),
                 decided=ending_of(read, state).points if decision else None,
                 reasons=decision.reasons if decision else None,

@@ -17,7 +17,7 @@ from ledger.aggregates.award.terms import STEPS
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
 from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, Effect, Matter, Outcome
-from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
+from ledger.aggregates.dispute.terms import OUTCOMES, OUTSIDE_FACTS
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
@@ -46,6 +46,7 @@ from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.regulation import PARTY_LEVELS
 
+ACCEPTED_IN_PART = "chấp nhận một phần ý kiến"
 _ONE_DAY = timedelta(days=1)
 _KEEP = "hoặc trả lời là giữ nguyên"
 Parts = list[Act[Any]]
@@ -178,6 +179,11 @@ class DisputeRemedy:
             for e in ruling.effects
             if e.before is not None and (e.unit, e.criterion) == (self.unit, self.matter.criterion)
         )
+
+    def outcome_says(self) -> str:
+        """Return what the last decision did, in Vietnamese words that follow «Hội đồng»."""
+        is_partial = self.is_partial(self.ruled)
+        return ACCEPTED_IN_PART if is_partial else OUTCOMES[self.decision.facts.outcome]
 
     def _gains(self, effects: Sequence[Effect]) -> dict[str, Decimal]:
         """Return by criterion the points that a decision adds to the unit; negative for a cut."""

@@ -26,7 +26,12 @@ from ledger.projections.cluster_result import histories_of
 from ledger.projections.history import units_of
 from ledger.questions.disagreements.handovers import FollowUp, Handover, follow_ups, handovers
 from ledger.questions.disagreements.leaders import Leaders
-from ledger.questions.disagreements.remedies import DisputeRemedy, Ruling, remedy_of
+from ledger.questions.disagreements.remedies import (
+    ACCEPTED_IN_PART,
+    DisputeRemedy,
+    Ruling,
+    remedy_of,
+)
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.supposing.shifts import Shift, shifts
 from ledger.questions.supposing.supposed_cards import imagined
@@ -60,7 +65,7 @@ class RulingView:
     def outcome_words(self) -> str:
         """What the council did, in Vietnamese words that follow «Hội đồng»."""
         if self.is_partial:
-            return "chấp nhận một phần ý kiến"
+            return ACCEPTED_IN_PART
         if self.is_order and self.outcome == "OTHERWISE":
             return "xếp thứ tự các đơn vị ngang nhau"
         return next((name for code, name in OUTCOMES.items() if code == self.outcome), "")
@@ -81,6 +86,15 @@ def remedy_in(
     """Return a disagreement's remedy on a day, by default that of its last event."""
     leaders = Leaders(read, read.state(Season, state.code(1)), on or max(r.on for r in state.past))
     return remedy_of(leaders, cluster.result.cluster or None, state, matter)
+
+
+def decided_words(read: Reckoning, state: Dispute) -> str | None:
+    """Return the outcome of a disagreement in words for readers; None if it is not decided."""
+    if not (state.decision and state.matter):
+        return None
+    leaders = Leaders(read, read.state(Season, state.code(1)), max(r.on for r in state.past))
+    cluster = leaders.of(state.matter.raised_by, state.past[0].on)
+    return remedy_of(leaders, cluster, state, state.matter).outcome_says()
 
 
 def supposed_parts(read: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyRecorded]:

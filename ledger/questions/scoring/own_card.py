@@ -129,7 +129,7 @@ def _about(row: DisputeRow, unit: str) -> str:
 
 def _became(row: DisputeRow, waits: str) -> str:
     if row.decided_on:
-        outcome = row.outcome_name if row.decided is None else f"{viet(row.decided)} điểm"
+        outcome = row.outcome_says if row.decided is None else f"{viet(row.decided)} điểm"
         day = viet_day(row.decided_on)
         return f"Hội đồng đã quyết định ngày {day}: {outcome}{row.but_declined}{waits}"
     if row.sent_back:

@@ -12,6 +12,7 @@ from ledger.office.desk.choices import Choices
 from ledger.questions.answer import event_view
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.working_year.turns import turns
+from ledger.questions.working_year.year import year
 from tests.acts.conftest import CITY, COUNCIL, DISTRICT, HEAD, OFFICE, PAPER, PARTY, STANDING, A
 from tests.conftest import standing
 from tests.office.desk.debtors import Debtors
@@ -301,3 +302,23 @@ def test_only_a_nomination_of_its_day_is_told_as_the_conferences(office, day, is
     office.put("award.nominate", HEAD, day, unit=C, level=MERIT, meeting="TK", **YEAR)
     shown = event_view(award(office, C).past[-1])
     assert ("tại cuộc họp TK" in shown.says, shown.by_meeting) == (is_at_it, is_at_it)
+
+
+@pytest.mark.parametrize(
+    ("before", "is_at_it"), [(None, True), ("OVERTAKEN", False), ("CANCELLED", False)]
+)
+def test_an_undated_nomination_is_the_conferences_unless_it_replaces_one(office, before, is_at_it):
+    office.stand.ledger.today = lambda: date(2025, 1, 10)
+    if before == "OVERTAKEN":
+        report(office, CASES["SCORE"])
+        uphold(office, CASES["SCORE"])
+    elif before:
+        go_on_to(office, "GRANTED")
+        cancel(office, B)
+    made = office.put("award.nominate", HEAD, unit=D, level=MERIT, meeting="TK", **YEAR).events[0]
+    assert (made.on, made.dated) == (date(2025, 1, 10), None)
+    [conference] = (
+        m for m in year(office.stand.ledger, "2024", "C1").meetings if m.meeting == "TK"
+    )
+    assert (made.position in {one.position for one in conference.outcomes}) == is_at_it
+    assert event_view(made).by_meeting == is_at_it

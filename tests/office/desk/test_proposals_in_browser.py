@@ -33,8 +33,11 @@ def test_the_sheet_asks_and_the_check_page_names_a_flag_left_empty(open_page):
 
     both = "Được suy tôn Giấy khen; theo thứ hạng hôm nay được xét Cờ thi đua"
     assert both in page.inner_text("td:has(input[value=TRUNG])")
-    assert page.locator("form .warn a[href^='#u-']").count() == 3
-    for unit, chosen in (("TRUNG", "GK"), ("THCSTK", "CO"), ("TK2", "GK")):
+    # TK1 has lost the place for which it was nominated, so nothing is filled in for it either.
+    lost = "Được suy tôn Cờ thi đua; theo thứ hạng hôm nay được xét Giấy khen"
+    assert lost in page.inner_text("td:has(input[value=TK1])")
+    assert page.locator("form .warn a[href^='#u-']").count() == 4
+    for unit, chosen in (("TRUNG", "GK"), ("THCSTK", "CO"), ("TK1", "GK"), ("TK2", "GK")):
         assert level(unit).input_value() == ""
         level(unit).select_option(chosen)
     page.fill("[name='document.printed']", "Tờ trình số 6/TTr-HĐ")

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import get_args
 
 import pytest
+from starlette.testclient import TestClient
 
 from api.desk.disagreements.onward import steps_of
 from ledger.acts.act import ACTIONS
@@ -15,13 +16,16 @@ from ledger.aggregates.dispute import Dispute, Kind
 from ledger.aggregates.dispute.terms import KINDS
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.signals.query import signals
-from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.kernel.refusals import Refused
+from ledger.office.desk import sessions
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.paper_drafts import drafted
 from ledger.office.desk.papers import drawing
 from ledger.questions.awarding.award_candidates import candidates
 from ledger.questions.awarding.award_register import award_register
+from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.disagreements.disputed import referrals
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.disagreements.remedies import REMEDIES
@@ -70,6 +74,7 @@ from tests.office.desk.matters import (
     report,
     uphold,
 )
+from tests.pages.clerk import Clerk
 
 pytestmark = pytest.mark.slow
 each_kind = pytest.mark.parametrize("kind", REMEDIES)
@@ -331,6 +336,23 @@ def test_only_points_between_the_figure_and_the_claim_are_accepted_in_part(offic
     office.put("dispute.record-ballot", COUNCIL, **vote, **YK)
     assert f"Kết luận: {says}" in on_paper(office, PaperKind.DISPUTE_DECISION)
     assert f"Kết luận: {says}" in decide_on_c(office, points)
+
+
+def test_lists_reports_and_like_cases_word_an_acceptance_in_part_as_the_decision_does(office):
+    ledger = office.stand.ledger
+    report(office, CASES["SCORE"])
+    decide_on_c(office, "384")
+    claim = {"kind": "SCORE", "unit": A, "criterion": "I.1", "claimed": "390", "reason": "Như vậy"}
+    office.put("dispute.raise", member(A), cluster="C1", code="YK-02", **claim, **YEAR)
+    clerk = Clerk(TestClient(office.app))
+    clerk.client.cookies.set("thidua-session", sessions.begin(ledger, COUNCIL.person))
+    texts = [repr(drawing(ledger, "2024").paper(WantedPaper(PERIODIC_REPORTS[1], "C1")))]
+    for path in ("/seasons/2024/disputes", "/seasons/2024/disputes/YK-02/hearing"):
+        clerk.open(path)
+        texts.append(clerk.page.main.text)
+    assert ["chấp nhận một phần ý kiến" in text.lower() for text in texts] == [True] * 3
+    [row] = disputes(ledger, "2024", code="YK-01").disputes
+    assert (row.outcome, row.outcome_name) == ("OTHERWISE", "quyết định khác với ý kiến các bên")
 
 
 def test_the_paper_names_each_award_that_moves_and_asks_the_cluster_to_nominate_again(office):

@@ -18,13 +18,7 @@ from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import case, known_now, own_streams
 from ledger.projections.past import Stood
-from ledger.questions.awarding.award_register import (
-    LAPSED,
-    MENDED,
-    NO_LONGER_NOMINATED,
-    AwardStatus,
-    register_row,
-)
+from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardStatus, register_row
 from ledger.questions.awarding.ground_conflicts import ConflictCode, ground_conflicts
 from ledger.questions.awarding.obstacles import AGAINST
 from ledger.questions.reporting.feed_definitions import surroundings as sql
@@ -66,7 +60,7 @@ _GROUNDS = {
     "MATTER": "vụ việc được xác minh", "CONDITION": "điều kiện khác", "GRADE": "xếp loại đơn vị",
     "AWARD": "danh hiệu cần có",
 }  # fmt: skip
-_STATUSES = {**names_of(AwardStatus), "REPLACED": NO_LONGER_NOMINATED}
+_STATUSES = {**names_of(AwardStatus), "REPLACED": "đã suy tôn hình thức khác"}
 _FAULTS = (*get_args(ContradictionCode), MENDED, LAPSED, "BALLOT_OTHER_SIZE", "BALLOT_NO_QUORUM")
 _NOT_WAITING = {"PREPARED", "REPLACED", "GRANTED", "REFUSED", "CANCELLED"}
 
