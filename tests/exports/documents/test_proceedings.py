@@ -504,3 +504,10 @@ def test_the_centred_lines_of_a_decision_are_not_indented_in_word(ended):
     word = docx.Document(BytesIO(written(drawn(ended, AWARDING))))
     (line,) = (one.paragraph_format for one in word.paragraphs if one.text == "QUYẾT ĐỊNH:")
     assert (line.left_indent, line.first_line_indent) == (0, 0)
+
+
+def test_the_minutes_word_an_acceptance_in_part_as_the_decision_does(ward):
+    effects = [{"unit": A, "criterion": "I.3", "points": "73", "seen": "75"}]
+    given = {"reasons": "Đã xem hồ sơ", "meeting": "PH", **cited("QĐ 1")}
+    ward.put("dispute.decide", COUNCIL, effects=effects, **given, **YK)
+    assert "Chấp nhận một phần ý kiến; tiêu chí I.3" in said(ward, MINUTES)
