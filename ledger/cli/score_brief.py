@@ -94,10 +94,21 @@ def short_explanation(
 
 def _result_said(ledger: Ledger, answer: Explanation, names: NamesView) -> list[str]:
     try:
-        said = result_sentences(ledger, result_on_card(ledger, answer), names)
+        result = result_on_card(ledger, answer)
+        said = result_sentences(ledger, result, names)
     except Damaged:
         return ["Chưa nêu được thứ hạng và kết quả, vì có dữ liệu liên quan đã bị sửa."]
-    return [f"{lead} {text}" for lead, text in said.items()]
+    # The rows below have only the unit's own changes of points.
+    causes = (
+        f"{f'{step.rival}: ' if step.rival else ''}{step.says} (sự kiện {step.event.position})."
+        f" {step.claim.says}."
+        for step in result.steps
+        if step.claim and not step.postings
+    )
+    return [
+        *(f"{lead} {text}" for lead, text in said.items()),
+        *(for_officials(cause, names) for cause in causes),
+    ]
 
 
 def _posting_said(row: PostingView, source: str) -> str:

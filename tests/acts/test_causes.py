@@ -5,15 +5,29 @@
 import json
 import re
 import sys
+from datetime import date
 from html import unescape
 from random import Random
 
 import pytest
 
-from ledger.questions.awarding.outcome_changes import outcome_changes
+from ledger.questions.awarding.outcome_changes import SeasonOutcomes, outcome_changes
 from ledger.questions.awarding.unit_result import unit_result
-from tests.acts.conftest import DISTRICT, INSPECTOR, PAPER, A, Office, with_office
+from tests.acts.conftest import (
+    COUNCIL,
+    DISTRICT,
+    HEAD,
+    INSPECTOR,
+    PAPER,
+    STANDING,
+    UNITS,
+    A,
+    Office,
+    lines,
+    with_office,
+)
 from tests.acts.late_clerk import SENT, B, Clerk, Paper, december
+from tests.acts.typed_year import TypedYear
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.conftest import standing
 from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
@@ -110,6 +124,7 @@ def test_each_claim_on_a_page_links_to_its_what_if(office, at_desk, page):  # no
         supposed.one("h1").text,
     )
     assert "không đổi" not in supposed.text
+    assert re.search("Hiện nay: Đứng thứ 2.*? Theo giả định: Đứng thứ 1", supposed.text)
 
 
 def test_a_scenario_s_page_takes_deductions_and_refuses_what_is_none(office, at_desk):  # noqa: F811
@@ -141,3 +156,131 @@ def test_what_if_begins_with_its_answer_and_a_terminal_gets_only_what_differs(
     assert not re.search(r"(?m): (.*) → \1$|Xếp hạng", brief)
     assert thidua(office, "what-if", "-", "--all", given=scenario)[1] == piped
     assert "Xếp hạng C1 sau giả định" in piped
+
+
+def one_flag(office):
+    office.stand.ledger.today = lambda: date(2024, 12, 27)
+    quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": 1}]
+    office.put(
+        "guidance.issue", DISTRICT, date(2024, 11, 1), season="2024", quotas=quotas, document=PAPER
+    )
+    return office.stand.ledger
+
+
+def set_points(office, unit, seen, points):
+    office.put(
+        "scorecard.adjust", HEAD, criterion="I.1", seen=seen, points=points, reason="theo hồ sơ",
+        documents=[PAPER], **office.of(unit),
+    )  # fmt: skip
+
+
+def claims_hold(office):
+    deciding_steps_decided("2024", "C1", office.stand)
+    named_acts_decide("2024", "C1", office.stand)
+
+
+def gains_and_losses(ledger, since="FIRST_SCORE"):
+    asked = SeasonOutcomes(ledger, "2024", None, None, None)
+    return {row.unit: row for row in asked.rows(asked.moved(since))}
+
+
+@pytest.mark.parametrize(
+    ("unit", "figures", "total"),
+    [(A, ("365", "345", "347"), "932,50"), (B, ("360", "372", "371"), "932,50")],
+    ids=["own cut", "rival's raise"],
+)
+def test_a_paper_that_was_partly_taken_back_is_still_a_cause(office, unit, figures, total):
+    ledger, (first, changed, trimmed) = one_flag(office), figures
+    office.reviewing(A, I_1="365")
+    office.reviewing(B, I_1="360")
+    set_points(office, unit, first, changed)
+    for member in (A, B):
+        office.put("scorecard.complete-review", HEAD, **office.of(member))
+        office.rated(member)
+    cards, meeting = [{"unit": A}, {"unit": B}], office.prepared()
+    office.put(
+        "cluster.agree-scores", HEAD, season="2024", cluster="C1", meeting=meeting, cards=cards
+    )
+    back = [{"criterion": "I.1", "points": trimmed, "seen": changed}]
+    office.put(
+        "scorecard.determine", COUNCIL, document=PAPER, reason="xét", lines=back, **office.of(unit)
+    )
+    [(_, says)] = causes_in_letters(ledger)[A]
+    assert says.startswith(
+        f"Nếu không có việc này và lần đổi điểm sau đó ở cùng tiêu chí, đơn vị có {total} điểm"
+    )
+    claims_hold(office)
+
+
+def test_of_a_corrected_first_rating_only_the_correction_is_a_cause(office):
+    ledger, year = one_flag(office), TypedYear(office).verified()
+    year.mend("rating", level="GOOD")
+    [cause] = gains_and_losses(ledger)[A].deciding
+    assert [(e.voided_by, e.says[:7]) for e in cause.telling] == [(None, "Sửa sai")]
+    claims_hold(office)
+
+
+def test_a_corrected_cut_is_a_cause_as_it_reads_today_and_stays_its_author_s(office):
+    ledger, year = one_flag(office), TypedYear(office, cut={"points": "10"}).verified()
+    year.mend("cut", points="95")
+    [cause] = gains_and_losses(ledger)[A].deciding
+    [event] = cause.telling
+    assert (event.voided_by, event.on) == (None, date(2024, 12, 5))
+    assert event.says.endswith("từ 120,00 thành 95,00 điểm")
+    assert "947,50 điểm" in cause.claim.says
+    claims_hold(office)
+
+
+@pytest.mark.parametrize(("right", "listed"), [("340", set()), ("390", {A, B})])
+def test_a_self_score_typed_again_before_the_review_counts_only_if_it_moves_a_place(
+    office, right, listed
+):
+    ledger = one_flag(office)
+    office.submitted(B)
+    office.submitted(A, I_1="207")
+    typo = ledger.journal.head()[0]
+    office.put("event.declare-error", STANDING, position=typo, reason="Gõ nhầm")
+    office.submitted(A, I_1=right)
+    rows = gains_and_losses(ledger)
+    assert {*rows} == listed
+    if listed:
+        [cause] = rows[A].deciding
+        assert cause.claim.says.startswith("Nếu không có việc này, đơn vị có 774,50 điểm")
+    assert A in {one.unit for one in outcome_changes(ledger, "2024").units}
+    claims_hold(office)
+
+
+@pytest.mark.parametrize("rated_at", range(5))
+@pytest.mark.parametrize("level", ["EXCELLENT", "GOOD"])
+def test_first_ratings_change_no_gain_loss_or_cause_whenever_they_are_typed(
+    office, rated_at, level
+):
+    ledger, leader = one_flag(office), UNITS[4]
+    steps = [
+        lambda: office.reviewing(A, I_1="365"),
+        lambda: office.reviewing(leader),
+        lambda: office.reviewing(B, I_1="360"),
+        lambda: set_points(office, A, "365", "355"),
+    ]
+    ratings = {A: "EXCELLENT", B: "EXCELLENT", leader: level}
+    steps.insert(rated_at, lambda: [office.rated(*rating) for rating in ratings.items()])
+    for step in steps:
+        step()
+    told = {
+        unit: (row.gained, [act.telling[0].topic for act in row.deciding])
+        for unit, row in gains_and_losses(ledger).items()
+    }
+    cut = ["scorecard.criterion-adjusted.v1"]
+    assert told == ({A: (False, cut), B: (True, cut)} if level == "GOOD" else {})
+    claims_hold(office)
+
+
+def test_the_letter_and_explain_name_the_correction_of_a_rival_s_self_score(office, thidua):  # noqa: F811
+    ledger, year = one_flag(office), TypedYear(office).verified()
+    year.mend("rival", lines=lines(I_1="379"))
+    says = "Nếu không có việc này, đơn vị có 939,50 điểm, có suất Cờ thi đua Thành phố."
+    assert says in dict(causes_in_letters(ledger)[A]).values()
+    explained = " ".join(thidua(office, "explain", "2024", A)[1].split())
+    assert f"{B}: Sửa tổng điểm tự chấm từ 927,50 thành 946,50 điểm" in explained
+    assert says in explained
+    claims_hold(office)

@@ -34,5 +34,7 @@ def test_of_an_act_on_many_units_each_gets_its_own_row_with_reason_and_effect(
     )
     assert re.fullmatch(rf"Mất: .*{A}\.", brief.splitlines()[1])
     assert printed.splitlines()[:2] == brief.splitlines()[:2]
-    assert "Nếu không có việc này, đơn vị có 947,50 điểm, được xét Cờ" in " ".join(brief.split())
+    assert "Nếu không có việc này, đơn vị có 947,50 điểm, có thể được xét Cờ" in " ".join(
+        brief.split()
+    )
     assert since_notice.startswith("Không đơn vị nào")

@@ -103,7 +103,7 @@ def test_awards_go_by_place_in_every_answer(office, at_desk):  # noqa: F811
     assert {one.unit for one in supposed.units if one.changed} == {A, C, D}
     higher = f"/seasons/{SEASON}/units/{E}/what-if?criterion=I.1&points=400"
     assert "thành Đứng thứ 1, được xét Cờ" in (page := text_of(client, higher))
-    assert f"từ {outside} thành Chưa đủ thông tin" in page
+    assert f"Hiện nay: {outside} Theo giả định: Chưa đủ thông tin" in page
 
     for unit, level in ((B, "GK"), (C, "CO"), (D, "CO")):
         ward.put("award.propose", COUNCIL, level=level, document=PAPER, **ward.of(unit))

@@ -741,7 +741,8 @@ def named_acts_decide(season: str, cluster: str, walk: Any) -> None:
     for unit in outcome_changes(walk.ledger, season, cluster=cluster).units:
         for one in unit.comparisons:
             then, now = (
-                AwardOutcome(*attrgetter(*AwardOutcome._fields)(v)) for v in (one.then, unit.now)
+                AwardOutcome(*attrgetter(*AwardOutcome._fields)(v))
+                for v in (one.compared, unit.now)
             )
             said = f"{unit.unit} in {season} since {one.position}: {[a.claim for a in one.causes]}"
             if not changed_traits(then, now):

@@ -15,12 +15,18 @@ from typing import NamedTuple, TypeVar
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.scorecard import ReviewCompleted, ReviewOpened, ScoresAgreed, ScoreVerified
+from ledger.aggregates.scorecard import (
+    ReviewCompleted,
+    ReviewOpened,
+    ScoresAgreed,
+    ScoreVerified,
+    SelfScoreSubmitted,
+)
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing, successors
 from ledger.kernel.values import VIETNAM, Points, viet
-from ledger.projections.versions import is_correction
+from ledger.projections.versions import is_correction, mistaken
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -29,6 +35,8 @@ from ledger.questions.awarding.outcomes import (
     KnownYear,
     OutcomeHistory,
     ReplayedYear,
+    compared_outcomes,
+    first_ratings,
     replayed_year,
     telling_events,
 )
@@ -47,6 +55,7 @@ class CauseClaim:
     """What a unit would have without a paper. A what-if `without` these positions gives `total`.
 
     `together`: no paper suffices alone, and `without` has the events of all that are named.
+    `without` also has the later changes on the paper's lines, if `says` tells so.
     """
 
     without: tuple[int, ...]
@@ -60,6 +69,7 @@ class Cause(NamedTuple):
 
     `without` has the positions to leave out, by paper; several if they only count together. Then
     the unit has `total`, and `supposed` is its present outcome with the part that moves back.
+    `is_correction`: the cause is a correction, and not the paper that it corrected.
     """
 
     events: ActEvents
@@ -67,15 +77,31 @@ class Cause(NamedTuple):
     without: Sequence[Collection[int]]
     total: Decimal | None
     supposed: AwardOutcome
+    is_correction: bool
 
 
-def cause_claim(papers: Sequence[Collection[int]], total: Decimal | None, gets: str) -> CauseClaim:
-    """Return the claim that a unit has a total and `gets` something without some papers."""
+class _Candidate(NamedTuple):
+    """An act as it was typed, the events that show it today, and the events to leave out for it."""
+
+    typed: ActEvents
+    shown: ActEvents
+    changes: ActEvents
+
+
+def cause_claim(
+    papers: Sequence[Collection[int]], total: Decimal | None, gets: str, later: Collection[int] = ()
+) -> CauseClaim:
+    """Return the claim that a unit has a total and `gets` something without some papers.
+
+    `later` are the positions of later changes on their lines that are left out with them.
+    """
     others = len(papers) - 1
     what = f"cả việc này và {others} việc khác nêu ở đây" if others else "việc này"
+    if later:
+        what += f" và {'các ' if len(later) > 1 else ''}lần đổi điểm sau đó ở cùng tiêu chí"
     has = "chưa có điểm" if total is None else f"có {viet(total)} điểm"
     return CauseClaim(
-        without=tuple(sorted(chain(*papers))), total=total, together=bool(others),
+        without=tuple(sorted(chain(*papers, later))), total=total, together=bool(others),
         says=f"Nếu không có {what}, đơn vị {', '.join(filter(None, (has, gets)))}",
     )  # fmt: skip
 
@@ -155,9 +181,10 @@ def deciding_acts(
         units = {unit: member for result in results for unit, member in result.units.items()}
         return replace(year.now, units={**year.now.units, **units}, results=results)
 
+    candidates = _candidates(year)
     return {
-        (unit, baseline.position): [*_causes(year, without, history, baseline)]
-        for unit, history in year.histories.items()
+        (unit, baseline.position): [*_causes(year, candidates, without, history, baseline)]
+        for unit, history in compared_outcomes(read, season, cluster, on).items()
         for baseline in history.baselines
         if baseline.kind == since and changed_traits(baseline.outcome, history.outcome)
     }
@@ -172,8 +199,47 @@ def weightiest_part(then: AwardOutcome, now: AwardOutcome) -> tuple[str, ...]:
     return _PLACE if part in _PLACE else (part,)
 
 
+def _candidates(year: ReplayedYear) -> list[_Candidate]:
+    """Return by day the acts that changed a figure or a fact, each as it reads today.
+
+    A what-if takes an error declaration of a correction for the whole correction. Without a first
+    party rating there would be no fact at all, not another one, so it is no candidate.
+    """
+    wrong = set[int]().union(*map(mistaken, year.events.values()))
+    present = successors(chain(*map(standing, year.events.values())))
+    ratings = {r.position for r in first_ratings(year.events)}
+
+    def valid(events: ActEvents) -> ActEvents:
+        kept = (r for r in events if not (r.makes_room or r.position in ratings))
+        today = (present.get(r.position) if r.position in wrong else r for r in kept)
+        return tuple({r.position: r for r in today if r}.values())
+
+    candidates = []
+    for act in year.acts:
+        shown = telling_events(act)
+        if declarations := {r.stream: r for r in reversed(act) if is_correction(r)}:
+            candidates.append(_Candidate(act, shown, (*declarations.values(),)))
+        elif changes := tuple(filter(is_change, valid(act))):
+            # Without a self-score that was typed again, the unit would have the one before it.
+            voids = [d for r in changes for d in _voided_self_score(r, year.events[r.stream])]
+            shown = valid(shown) or changes
+            candidates.append(_Candidate(act, (*shown, *voids), (*voids, *changes)))
+    return sorted(candidates, key=lambda act: (_day(act.changes[-1]), act.changes[-1].order))
+
+
+def _voided_self_score(event: AnyRecorded, history: Sequence[AnyRecorded]) -> ActEvents:
+    """Return the error declaration of the self-score that an event replaces, if it is one."""
+    if type(event.facts) is not SelfScoreSubmitted:
+        return ()
+    earlier = [r for r in history if r.position < event.stands_at]
+    sent = [r.position for r in earlier if type(r.facts) is SelfScoreSubmitted]
+    declarations = (r for r in earlier if type(r.facts) is EnteredInError and not r.corrects)
+    return tuple(r for r in declarations if r.facts.position in sent[-1:])
+
+
 def _causes(
     year: ReplayedYear,
+    candidates: Sequence[_Candidate],
     without: Callable[[frozenset[int]], KnownYear],
     history: OutcomeHistory,
     baseline: Baseline,
@@ -194,35 +260,35 @@ def _causes(
         supposed = height(without(frozenset(r.position for r in chain(*papers))).outcome(unit))
         return supposed > now if was_higher else supposed < now
 
-    def suffice(some: Sequence[ActEvents]) -> bool:
-        return moves_back(*map(_changes, some))
+    def suffice(some: Sequence[_Candidate]) -> bool:
+        return moves_back(*(act.changes for act in some))
 
     # The first baseline counts the rivals' first scores, and with them their admission.
     admitted = max(history.counted, default=0)
-    later = (
+    acts = [
         act
-        for act in year.acts
-        if act[0].position > baseline.position
-        if not (Cluster.owns(act[0].stream) and act[0].position < admitted)
-    )
-    acts = [act for act in later if act[0].position not in history.counted and _changes(act)]
-    acts.sort(key=lambda act: (_day(act), _changes(act)[-1].order))
+        for act in candidates
+        if (at := act.typed[0].position) > baseline.position and at not in history.counted
+        if not (Cluster.owns(act.typed[0].stream) and at < admitted)
+    ]
     last = _tried_last(history, baseline)
-    ordinary = [act for act in acts if telling_events(act)[-1].position not in last]
+    ordinary = [act for act in acts if telling_events(act.typed)[-1].position not in last]
     causes = causes_among(ordinary, suffice)
     for named in causes or (causes_among(acts, suffice) if len(acts) > len(ordinary) else ()):
-        rows = [_changes(act) for act in named]
+        rows = [act.changes for act in named]
         for n, paper in enumerate(rows):
             rows[n] = _narrowed(paper, unit, partial(moves_back, *rows[:n], *rows[n + 1 :]))
         gone = [[r.position for r in paper] for paper in rows]
         known = without(frozenset(chain(*gone)))
         moved = known.outcome(unit)
         supposed = history.outcome._replace(**{field: getattr(moved, field) for field in part})
-        for act, positions in zip(named, gone, strict=True):
-            events = telling_events(act)
+        opened = (c for c in moved.waiting if c in supposed.open and c not in history.outcome.open)
+        supposed = supposed._replace(waiting=(*supposed.waiting, *opened))
+        total = known.units[unit].score.figure
+        for (_, events, changes), positions in zip(named, gone, strict=True):
             decisive = [r.position for r in events if r.position in positions]
             decisive = decisive or [r.position for r in events]
-            yield Cause(events, (*decisive,), gone, known.units[unit].score.figure, supposed)
+            yield Cause(events, (*decisive,), gone, total, supposed, is_correction(changes[0]))
 
 
 def _tried_last(history: OutcomeHistory, baseline: Baseline) -> set[int]:
@@ -241,27 +307,16 @@ def _tried_last(history: OutcomeHistory, baseline: Baseline) -> set[int]:
     return positions
 
 
-def _changes(act: ActEvents) -> ActEvents:
-    """Return the events to leave out for an act; none if it changed no figure or fact.
-
-    A what-if takes an error declaration of a correction for the whole correction.
-    """
-    own = tuple(r for r in act if not r.makes_room)
-    declarations = {r.stream: r for r in reversed(own) if is_correction(r)}
-    return tuple(declarations.values()) or tuple(filter(is_change, own))
-
-
-def _day(act: ActEvents) -> date:
+def _day(event: AnyRecorded) -> date:
     """Return the day of a paper; for a correction, the day on which it was made."""
-    last = _changes(act)[-1]
-    return last.recorded_at.astimezone(VIETNAM).date() if last.corrects else last.on
+    return event.recorded_at.astimezone(VIETNAM).date() if is_correction(event) else event.on
 
 
 def _narrowed(paper: ActEvents, unit: str, suffice: Callable[[ActEvents], bool]) -> ActEvents:
     """Return the rows of a table that suffice, if they are about one unit; its own come first."""
     streams = dict.fromkeys(r.stream for r in sorted(paper, key=lambda r: not is_about(unit, r)))
     # A correction goes as a whole, and so does an act that moves units between clusters.
-    if len(streams) == 1 or any(r.corrects or Cluster.owns(r.stream) for r in paper):
+    if len(streams) == 1 or any(is_correction(r) or Cluster.owns(r.stream) for r in paper):
         return paper
     rows = (tuple(r for r in paper if r.stream == stream) for stream in streams)
     return next(filter(suffice, rows), paper)

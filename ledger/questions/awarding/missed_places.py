@@ -1,11 +1,11 @@
 """The papers without which a unit would get more than it does. ADR 63.
 
-Only the valid events and their own days are read, and never what the ledger knew at some moment.
-So the order in which the papers were typed changes nothing.
+Only the valid events, their own days and the corrections of self-scores are read, and never what
+the ledger knew at some moment. So the order in which the papers were typed changes nothing.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from itertools import chain
@@ -14,14 +14,16 @@ from typing import NamedTuple
 from ledger.aggregates.award import Award
 from ledger.aggregates.grade import UnitGrade
 from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
-from ledger.aggregates.scorecard import ReprimandApplied, Scorecard
+from ledger.aggregates.scorecard import ReprimandApplied, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.movements import moves_by_amount
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.values import viet_whole
+from ledger.kernel.values import viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult, cluster_result, histories_of
 from ledger.projections.history import units_of
+from ledger.projections.versions import is_correction
 from ledger.questions.answer import documents_of
 from ledger.questions.awarding.deciding_acts import CauseClaim, cause_claim, causes_among
 from ledger.questions.awarding.obstacles import Contender, Obstacle
@@ -31,11 +33,15 @@ class CostlyPaper(NamedTuple):
     """What one paper changed for one unit; `unit` is None for a paper on quotas or ties.
 
     `points` is its net change of that unit's points, and zero for a change of another fact.
+    `later` are the positions of the later figures on its lines that took only part of it back.
+    `says` words a correction, whose `events` are only its error declarations.
     """
 
     unit: str | None
     events: tuple[AnyRecorded, ...]
     points: Decimal = Decimal(0)
+    later: frozenset[int] = frozenset()
+    says: str = ""
 
     @property
     def positions(self) -> frozenset[int]:
@@ -56,12 +62,18 @@ def costly_papers(
 
     threshold = next((one.threshold for one in obstacles if one.threshold), None)
 
-    def without(papers: Collection[CostlyPaper]) -> ClusterResult:
-        gone = frozenset(chain.from_iterable(paper.positions for paper in papers))
-        return effect(read, season, cluster, gone, ()).after
+    def claim(papers: Sequence[CostlyPaper]) -> CauseClaim | None:
+        # A later figure stands in a what-if, so it would hide a paper that it only trimmed.
+        named = [paper.positions for paper in papers]
+        gone = frozenset(chain(*named))
+        trims = frozenset(chain(*(paper.later for paper in papers))) - gone
+        for later in dict.fromkeys((frozenset[int](), trims)):
+            supposed = effect(read, season, cluster, gone | later, ()).after
+            if gets := gain(supposed):
+                return cause_claim(named, supposed.placing.grounds[unit].facts.points, gets, later)
+        return None
 
-    def gain(papers: Collection[CostlyPaper]) -> str:
-        supposed = without(papers)
+    def gain(supposed: ClusterResult) -> str:
         if unit not in supposed.placing.ranks:
             return ""
         if (more := _gain(now, Contender(supposed, unit))) or not supposed.ceilings:
@@ -80,14 +92,9 @@ def costly_papers(
     harms = [paper for paper in harms if paper.unit == unit or paper.unit in rivals]
     facts = [paper for paper in every if not paper.points and paper.unit in {None, *rivals}]
     # A fact may as well have helped the unit, so facts are tried only one by one.
-    causes: list[Sequence[CostlyPaper]] = [[paper] for paper in facts if gain([paper])]
-    causes += causes_among(harms, lambda papers: bool(gain(papers)), only_singly=bool(causes))
-    return [
-        (paper, cause_claim([p.positions for p in papers], total, gain(papers)))
-        for papers in causes
-        for total in [without(papers).placing.grounds[unit].facts.points]
-        for paper in papers
-    ]
+    causes: list[Sequence[CostlyPaper]] = [[paper] for paper in facts if claim([paper])]
+    causes += causes_among(harms, lambda papers: bool(claim(papers)), only_singly=bool(causes))
+    return [(paper, said) for papers in causes if (said := claim(papers)) for paper in papers]
 
 
 def _gain(now: Contender, supposed: Contender) -> str:
@@ -123,6 +130,8 @@ def _papers(read: Reckoning, season: str, cluster: str) -> Sequence[CostlyPaper]
     for member in result.staying:
         papers += _changes_of_points(member.unit, member.card_events)
     for stream, history in histories_of(read, season, cluster, result.members).items():
+        if Scorecard.owns(stream):
+            papers += _corrections_of_self_score(Scorecard.part(stream, "unit"), history)
         if any(kind.owns(stream) for kind in (Scorecard, Award, UnitGrade, Season)):
             continue
         # Without the first rating or quota paper there would be no fact at all, not another one.
@@ -139,13 +148,41 @@ def _changes_of_points(unit: str, card: Sequence[AnyRecorded]) -> Iterator[Costl
     """Yield the changes on a scorecard; those of one command and one basis are one paper."""
     events: dict[object, dict[int, AnyRecorded]] = defaultdict(dict)
     points: dict[object, Decimal] = defaultdict(Decimal)
-    for row in statement(card):
-        if row.amount and row.kind not in {"FIRST", "REMAINDER"}:
-            event, facts = row.event, row.event.facts
-            # A replayed copy belongs to the command that first recorded it.
-            command = (event.corrects.act_from,) if event.corrects else event.act
-            reprimand = facts.reprimand_code if type(facts) is ReprimandApplied else None
-            paper = command, event.on, reprimand, *(one.printed for one in documents_of(facts))
-            events[paper][event.position] = event
-            points[paper] += row.amount
-    return (CostlyPaper(unit, (*events[p].values(),), net) for p, net in points.items() if net)
+    rows = [row for row in statement(card) if row.amount and row.kind not in {"FIRST", "REMAINDER"}]
+    for row in rows:
+        event, facts = row.event, row.event.facts
+        # A replayed copy belongs to the command that first recorded it.
+        command = (event.corrects.act_from,) if event.corrects else event.act
+        reprimand = facts.reprimand_code if type(facts) is ReprimandApplied else None
+        paper = command, event.on, reprimand, *(one.printed for one in documents_of(facts))
+        events[paper][event.position] = event
+        points[paper] += row.amount
+    for key, net in points.items():
+        lines, later, left = set(), set(), net
+        for row in rows:
+            if row.event.position in events[key]:
+                lines.add(row.criterion)
+            elif row.criterion in lines and row.amount * net < 0:
+                left += row.amount
+                if not moves_by_amount(row.event.facts):
+                    later.add(row.event.position)
+        if net:
+            trims = frozenset(later if left * net > 0 else ())
+            yield CostlyPaper(unit, (*events[key].values(),), net, trims)
+
+
+def _corrections_of_self_score(unit: str, card: Sequence[AnyRecorded]) -> Iterator[CostlyPaper]:
+    """Yield each correction of the present self-score, with those that followed it.
+
+    A what-if takes the position of a correction's error declaration for the whole correction.
+    """
+    sent = [r for r in standing(card) if type(r.facts) is SelfScoreSubmitted]
+    if not (sent and sent[-1].corrects):
+        return
+    replaced, now = sent[-1].corrects.replaced, sent[-1].facts.total
+    totals = {r.position: r.facts.total for r in card if r.position in replaced}
+    declarations = [r for r in card if is_correction(r) and r.facts.position in totals]
+    for n, declaration in enumerate(declarations):
+        if (was := totals[declaration.facts.position]) != now:
+            says = f"Sửa tổng điểm tự chấm từ {viet(was)} thành {viet(now)} điểm"
+            yield CostlyPaper(unit, (*declarations[n:],), now - was, says=says)

@@ -49,6 +49,7 @@ from ledger.questions.awarding.outcomes import (
     OutcomeHistory,
     OutcomeStep,
     cluster_outcomes,
+    compared_outcomes,
     moves_in_standings,
 )
 from ledger.rulebook.regulation import Regulation
@@ -155,6 +156,8 @@ class DecidingAct(CitedAct):
 class OutcomeComparison(Value):
     """What was known at a baseline, and how the present differs.
 
+    `compared` is `then` with the first party ratings that were still missing, and with an early
+    typo in the self-score corrected; gains, losses and causes are counted from it.
     `causes`: by day, each act without which the weightiest part of the change moves back; if no act
     suffices alone, a set that can spare none. `deciding`: the latest such act, or that set. Both
     are empty if the unit has only got what it stood to get, or if no act explains the change.
@@ -167,6 +170,7 @@ class OutcomeComparison(Value):
     differences: tuple[OutcomeDifference, ...]
     deciding: tuple[DecidingAct, ...]
     causes: tuple[DecidingAct, ...] = ()
+    compared: OutcomeView | None = None
 
 
 class OutcomeAct(CitedAct):
@@ -259,7 +263,7 @@ def _as_in_standings(
     Places shift when an award that nobody asked for lapses. That is no gain or loss, but is shown.
     """
     shown = moves_in_standings(read, season, cluster, on)
-    for unit, history in cluster_outcomes(read, season, cluster, on).items():
+    for unit, history in compared_outcomes(read, season, cluster, on).items():
         moved = (step for step in history.steps if step.moved)
         steps = {step.position: step for step in (*history.steps, *shown.get(unit, ()), *moved)}
         yield replace(history, steps=[steps[position] for position in sorted(steps)])
@@ -321,7 +325,7 @@ class SeasonOutcomes:
         deciding = [self.causes(history, baseline) for _, history, baseline in units]
         events, rows = self.views(act.events for acts in deciding for act in acts), []
         for (_, history, baseline), acts in zip(units, deciding, strict=True):
-            cited = [_decided(history, act, events, self.rules) for act in acts]
+            cited = [_decided(history, act, events, self) for act in acts]
             notice = history.baseline("NOTICE")
             said = before_and_now(baseline, history, self.rules, *history.regulations.values())
             rows.append(
@@ -377,7 +381,7 @@ class SeasonOutcomes:
 def _moved(read: Reckoning, season: str, cluster: str, on: date) -> list[MovedUnit]:
     return [
         MovedUnit((_rank(history), unit), history, baseline)
-        for unit, history in cluster_outcomes(read, season, cluster, on).items()
+        for unit, history in compared_outcomes(read, season, cluster, on).items()
         for baseline in map(history.baseline, get_args(BaselineKind))
         if baseline and changed_traits(baseline.outcome, history.outcome)
     ]
@@ -385,12 +389,14 @@ def _moved(read: Reckoning, season: str, cluster: str, on: date) -> list[MovedUn
 
 @reckoned
 def _undone(read: Reckoning, season: str, cluster: str, on: date) -> list[str]:
+    moved = _moved(read, season, cluster, on)
     return [
         unit
         for unit, history in cluster_outcomes(read, season, cluster, on).items()
         if (notice := history.baseline("NOTICE"))
         and not changed_traits(notice.outcome, history.outcome)
         and any(changed_traits(notice.outcome, step.after) for step in history.since(notice))
+        and (unit, "NOTICE") not in {(m.history.unit, m.baseline.kind) for m in moved}
     ]
 
 
@@ -530,12 +536,14 @@ def _rises(was: str, now: str, ranks: Mapping[str, int]) -> bool | None:
 def _compared(history: OutcomeHistory) -> list[Baseline]:
     """Return the baselines that the present differs from.
 
-    A change undone after a notice or an agreement counts too: the undoing may be dishonest.
+    A change undone after a notice or an agreement counts too: the undoing may be dishonest. So does
+    a difference from what was known then, which a compared baseline may hide.
     """
     return [
         one
         for one in history.baselines
-        if history.causes(one)
+        if history.outcome != one.outcome
+        or history.outcome != history.moments[one.position].outcome(history.unit)
         or (one.kind != "FIRST_SCORE" and any(step.moved for step in history.since(one)))
     ]
 
@@ -558,6 +566,10 @@ def _follows(then: AwardOutcome, now: AwardOutcome) -> bool:
     )
 
 
+def _outcome_view(side: Baseline | OutcomeHistory) -> OutcomeView:
+    return OutcomeView(total=side.total, **side.outcome._asdict())
+
+
 def _cited(unit: str, act: ActEvents, events: Mapping[int, EventView]) -> CitedAct:
     own = tuple(r.position for r in act if is_about(unit, r))
     # A cluster's events begin with their unit's name.
@@ -567,12 +579,23 @@ def _cited(unit: str, act: ActEvents, events: Mapping[int, EventView]) -> CitedA
 
 
 def _decided(
-    history: OutcomeHistory, cause: Cause, events: Mapping[int, EventView], rules: Regulation
+    history: OutcomeHistory, cause: Cause, events: Mapping[int, EventView], asked: SeasonOutcomes
 ) -> DecidingAct:
-    changes = differences(history.outcome, cause.supposed, rules, *history.regulations.values())
-    stays = history.outcome.left and not cause.supposed.left
-    gets = "vẫn ở cụm, khối" if stays else ", ".join(says for _, says in changes)
-    claim = cause_claim(cause.without, cause.total, gets)
+    rules, now, supposed = (
+        (asked.rules, *history.regulations.values()),
+        history.outcome,
+        cause.supposed,
+    )
+    unsure = [code for code in supposed.waiting if code not in now.open]
+    sure = supposed._replace(open=tuple(code for code in supposed.open if code not in unsure))
+    gets = [says for _, says in differences(now, sure, *rules)]
+    if unsure:
+        gets.append(f"có thể được xét {', '.join(_names(rules)[0][code] for code in unsure)}")
+    stays = now.left and not supposed.left
+    claim = cause_claim(cause.without, cause.total, "vẫn ở cụm, khối" if stays else ", ".join(gets))
+    if not cause.is_correction and (mended := [r.position for r in cause.events if r.corrects]):
+        # The paper is its author's, though a correction recorded its present version.
+        events = {**events, **{r.position: event_view(r, None) for r in asked.read.chosen(mended)}}
     cited = _cited(history.unit, cause.events, events)
     return DecidingAct(**vars(cited), decisive=cause.decisive, claim=claim)
 
@@ -586,23 +609,29 @@ def _unit(
         for gained, says in differences(before, after, *rules):
             yield OutcomeDifference(gained=gained, says=says)
 
+    own = cluster_outcomes(asked.read, asked.season, history.cluster, asked.on)[history.unit]
+    known = {(one.kind, one.position): one for one in own.baselines}
+
     def changed(since: Baseline) -> Iterator[OutcomeDifference]:
-        yield from between(since.outcome, history.outcome)
+        # What only a first rating or an early typo changed is told, but is no gain or loss.
+        filled_in = differences(known[since.kind, since.position].outcome, history.outcome, *rules)
+        yield from [*between(since.outcome, history.outcome)] or (
+            OutcomeDifference(gained=None, says=says) for _, says in filled_in
+        )
         for says in _cancelled(since, history, rules):
             yield OutcomeDifference(gained=None, says=says)
 
     def unchanged(since: Baseline) -> OutcomeDifference:
-        own = cluster_outcomes(asked.read, asked.season, history.cluster, asked.on)[history.unit]
         return _UNDONE if any(step.moved for step in own.since(since)) else _UNASKED
 
     def cited(causes: Sequence[Cause]) -> tuple[DecidingAct, ...]:
-        return tuple(_decided(history, cause, events, asked.rules) for cause in causes)
+        return tuple(_decided(history, cause, events, asked) for cause in causes)
 
     baselines = _compared(history)
     comparisons = (
         OutcomeComparison(
             baseline=one.kind, position=one.position, on=one.on,
-            then=OutcomeView(total=one.total, **one.outcome._asdict()),
+            then=_outcome_view(known[one.kind, one.position]), compared=_outcome_view(one),
             differences=tuple(changed(one)) or (unchanged(one),),
             deciding=cited(asked.deciding(history, one)), causes=cited(asked.causes(history, one)),
         )
@@ -628,7 +657,7 @@ def _unit(
     acts = map(told, history.since(baselines[0]))
     return UnitOutcomeChange(
         unit=history.unit, name=name, cluster=history.cluster,
-        now=OutcomeView(total=history.total, **history.outcome._asdict()),
+        now=_outcome_view(history),
         routine=all(_follows(one.outcome, history.outcome) for one in baselines),
         comparisons=tuple(comparisons), acts=tuple(acts),
     )  # fmt: skip

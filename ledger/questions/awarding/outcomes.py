@@ -22,9 +22,10 @@ from typing import Literal, NamedTuple, cast
 from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
-from ledger.aggregates.party_rating import PartyRating
+from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
 from ledger.aggregates.scorecard import (
     ResultNotified,
+    ReviewOpened,
     Scorecard,
     ScorecardReturned,
     ScoresAgreed,
@@ -131,6 +132,8 @@ class OutcomeHistory:
 
     `regulations` are all that were applied on the way, by id; they name its awards and grades.
     `counted` are the first positions of the acts whose first scores its own first baseline counts.
+    `moments` has what was known at each baseline, by its position. `retyped` is what was known
+    after the last correction of its self-score before any review.
     """
 
     unit: str
@@ -141,6 +144,8 @@ class OutcomeHistory:
     baselines: list[Baseline] = field(default_factory=list)
     steps: list[OutcomeStep] = field(default_factory=list)
     counted: set[int] = field(default_factory=set)
+    moments: dict[int, "KnownYear"] = field(default_factory=dict, compare=False, repr=False)
+    retyped: "KnownYear | None" = field(default=None, compare=False, repr=False)
 
     def baseline(self, kind: BaselineKind) -> Baseline | None:
         """Return the first baseline of a kind."""
@@ -242,14 +247,12 @@ class KnownYear:
 class ReplayedYear:
     """The histories of a cluster's units, the events and acts behind them, and where those led.
 
-    `idle` are the first positions of the acts that were only about cards, and changed no figure.
     `start` are the events that count as known before the first of the `acts`.
     """
 
     histories: Mapping[str, OutcomeHistory]
     events: Histories
     acts: Sequence[ActEvents]
-    idle: set[int]
     now: KnownYear = field(compare=False)
     start: ActEvents = ()
 
@@ -300,7 +303,7 @@ def replayed_year(
         known = replace(known, ceilings={r.cluster: r.as_asked.ceilings for r in today})
     replay = _Replay(known)
     if not of_cards:
-        return ReplayedYear({}, {}, (), set(), replay.known)
+        return ReplayedYear({}, {}, (), replay.known)
     begins = of_cards[0].position if reviews else _end_of_reviews(of_cards)
     older = _older_quotas(stored[shared[1]], begins, min(r.on for r in of_cards))
     # The guidance comes first, since a baseline takes its position from the last event.
@@ -314,7 +317,56 @@ def replayed_year(
     for act in (tuple(start), *acts):
         replay.take(act)
     histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and h.baselines}
-    return ReplayedYear(histories, stored, acts, replay.idle, replay.known, tuple(start))
+    return ReplayedYear(histories, stored, acts, replay.known, tuple(start))
+
+
+@reckoned
+def compared_outcomes(
+    read: Reckoning, season: str, cluster: str, on: date
+) -> Mapping[str, OutcomeHistory]:
+    """Return the histories with the baselines against which gains and losses are counted.
+
+    A first party rating only fills in a missing fact, so each baseline counts it, whenever it was
+    typed. A self-score that was corrected before any review counts as corrected, unless the unit
+    had a place with either figure.
+    """
+    year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003 — with reviews
+    ratings, rated = first_ratings(year.events), dict[int, KnownYear]()
+
+    def as_rated(baseline: Baseline, known: KnownYear, unit: str) -> Baseline:
+        if id(known) not in rated:  # Many baselines share one moment.
+            missing = {r.stream: (r,) for r in ratings if not known.histories.get(r.stream)}
+            rated[id(known)] = known.after(missing) if missing else known
+        total = known.units[unit].score.figure
+        return baseline._replace(outcome=rated[id(known)].outcome(unit), total=total)
+
+    def compared(history: OutcomeHistory) -> OutcomeHistory:
+        unit = history.unit
+        first, *later = (as_rated(b, history.moments[b.position], unit) for b in history.baselines)
+        if history.retyped and first.kind == "FIRST_SCORE":
+            retyped = as_rated(first, history.retyped, unit)
+            if not any(one.outcome.inside or one.outcome.tied for one in (first, retyped)):
+                first = retyped
+        return replace(history, baselines=[first, *later])
+
+    return {unit: compared(history) for unit, history in year.histories.items()}
+
+
+def first_ratings(events: Histories) -> list[AnyRecorded]:
+    """Return the party ratings, as first typed, that cover only units with no older rating."""
+    firsts, covered = [], set[str]()
+    typed = (
+        r
+        for stream, history in events.items()
+        if PartyRating.owns(stream)
+        for r in history
+        if type(r.facts) is PartyRatingRecorded and not r.corrects
+    )
+    for rating in sorted(typed, key=attrgetter("on", "order")):
+        if covered.isdisjoint(rating.facts.covers):
+            firsts.append(rating)
+        covered.update(rating.facts.covers)
+    return firsts
 
 
 def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, scored: date) -> set[int]:
@@ -393,7 +445,6 @@ class _Replay:
         self.seen: dict[str, ActEvents] = defaultdict(tuple)
         self.cards: dict[str, CardDraft] = {}
         self.figures: dict[str, tuple[dict[str, Decimal], object]] = {}
-        self.idle: set[int] = set()
         self.applied: dict[str, Regulation] = {}
         self.histories = {
             unit: OutcomeHistory(unit, self.applied) for unit in sorted(known.streams)
@@ -413,8 +464,6 @@ class _Replay:
             self.known = self.known.after(
                 self.seen if any(map(Season.owns, changed)) else changed, self.cards
             )
-        elif not lines:
-            self.idle.add(act[0].position)
 
         of_cards = [(Scorecard.part(r.stream, "unit"), r) for r in act if Scorecard.owns(r.stream)]
         returned = {u for u, r in of_cards if type(r.facts) is ScorecardReturned and not r.corrects}
@@ -428,6 +477,7 @@ class _Replay:
             if kind and not (recorded.corrects and history.baseline(kind)):
                 known = history.outcome, history.total
                 history.baselines.append(Baseline(kind, act[-1].position, recorded.on, *known))
+                history.moments[act[-1].position] = self.known
 
     def _fold_card(
         self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
@@ -466,29 +516,46 @@ class _Replay:
         member, history = self.known.units[unit], self.histories[unit]
         outcome, total = self.known.outcome(unit), member.score.figure
         self.applied[member.rules.id] = member.rules
-        untouched = not (lines or history.steps) and all(
-            b.kind == "FIRST_SCORE" for b in history.baselines
-        )
+        is_early = all(b.kind == "FIRST_SCORE" for b in history.baselines)
+        untouched = is_early and not lines and all(map(_is_first_rating, history.steps))
         if first and untouched:
             history.counted.add(act[0].position)
         if lines or returned or (outcome, total) != (history.outcome, history.total):
             corrector = next((r.corrects.by for r in act if r.corrects and not r.makes_room), None)
             if corrector and total is None and not history.baselines[1:]:
                 history.baselines, history.steps = [], []  # the card was another unit's
+                history.retyped = None
             elif history.baselines and not (first and untouched):
                 late = history.baseline("NOTICE") is not None
                 change = history.outcome, outcome, history.total, total
                 history.steps.append(
                     OutcomeStep(telling_events(act), *change, lines, late, corrector)
                 )
+                card = self.seen.get(Scorecard.stream_id(self.known.season, unit), ())
+                kinds = {type(r.facts) for r in card}
+                if (
+                    lines
+                    and total is not None
+                    and EnteredInError in kinds
+                    and ReviewOpened not in kinds
+                ):
+                    history.retyped = self.known
             elif total is not None:
                 last = act[-1]
                 history.baselines = [
                     Baseline("FIRST_SCORE", last.position, last.on, outcome, total)
                 ]
+                history.moments = {last.position: self.known}
+        if first and untouched and history.baselines:
+            # Once the ratings are filled in, this rival may move the unit's place after all.
+            history.moments[history.baselines[0].position] = self.known
         history.outcome, history.total = outcome, total
         if home := self.known.home(unit):
             history.cluster = home.cluster
+
+
+def _is_first_rating(step: OutcomeStep) -> bool:
+    return all(type(r.facts) is PartyRatingRecorded and r.version == 1 for r in step.events)
 
 
 def _outside(

@@ -80,8 +80,11 @@ def result_steps(
     own = {
         at: (p.positions, claim) for p, claim in costly if p.unit == card.unit for at in p.positions
     }
-    rivals = {p.events[0].position: (p, claim) for p, claim in costly if p.unit != card.unit}
-    others |= {position: paper.unit for position, (paper, _) in rivals.items()}
+    # The statement has no row for a rival's paper, nor for a correction.
+    apart = {
+        p.events[0].position: (p, claim) for p, claim in costly if p.unit != card.unit or p.says
+    }
+    others |= {position: paper.unit for position, (paper, _) in apart.items()}
     moves = [*_moves(card, own)]
     positions = {*bars, *background, *others, *_decisions(read, card.season, card.unit)}
     positions |= {e.position for p in card.postings for e in (*p.withdrawals, *p.amendments)}
@@ -89,11 +92,12 @@ def result_steps(
     chosen = sorted(read.chosen(positions) if positions else (), key=lambda r: (r.on, r.order))
     decisions, steps = [r for r in chosen if r.topic in _DECISIONS], []
     for r, event in zip(chosen, views_at(ledger, chosen, read.cut), strict=True):
-        paper, claim = rivals.get(r.position, (None, None))
+        paper, claim = apart.get(r.position, (None, None))
         more = (row.facts.words() for row in paper.events[1:]) if paper else ()
+        says = (paper and paper.says) or "; ".join([_in_brief(r.facts) or event.says, *more])
         steps.append(
             ResultStep(
-                says="; ".join([_in_brief(r.facts) or event.says, *more]), event=event,
+                says=says, event=event,
                 entered_on=entered_late(event), claim=claim,
                 decisive=bool(claim) or r.position in decisive,
                 rival=None if is_about(card.unit, r) else others.get(r.position),

@@ -17,7 +17,17 @@ from tests.acts.conftest import (
 from tests.regulations.ward import WARD
 
 
+def expect_excellent(office, *units):
+    """Record first ratings; only a rating that changes one is a gain or a loss."""
+    office.put(
+        "party-rating.record-units", PARTY, season="2024", status="PROVISIONAL", rated_by="Quận ủy",
+        as_of="2024-11-30", document=PAPER,
+        ratings=[{"unit": unit, "level": "EXCELLENT"} for unit in units],
+    )  # fmt: skip
+
+
 def test_of_a_table_of_ratings_a_unit_is_shown_its_own_row(office, at_desk):
+    expect_excellent(office, *UNITS)
     office.submitted(A)
     rated = office.put(
         "party-rating.record-units", PARTY, season="2024", status="OFFICIAL", rated_by="Quận ủy",
@@ -35,7 +45,11 @@ def test_a_rival_s_rating_stands_under_the_rival_s_name(office):
     office.put("guidance.issue", DISTRICT, season="2024", document=PAPER, quotas=[quota])
     office.submitted(A)
     office.submitted(UNITS[3], I_1="379")
-    office.rated(A, "GOOD")
+    expect_excellent(office, A)
+    office.put(
+        "party-rating.record-units", PARTY, season="2024", status="OFFICIAL", rated_by="Quận ủy",
+        as_of="2024-11-30", document=PAPER, ratings=[{"unit": A, "level": "GOOD"}],
+    )  # fmt: skip
     named = {
         unit.unit: [act.rival(e) for act in unit.comparisons[0].deciding for e in act.telling]
         for unit in outcome_changes(office.stand.ledger, "2024").units
@@ -154,6 +168,7 @@ def test_a_place_that_a_rival_s_row_of_the_same_paper_gave_is_told_with_that_row
     office.put("guidance.issue", DISTRICT, season="2024", document=PAPER, quotas=[quota])
     office.submitted(A)
     office.submitted(UNITS[3], I_1="379")
+    expect_excellent(office, A, UNITS[3])
     office.put(
         "party-rating.record-units", PARTY, season="2024", status="OFFICIAL", rated_by="Quận ủy",
         as_of="2024-11-30", document=PAPER,
@@ -165,6 +180,12 @@ def test_a_place_that_a_rival_s_row_of_the_same_paper_gave_is_told_with_that_row
     page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes").main
     assert page.one("h1").text.startswith("2 đơn vị được hoặc mất")
     assert f"Được: {UNITS[3]}. Mất: {A}." in page.text
+    cards = page.all(class_="outcome")
+    assert {card.one("h2").text.partition(":")[0]: card.all("a")[0].text for card in cards} == {
+        "Được": f"Phường {UNITS[3]}",
+        "Mất": f"Phường {A}",
+    }
+    assert [p.text.partition(":")[0] for p in cards[0].all("p")[:2]] == ["Trước", "Nay"]
 
 
 def test_an_award_that_was_granted_and_cancelled_is_told_in_each_comparison(office):
