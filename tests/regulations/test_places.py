@@ -102,7 +102,7 @@ def test_awards_go_by_place_in_every_answer(office, at_desk):  # noqa: F811
     assert [award.inside for award in supposed.clusters[0].places_after] == [(A, B), (C,)]
     assert {one.unit for one in supposed.units if one.changed} == {A, C, D}
     higher = f"/seasons/{SEASON}/units/{E}/what-if?criterion=I.1&points=400"
-    assert "thành Đứng thứ 1, được xét Cờ" in (page := text_of(client, higher))
+    assert "Theo giả định: Đứng thứ 1, được xét Cờ" in (page := text_of(client, higher))
     assert f"Hiện nay: {outside} Theo giả định: Chưa đủ thông tin" in page
 
     for unit, level in ((B, "GK"), (C, "CO"), (D, "CO")):

@@ -32,7 +32,7 @@ def test_of_a_table_of_ratings_a_unit_is_shown_its_own_row(office, at_desk):
     rated = office.put(
         "party-rating.record-units", PARTY, season="2024", status="OFFICIAL", rated_by="Quận ủy",
         as_of="2024-11-30", document=PAPER,
-        ratings=[{"unit": unit, "level": "GOOD"} for unit in UNITS],
+        ratings=[{"unit": unit, "level": "GOOD", "seen": "EXCELLENT"} for unit in UNITS],
     ).events  # fmt: skip
     page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes")
     acts = page.main.one(class_="outcome").text
@@ -48,7 +48,8 @@ def test_a_rival_s_rating_stands_under_the_rival_s_name(office):
     expect_excellent(office, A)
     office.put(
         "party-rating.record-units", PARTY, season="2024", status="OFFICIAL", rated_by="Quận ủy",
-        as_of="2024-11-30", document=PAPER, ratings=[{"unit": A, "level": "GOOD"}],
+        as_of="2024-11-30", document=PAPER,
+        ratings=[{"unit": A, "level": "GOOD", "seen": "EXCELLENT"}],
     )  # fmt: skip
     named = {
         unit.unit: [act.rival(e) for act in unit.comparisons[0].deciding for e in act.telling]
@@ -172,7 +173,10 @@ def test_a_place_that_a_rival_s_row_of_the_same_paper_gave_is_told_with_that_row
     office.put(
         "party-rating.record-units", PARTY, season="2024", status="OFFICIAL", rated_by="Quận ủy",
         as_of="2024-11-30", document=PAPER,
-        ratings=[{"unit": A, "level": "GOOD"}, {"unit": UNITS[3], "level": "EXCELLENT"}],
+        ratings=[
+            {"unit": unit, "level": level, "seen": "EXCELLENT"}
+            for unit, level in ((A, "GOOD"), (UNITS[3], "EXCELLENT"))
+        ],
     )  # fmt: skip
     acts = {one.unit: one.acts[-1] for one in outcome_changes(office.stand.ledger, "2024").units}
     named = {unit: [*map(act.rival, act.telling)] for unit, act in acts.items()}
