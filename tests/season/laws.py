@@ -42,6 +42,7 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import Objections
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import ResultNotified, Scorecard
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.audit.signals.query import signals
@@ -756,13 +757,18 @@ def named_acts_decide(season: str, cluster: str, walk: Any) -> None:
                 acts = (chosen([e.position for e in act.events]) for act in unit.acts)
                 later = (act for act in acts if act[0].position > one.position)
                 plain = (act for act in later if not any(r.corrects for r in act))
-                others = [frozenset(r.position for r in act if is_change(r)) for act in plain]
+                others = [frozenset(r.position for r in act if _may_be_cause(r)) for act in plain]
             for gone in filter(None, [*claims, *(s for s in others if s not in claims)]):
                 supposed = without(unit.unit, gone)
                 if not Excuse.NO_OUTCOME.covers(not supposed):
                     is_back = moves_back(then, now, supposed[0], rules)
                     assert is_back == (gone in claims), f"{said}; without {gone}: {supposed}"
                     assert claims.get(gone, supposed[1]) == supposed[1], said
+
+
+def _may_be_cause(event: Any) -> bool:
+    """A first party rating only fills in a missing fact."""
+    return is_change(event) and not (PartyRating.owns(event.stream) and event.version == 1)
 
 
 def causes_are_named(season: str, cluster: str, walk: Any) -> None:
