@@ -610,7 +610,7 @@ class _Settled:
         return found + [one for one in answers if line in {None, vars(one.facts).get("criterion")}]
 
     def _restating(self, r: AnyRecorded) -> OverrideLink | None:
-        for earlier in self.versions.restated(r):
+        for earlier in self.versions.restated(r) or self._voided_step(r):
             # A register only says something anew for the days that it covers.
             first_day = date.min if season_of(r.stream) else _day(r)
             if "reprimand" in r.facts.identity:  # it is news, unless it claims to have come before
@@ -622,6 +622,14 @@ class _Settled:
             if link.rested:
                 return link
         return self._resized(r) if Meeting.owns(r.stream) else None
+
+    def _voided_step(self, r: AnyRecorded) -> list[AnyRecorded]:
+        """Return the void opening or completion of a review that `r` repeats; it set no value."""
+        if type(r.facts) not in {ReviewOpened, ReviewCompleted} or r.corrects or r.facts.implied:
+            return []
+        voided = filter(None, map(self.at.get, sorted(mistaken(self.mending))))
+        same = (one for one in voided if (one.stream, one.topic) == (r.stream, r.topic))
+        return [one for one in same if not one.facts.implied][-1:]
 
     def _stands(self, r: AnyRecorded) -> bool:
         """Tell whether an event is valid, or a version of it that an undoing has brought back."""

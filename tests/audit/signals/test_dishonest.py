@@ -342,3 +342,19 @@ def test_a_leaving_that_is_still_ahead_is_on_the_page_as_it_is_in_the_standings(
         ]
         assert first in named
         assert len(named) > 1
+
+
+def test_a_review_that_is_opened_again_after_its_notice_was_voided_is_listed(ledgers):
+    head = CLUSTERS["CUM-01"][0]
+    by = STANDING.person, STANDING.body, STANDING.role.value
+    with ledgers(STARTS[0]) as ledger:
+        history = ledger.journal.history(f"scorecard/{SEASON}/{head}")
+        opened = next(r for r in history if r.topic == "scorecard.review-opened.v1")
+        void = Put(
+            DECLARE, {"position": opened.position}, {"reason": "nhầm", "along": "ACT"}, by, None
+        )
+        for_head = {"on_behalf_of": head, "represented": "HEAD", "source": paper(1)}
+        again = Put("scorecard.open-review", {"season": SEASON, "unit": head}, for_head, by, None)
+        find = after_acts(ledger, STARTS[0], void, again)
+        listed = {one.event.act for one in overrides_in(ledger.reckoning(), SEASON)}
+        assert {r.act for r in find.events} <= listed
