@@ -58,7 +58,8 @@ class AwardCase(NamedTuple):
     that nothing was recorded of it. `asks_for_file`: the annual guidance names documents or a
     deadline. `over`: by how many units its cluster is over the quota of this award. `lowered`: the
     unit was nominated for a higher award and lowered to this one (B.III.1.2-3); `proposed_higher`:
-    and was proposed for that higher one.
+    and was proposed for that higher one. `was_nominated`: its proposal or grant followed a
+    nomination, which still counts for it though the unit is now nominated for another award.
     """
 
     level: str
@@ -85,6 +86,7 @@ class AwardCase(NamedTuple):
     """Why the unit's place in its cluster does not give it this award, in Vietnamese."""
     unrecorded: Collection[str] = ()
     """The codes of the steps that the ledger has for no unit of the cluster."""
+    was_nominated: bool = False
 
 
 class Contradiction(NamedTuple):
@@ -208,7 +210,7 @@ def _way(case: AwardCase, award: AwardRule) -> list[Contradiction]:
         law = f" ({award.publication_law})" if award.publication_law else ""
         says = f"Chưa ghi nhận việc công khai đơn vị được đề nghị{law}"
         found.append(Contradiction("NOT_PUBLISHED", STANDARD, says))
-    if "NOMINATED" in award.before and not (case.nominated or case.lowered):
+    if "NOMINATED" in award.before and not (case.nominated or case.lowered or case.was_nominated):
         says = "Cụm, khối không suy tôn mức này"
         if "NOT_NOMINATED" in case.unrecorded:
             says = "Chưa ghi nhận việc cụm, khối suy tôn"

@@ -169,6 +169,7 @@ def against(known: list[Fact], unit: str, level: str, steps: Any, dropped: Any) 
         found.add("OUTSIDE_PLACES")
     if so & {"proposed", "granted"}:
         found |= left_out(level, steps) - taken_higher_up(known, unit, level)
+        found -= {"NOT_NOMINATED"} if went_on_nominated(known, unit, level) else set()
         holds = guidance(known)
         if file is None and (holds["asked"] or holds["deadline"]):
             found.add("NO_FILE")
@@ -254,6 +255,15 @@ def taken_higher_up(known: list[Fact], unit: str, level: str) -> set[str]:
         return set()
     proposed = award["asked"] in {higher for _, higher in award["proposed"]}
     return {"NOT_NOMINATED", "NOT_PROPOSED"} if proposed else {"NOT_NOMINATED"}
+
+
+def went_on_nominated(known: list[Fact], unit: str, level: str) -> bool:
+    """Tell whether the award was nominated at its last step, which is a grant or was outbid since."""
+    steps = of(known, "proposed", "award decided", stream=f"award/{SEASON}/{unit}", level=level)
+    if not steps or award_of(known[: known.index(steps[-1])], unit)["nominated"] != level:
+        return False
+    is_outbid = LADDER.index(award_of(known, unit)["nominated"]) < LADDER.index(level)
+    return is_outbid or steps[-1].get("outcome") == "GRANTED"
 
 
 def left_out(level: str, steps: Any) -> set[str]:

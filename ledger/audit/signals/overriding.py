@@ -47,6 +47,7 @@ from ledger.projections.rosters import rosters
 from ledger.projections.versions import is_correction, mistaken
 from ledger.questions.answer import reason_of
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
+from ledger.questions.awarding.empty_places import vacated_places
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome, KnownYear, replayed_year
 from ledger.questions.inspecting.overrides import (
@@ -188,19 +189,23 @@ def _awards_taken(read: Reckoning, override: Override, on: date) -> list[Overrid
 def _follows_places(read: Reckoning, override: Override, on: date) -> bool:
     """Return whether it only nominates units anew, for places that they have won since.
 
-    Whatever moved the places is weighed by itself.
+    Whatever moved the places is weighed by itself. A clerk may enter the cluster's new nomination,
+    and the place of a cancelled grant counts as won.
     """
     season, cluster = override.season, next(iter(override.clusters), "")
     for kind, event, earlier, _ in override.links:
-        is_anew = kind == "ANEW" and type(event.facts) is AwardNominated and not event.corrects
-        if not (is_anew and earlier and cluster in rosters(read, season)):
+        is_anew = kind == "ANEW" or (kind == "OTHERS" and earlier and earlier.whose == event.whose)
+        is_nomination = type(event.facts) is AwardNominated and not event.corrects
+        if not (is_anew and is_nomination and earlier and cluster in rosters(read, season)):
             return False
         [unit], ceilings = units_of(event), cluster_result(read, season, cluster).as_asked.ceilings
         then, now = (
             _seen(read, season, cluster, on, at).outcome_under(unit, cluster, ceilings)
             for at in (earlier.position, override.spans[0].own[0])
         )
-        if event.facts.level not in {*now.inside} - {*then.inside}:
+        level, before = event.facts.level, read.at(override.spans[0].own[0])
+        is_won = level in {*now.inside} - {*then.inside}
+        if not (is_won or (unit, level) in vacated_places(before, season, cluster)):
             return False
     return True
 

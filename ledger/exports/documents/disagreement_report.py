@@ -60,6 +60,8 @@ def matter(sheet: HearingSheet, known: ClusterNames, *, introduced: bool = False
     """
     row, line = sheet.matter, sheet.line
     said = sentence(known.within(sheet.matter.led(row.says)))
+    if introduced and row.kind == "RANKING":
+        said = _ranking(sheet, known)
     if row.level:
         said += f" Mức được suy tôn: {known.rules.award_name(row.level)}."
     if introduced and sheet.fact:
@@ -80,6 +82,17 @@ def matter(sheet: HearingSheet, known: ClusterNames, *, introduced: bool = False
         when = "nay" if row.is_unresolved else "đến khi giải quyết"
         figures += f" Điểm này đã đổi từ khi nêu ý kiến, {when} là {viet(row.changed_to)}."
     return figures if introduced and claimed and row.unit == row.raised_by else f"{said} {figures}"
+
+
+def _ranking(sheet: HearingSheet, known: ClusterNames) -> str:
+    """Return whose rank is disputed; of a tie, its units and the total that they share."""
+    units = sorted(sheet.tied) or [sheet.matter.unit or sheet.matter.raised_by]
+    names = ", ".join(known.names.get(unit, unit) for unit in units)
+    if not sheet.tied:
+        return f"Xếp hạng của {names}." if sheet.matter.unit else "Xếp hạng của các đơn vị."
+    totals = {peer.points for peer in sheet.standings if peer.unit in sheet.tied}
+    alike = f"cùng có {viet(totals.pop())} điểm" if len(totals) == 1 else "ngang nhau"
+    return f"Thứ tự giữa các đơn vị {alike}: {names}."
 
 
 def orders(sheet: HearingSheet, known: ClusterNames) -> list[str]:

@@ -43,7 +43,8 @@ def dispute_decision(
     units = [row.raised_by, row.unit, row.instead, decided and decided.chosen]
     units += (effect.unit for effect in sheet.effects)
     units += (shift.unit for shift in ruling.shifts if shift.at_stake)
-    asked = [one.body for one in _requests(ruling)]
+    asked = [one.body for one in _requests(ruling, year)]
+    asked += [ruling.referred_to] if ruling.referred_to and ruling.referred_to not in asked else []
     is_outside = bool(sheet.fact) or row.kind == "SCORE"
     units += [] if is_outside else [ruling.referred_to]
     units += (code for code in asked if code == known.head_unit)
@@ -149,7 +150,7 @@ def _articles(
     requests = [
         f"Đề nghị {year.name(one.body)}{f' ({row.head})' if one.body == known.head_unit else ''} "
         f"{known.within(one.asks)}."
-        for one in _requests(ruling)
+        for one in _requests(ruling, year)
     ]
     if requests[1:]:
         articles.append([Paragraph("Tổ chức thực hiện:"), *listed(requests, numbered=True)])
@@ -161,11 +162,14 @@ def _articles(
     return articles
 
 
-def _requests(ruling: RulingView) -> list[FollowUp]:
+def _requests(ruling: RulingView, year: CouncilYear) -> list[FollowUp]:
     """Return what the decision asks of others, beginning with the body that it is referred to."""
     if not (ruling.referred_to and ruling.asks):
         return [*ruling.follow_ups]
     referral = FollowUp(body=ruling.referred_to, asks=f"{ruling.asks} và trả lời Hội đồng")
+    forwarder = year.name(ruling.referred_to)
+    if ruling.issuer and ruling.issuer.casefold() != forwarder.casefold():
+        referral = FollowUp(body=ruling.issuer, asks=f"{referral.asks} qua {forwarder}")
     return [referral, *ruling.follow_ups]
 
 

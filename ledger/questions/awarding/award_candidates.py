@@ -220,7 +220,10 @@ def _awaited(
     rules: Regulation,
     lost: Iterable[LostPlace],
 ) -> str | None:
-    if any((one.unit, one.level) == (award.code(2), award.nominated) for one in lost):
+    # The verdict on an unfit unit already names the lower award that it may have.
+    if (award.code(2), award.nominated) in {
+        (one.unit, one.level) for one in lost if not one.is_unfit
+    }:
         return None
     pending = verdict is None or (verdict.award is None and verdict.headline == "PENDING")
     level = verdict.award if verdict and not pending else award.nominated

@@ -49,6 +49,7 @@ from ledger.questions.awarding.nominations import (
     dropped_among,
     ended_by_event,
     is_passed_over,
+    was_nominated,
 )
 from ledger.questions.awarding.place_views import ROUNDED_AWAY, outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
@@ -511,6 +512,8 @@ class _ClusterRegister:
         case = case_of_award(award, level, self._listed.guidance, over=excess)
         unknown = unrecorded(self._steps, self._stored[award.stream], level)
         case = case._replace(void=self._void(award, level), unrecorded=unknown)
+        if not case.nominated:
+            case = case._replace(was_nominated=was_nominated(award.past, level, rules))
         passed_over = is_passed_over(award, level, self._listed, self._placing)
         if self._placing and not dropped:
             case = case._replace(outside=outside_places(self._placing, rules, member.unit, level))

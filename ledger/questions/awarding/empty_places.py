@@ -2,13 +2,14 @@
 
 from collections.abc import Iterator, Sequence
 
-from ledger.aggregates.award import Award, AwardProposed
+from ledger.aggregates.award import Award, AwardProposed, ProposalReturned
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.award_register import homes, quotas_and_awards
+from ledger.questions.awarding.nominations import dropped_in
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.supposing.foreseen import before_and_after
 from ledger.rulebook.placing import depends_on_cluster
@@ -61,6 +62,37 @@ def vacated_places(read: Reckoning, season: str, cluster: str) -> list[tuple[str
         room = min(len(freed), max((places.number or 0) - taken, 0))
         vacated += [(unit, level) for unit in due[:room]]
     return vacated
+
+
+def unclaimed_places(read: Reckoning, season: str, cluster: str) -> Iterator[tuple[str, str, str]]:
+    """Yield the unit, the award and in Vietnamese the reason, for places that await a nomination.
+
+    The council's order of a tie gave the place, or a returned proposal left it free.
+    """
+    whole = cluster_result(read, season, cluster)
+    if not (whole.has_nominations and whole.has_places):
+        return
+    awards = {one.unit: one.award for one in whole.staying}
+    steps = ((unit, r.facts) for unit, award in awards.items() for r in award.past)
+    returned = {(unit, e.level) for unit, e in steps if type(e) is ProposalReturned}
+    if not (returned or whole.guidance.ties):
+        return
+    result = whole.as_asked
+    for level, places in result.placing.awards.items():
+        is_freed = any(of == level and unit not in places.inside for unit, of in returned)
+        is_decided = any(level in award.decisions for award in awards.values())
+        due = [
+            unit
+            for unit in places.inside
+            if is_freed or (unit in places.order and not is_decided)
+            if awards[unit].status(level) == "PREPARED" and level not in awards[unit].ended
+        ]
+        dropped = dropped_in(result) if due else {}
+        taken = [
+            u for u in awards if awards[u].stages_in_quota(level) and (u, level) not in dropped
+        ]
+        why = "thay cho đề nghị đã trả lại" if is_freed else "theo thứ tự Hội đồng đã xếp"
+        yield from ((unit, level, why) for unit in due[: max((places.number or 0) - len(taken), 0)])
 
 
 def places_left(

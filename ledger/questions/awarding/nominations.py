@@ -4,13 +4,15 @@ Mostly no event records that. It follows from the facts, so the nomination is on
 change back.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Literal
 
 from ledger.aggregates.award import (
     Award,
     AwardBallotRecorded,
+    AwardDecided,
     AwardNominated,
+    AwardProposed,
     Level,
     NominationEnded,
 )
@@ -19,6 +21,7 @@ from ledger.projections.cluster_result import ClusterResult, MemberResult
 from ledger.questions.awarding.award_grounds import AwardGrounds
 from ledger.questions.awarding.place_views import outside_places
 from ledger.rulebook.placing import Placing, depends_on_cluster
+from ledger.rulebook.regulation import Regulation
 
 Ending = Literal["OTHER_AWARD", "UNMET", "OUTSIDE", "PASSED_OVER", "REPLACED"]
 ENDINGS: Mapping[Ending, str] = {
@@ -64,6 +67,27 @@ def ended_by_event(award: Award, level: Level) -> str | None:
         elif type(event) is AwardBallotRecorded and event.level == level:
             why = None
     return why
+
+
+def was_nominated(past: Sequence[AnyRecorded], level: Level, rules: Regulation) -> bool:
+    """Tell whether an award went on by a nomination that the unit's next nomination replaced.
+
+    A grant keeps that nomination. A proposal keeps it only if the cluster now asks for more.
+    """
+    nominated, last_step = None, None
+    for event in (r.facts for r in past):
+        if type(event) is AwardNominated and not event.beside:
+            nominated = event.level
+        elif type(event) is NominationEnded and event.level == level:
+            nominated, last_step = None, None
+        elif type(event) in {AwardProposed, AwardDecided} and event.level == level:
+            last_step = event if nominated == level else None
+    if not last_step or not nominated or nominated == level:
+        return False
+    is_higher = {nominated, level} <= rules.rank.keys() and rules.rank[nominated] < rules.rank[
+        level
+    ]
+    return is_higher or (type(last_step) is AwardDecided and last_step.outcome == "GRANTED")
 
 
 def _ending(

@@ -6,7 +6,7 @@ first, the cluster must nominate again, or the grantor is asked to review its aw
 The sentences have the codes of units and bodies; whoever shows them puts in the names.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ledger.aggregates.award import Award
@@ -73,11 +73,13 @@ def follow_ups(
     moved: Sequence[Handover],
     ended: Sequence[tuple[str, str]],
     awards: Mapping[str, Award],
+    ordered: Container[str] = (),
 ) -> tuple[FollowUp, ...]:
     """Return one request for each body that must act because awards change hands.
 
     `ended` has the unit and award of each nomination that the decision itself ends. `awards` are
-    the cluster's awards by unit, as they stood when the council decided.
+    the cluster's awards by unit, as they stood when the council decided. `ordered` are the awards
+    whose tie the decision breaks.
     """
     rules, clerk = remedy.leaders.rules, remedy.clerk.code or remedy.clerk.role_name
     lost = [(unit, one.level) for one in moved for unit in one.lost_by]
@@ -96,7 +98,7 @@ def follow_ups(
     if tied := [rules.award_name(one.level) for one in moved if one.tied]:
         asked.append((clerk, f"trình Hội đồng xếp thứ tự các đơn vị ngang nhau ở suất {tied[0]}"))
     if any(award.nominated for award in awards.values()):
-        anew = _nominations(moved, displaced, reviewed, awards, rules)
+        anew = _nominations(moved, displaced, reviewed, awards, rules, ordered=ordered)
         asked += ((remedy.head.code or clerk, says) for says in anew)
     return tuple(
         FollowUp(body=body, asks="; ".join(says for of, says in asked if of == body))
@@ -110,6 +112,8 @@ def _nominations(
     reviewed: Sequence[tuple[str, str]],
     awards: Mapping[str, Award],
     rules: Regulation,
+    *,
+    ordered: Container[str],
 ) -> Iterator[str]:
     """Yield in Vietnamese which awards the cluster nominates again, and what that waits for.
 
@@ -123,7 +127,9 @@ def _nominations(
         is_stale = any((unit, one.level) not in reviewed for unit in losers)
         is_free = not any(award.stages_in_quota(one.level) for award in awards.values())
         has_fallen = any(unit in waiting for unit, _ in displaced)
-        if not (is_stale or has_fallen or (waiting and (losers or is_free))):
+        if not (
+            is_stale or has_fallen or (waiting and (losers or is_free or one.level in ordered))
+        ):
             continue
         condition = "theo kết quả trên"
         if one.tied:

@@ -21,6 +21,7 @@ from ledger.projections.history import units_of
 from ledger.projections.inversions import happened_after
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import bearing_on, rosters
+from ledger.questions.awarding.award_grounds import AwardGrounds
 from ledger.questions.awarding.nominations import ENDINGS, dropped_in
 from ledger.questions.awarding.outcomes import OutcomeStep, cluster_outcomes
 from ledger.questions.disagreements.disputed import is_referred, outside_fact
@@ -53,6 +54,7 @@ class LostPlace(NamedTuple):
     """An award that has come to a `step`, though it has lost its place or its nomination.
 
     `cause` is the event that took it, or the `decision` on a disagreement that led to that event.
+    `is_unfit`: with no such decision, the unit has ceased to qualify for the award.
     """
 
     unit: str
@@ -61,6 +63,7 @@ class LostPlace(NamedTuple):
     cause: AnyRecorded
     decision: AnyRecorded | None
     is_by_rank: bool
+    is_unfit: bool = False
 
 
 def carries_out(  # noqa: PLR0911 — one for each kind of step
@@ -214,7 +217,8 @@ def _loss_by_rank(
     if not places or unit in places.inside:
         return None
     is_overtaken, steps = _is_overtaken(result, unit, level), own.judged(level)
-    if not (is_overtaken or decisions_in(read, season, cluster)):
+    is_unfit = not is_overtaken and _is_unfit(result, unit, level)
+    if not (is_overtaken or is_unfit or decisions_in(read, season, cluster)):
         return None
     moments = (at for step in reversed(steps) for at in (_typed_at(step), step.on))
     earlier = (_places_at(read, season, cluster, at).get(level) for at in moments)
@@ -232,17 +236,24 @@ def _loss_by_rank(
     _, move, decision = losses[-1]
     # A vote or a grant that moves a place is the offices' own choice, not news to them.
     grounds = [r for r in move.events if not award.Award.owns(r.stream)]
-    if not (decision or (is_overtaken and grounds)):
+    if not (decision or ((is_overtaken or is_unfit) and grounds)):
         return None
     cause = decision or grounds[0]
-    return move.position, LostPlace(unit, level, steps[-1], cause, decision, is_by_rank=True)
+    lost = LostPlace(unit, level, steps[-1], cause, decision, is_by_rank=True)
+    return move.position, lost._replace(is_unfit=is_unfit and not decision)
+
+
+def _is_unfit(result: ClusterResult, unit: str, level: str) -> bool:
+    """Tell whether a nomination or proposal no longer qualifies; a grant gets a review flag."""
+    member = result.units[unit]
+    if member.award.status(level) not in {"NOMINATED", "PROPOSED"}:
+        return False
+    grounds = AwardGrounds(member, member.award.judged(level)[-1])
+    return grounds.has_lapsed and bool(grounds.now and grounds.now.headline != "PENDING")
 
 
 def _is_overtaken(result: ClusterResult, unit: str, level: str) -> bool:
-    """Tell whether only its rank keeps a unit from an award, and it has not risen to a higher one.
-
-    If its own case bars or lowers it, the verdict on the award already says so.
-    """
+    """Tell whether only its rank keeps a unit from an award, and it has no higher one."""
     placing, rules = result.placing, result.rules
     ladder = {*placing.gives(unit), *placing.may_give(unit)} - {*rules.titles}
     has_risen = level not in rules.titles and any(rules.rank[c] < rules.rank[level] for c in ladder)

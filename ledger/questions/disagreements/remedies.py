@@ -119,6 +119,11 @@ class DisputeRemedy:
         del ruling
         return "thực hiện kết luận của Hội đồng"
 
+    def reprimands(self, ruling: Ruling) -> list[DocumentRef]:
+        """Return the reprimands that a ruling asks to have looked at again."""
+        del ruling
+        return []
+
     def awaited(self) -> OwedBy | None:
         """Return who has yet to follow up the recorded decision."""
         if not (body := self.state.awaits) or self._is_fact_void:
@@ -280,8 +285,16 @@ class PointsRemedy(DisputeRemedy):
 
     def request(self, ruling: Ruling) -> str:
         """Ask it to look at the reprimand again."""
-        del ruling
-        return "xem xét lại văn bản phê bình, nhắc nhở đã làm căn cứ trừ điểm"
+        named = ", ".join(f"«{paper.printed}»" for paper in self.reprimands(ruling))
+        return f"xem xét lại {named or 'văn bản phê bình, nhắc nhở'} đã làm căn cứ trừ điểm"
+
+    def reprimands(self, ruling: Ruling) -> list[DocumentRef]:
+        """Return those that the decision left without cost, also after they are withdrawn."""
+        units = {effect.unit for effect in ruling.effects}
+        events = (r for unit in units for r in self.read.state(Scorecard, self.season, unit).past)
+        own = {r.position for r in events if vars(r.facts).get("dispute") == self.state.stream}
+        papers = reprimands_in(self.read, self.season, units) if own else ()
+        return [paper.document for paper in papers if paper.ended in own]
 
     def awaited(self) -> OwedBy | None:
         """Return that body, while the reprimand stands."""
@@ -299,7 +312,7 @@ class PointsRemedy(DisputeRemedy):
                 asked["units"] = paper.unit
                 yield debt(
                     says="Hội đồng đã trả lại hết điểm trừ theo văn bản phê bình, nhắc nhở",
-                    step=f"thu hồi «{paper.document.printed}» đối với {paper.unit}, {_KEEP}",
+                    step=f"thu hồi «{paper.document.printed}» đối với đơn vị này, {_KEEP}",
                     ways=(OwedAct("reprimand.withdraw", asked), self.answer),
                     fact=paper.forwarded,
                 )  # fmt: skip
@@ -453,6 +466,11 @@ class ReferralRemedy(DisputeRemedy):
         """Ask it to look at the fact again."""
         del ruling
         return f"xem xét lại {self._called} đối với {self.unit}"
+
+    def reprimands(self, ruling: Ruling) -> list[DocumentRef]:
+        """Return the disputed ones."""
+        del ruling
+        return [paper.document for paper in self._papers]
 
     def awaited(self) -> OwedBy | None:
         """Return that body, until it answers or changes the fact."""

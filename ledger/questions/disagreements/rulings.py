@@ -60,6 +60,8 @@ class RulingView:
     is_partial: bool = False
     is_order: bool = False
     """Whether it orders tied units."""
+    issuer: str | None = None
+    """The name of the body that issued the reprimands which it refers, if that is recorded."""
 
     @property
     def outcome_words(self) -> str:
@@ -187,6 +189,8 @@ def _view(
     ended = [(units_of(r)[0], r.facts.level) for r in parts if type(r.facts) is NominationEnded]
     awards = {unit: remedy.award_then(unit) for unit in before.result.units if handed or ended}
     does = (says for r in parts if (says := _operative(remedy, r.facts, units_of(r))))
+    issuers = {paper.issuer for paper in remedy.reprimands(ruling)} if body else set()
+    ordered = {r.facts.level for r in parts if type(r.facts) is QuotaTieDecided}
     return RulingView(
         outcome=ruling.outcome,
         does=(*does, *remedy.declares(ruling)),
@@ -195,9 +199,10 @@ def _view(
         shifts=tuple(moved),
         changes=(*said, *(one.says for one in handed)),
         handovers=handed,
-        follow_ups=follow_ups(remedy, handed, ended, awards),
+        follow_ups=follow_ups(remedy, handed, ended, awards, ordered),
         is_partial=remedy.is_partial(ruling),
-        is_order=any(type(r.facts) is QuotaTieDecided for r in parts),
+        is_order=bool(ordered),
+        issuer=issuers.pop() if len(issuers) == 1 else None,
     )
 
 

@@ -116,12 +116,13 @@ def place_debts(leaders: Leaders, season: str, cluster: str) -> Iterator[Debt]:
     for lost in lost_places(leaders.read, season, cluster):
         unit, level = lost.unit, lost.level
         result = cluster_result(leaders.read, season, cluster)
-        status = result.units[unit].award.status(level)
+        award = result.units[unit].award
+        status = award.status(level)
         why, anew = "Hội đồng đã thôi việc suy tôn", list[OwedAct]()
         if lost.is_by_rank:
             why, anew = _by_rank(leaders, result, lost)
         anew = anew if status == "NOMINATED" else []  # until then the place is not free
-        step, ending = _ending(leaders, lost, status)
+        step, ending = _ending(leaders, lost, award)
         dispute = lost.decision.stream.split("/")[2] if lost.decision else None
         yield Debt(
             code="PLACE_LOST", unit=unit, level=level, dispute=dispute,
@@ -173,6 +174,8 @@ def _by_rank(leaders: Leaders, result: ClusterResult, lost: LostPlace) -> tuple[
     if higher := [code for code in own if rules.rank[code] < rules.rank[lost.level]]:
         says = f"theo thứ hạng đơn vị được xét {rules.award_name(higher[0])}"
     says = "suất đó còn chờ phân định" if lost.unit in places.contending else says
+    if lost.is_unfit:
+        says = "nay không còn đủ điều kiện" + (f"; {says}" if others else "")
     due = dict.fromkeys(others, lost.level) | {
         lost.unit: due_instead(result, lost.unit, lost.level)
     }
@@ -189,14 +192,15 @@ def _by_rank(leaders: Leaders, result: ClusterResult, lost: LostPlace) -> tuple[
     ]
 
 
-def _ending(leaders: Leaders, lost: LostPlace, status: str) -> tuple[str, list[OwedAct]]:
+def _ending(leaders: Leaders, lost: LostPlace, award: Award) -> tuple[str, list[OwedAct]]:
     """Return in Vietnamese how a step ends, and the act of the body above that ends it."""
-    asked = {"unit": lost.unit, "level": lost.level}
+    asked, status = {"unit": lost.unit, "level": lost.level}, award.status(lost.level)
     if status == "GRANTED":
         grantor, stead = grantor_of(leaders, lost.step)
         return "đề nghị cấp đã tặng hủy", [OwedAct("award.cancel", asked | stead, grantor)]
     if status == "NOMINATED":
         return "để cụm, khối suy tôn lại", []
     clerk = leaders.owes(Role.STANDING_BODY, None)
-    asked["proposed_by"] = vars(lost.step.facts).get("proposed_by", "")
+    proposers = (body for body, level in reversed(award.proposals) if level == lost.level)
+    asked["proposed_by"] = next(proposers, "")
     return "đề nghị cấp trên trả lại", [OwedAct("award.return-proposal", asked, clerk)]

@@ -166,7 +166,8 @@ def _findings(
     where: dict[Finding, list[str]] = {}
     for cluster in clusters:
         now, then = (_of_cluster(read, code, cluster, today) for read in (before, after))
-        for finding in (f for f in _new(now, then) if _needs_warning(after, f)):
+        new = (f for f in _new(now, then) if not _is_past(f, before.cut.position))
+        for finding in (f for f in new if _needs_warning(after, f)):
             where.setdefault(finding, []).append(cluster)
     rules = after.regulations.of(season, today).id
     return [
@@ -176,6 +177,14 @@ def _findings(
         )
         for f, within in where.items()
     ]  # fmt: skip
+
+
+def _is_past(finding: Finding, last_recorded: int) -> bool:
+    """Tell whether a finding is cured, and was begun by events that are recorded already."""
+    begun_by = {*finding.positions} - {*finding.cured_by}
+    return (
+        finding.cured_on is not None and max(begun_by, default=last_recorded + 1) <= last_recorded
+    )
 
 
 def _needs_warning(read: Reckoning, finding: Finding) -> bool:

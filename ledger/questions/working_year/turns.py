@@ -41,7 +41,7 @@ from ledger.questions.awarding.award_register import (
     asks_for_files,
     award_register,
 )
-from ledger.questions.awarding.empty_places import vacated_places
+from ledger.questions.awarding.empty_places import unclaimed_places, vacated_places
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.disagreements.moved_places import lost_places
 from ledger.questions.disagreements.remedies import nominating
@@ -483,16 +483,20 @@ _TO_GRADE = frozenset({CardStage.VERIFIED, CardStage.MISSING})
 
 
 def _nominations(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
-    """Yield the nominations for the places of cancelled grants."""
+    """Yield the nominations for the places of cancelled grants, returned proposals and ties."""
     rules = rules_at_hand(ledger, season)
     if by.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
         return
     for cluster in _of_role(ledger, read, season, by):
-        for unit, level in vacated_places(read, season, cluster):
+        due = {(unit, level): why for unit, level, why in unclaimed_places(read, season, cluster)}
+        due |= dict.fromkeys(
+            vacated_places(read, season, cluster), "thay cho quyết định tặng đã hủy"
+        )
+        for (unit, level), why in due.items():
             if (rule := rules.award(level)) and "NOMINATED" in rule.before:
                 way = nominating(read, season, cluster, unit, level)
                 yield Turn(
-                    says=f"Suy tôn {rules.award_name(level)} thay cho quyết định tặng đã hủy",
+                    says=f"Suy tôn {rules.award_name(level)} {why}",
                     cluster=cluster, units=(unit,), act=way.act, asked=way.asked,
                 )  # fmt: skip
 

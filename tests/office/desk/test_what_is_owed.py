@@ -337,7 +337,7 @@ def test_a_reprimand_whose_whole_deduction_is_returned(office, way):
     office.pay_all()
     assert points(office, "II.4") == 20
     assert bool(declined(office)) == bool(way)
-    asks = "xem xét lại văn bản phê bình, nhắc nhở đã làm căn cứ trừ điểm và trả lời Hội đồng."
+    asks = "” đã làm căn cứ trừ điểm và trả lời Hội đồng."
     assert asks in on_paper(office, PaperKind.DISPUTE_DECISION)
 
 

@@ -27,7 +27,7 @@ from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_grounds import AwardGrounds, case_without, facts_after, relied
 from ledger.questions.awarding.award_register import case_of_award
 from ledger.questions.awarding.lowering import lost_place, lowered_once
-from ledger.questions.awarding.nominations import Dropped, dropped_in
+from ledger.questions.awarding.nominations import Dropped, dropped_in, was_nominated
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
 from ledger.questions.working_year.dossier import Dossier
@@ -183,7 +183,7 @@ def steps_left_out(of: Dossier) -> Iterator[Finding]:
     for unit, history in histories.items():
         state = Award(stream=Award.stream_id(of.code, unit))
         open_: dict[tuple[Level, str], _Gap] = {}
-        for recorded in history:
+        for n, recorded in enumerate(history, start=1):
             state = state.after(recorded)
             cases = (case_of_award(state, lv, guided) for lv in of.rules.in_order(state.levels))
             now = {
@@ -191,6 +191,7 @@ def steps_left_out(of: Dossier) -> Iterator[Finding]:
                 for case in cases
                 for c in contradictions(case, of.rules)
                 if c.code not in _TOLD_APART
+                if c.code != "NOT_NOMINATED" or not was_nominated(history[:n], case.level, of.rules)
             }
             for key in [k for k in open_ if k not in now]:
                 yield told(open_.pop(key), recorded)
