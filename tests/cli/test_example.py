@@ -91,7 +91,7 @@ def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_day_of_a_pa
     run(*record)
     findings = json.loads(run("findings", "2024", "--json"))["findings"]
     assert [f for f in findings if f["serious"] or "Chưa ghi nhận" not in f["says"]] == []
-    assert "Không thấy dấu hiệu nào" in run("signals", "2024")
+    assert re.search(r"\b0 dấu hiệu.*Không có việc cần xem", run("signals", "2024"), re.DOTALL)
     app = application(stand.ledger, demo=False)
     cookies = {"thidua-session": app.state.identity.sessions.begin("lan")}
     page = TestClient(app, cookies=cookies).get("/seasons/2024/matters?valid_on=2024-12-31").text
