@@ -97,11 +97,13 @@ def _say_every_act(answer: OutcomeChanges) -> None:
                     say(f"    Việc quyết định: số {_act_said(event, cause.rival(event))}")
                 say(f"      {cause.claim.says}")
         for act in unit.acts:
+            reasons = {None, ""}
             for event in act.telling:
                 about = "".join(event.stream.split("/")[2:3]) if not act.own else ""
                 say(f"    Số {_act_said(event, act.rival(event) or about)}")
-            for reason in dict.fromkeys(event.reason for event in act.telling if event.reason):
-                say(f"      Lý do: {reason}")
+                if event.reason not in reasons:
+                    say(f"      Lý do: {event.reason}")
+                reasons.add(event.reason)
             say(f"      Hệ quả: {act.effect}")
 
 

@@ -23,9 +23,10 @@ from api.pages.scoring.timeline import (
 )
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import MeetingHeld
+from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Cut
-from ledger.kernel.events import EnteredInError
+from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import SCALE
 from ledger.ledger import Ledger
 from ledger.office.desk.mending import undone_by
@@ -82,6 +83,16 @@ class UnitCourse(NamedTuple):
     def has_moved(self) -> bool:
         """Tell whether the total was ever another than the first."""
         return any(row.move for month in self.months for row in (*month.rows, *month.smaller))
+
+    @property
+    def is_self_score_corrected(self) -> bool:
+        """Return whether a self-score was voided, or its points were corrected."""
+        events = (event for month in self.months for event in month.events)
+        return any(
+            event.voided_by or any(r.moves_figure and not r.is_late for r in event.revisions)
+            for event in events
+            if event.topic == SelfScoreSubmitted.topic
+        )
 
     @property
     def void(self) -> set[int]:
@@ -141,10 +152,11 @@ def course_of(
     top = highest(ledger, verdicts)
     found = (*(top.findings if top else ()), *(verdicts.grade_findings if verdicts else ()))
     grounds = {p for f in found if f.effect in AGAINST and f.ground != "SCORE" for p in f.positions}
-    declared = [r.on for r in as_corrected(whole.history) if isinstance(r.facts, EnteredInError)]
+    as_known = _without_typing_errors(whole.history)
+    declared = [r.on for r in as_corrected(as_known) if isinstance(r.facts, EnteredInError)]
     # Up to a day before its declaration, a card is shown as if the error had never been made.
     too_early = bool(declared and valid_on and valid_on < max(declared))
-    way = way_as_it_was(whole.history) if declared and not too_early else ()
+    way = way_as_it_was(as_known) if declared and not too_early else ()
     held = [event.stream for event in (*events, *later) if event.topic == MeetingHeld.topic]
     meetings = meeting_kinds(ledger.reckoning(Cut(at)), held)
     rows = rows_of(card, events, grounds, layer_names(rules.scoring)["SELF"], way, meetings)
@@ -180,6 +192,24 @@ def course_of(
     with suppress(Damaged):  # another unit's scorecard
         rank = _rank(ledger, card)
     return UnitCourse(months, days, chart, rank, verdicts, ground, disagreements, effect)
+
+
+def _without_typing_errors(history: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
+    """Leave out the errors that never counted on the days of the documents, with their voidings.
+
+    If a year is typed afterwards, a voiding is dated on the day of typing. A notice that is typed
+    after it, with an earlier date, did not have the wrong points, so the chart must not show them.
+    """
+    targets = {r.position: r.facts.position for r in history if type(r.facts) is EnteredInError}
+    unseen = {
+        position
+        for r in history
+        if (target := targets.get(r.position)) and not r.corrects
+        if target not in targets and r.position not in targets.values()
+        if any(n.facts.settles and n.order > r.order and n.on < r.on for n in history)
+        for position in (r.position, target)
+    }
+    return [r for r in history if r.position not in unseen]
 
 
 def gravest(

@@ -54,7 +54,9 @@ def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> Si
     claimed = f"cao hơn {head.name} (cụm, khối trưởng) {viet(lead.quantize(NO_POINTS))} điểm"
     if not lead:
         claimed = f"bằng {head.name} (cụm, khối trưởng)"
-    cut, most = -unit.net, ", nhiều nhất trong các thành viên" if is_most else ""
+    # Another member may have been cut by more, and have got the points back from the council.
+    is_deepest = all(unit.net <= other.net for other in others)
+    cut, most = -unit.net, ", nhiều nhất trong các thành viên" if is_deepest else ""
     return RIVAL.seen(
         f"{unit.name} tự chấm {claimed}, bị giảm {viet(cut)} điểm{most}, và nay xếp sau.",
         cluster=cluster.code,

@@ -67,7 +67,8 @@ def vacated_places(read: Reckoning, season: str, cluster: str) -> list[tuple[str
 def unclaimed_places(read: Reckoning, season: str, cluster: str) -> Iterator[tuple[str, str, str]]:
     """Yield the unit, the award and in Vietnamese the reason, for places that await a nomination.
 
-    The council's order of a tie gave the place, or a returned proposal left it free.
+    The council's order of a tie gave the place, a returned proposal left it free, or its nominee
+    lost it and was proposed for another award.
     """
     whole = cluster_result(read, season, cluster)
     if not (whole.has_nominations and whole.has_places):
@@ -75,23 +76,32 @@ def unclaimed_places(read: Reckoning, season: str, cluster: str) -> Iterator[tup
     awards = {one.unit: one.award for one in whole.staying}
     steps = ((unit, r.facts) for unit, award in awards.items() for r in award.past)
     returned = {(unit, e.level) for unit, e in steps if type(e) is ProposalReturned}
-    if not (returned or whole.guidance.ties):
+    diverted = {
+        (unit, award.nominated)
+        for unit, award in awards.items()
+        if award.proposals and award.nominated and award.status(award.nominated) == "NOMINATED"
+    }
+    if not (returned or diverted or whole.guidance.ties):
         return
     result = whole.as_asked
     for level, places in result.placing.awards.items():
         is_freed = any(of == level and unit not in places.inside for unit, of in returned)
         is_decided = any(level in award.decisions for award in awards.values())
+        is_left = not any(award.decisions for award in awards.values()) and any(
+            of == level and unit not in places.inside for unit, of in diverted
+        )
         due = [
             unit
             for unit in places.inside
-            if is_freed or (unit in places.order and not is_decided)
+            if is_freed or is_left or (unit in places.order and not is_decided)
             if awards[unit].status(level) == "PREPARED" and level not in awards[unit].ended
         ]
         dropped = dropped_in(result) if due else {}
         taken = [
             u for u in awards if awards[u].stages_in_quota(level) and (u, level) not in dropped
         ]
-        why = "thay cho đề nghị đã trả lại" if is_freed else "theo thứ tự Hội đồng đã xếp"
+        why = "thay cho đơn vị đã được xét mức khác" if is_left else "theo thứ tự Hội đồng đã xếp"
+        why = "thay cho đề nghị đã trả lại" if is_freed else why
         yield from ((unit, level, why) for unit in due[: max((places.number or 0) - len(taken), 0)])
 
 

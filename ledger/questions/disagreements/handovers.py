@@ -138,7 +138,7 @@ def _nominations(
             condition = "sau khi có kết quả xem xét lại"
         by_condition.setdefault(condition, []).append(rules.award_name(one.level))
     for condition, names in by_condition.items():
-        yield f"tổ chức suy tôn lại {', '.join(names)} {condition}"
+        yield f"tổ chức suy tôn {'lại' if displaced else 'bổ sung'} {', '.join(names)} {condition}"
 
 
 def _grantor(award: Award, level: str, rules: Regulation) -> str:

@@ -281,6 +281,9 @@ def test_a_rival_is_cut_most_and_falls_behind_the_head(total, cut, next_cut, str
     season.adjust("A", f"-{cut}")
     season.adjust("B", f"-{next_cut}")
     assert season.strength(rival) == strength
+    assert all(
+        "nhiều nhất" in signal.says for signal in rival(season.record()) if not Decimal(next_cut)
+    )
 
 
 def test_only_the_two_nearest_units_are_rivals():
@@ -447,4 +450,4 @@ def test_a_larger_cut_elsewhere_does_not_hide_the_cut_that_gives_the_head_an_awa
     season.adjust("B", returned, by=COUNCIL)
     (signal,) = rival(season.record())
     assert (signal.units, signal.strength, signal.listed) == (("A", "H"), strength, True)
-    assert ("nhiều nhất" in signal.says) == (strength == "STRONG")
+    assert "nhiều nhất" not in signal.says

@@ -1,5 +1,7 @@
 """An office that does what its list of work asks gets no signal, finding or warning for it."""
 
+from datetime import date
+
 import pytest
 from starlette.testclient import TestClient
 
@@ -117,6 +119,29 @@ def test_a_nomination_that_no_longer_qualifies_is_a_task_and_is_not_preset(offic
     office.follow(office.owed()[0], COUNCIL, "award.close-review")
 
 
+def test_the_place_of_a_nominee_that_is_proposed_for_less_is_nominated_anew(office):
+    lower_rating(office)
+    office.put("award.propose", COUNCIL, unit=A, level=MERIT, **SIGNED)
+    assert B in asked(office, HEAD, "award.nominate")
+    nominate_as_clerk(office, B, FLAG)
+    assert B not in asked(office, HEAD, "award.nominate")
+    assert not strong_overrides(office)
+
+
+@pytest.mark.parametrize(("second_day", "is_found"), [(24, False), (26, True)])
+def test_an_excess_while_one_days_nominations_are_entered_is_no_finding(
+    office, second_day, is_found
+):
+    quotas = [{"cluster": "C1", "level": FLAG, "number": 1}]
+    office.put("guidance.issue", DISTRICT, quotas=quotas, **SIGNED)
+    for unit, level, day in ((B, FLAG, 24), (A, MERIT, second_day)):
+        given = {"unit": unit, "level": level, "meeting": "TK", **YEAR}
+        office.put("award.nominate", HEAD, date(2024, 12, day), **given)
+    ledger = office.stand.ledger
+    found = findings(cluster_dossier(ledger.reckoning(), "2024", "C1", ledger.today()))
+    assert any(f.code == "OVER_QUOTA" and "Cờ" in f.says for f in found) == is_found
+
+
 def test_a_grant_that_no_longer_qualifies_has_only_the_task_of_its_flag(office):
     go_on_to(office, "GRANTED")
     lower_rating(office)
@@ -164,7 +189,7 @@ def test_the_winner_of_a_tie_is_nominated_next(office):
     uphold(office, case)
     decision = on_paper(office, PaperKind.DISPUTE_DECISION)
     assert "Nội dung: Thứ tự giữa các đơn vị cùng có 942,50 điểm: " in decision
-    assert "tổ chức suy tôn lại Bằng khen" in decision
+    assert "tổ chức suy tôn bổ sung Bằng khen" in decision
     assert asked(office, HEAD, "award.nominate") == [D]
     nominate_as_clerk(office, D, MERIT)
     assert not asked(office, HEAD, "award.nominate")

@@ -111,6 +111,42 @@ def test_a_void_self_score_stays_beside_the_one_that_replaces_it(office, read):
     assert "Thiếu số 0" in read().one("li", class_="undone").text
     office.submitted(A)
     assert totals(read()) == [0, 342]
+    office.put("scorecard.open-review", HEAD, **office.of(A))
+    cut(office, "379", on=5)
+    cut(office, "380", on=6, seen="379")
+    assert "Bằng điểm tự chấm sau khi sửa sai" in read().one(class_="lead").text
+
+
+@pytest.mark.parametrize(("notified", "shown"), [(10, [0]), (20, [0, -8, 0])])
+def test_an_error_that_was_voided_before_an_earlier_notice_was_typed_never_counted(
+    office, read, notified, shown
+):
+    office.reviewing(A)
+    void(office, cut(office, "372", on=5))
+    office.put("scorecard.complete-review", HEAD, december(notified), **office.of(A))
+    given = {
+        "season": "2024",
+        "cluster": "C1",
+        "units": [A],
+        "addressees": [{"kind": "UNIT", "code": A}],
+        "document": PAPER,
+    }
+    office.put("cluster.notify-results", HEAD, december(notified), **given)
+    page = read()
+    assert totals(page) == shown
+    assert "Thông báo (tổng còn tính điểm ghi nhầm)" not in page.text
+
+
+def test_a_corrected_version_shows_when_it_was_recorded_itself(office, read):
+    office.reviewing(A)
+    wrong = cut(office, "372", on=5)
+    right = office.put(
+        "scorecard.adjust", HEAD, december(5), criterion="I.1", points="373", seen="380",
+        reason="Báo cáo chậm", documents=[PAPER],
+        corrects={"position": wrong, "reason": "Gõ nhầm"}, **office.of(A),
+    ).position  # fmt: skip
+    assert "(bản này: " in read(f"/events/{right}").text
+    assert "(bản này: " not in read(f"/events/{wrong}").text
 
 
 def test_a_card_that_was_sent_again_says_so_and_why(office, read):

@@ -222,11 +222,16 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
             if excess := _excess(of, live, level, quota):
                 since.setdefault(level, recorded)
                 details[level] = excess
-            elif first := since.pop(level, None):
+            elif (first := since.pop(level, None)) and not _is_one_nomination(first, recorded):
                 yield replace(_over(of, level, quota, first, recorded), detail=details[level])
     for level, first in since.items():
         yield replace(_over(of, level, quotas[level], first, None), detail=details[level])
     yield from _outside(of, placing, dropped)
+
+
+def _is_one_nomination(first: AnyRecorded, last: AnyRecorded) -> bool:
+    """Return whether an excess lasted only while one day's nominations were entered one by one."""
+    return first.on == last.on and type(first.facts) is type(last.facts) is AwardNominated
 
 
 def _excess(of: Dossier, states: Mapping[str, Award], level: Level, quota: int) -> str:
