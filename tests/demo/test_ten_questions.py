@@ -249,9 +249,12 @@ def test_a_signal_that_changes_nothing_is_folded_unless_it_is_strong(inspector):
 def test_the_flag_after_a_failed_ballot_is_the_first_row_with_all_its_checks(inspector):
     first, *others = inspector.read("/seasons/2024/matters").main.all(class_="to-see")
     assert "dù thiếu phiếu" in first.all("p")[0].text
-    assert not any("Mẫu 02" in other.one("h3").text for other in others)
+    # The later change of its points has a scenario, and so a row, of its own.
+    [moved] = (other for other in others if "Mẫu 02" in other.one("h3").text)
+    assert "Nếu điểm không đổi sau khi tặng" in moved.text
+    assert "Đã tặng, cần xem xét lại" in moved.text
     row = first.text
-    for words in ("Mẫu 02", "3/5 phiếu đồng ý, cần 4", "Đã tặng, cần xem xét lại"):
+    for words in ("Mẫu 02", "3/5 phiếu đồng ý, cần 4"):
         assert words in row
 
 
