@@ -7,17 +7,11 @@ A single adjustment keeps either, as the corrector says (ADR 51).
 from decimal import Decimal
 from typing import Any
 
-from ledger.aggregates.scorecard import (
-    CriterionAdjusted,
-    ReprimandApplied,
-    ReprimandReversed,
-    Scorecard,
-)
+from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed, Scorecard
+from ledger.aggregates.scorecard.figures import Move
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet
 from ledger.rulebook.leaf import NOTHING
-
-Move = CriterionAdjusted | ReprimandApplied | ReprimandReversed
 
 
 def shifted(card: Scorecard, criterion: str, before: Decimal, by: Decimal) -> dict[str, Any]:
@@ -83,5 +77,5 @@ def _move(points: Decimal | None) -> str:
 
 
 def _within(card: Scorecard, criterion: str, points: Decimal) -> Decimal:
-    lowest, highest = card.leaves[criterion].span()
+    lowest, highest = card.span_of(criterion)
     return min(max(points, lowest), highest)

@@ -6,7 +6,7 @@ from pydantic import Field
 
 from ledger.acts.act import Desk, act
 from ledger.acts.faults import at_places, of_part
-from ledger.acts.lookups import cluster_meeting, scoring_kind, with_cards_here
+from ledger.acts.lookups import cluster_meeting, scoring_kind, with_cards_here, with_groups
 from ledger.acts.needed import NeededWhen, Paper, Reason, Seen
 from ledger.acts.offering import AGREEING, AT_PREPARATORY, Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
@@ -15,7 +15,7 @@ from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determinin
 from ledger.acts.scoring.scorecards import CARD, OF_UNIT
 from ledger.aggregates.scorecard import CardStage, Scorecard, ScoresAgreed
 from ledger.aggregates.scorecard.stages import LOCKED, TAKES, before_agreement, before_council
-from ledger.aggregates.scorecard.terms import ForOther, Unsettled
+from ledger.aggregates.scorecard.terms import ForOther, Itemises, Unsettled
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
@@ -87,7 +87,7 @@ def agree(
 
     def agreeing(n: int, agreed: Agreed) -> Act[Scorecard]:
         def decision(card: Scorecard) -> ScoresAgreed:
-            return card.agree(
+            return with_groups(desk, card, agreed.unsettled).agree(
                 meeting=at,
                 quorate=quorate,
                 quorum_of=held.quorum_of if held else None,
@@ -131,6 +131,7 @@ class Determined(Value):
     criterion: CriterionCode
     points: CriterionPoints
     seen: Seen = None
+    itemises: Itemises = None
 
 
 @act(
@@ -177,6 +178,7 @@ def determine(  # noqa: PLR0913 — each is a field of the body
         desk, unit, lines, reprimands=dict(enumerate(reprimands)),
         withdrawals=dict(enumerate(withdrawals)), document=document, reason=reason,
         cited_numbers=cited_numbers, for_other=for_other,
+        itemises={line.criterion: line.itemises for line in lines},
     )  # fmt: skip
     last = {line.criterion: n for n, line in enumerate(lines)}
     return desk.on(Scorecard, season, unit).decide(

@@ -39,7 +39,7 @@ def check_application(card: Scorecard, applied: ReprimandApplied, others: list[A
             f"nên không thể đã trừ {viet(amount)} điểm theo văn bản này"
         )
         raise Refused(says, under=REPRIMANDS, field="amount")
-    left = max((applied.before or NOTHING) - amount, card.leaves[code].span()[0])
+    left = max((applied.before or NOTHING) - amount, card.span_of(code)[0])
     if not applied.included and applied.after != left:
         says = f"trừ {viet(amount)} điểm thì tiêu chí {code} còn {viet(left)} điểm"
         raise Refused(says, under=REPRIMANDS, field="points")
@@ -60,7 +60,7 @@ def check_determination(card: Scorecard, decided: CouncilScoreDetermined, books:
     """Refuse amounts that the lines of a decision do not bear out."""
     faults = Faults(REPRIMANDS)
     answered = [a for ground, a in books.items() if {*ground.withdrawals} & {*decided.relies_on}]
-    for line in decided.lines:
+    for line in (line for line in decided.lines if not line.restates):
         code, gain = line.criterion, line.after - (line.before or NOTHING)
         stated = [
             (n, one.amount, account_at(books, [(one.batch, one.code)]))
@@ -81,7 +81,7 @@ def check_determination(card: Scorecard, decided: CouncilScoreDetermined, books:
                 )
                 back -= amount
                 faults.check(amount <= held and back >= 0, says, path=("reprimands", n, "amount"))
-            elif line.after > card.leaves[code].span()[0]:
+            elif line.after > card.span_of(code)[0]:
                 room -= amount
                 says = f"điểm của tiêu chí {code} chưa trừ đủ số điểm ghi cho các văn bản"
                 if held := account.most_of(code):
@@ -105,7 +105,7 @@ def application_notices(
                 f"{printed} không trừ điểm nào: tiêu chí {code} vẫn là {viet(e.after)} điểm. "
                 "Nếu phải trừ, hãy ghi số điểm trừ; nếu đã trừ rồi, hãy đánh dấu «Đã trừ rồi»"
             )
-        elif max(e.before - size, card.leaves[code].span()[0]) != e.after:
+        elif max(e.before - size, card.span_of(code)[0]) != e.after:
             yield (
                 f"trừ {viet(size)} điểm mà tiêu chí {code} từ {viet(e.before)} thành "
                 f"{viet(e.after)} điểm; muốn tính theo số điểm trừ, hãy xóa số điểm còn lại"

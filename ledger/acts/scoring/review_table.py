@@ -3,7 +3,7 @@
 Each step is put as the act that exists for it, under that act's rights and rules (ADR 41).
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from decimal import Decimal
@@ -14,14 +14,14 @@ from pydantic import Field
 
 from ledger.acts.act import Desk
 from ledger.acts.combined import Combined
-from ledger.acts.lookups import with_cards_here
+from ledger.acts.lookups import with_cards_here, with_groups
 from ledger.acts.needed import Seen
 from ledger.acts.scoring.determining import Cited
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScored
 from ledger.aggregates.scorecard.stages import Layer
-from ledger.aggregates.scorecard.terms import Included, PointsLeft, Unsettled
+from ledger.aggregates.scorecard.terms import Included, Itemises, PointsLeft, Unsettled
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
@@ -50,6 +50,7 @@ class ReprimandedLine(Cited):
     points: PointsLeft = None
     seen: Seen = None
     reason: ReasonText | None = None
+    itemises: Itemises = None
 
 
 class DisputedLine(Value):
@@ -108,16 +109,21 @@ TableSteps = Annotated[
 ]
 
 
-def record_table(
+def record_table(  # noqa: C901 — one branch per step of a table
     desk: Desk,
     table: Sequence[UnitSteps],
-    adjust: Callable[[Desk], Receipt] | None,
+    adjust: Callable[..., Receipt | None] | None,
     *,
+    stated: Mapping[str, Collection[str]],
     documents: Sequence[DocumentRef],
     reason: str | None,
     with_deputy: bool,
 ) -> Receipt:
-    """Record a table's steps, all or none; a stage is tried only if those before it are sound."""
+    """Record a table's steps, all or none; a stage is tried only if those before it are sound.
+
+    `adjust` records the changed criteria, and with `of_groups` the figures for groups. Those come
+    after the reprimands, so that they hold. `stated` has the codes that it sets, by unit.
+    """
     has_met = any(row.agreed or row.at_preparatory or row.at_conference for row in table)
     by_meeting = has_met if desk.by_meeting is None else desk.by_meeting
     agreeing = [row.unit for row in table if row.agreed]
@@ -146,10 +152,14 @@ def record_table(
         for n, line in enumerate(row.reprimands):
             cut = dict(line, unit=row.unit, reason=line.reason or reason, with_deputy=with_deputy)
             with whole.part() as part:
-                cut |= _figure_and_amount(
-                    part.ledger.state(Scorecard, desk.scope.season, row.unit), line
-                )
+                card = part.ledger.state(Scorecard, desk.scope.season, row.unit)
+                card = with_groups(part, card, [line.criterion])
+                cut |= _figure_and_amount(card, line)
+                cut["itemises"] = _itemises(card, line, stated.get(row.unit, ()))
             whole.put("scorecard.apply-reprimand", (*at, "reprimands", n), **cut)
+    if adjust and not faults:
+        with whole.part() as part:
+            adjust(part, of_groups=True)
     if completed := [row.unit for row in table if row.completed]:
         whole.put("cluster.complete-reviews", ("table",), units=completed, with_deputy=with_deputy)
 
@@ -167,13 +177,19 @@ def record_table(
     return whole.record()
 
 
+def _itemises(card: Scorecard, line: ReprimandedLine, stated: Collection[str]) -> bool | None:
+    """Return a row's answer. A table that states the groups above the row needs none."""
+    groups = {*card.unitemised(line.criterion, Layer.AGREED)}
+    return False if line.itemises is None and groups and groups <= {*stated} else line.itemises
+
+
 def _figure_and_amount(card: Scorecard, line: ReprimandedLine) -> dict[str, Decimal]:
     """Return whichever of the two a row lacks: with both, the line keeps the table's figure."""
     now = card.figure(line.criterion, Layer.AGREED)
-    if now is None or line.included or line.criterion not in card.leaves:
+    if now is None or line.included or line.criterion not in {*card.leaves, *card.groups}:
         return {}
     if line.points is None and line.amount is not None:
-        left = max(now - line.amount, card.leaves[line.criterion].span()[0])
+        left = max(now - line.amount, card.span_of(line.criterion)[0])
         return {"points": left, "seen": now if line.seen is None else line.seen}
     return {"amount": now - line.points} if line.amount is None and line.points is not None else {}
 

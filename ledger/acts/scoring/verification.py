@@ -1,8 +1,9 @@
 """The verification (thẩm định) of many cards by one paper, with the lines that it changes."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Annotated
 
 from pydantic import Field
@@ -10,7 +11,7 @@ from pydantic import Field
 from ledger.acts.act import Desk, act
 from ledger.acts.combined import Combined
 from ledger.acts.faults import at_places, of_part
-from ledger.acts.lookups import cards_here, with_cards_here
+from ledger.acts.lookups import cards_here, with_cards_here, with_groups
 from ledger.acts.needed import NeededWhen, Reason, Seen
 from ledger.acts.offering import Offering
 from ledger.acts.rights import COUNCIL, STANDING_BODY
@@ -19,9 +20,9 @@ from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determining
 from ledger.acts.scoring.review import OF_CLUSTER
 from ledger.acts.scoring.whole_cluster import Units, none_waits
-from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, StatedFigure
 from ledger.aggregates.scorecard.stages import before_council
-from ledger.aggregates.scorecard.terms import ForOther
+from ledger.aggregates.scorecard.terms import ForOther, Itemises
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
@@ -51,6 +52,7 @@ class VerifiedLine(Value):
     cited_numbers: CitedNumbers = None
     withdrawals: Withdrawals = ()
     for_other: ForOther = False
+    itemises: Itemises = None
 
 
 @act(
@@ -113,9 +115,9 @@ def verify_scores(
     if not named:
         raise none_waits(cards)
     whole = Combined(desk)
-    for n, line in enumerate(lines):
+    for n, line, alongside in _in_order(desk, season, lines):
         with whole.part("lines", n) as part:
-            _set(replace(part, scope=scopes[line.unit]), season, line, document)
+            _set(replace(part, scope=scopes[line.unit]), season, line, document, alongside)
     for scope in {scope.cluster: scope for scope in scopes.values()}.values():
         with whole.part() as part:
             acts = [
@@ -152,12 +154,64 @@ def _scopes(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Sc
     return {unit: scope for scope in scopes for unit in cards_here(replace(desk, scope=scope))}
 
 
-def _set(desk: Desk, season: str, line: VerifiedLine, document: DocumentRef | None) -> None:
+def _in_order(
+    desk: Desk, season: str, lines: Sequence[VerifiedLine]
+) -> list[tuple[int, VerifiedLine, Collection[str]]]:
+    """Return the lines to record, each with its index and the groups that its unit's lines state.
+
+    A group comes after the lines below it, so its `seen` becomes the points that those leave.
+    """
+    ordered: list[tuple[int, VerifiedLine, Collection[str]]] = []
+    with_figures = set()
+    for unit in dict.fromkeys(line.unit for line in lines):
+        places = [n for n, line in enumerate(lines) if line.unit == unit]
+        stated = [
+            StatedFigure(lines[n].criterion, lines[n].points, lines[n].itemises) for n in places
+        ]
+        card = desk.state(Scorecard, Scorecard.stream_id(season, unit))
+        card = with_groups(desk, card, [figure.criterion for figure in stated])
+        if not card.groups:
+            continue
+        with_figures.add(unit)
+        planning = partial(Scorecard.planned, stated=stated, layer=Layer.COUNCIL)
+        with desk.faults.at():
+            plan = at_places(planning, "lines", [("lines", n) for n in places])(card)
+            groups = {*(f.criterion for f in (*stated, *plan) if f.criterion in card.groups)}
+            groups -= {figure.criterion for figure in plan if figure.restates}
+            known = card.figures(Layer.COUNCIL)
+            for source, code, points, restates, itemises in plan:
+                line = lines[places[source]]
+                if code != line.criterion:
+                    line = VerifiedLine(
+                        unit=unit, criterion=code, points=points, reason=line.reason
+                    )
+                    line = line.model_copy(update={"seen": card.figure(code, Layer.COUNCIL)})
+                if code in card.groups and line.seen == card.figure(code, Layer.COUNCIL):
+                    line = line.model_copy(update={"seen": card.group_figure(code, known)})
+                if not restates:
+                    line = line.model_copy(update={"itemises": bool(itemises)})
+                    ordered.append((places[source], line, groups))
+                known |= card.as_line(code, points, known)
+    if with_figures:
+        desk.faults.refuse()
+    return [
+        (n, line, ()) for n, line in enumerate(lines) if line.unit not in with_figures
+    ] + ordered
+
+
+def _set(
+    desk: Desk,
+    season: str,
+    line: VerifiedLine,
+    document: DocumentRef | None,
+    alongside: Collection[str],
+) -> None:
     """Record one line with its own reason, so that a reprimand costs only what it took."""
     decision, relies_on = determining(
         desk, line.unit, [line], reprimands=dict(enumerate(line.reprimands)),
         withdrawals=dict(enumerate(line.withdrawals)), document=document, reason=line.reason,
         cited_numbers=line.cited_numbers, for_other=line.for_other,
+        itemises={line.criterion: line.itemises}, alongside=alongside,
     )  # fmt: skip
     desk.faults.refuse()
     desk.on(Scorecard, season, line.unit).decide(

@@ -32,6 +32,7 @@ from ledger.aggregates.scorecard.events import (
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.figures import Leaves
+from ledger.aggregates.scorecard.itemising import StatedFigure
 from ledger.aggregates.scorecard.joint_changes import HeadAlone, head_alone
 from ledger.aggregates.scorecard.recomputation_events import LineRecomputed, RecomputationFlagged
 from ledger.aggregates.scorecard.reprimand_references import Paper, PaperCited, Withdrawal
@@ -97,6 +98,7 @@ __all__ = [
     "SelfScoreMissing",
     "SelfScoreSubmitted",
     "SelfScored",
+    "StatedFigure",
     "Withdrawal",
     "head_alone",
     "scorer_named",

@@ -38,7 +38,7 @@ def head_alone(events: Iterable[AnyRecorded]) -> HeadAlone:
     joined_by: list[AnyRecorded] = []
     for recorded in sorted(events, key=lambda r: r.position):
         match recorded.facts:
-            case CriterionAdjusted(meeting=None) | ReprimandApplied() as moved:
+            case CriterionAdjusted(meeting=None, restates=None) | ReprimandApplied() as moved:
                 # The head's own claim that a meeting decided still needs the deputy's confirmation.
                 if moved.by_meeting and recorded.by.role != "HEAD":
                     continue

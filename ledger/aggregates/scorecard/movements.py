@@ -96,7 +96,8 @@ def _sent(e: SelfScoreSubmitted, _: Container[str]) -> Sequence[LineMovement]:
 def _reprimanded(
     e: ReprimandApplied | ReprimandReversed, settled: Container[str]
 ) -> Sequence[LineMovement]:
-    layer = "AGREED" if e.criterion in settled else "REVIEW"
+    is_agreed = e.criterion in settled or (e.covers and any(c in settled for c in e.covers))
+    layer = "AGREED" if is_agreed else "REVIEW"
     return (LineMovement(layer, e.criterion, e.before, e.after),)
 
 

@@ -1,0 +1,159 @@
+"""Itemising (chia theo tiêu chí): what a change of points does to the figures stated above it.
+
+A review cut group II from 30 to 29 without naming a criterion. Later a document cuts II.1 by one
+point. That may explain the earlier cut, or it may be a new one, and only the author knows which. So
+the command must say so, in `itemises`. If it does itemise, the group is restated at 29.
+"""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.scorecard.computing import Computing
+from ledger.aggregates.scorecard.figures import REVIEW, SCALE, Lines
+from ledger.aggregates.scorecard.stages import Layer
+from ledger.kernel.refusals import Faults
+from ledger.kernel.values import viet
+from ledger.rulebook.leaf import NOTHING
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import above, group_named, inner_first, rest_of
+
+
+class StatedFigure(NamedTuple):
+    """The points that a document gives to a criterion, a group or the total."""
+
+    criterion: str
+    points: Decimal
+    itemises: bool | None = None
+
+
+class PlannedFigure(NamedTuple):
+    """A figure to record, with the index of the stated figure that causes it.
+
+    Attributes:
+        restates: If this only keeps a group's figure, the criterion whose change it offsets.
+        itemises: The answer that applies to this figure's own change.
+    """
+
+    source: int
+    criterion: str
+    points: Decimal
+    restates: str | None = None
+    itemises: bool | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Itemising(Computing):
+    """The part of a scorecard that reconciles new points with the figures stated for groups."""
+
+    def planned(  # noqa: C901 — one pass over the figures
+        self,
+        stated: Sequence[StatedFigure],
+        layer: Layer,
+        *,
+        alongside: Collection[str] = (),
+        is_amount: bool = False,
+        is_list: bool = True,
+        since: "Itemising | None" = None,
+        skips_groups: bool = False,
+        replays: bool = False,
+    ) -> list[PlannedFigure]:
+        """Return the figures that one command records, in order: leaves, groups, then the total.
+
+        A group's figure is omitted if the command's other figures already give it. If the command
+        gives all the lines of a group, the group becomes their sum.
+
+        Args:
+            stated: The command's figures, each for a different code.
+            layer: The layer that has the scorecard's current points.
+            alongside: Groups that the same document states in another event.
+            is_amount: The document states a deduction or a refund, and not the resulting points.
+            is_list: Errors point into the request's `lines`, rather than at its own fields.
+            skips_groups: Plan only the leaves; a second call, with `since`, plans the groups.
+            since: The scorecard as it was before this command changed any leaves.
+            replays: A correction decides the command again. It keeps all its figures, and is not
+                checked, because the later events of its command are decided separately.
+
+        Raises:
+            Refused: A change lacks the answer `itemises`, or takes a group out of its range.
+        """
+        faults, known, plan = Faults(), self.figures(layer), list[PlannedFigure]()
+        answers = {figure.criterion: figure.itemises for figure in stated}
+        named, moved_by = {*answers, *alongside}, dict[str, int]()
+        summed = {} if is_amount else self._given_in_full(stated, named, layer)
+        codes = [*enumerate(answers), *((n, group) for group, n in summed.items())]
+        if since or skips_groups:
+            codes = [(n, code) for n, code in codes if (code in self.groups) != skips_groups]
+        for n, code in sorted(codes, key=lambda pair: inner_first(self.groups, pair[1])):
+            points: Decimal | None = stated[n].points
+            if code in summed:
+                points = self.group_figure(code, {**known, rest_of(code): NOTHING})
+            before = self.group_figure(code, known) if code in self.groups else known.get(code)
+            is_moved = code in moved_by or (since and since.figure(code, layer) != before)
+            if points is None or (points == before and is_moved and (since or not replays)):
+                continue
+            outer = above(self.groups, code)
+            inherited = (answers[c] for c in (code, *outer) if answers.get(c) is not None)
+            itemises = next(inherited, None) if outer else None
+            asked = [g for g in self.unitemised(code, layer) if g not in {*named, *summed}]
+            kept = {group: self.group_figure(group, known) for group in asked}
+            plan.append(PlannedFigure(n, code, points, itemises=itemises))
+            known |= self.as_line(code, points, known)
+            if points == before:
+                continue
+            moved_by |= dict.fromkeys(outer, n)
+            if asked and not replays:
+                faults.check(
+                    itemises is not None, self._question(code, asked[0], layer), under=REVIEW,
+                    path=("lines", n, "itemises") if is_list else ("itemises",),
+                )  # fmt: skip
+            for group, figure in kept.items() if itemises else ():
+                if figure is not None and figure != self.group_figure(group, known):
+                    plan.append(PlannedFigure(n, group, figure, restates=code))
+                    known |= self.as_line(group, figure, known)
+        faults.refuse()
+        for group, n in () if replays else moved_by.items():
+            if group not in {TOTAL_LINE, *named, *summed}:
+                self._check_range(
+                    faults, group, known, self.figure(group, layer), n if is_list else None
+                )
+        faults.refuse()
+        return plan
+
+    def _given_in_full(
+        self, stated: Sequence[StatedFigure], named: Collection[str], layer: Layer
+    ) -> dict[str, int]:
+        """Return the groups with a rest whose lines are all stated, each with one line's index."""
+        groups = {}
+        for n, (code, _, itemises) in enumerate(stated):
+            for group in self.unitemised(code, layer) if itemises is None else ():
+                inner = (f.criterion for f in stated if group in above(self.groups, f.criterion))
+                given = {leaf for c in inner for leaf in self.groups.get(c, (c,))}
+                if group not in named and given >= {*self.groups[group]}:
+                    groups[group] = n
+        return groups
+
+    def _question(self, code: str, group: str, layer: Layer) -> str:
+        """Ask in Vietnamese whether a change is already counted in a group's stated figure."""
+        rest = self.figures(layer)[rest_of(group)]
+        return (
+            f"{group_named(group)} đã được {'cộng' if rest > 0 else 'trừ'} {viet(abs(rest))} điểm "
+            f"chưa chia theo tiêu chí; hãy cho biết thay đổi ở {code} đã nằm trong số đó, hay là "
+            "thay đổi mới"
+        )
+
+    def _check_range(
+        self, faults: Faults, group: str, known: Lines, before: Decimal | None, line: int | None
+    ) -> None:
+        """Add an error if the changes below a group have taken it out of its range."""
+        low, high = self.span_of(group)
+        after = self.group_figure(group, known)
+        faults.check(
+            after is None or after == before or low <= after <= high,
+            f"mục {group} có điểm chưa chia theo tiêu chí nên sẽ thành {viet(after)} điểm, ngoài "
+            f"khoảng từ {viet(low)} đến {viet(high)}; hãy ghi cả điểm của mục",
+            under=SCALE,
+            path=("points",) if line is None else ("lines", line, "points"),
+            code="out-of-range",
+        )
