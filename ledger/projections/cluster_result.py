@@ -135,7 +135,7 @@ class MemberResult:
         figures, points = self.card.figures(Layer(self.score.whole_layer)), {}
         for code in self.rules.tie_criteria:
             if lines := {c: p for c, p in figures.items() if f"{c}.".startswith(f"{code}.")}:
-                limits = Summing(self.card.scale).tally(lines).limits
+                limits = Summing(self.card.scale, rests=self.card.summing.rests).tally(lines).limits
                 caps = (c for c in limits if c.group and f"{c.group}.".startswith(f"{code}."))
                 points[code] = sum(
                     [*lines.values(), *(c.after - c.before for c in caps)], Decimal(0)

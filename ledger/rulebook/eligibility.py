@@ -760,10 +760,10 @@ class UnitGrounds:
     def _unknown_zero(self) -> None:
         """Record as a missing fact whether any criterion scored zero, if a grade depends on that.
 
-        Called for a scorecard that has only a total.
+        Called for a scorecard that has only a total, or a deduction stated for a whole group.
         """
         if grade := next((one for one in self.rules.grades if one.no_zero), None):
-            says = "Phiếu chỉ có tổng điểm, chưa biết có tiêu chí nào bị 0 điểm không"
+            says = "Có điểm chưa chia theo tiêu chí, chưa biết có tiêu chí nào bị 0 điểm không"
             finding = self._about_points(grade.clause, "PENDING", says, "zero")
             self._missing.append(_Ground(finding._replace(ground="GRADE"), _Limits(zero=True)))
 

@@ -63,6 +63,7 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.role_binding import RoleBinding, RoleGranted
 from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
     CriterionAdjusted,
     LineRecomputed,
     RecomputationFlagged,
@@ -141,7 +142,13 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
     past = Past(ledger)
     for lead in (events[0], named):  # a decision on a disagreement also sets lines, for one
         subjects = {r.subject for r in reproduced(lead, past)[1]} - {lead.subject}
-        together = [r for r in events if r.position == lead.position or r.subject in subjects]
+        own = {None, vars(lead.facts).get("criterion")}  # not the restatements for other lines
+        together = [
+            r
+            for r in events
+            if r.position == lead.position
+            or (r.subject in subjects and vars(r.facts).get("restates") in own)
+        ]
         if position in {r.position for r in together}:
             return together
     return [named]
@@ -523,7 +530,7 @@ class Rewriting:
             way = TO_THE_COUNCIL if e.nature == "DECISION" else "Hãy sửa hoặc bỏ việc đó trước"
             says = f"sửa như vậy thì việc {said(step)} không còn ghi được: {refusal.says}. {way}"
             raise Refused(says, under=refusal.under) from None
-        names = differing(e, facts)
+        names = differing(*map(_as_stated, (e, facts)))
         is_anothers = step.by.body != self._desk.mandate.by.body
         moves_points = _figures(e, names) != _figures(facts, names)
         if (e.nature == "DECISION" and names) or (is_anothers and moves_points):
@@ -607,6 +614,16 @@ class Rewriting:
             first_recorded_at=place.first_recorded_at,
             by=self._desk.mandate.by,
         )
+
+
+def _as_stated(facts: Event) -> Event:
+    """Return an event without the points that its groups had before: no document states those."""
+    if isinstance(facts, CouncilScoreDetermined):
+        lines = (f.model_copy(update={"before": None}) if f.covers else f for f in facts.lines)
+        return facts.model_copy(update={"lines": tuple(lines)})
+    if isinstance(facts, CriterionAdjusted) and facts.covers:
+        return facts.model_copy(update={"before": None, "for_other": None})
+    return facts
 
 
 def _paired(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], Steps]:

@@ -57,6 +57,7 @@ _REPEATED = frozenset({"missing", "reprimands", "dissents", "nominated", "presen
 
 def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
     """Return the acts that record the first of some events, the one that fits all best first."""
+    events = _typed(events)
     topics = [r.topic.rpartition(".")[0] for r in events]
     is_sheet = topics[:2] == ["meeting.held", "meeting.attendance-detailed"]
     sheet = _SHEETS.get(events[0].facts.kind) if is_sheet else None
@@ -78,6 +79,11 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
     return [ACTIONS[_TABLE], *acts] if is_table(events) else acts
 
 
+def _typed(events: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
+    """Return an act's events without the restatements, which follow from `itemises`."""
+    return [r for r in events if not vars(r.facts).get("restates")] or events
+
+
 def leading(events: Sequence[AnyRecorded]) -> AnyRecorded:
     """Return an event that has its act's author, day and paper; a self-score may have others."""
     return next((r for r in events if not isinstance(r.facts, SelfScoreSubmitted)), events[0])
@@ -85,6 +91,7 @@ def leading(events: Sequence[AnyRecorded]) -> AnyRecorded:
 
 def request_of(ledger: Ledger, action: Action, events: Sequence[AnyRecorded]) -> Known:
     """Return what an act's path and body had, among other values; rows are dictionaries too."""
+    events = _typed(events)
     first, known = leading(events), [_known(recorded) for recorded in events]
     of_topic = {r.topic: one for r, one in reversed([*zip(events, known, strict=True)])}
     whole: Known = {"cluster": scope_of(ledger, first, first.on).cluster}
@@ -182,7 +189,7 @@ def _of_tie(events: Sequence[AnyRecorded]) -> Known:
 
 def is_table(events: Sequence[AnyRecorded]) -> bool:
     """Tell whether events are steps of a cluster's table that no simpler act records together."""
-    steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in events]
+    steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in _typed(events)]
     is_entry = steps == ["first", "opened"] and events[0].facts.entered_by
     is_repeated = len(steps) > 1 and steps[0] in _REPEATED
     return (len({*steps}) > 1 or is_repeated) and None not in steps and not is_entry

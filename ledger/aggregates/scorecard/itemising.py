@@ -53,7 +53,7 @@ class Itemising(Computing):
         layer: Layer,
         *,
         alongside: Collection[str] = (),
-        is_amount: bool = False,
+        as_given: bool = False,
         is_list: bool = True,
         since: "Itemising | None" = None,
         skips_groups: bool = False,
@@ -68,7 +68,7 @@ class Itemising(Computing):
             stated: The command's figures, each for a different code.
             layer: The layer that has the scorecard's current points.
             alongside: Groups that the same document states in another event.
-            is_amount: The document states a deduction or a refund, and not the resulting points.
+            as_given: Omit no figure, and derive no group's figure from its lines.
             is_list: Errors point into the request's `lines`, rather than at its own fields.
             skips_groups: Plan only the leaves; a second call, with `since`, plans the groups.
             since: The scorecard as it was before this command changed any leaves.
@@ -81,7 +81,8 @@ class Itemising(Computing):
         faults, known, plan = Faults(), self.figures(layer), list[PlannedFigure]()
         answers = {figure.criterion: figure.itemises for figure in stated}
         named, moved_by = {*answers, *alongside}, dict[str, int]()
-        summed = {} if is_amount else self._given_in_full(stated, named, layer)
+        summed = {} if as_given else self._given_in_full(stated, named, layer)
+        may_omit = since is not None or not (as_given or replays)
         codes = [*enumerate(answers), *((n, group) for group, n in summed.items())]
         if since or skips_groups:
             codes = [(n, code) for n, code in codes if (code in self.groups) != skips_groups]
@@ -91,7 +92,7 @@ class Itemising(Computing):
                 points = self.group_figure(code, {**known, rest_of(code): NOTHING})
             before = self.group_figure(code, known) if code in self.groups else known.get(code)
             is_moved = code in moved_by or (since and since.figure(code, layer) != before)
-            if points is None or (points == before and is_moved and (since or not replays)):
+            if points is None or (points == before and is_moved and may_omit):
                 continue
             outer = above(self.groups, code)
             inherited = (answers[c] for c in (code, *outer) if answers.get(c) is not None)

@@ -47,11 +47,24 @@ def starts_from(facts: Event, other: Event) -> bool:
     """Return whether the event `facts` depends on points that the event `other` sets.
 
     It does if both set the same criterion, or if `facts` confirms the total and `other` sets any
-    points.
+    points. A figure for a group counts as setting every criterion below it.
     """
-    lines = {line.criterion for line in lines_set(other)}
-    own = {line.criterion for line in lines_set(facts)}
+    lines = {line.criterion for line in lines_set(other)} | covered(other)
+    own = {line.criterion for line in lines_set(facts)} | covered(facts)
     return bool(lines & own or (lines and facts.goes_by_total))
+
+
+def covered(facts: Event) -> set[str]:
+    """Return the criteria below the groups, or the total, to which an event gives a figure."""
+    if type(facts) is CouncilScoreDetermined:
+        return {code for line in facts.lines for code in line.covers or ()}
+    return {*(facts.__dict__.get("covers") or ())}
+
+
+def is_restatement(facts: Event, criterion: str | None) -> bool:
+    """Return whether an event's change to a group only offsets a change that itemises it."""
+    figures = facts.lines if type(facts) is CouncilScoreDetermined else (facts,)
+    return any(vars(f).get("restates") and f.criterion == criterion for f in figures)
 
 
 def moves_by_amount(facts: Event) -> bool:

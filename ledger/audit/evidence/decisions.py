@@ -37,5 +37,7 @@ def undecided(events: Sequence[Shown], card: Sequence[Shown], unit: str) -> Iter
             for effect in (before[-1].facts.get("effects", []) if before else [])
             if effect["unit"] == unit
         }
-        if said != {line["criterion"]: line["after"] for line in event.facts["lines"]}:
+        # A restatement only keeps a group's figure, so the decision does not list it.
+        lines = (line for line in event.facts["lines"] if not line.get("restates"))
+        if said != {line["criterion"]: line["after"] for line in lines}:
             yield event.position
