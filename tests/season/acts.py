@@ -472,7 +472,9 @@ class Season:
     def elsewhere(self, act: Put) -> None:
         """Name a criterion, a unit or a meeting that there is not."""
         if "criterion" in act.body:
-            act.body["criterion"] = self.one("Z.9", "I")
+            # The oracle follows a group in adjustments, but holds no reprimand or dispute on one.
+            group = "Z" if act.name in {"scorecard.apply-reprimand", "dispute.raise"} else "I"
+            act.body["criterion"] = self.one("Z.9", group)
         elif "meeting" in act.body:
             act.body["meeting"] = "KHONG-CO"
         elif "unit" in act.path:

@@ -58,7 +58,9 @@ def late_cuts(ledger: Ledger, rng: Random) -> Iterator[Put]:
         paper = {"printed": f"Biên bản số {ledger.journal.head()[0]}/BB-GM"}
         entered = {"on_behalf_of": head.body, "represented": head.role.value, "source": paper}
         by = clerks[0].person, clerks[0].body, clerks[0].role.value
-        for line in (k for k in dict.fromkeys((*later, *points)) if points.get(k)):
+        for line in (
+            k for k in dict.fromkeys((*later, *points)) if points.get(k) and k[-2:] != "._"
+        ):
             cut = {"criterion": line, "seen": points[line], "points": points[line] - 1}
             body = cut | entered | {"reason": "thiếu", "documents": [paper], "late": True}
             act = Put("scorecard.adjust", {"season": season, "unit": unit}, body, by, day)

@@ -39,6 +39,7 @@ from ledger.projections.reprimand_account import accounts
 from ledger.questions.answer import event_view
 from tests.season.clerk import roles_today
 from tests.season.excuses import Excuse
+from tests.season.grouping import knowing_group
 from tests.season.histories import forgets_nothing, is_watched, weeks_later
 from tests.season.inserting import card_before_paper
 from tests.season.laws import alike, decided, is_computed
@@ -360,6 +361,7 @@ def as_seen(ledger: Ledger, act: Put) -> Put:
         named = act.path | line if name == "seen" else {}
         if {"season", "unit", "criterion"} <= named.keys():
             card = card_before_paper(ledger, named["season"], named["unit"], day)
+            card = knowing_group(ledger, card, named["criterion"])
             line[name] = card.figure(named["criterion"], Layer.COUNCIL)
     return act
 

@@ -8,7 +8,7 @@ from tests.rulebook.oracle import allot
 from tests.season.oracle_awards import award_of, granted
 from tests.season.oracle_conduct import count, record_of
 from tests.season.oracle_facts import ENDS, SEASON, STARTS, Fact, counting, meets, memberships, of
-from tests.season.oracle_figures import card_of, layers_of, point, summed, total
+from tests.season.oracle_figures import card_of, layers_of, lines_of, point, summed, total
 from tests.season.oracle_papers import rating_for
 from tests.season.oracle_registers import matters
 
@@ -28,7 +28,7 @@ def scorecard(history: list[Fact], unit: str, upto: int | None = None) -> Any:
     reached = layers_of(c)
     lines = {
         criterion: tuple(point(c, criterion, x) if x in reached else None for x in LAYERS)
-        for criterion in c.leaves
+        for criterion in lines_of(c)
     }
     last = reached[-1] if reached else None
     return {

@@ -20,8 +20,9 @@ from tests.season.oracle_facts import (
     table_for,
     withdrawals,
 )
-from tests.season.oracle_figures import LOCKED, card_of, in_range, point
+from tests.season.oracle_figures import LOCKED, card_of, in_range, point, put_points
 from tests.season.oracle_formulas import CannotError, exact_of, two_places
+from tests.season.oracle_groups import fits, is_agreed, knowing, steps
 from tests.season.oracle_registers import same_paper
 
 
@@ -65,6 +66,7 @@ def submit(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
             if exact is not None:
                 told["entered"][k], told["exact"][k] = value, exact
     of_table = {"leaves": leaves, "cluster": scope.cluster, "group": table["group"]}
+    of_table["parents"] = {row["code"]: row.get("parent") for row in table["rows"]}
     return [fact(act, "self-scored", **told, **of_table)]
 
 
@@ -162,19 +164,22 @@ def moved_line(known: list[Fact], c: Any, line: dict[str, Any], act: Any, no: An
     points = Decimal(str(line["points"]))
     leaf, told = c.leaves.get(criterion), {"points": points}
     standing = None
-    if leaf is None:
+    if leaf is None and criterion not in c.groups:
         no(422, "B.I")
     else:
         standing = point(c, criterion, "AGREED")
-        if criterion in c.meeting and not at_meeting:
+        own = criterion if leaf else f"{criterion}._"
+        if own in c.meeting and criterion in c.met and not at_meeting:
             no(422, "B.II.4")
         if standing is None:
             no(422, "B.II.2")
         else:
             as_seen(standing, line.get("seen"), no, c.council.get(criterion))
-        if line.get("measured") is not None:
+        if line.get("measured") is not None and not leaf:
+            no(422)
+        elif line.get("measured") is not None:
             told = measured_line(known, c, act, leaf, no)
-        elif not in_range(leaf, points):
+        elif not fits(c, criterion, points):
             no(422, "B.I")
     if not (line.get("reason") or act.body.get("reason")):
         no(422, "B.II.2")
@@ -184,15 +189,48 @@ def moved_line(known: list[Fact], c: Any, line: dict[str, Any], act: Any, no: An
         no(422, "B.II.2")
     if explained is not None and c.explanations.get(explained) != criterion:
         no(422, "B.II.2")
-    return fact(act, "adjusted", criterion=criterion, meeting=at_meeting, seen=standing, **told)
+    told |= {"meeting": at_meeting, "met": at_meeting, "itemises": line.get("itemises")}
+    return fact(act, "adjusted", criterion=criterion, seen=standing, **told)
+
+
+def with_groups(c: Any, moves: list[Fact], no: Any, *, is_single: bool = False) -> list[Fact]:
+    """Return an act's changes on one card in their order, with the groups' figures that follow."""
+    if not c.groups:
+        return [f | {"meeting": f["meeting"] or f["criterion"] in c.meeting} for f in moves]
+    by_code = {f["criterion"]: f for f in moves}
+    if any(k not in {*c.leaves, *c.groups} or f["points"] is None for k, f in by_code.items()):
+        return moves  # it is refused already
+    stated = {k: (f["points"], f["itemises"]) for k, f in by_code.items()}
+    is_reprimand, now, made = moves[0]["what"] != "adjusted", knowing(c, []), []
+    for code, points, cause in steps(c, stated, "AGREED", no, as_given=is_reprimand):
+        f = by_code[cause] if cause else made[-1]
+        if code != cause:
+            told = {"criterion": code, "points": points, "seen": point(now, code, "AGREED")}
+            f = {k: f[k] for k in ("stream", "card", "units", "meeting")} | told
+            f |= {"what": "adjusted", "met": bool(moves[0].get("met"))}
+            if (
+                cause
+                and not is_single
+                and f"{code}._" in c.meeting
+                and code in c.met
+                and not f["met"]
+            ):
+                no(422, "B.II.4")
+        if f["what"] == "adjusted":
+            follows = code != cause and (is_single or not cause)
+            f["meeting"] = is_agreed(now, code, at_meeting=f["met"], is_restated=follows)
+        f["groups"] = {code: c.groups[code]} if code in c.groups else {}
+        put_points(now, "AGREED" if f["meeting"] else "REVIEW", code, points)
+        made.append(f)
+    return made
 
 
 def adjust(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
-    c = card_of(known, act.path["unit"])
+    c = knowing(card_of(known, act.path["unit"]), [act.body["criterion"]])
     under_review(c, no)
     if act.body.get("meeting"):
         meeting_for(known, act, scope, no)
-    return [moved_line(known, c, act.body, act, no)]
+    return with_groups(c, [moved_line(known, c, act.body, act, no)], no, is_single=True)
 
 
 def adjust_all(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fact]:
@@ -207,12 +245,11 @@ def adjust_all(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> lis
         if unit not in cards_here(known, scope.cluster, act.on):
             no(422, "A.I.1")
             continue
-        c = card_of(known, unit)
+        own = [line for line in lines if line["unit"] == unit]
+        c = knowing(card_of(known, unit), [line["criterion"] for line in own])
         under_review(c, no)
-        for line in lines:
-            if line["unit"] == unit:
-                moved = moved_line(known, c, line, act, no)
-                made.append({**moved, **fact(act, "adjusted", unit=unit)})
+        moves = [moved_line(known, c, n, act, no) | fact(act, "adjusted", unit=unit) for n in own]
+        made += with_groups(c, moves, no)
     return made
 
 
@@ -245,10 +282,10 @@ def apply_reprimand(history: Any, known: list[Fact], act: Any, _s: Any, no: Any)
     if standing is not None and points > standing:
         no(422, "C.3-2")
     told = {"points": points, "seen": standing, "meeting": criterion in c.meeting}
-    told["amount"] = b.get("amount")
-    return [
-        fact(act, "reprimand applied", criterion=criterion, paper=place, included=included, **told)
-    ]
+    told |= {"amount": b.get("amount"), "itemises": b.get("itemises"), "included": included}
+    return with_groups(
+        c, [fact(act, "reprimand applied", criterion=criterion, paper=place, **told)], no
+    )
 
 
 def may_move(
@@ -314,9 +351,8 @@ def reverse(history: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list
     if standing is None or points < standing or b.get("amount", 0) > cost.held.get(cost.line, 0):
         no(422, "C.3-2")
     told = {"points": points, "seen": standing, "meeting": cost.line in c.meeting}
-    return [
-        fact(act, "reprimand reversed", criterion=cost.line, withdrawal=b["withdrawal"], **told)
-    ]
+    told |= {"withdrawal": b["withdrawal"], "itemises": b.get("itemises")}
+    return with_groups(c, [fact(act, "reprimand reversed", criterion=cost.line, **told)], no)
 
 
 def complete(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
@@ -350,7 +386,7 @@ def notify(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
 def ask(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
     c = card_of(known, act.path["unit"])
     under_review(c, no)
-    if act.body["criterion"] not in c.leaves:
+    if act.body["criterion"] not in {*c.leaves, *c.groups}:
         no(422, "B.I")
     if not act.body.get("reason"):
         no(422, "B.II.2")
@@ -360,7 +396,7 @@ def ask(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
 def explain(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
     c, criterion = card_of(known, act.path["unit"]), act.body["criterion"]
     under_review(c, no)
-    if criterion not in c.leaves:
+    if criterion not in {*c.leaves, *c.groups}:
         no(422, "B.I")
     asked = act.body.get("request")
     if not act.body.get("explanation") or (asked and c.requests.get(asked) != criterion):

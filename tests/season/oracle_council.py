@@ -6,7 +6,8 @@ from typing import Any
 from tests.season.oracle_account import everywhere
 from tests.season.oracle_cards import as_seen, fact, may_answer, may_move
 from tests.season.oracle_facts import Fact, of
-from tests.season.oracle_figures import card_of, in_range, is_open, point
+from tests.season.oracle_figures import card_of, is_open, point
+from tests.season.oracle_groups import fits, knowing, steps
 
 
 def verify(_h: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
@@ -23,18 +24,29 @@ def council_lines(c: Any, lines: list[tuple[str, Any, Any]], no: Any) -> dict[st
     found = {}
     for criterion, points, seen in lines:
         found[criterion] = Decimal(str(points))
-        leaf = c.leaves.get(criterion)
-        if leaf is None:
+        if criterion not in {*c.leaves, *c.groups}:
             no(422, "B.I")
             continue
         as_seen(point(c, criterion, "COUNCIL"), seen, no)
-        if not in_range(leaf, found[criterion]):
+        if not fits(c, criterion, found[criterion]):
             no(422, "B.I")
     return found
 
 
+def council_steps(c: Any, lines: list[Fact], no: Any, *, as_given: bool) -> dict[str, Any]:
+    """Return all that a decision sets on a card with groups; none before the cluster is done."""
+    stated = {ln["criterion"]: (Decimal(str(ln["points"])), ln.get("itemises")) for ln in lines}
+    if not c.groups or stated.keys() - {*c.leaves, *c.groups}:
+        return {}
+    found = steps(c, stated, "COUNCIL", no, as_given=as_given or is_open(c))
+    groups = {k: c.groups[k] for k, *_ in found if k in c.groups}
+    if any(is_open(c) or point(c, k, "COUNCIL") is None for k in groups):
+        no(422, "B.II.3")
+    return {"steps": [(k, points) for k, points, _ in found], "groups": groups}
+
+
 def determine(history: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> list[Fact]:
-    c = card_of(known, act.path["unit"])
+    c = knowing(card_of(known, act.path["unit"]), [ln["criterion"] for ln in act.body["lines"]])
     told = [(ln["criterion"], ln["points"], ln.get("seen")) for ln in act.body["lines"]]
     lines = council_lines(c, told, no)
     if len(lines) < len(act.body["lines"]):
@@ -55,6 +67,7 @@ def determine(history: Any, known: list[Fact], act: Any, _s: Any, no: Any) -> li
     if not all(may_answer(history, known, act.path["unit"], w) for w in answers):
         no(422, "C.3-2")
     set_ = {"lines": lines, "seen": seen, "early": is_open(c)}
+    set_ |= council_steps(c, act.body["lines"], no, as_given=False)
     return [fact(act, "determined", papers=papers, answers=answers, **set_)]
 
 

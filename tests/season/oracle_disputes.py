@@ -5,7 +5,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from tests.season.oracle_cards import fact as on_card
-from tests.season.oracle_council import council_lines
+from tests.season.oracle_council import council_lines, council_steps
 from tests.season.oracle_facts import SEASON, Fact, day_of_season, held, of, of_year, roster
 from tests.season.oracle_figures import card_of, in_range, is_open, point
 from tests.season.oracle_rights import stead
@@ -213,7 +213,8 @@ def decide(_h: Any, known: list[Fact], act: Any, scope: Any, no: Any) -> list[Fa
             no(422, "B.II.3")
         lines = council_lines(c, mine, no)
         set_ = {"lines": lines, "seen": {k: seen for k, _, seen in mine}, "by_dispute": code}
-        set_ |= {"early": is_open(c)}
+        own = [e for e in effects if e["unit"] == unit]
+        set_ |= {"early": is_open(c)} | council_steps(c, own, no, as_given=True)
         made.append(on_card(act, "determined", unit=unit, papers=[], answers=[], **set_))
     return made
 

@@ -41,7 +41,8 @@ def later_facts(known: list[Fact], day: date) -> list[Fact]:
 
 
 def _lines(fact: Fact) -> set[str]:
-    return {fact["criterion"]} if fact["what"] in _OF_A_LINE else {*fact.get("lines", ())}
+    named = {fact["criterion"]} if fact["what"] in _OF_A_LINE else {*fact.get("lines", ())}
+    return named.union(*fact.get("groups", {}).values())
 
 
 def _goes_on(fact: Fact, earlier: Fact) -> bool:

@@ -176,7 +176,8 @@ def rehearse_late(
             points = points_after(counting([*then, *judged.facts]), behind, unit)
             ours = {k: card.figure(k, Layer.COUNCIL) for k in points}
             same(f"points of {unit} after {act}", ours, points)
-            if not today.objections:  # a request that can be appended keeps its result
+            # A request that can be appended keeps its result, unless a later figure must hold.
+            if not today.objections and not any(f.get("groups") for f in behind):
                 last = points_after(counting([*history, *today.facts]), [], unit)
                 same(f"appended, {act}", ours, {k: last[k] for k in ours})
 

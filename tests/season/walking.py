@@ -33,6 +33,7 @@ from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import compare, compare_lineage, compare_year
 from tests.season.entering import Entry, as_own, entry_of, keep_signed_file, objection
 from tests.season.excuses import Excuse
+from tests.season.grouping import grouped
 from tests.season.histories import forgets_nothing
 from tests.season.inserting import late_cuts
 from tests.season.laws import (
@@ -108,6 +109,7 @@ class Walk:
         self.stand, self.ledger, self.twin = stand, stand.ledger, twin
         self.rng, self.sampling = Random(seed), Random(-seed)  # noqa: S311 — no secret
         self.entering = Random(f"entering {seed}")  # noqa: S311 — likewise
+        self.grouping = Random(f"groups {seed}")  # noqa: S311 — likewise
         self.lawful, self.readers = twin is not None, Readers(stand.ledger)
         self.steps: list[Step] = []
         self.accepted: list[Put] = []
@@ -222,6 +224,7 @@ class Walk:
 
     def _next(self, near: Sequence[str] = ()) -> Iterator[Taken]:
         act = self.season.next(near) if self.season else self.clerk.next(near)
+        act = act and grouped(self.ledger, act, self.grouping)
         if act and (self.held is not None or not self.twin or renumbered(act, self.in_twin)):
             yield Taken(act)  # else it is about a mistake that the twin never made
 
