@@ -1,6 +1,7 @@
 """Report the errors (chỗ chưa đúng) of an act at the fields of its request body."""
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from types import UnionType
 from typing import Annotated, Any, TypeVar, Union, get_args, get_origin
 
@@ -31,11 +32,21 @@ def at_places(
     def decide(state: S) -> Decided | Sequence[Decided]:
         try:
             return decision(state)
-        except (Refused, Conflict) as answer:
-            answer.tell([f._replace(path=_there(f.path, field, places)) for f in answer.errors])
-            raise
+        except (Refused, Conflict):
+            with placed_at(field, places):
+                raise
 
     return decide
+
+
+@contextmanager
+def placed_at(field: str, places: Sequence[Path]) -> Iterator[None]:
+    """Make the errors of a block name places in the body, as `at_places` does for a decision."""
+    try:
+        yield
+    except (Refused, Conflict) as answer:
+        answer.tell([f._replace(path=_there(f.path, field, places)) for f in answer.errors])
+        raise
 
 
 def of_part(

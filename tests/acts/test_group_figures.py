@@ -174,6 +174,14 @@ def test_a_verification_sets_criteria_before_their_groups(office):
     given = {"lines": rows(*figures, reason="thẩm định"), "document": PAPER, **CLUSTER}
     receipt = office.put("cluster.verify-scores", COUNCIL, **given)
     assert (set_by(receipt), total(office)) == ([("II.4", 19), (TOTAL, 940)], 940)
+    other = {"unit": UNITS[3], "criterion": "I.3", "points": "74", "seen": "75", "reason": "x"}
+    office.agreed(UNITS[3])
+    given["lines"] = [other, *rows(("I.3", "74", "75"), reason="thẩm định")]
+    refused = office.refused(Refused, "cluster.verify-scores", COUNCIL, **given)
+    assert [fault.path for fault in refused.errors] == [("lines", 1, "itemises")]
+    given["lines"][1]["itemises"] = True
+    office.put("cluster.verify-scores", COUNCIL, **given)
+    assert total(office) == 940
 
 
 def test_a_deduction_that_could_hide_a_zero_makes_that_unknown(office):
@@ -188,6 +196,21 @@ def test_no_new_criterion_has_the_code_of_a_difference(office):
     criteria = [row | {"code": "II._"} if row["code"] == "II.4" else row for row in CRITERIA]
     given = {"criteria": criteria, "group": "CHUNG", "reason": "sửa", "bonus_inside": True}
     assert "hãy đổi mã" in office.refused(Refused, "criteria.issue", HEAD, **given, **CLUSTER).says
+
+
+def test_a_whole_table_is_corrected_with_its_groups(office):
+    office.reviewing(A)
+    adjust(office, TOTAL, "945", "947.5")
+
+    def table(points, **more):
+        figures = rows(("II", points, "190"), ("II.4", "19", "20"), itemises=True)
+        given = {"lines": figures, "table": [{"unit": A, "completed": True}], **FOR_HEAD, **WHY}
+        return office.put("cluster.adjust", STANDING, **given, **more, **CLUSTER)
+
+    slip = table("180")
+    assert set_by(slip) == [("II.4", 19), (TOTAL, 945), ("II", 180), (TOTAL, 945)]
+    table("188", corrects={"position": slip.events[0].position, "reason": "nhầm", "whole": True})
+    assert (office.card(A).figure("II", Layer.REVIEW), total(office)) == (188, 945)
 
 
 def test_a_restatement_follows_the_correction_of_its_figure_and_of_its_change(office):

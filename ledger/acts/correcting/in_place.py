@@ -41,7 +41,7 @@ from ledger.acts.correcting.replaying import (
     valid_from,
 )
 from ledger.acts.correcting.requests import acts_that_record, leading
-from ledger.acts.correcting.sizes import Move, resized
+from ledger.acts.correcting.sizes import resized
 from ledger.acts.days import overrules
 from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import RECORDER
@@ -72,6 +72,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.scorecard.figures import Move
 from ledger.journal.journal import Act, Cut, Mandate, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.events import (

@@ -3,14 +3,13 @@
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
-from typing import Annotated
+from typing import Annotated, NamedTuple
 
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
 from ledger.acts.combined import Combined
-from ledger.acts.faults import at_places, of_part
+from ledger.acts.faults import at_places, of_part, placed_at
 from ledger.acts.lookups import cards_here, with_cards_here, with_groups
 from ledger.acts.needed import NeededWhen, Reason, Seen
 from ledger.acts.offering import Offering
@@ -53,6 +52,14 @@ class VerifiedLine(Value):
     withdrawals: Withdrawals = ()
     for_other: ForOther = False
     itemises: Itemises = None
+
+
+class _Step(NamedTuple):
+    """A line to record, its index in the request, and the groups that its unit's lines state."""
+
+    place: int
+    line: VerifiedLine
+    alongside: Collection[str]
 
 
 @act(
@@ -154,49 +161,44 @@ def _scopes(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Sc
     return {unit: scope for scope in scopes for unit in cards_here(replace(desk, scope=scope))}
 
 
-def _in_order(
-    desk: Desk, season: str, lines: Sequence[VerifiedLine]
-) -> list[tuple[int, VerifiedLine, Collection[str]]]:
-    """Return the lines to record, each with its index and the groups that its unit's lines state.
-
-    A group comes after the lines below it, so its `seen` becomes the points that those leave.
-    """
-    ordered: list[tuple[int, VerifiedLine, Collection[str]]] = []
-    with_figures = set()
+def _in_order(desk: Desk, season: str, lines: Sequence[VerifiedLine]) -> list[_Step]:
+    """Return the lines in the order of recording; on a card with groups, that is as planned."""
+    steps = {n: [_Step(n, line, ())] for n, line in enumerate(lines)}
     for unit in dict.fromkeys(line.unit for line in lines):
         places = [n for n, line in enumerate(lines) if line.unit == unit]
-        stated = [
-            StatedFigure(lines[n].criterion, lines[n].points, lines[n].itemises) for n in places
-        ]
         card = desk.state(Scorecard, Scorecard.stream_id(season, unit))
-        card = with_groups(desk, card, [figure.criterion for figure in stated])
-        if not card.groups:
-            continue
-        with_figures.add(unit)
-        planning = partial(Scorecard.planned, stated=stated, layer=Layer.COUNCIL)
-        with desk.faults.at():
-            plan = at_places(planning, "lines", [("lines", n) for n in places])(card)
-            groups = {*(f.criterion for f in (*stated, *plan) if f.criterion in card.groups)}
-            groups -= {figure.criterion for figure in plan if figure.restates}
-            known = card.figures(Layer.COUNCIL)
-            for source, code, points, restates, itemises in plan:
-                line = lines[places[source]]
-                if code != line.criterion:
-                    line = VerifiedLine(
-                        unit=unit, criterion=code, points=points, reason=line.reason
-                    )
-                    line = line.model_copy(update={"seen": card.figure(code, Layer.COUNCIL)})
-                if code in card.groups and line.seen == card.figure(code, Layer.COUNCIL):
-                    line = line.model_copy(update={"seen": card.group_figure(code, known)})
-                if not restates:
-                    line = line.model_copy(update={"itemises": bool(itemises)})
-                    ordered.append((places[source], line, groups))
-                known |= card.as_line(code, points, known)
-    if with_figures:
-        desk.faults.refuse()
-    return [
-        (n, line, ()) for n, line in enumerate(lines) if line.unit not in with_figures
-    ] + ordered
+        card = with_groups(desk, card, [lines[n].criterion for n in places])
+        if card.groups:
+            steps |= {n: [] for n in places}
+            with desk.faults.at(), placed_at("lines", [("lines", n) for n in places]):
+                steps[places[0]] = [*_planned(card, lines, places)]
+    return [step for own in steps.values() for step in own]
+
+
+def _planned(
+    card: Scorecard, lines: Sequence[VerifiedLine], places: Sequence[int]
+) -> Iterator[_Step]:
+    """Yield the steps for the lines of one card, which are at `places`.
+
+    A group comes after the lines below it, so its `seen` becomes the points that those leave.
+    Restatements are not yielded: each is recorded with the line that causes it.
+    """
+    stated = [StatedFigure(lines[n].criterion, lines[n].points, lines[n].itemises) for n in places]
+    plan, known = card.planned(stated, Layer.COUNCIL), card.figures(Layer.COUNCIL)
+    named = {f.criterion for f in stated} | {f.criterion for f in plan if not f.restates}
+    for source, code, points, restates, itemises in plan:
+        line, was = lines[places[source]], card.figure(code, Layer.COUNCIL)
+        if code != line.criterion:
+            line = VerifiedLine(
+                unit=line.unit, criterion=code, points=points, seen=was, reason=line.reason
+            )
+        seen = line.seen
+        if code in card.groups and seen == was:
+            seen = card.group_figure(code, known)
+        if not restates:
+            line = line.model_copy(update={"seen": seen, "itemises": bool(itemises)})
+            yield _Step(places[source], line, named & card.groups.keys())
+        known |= card.as_line(code, points, known)
 
 
 def _set(

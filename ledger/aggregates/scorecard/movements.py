@@ -63,8 +63,9 @@ def covered(facts: Event) -> set[str]:
 
 def is_restatement(facts: Event, criterion: str | None) -> bool:
     """Return whether an event's change to a group only offsets a change that itemises it."""
-    figures = facts.lines if type(facts) is CouncilScoreDetermined else (facts,)
-    return any(vars(f).get("restates") and f.criterion == criterion for f in figures)
+    if type(facts) is CouncilScoreDetermined:
+        return any(line.restates and line.criterion == criterion for line in facts.lines)
+    return type(facts) is CriterionAdjusted and bool(facts.restates)
 
 
 def moves_by_amount(facts: Event) -> bool:
