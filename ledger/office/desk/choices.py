@@ -702,6 +702,11 @@ class Choices(KnownPlace):
         )
         return f"{before_name(code, '. ')}{leaf.name} ({most}{now}){others}"
 
+    def name_of_line(self, unit: str, code: str) -> str:
+        """Return the name of a unit's criterion, of a group of them, or of the total."""
+        line = self.leaves_of(unit).get(code) or self.groups_of(unit)[code]
+        return before_name(code, ". ") + line.name
+
     def new_code(self, act: str, today: date | None = None, *, nth: int = 0) -> str:
         """Return a free code for what an act creates, such as TT-02 after TT-01; `nth` in a list.
 

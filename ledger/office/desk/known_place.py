@@ -63,7 +63,7 @@ from ledger.questions.working_year.turns import before_council
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import Summing
-from ledger.rulebook.total_line import total_leaves
+from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
 
 _Counts = Callable[[AnyRecorded], bool]
 Names = Mapping[str, str]
@@ -93,6 +93,13 @@ def _all(_: AnyRecorded) -> bool:
 class _Unit(NamedTuple):
     name: str
     clusters: tuple[str, ...]
+
+
+class CriteriaGroup(NamedTuple):
+    """A heading of the criteria, or the total, with the criteria below it."""
+
+    name: str
+    covers: tuple[str, ...]
 
 
 class KnownPlace:
@@ -789,6 +796,25 @@ class KnownPlace:
         """Return a unit's scorecard of the season."""
         stream = Scorecard.stream_id(self.season, unit)
         return Scorecard.folded(stream, self._histories(stream)[0])
+
+    def groups_of(self, unit: str) -> dict[str, CriteriaGroup]:
+        """Return what a paper may score as a whole: groups of several criteria, then the total."""
+        groups = {}
+        for one, n in self._issues(unit):
+            leaves = one.leaves(unit or None, n)
+            for row in (row for row in one.sets[n].criteria if row.type is None):
+                below = tuple(code for code in one.below(row.code, n) if code in leaves)
+                groups[row.code] = CriteriaGroup(row.name, below)
+            groups[TOTAL_LINE] = CriteriaGroup("Tổng điểm", (*leaves,))
+        return {code: group for code, group in groups.items() if group.covers[1:]}
+
+    def card_with_groups(self, unit: str) -> Scorecard:
+        """Return a unit's scorecard, ready to give the figure of each of `groups_of`."""
+        card = self.card_of(unit)
+        for code, group in self.groups_of(unit).items():
+            if code not in card.groups and card.leaves.keys() >= {*group.covers}:
+                card = card.knowing(code, group.covers)
+        return card
 
     def is_nominated(self, unit: str, level: str) -> bool:
         """Tell whether a unit is nominated for an award already."""

@@ -66,6 +66,8 @@ class ReadCard:
     """A cell of it cannot be used. No line goes on, as a missing deduction would count as none."""
     own_total: Decimal | None = None
     """The total of the self-score, if a review repeats it without its lines."""
+    is_from_ledger: bool = False
+    """Its lines were prefilled from the ledger, so they do not say what groups add up to."""
 
     @property
     def total(self) -> Decimal:

@@ -15,11 +15,13 @@ from ledger.kernel.values import numbers_cited, viet, viet_whole
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.cards import ReadLine
 from ledger.office.filling.filled_form import FilledForm
+from ledger.office.filling.group_lines import line_called
 from ledger.office.filling.reprimands import kinds_named
 from ledger.office.filling.totals import criteria_named
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.rulebook.leaf import NOTHING, Leaf
 from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.candidates import NO
 from ledger.tables.cells import BadCell, points
 from ledger.tables.cited_papers import Mention, read_note
@@ -57,6 +59,8 @@ class NotedCell:
     was: Decimal
     figure: Decimal
     note: str
+    name: str
+    """The line in a sentence."""
     held: Decimal
     """What applied papers hold of the line for certain."""
     returned: Decimal = NOTHING
@@ -89,16 +93,12 @@ class NotedCell:
         return min(rest, max(self.was + self.returned, self.figure)) if self.is_at_floor else rest
 
     @property
-    def name(self) -> str:
-        """The line in a sentence."""
-        return "dòng điểm trừ" if self.code == TARIFF_LINE else f"tiêu chí {self.code}"
-
-    @property
     def says(self) -> str:
         """The line as an answer."""
         figure = viet(self.figure)
         moves = f"từ {viet(self.was)} còn {figure}" if self.cut > 0 else f"{figure}, đã trừ rồi"
-        return f"{self.code.replace(TARIFF_LINE, 'điểm trừ')}: {moves}"
+        called = {TARIFF_LINE: "điểm trừ", TOTAL_LINE: self.name}.get(self.code, self.code)
+        return f"{called}: {moves}"
 
     @property
     def fields(self) -> dict[str, str]:
@@ -133,10 +133,12 @@ class Deductions:
         """
         self._papers = self._choices.reprimands_of(self._unit)
         costs = [line for paper in self._papers for line in paper.lines]
+        groups = self._choices.groups_of(self._unit)
         cells = {
             code: NotedCell(
                 code, leaves[code], line.figure if was is None else was, line.figure,
-                line.note or reason, sum((c.least for c in costs if c.criterion == code), NOTHING),
+                line.note or reason, line_called(code, groups),
+                sum((c.least for c in costs if c.criterion == code), NOTHING),
             )
             for code, line in lines.items()
             for was in [now.get(code)]
@@ -223,7 +225,8 @@ class Deductions:
             self._form.doubts.append(f"{says}; văn bản đó vẫn chưa áp dụng")
         elif code != NO and len({cell.note for cell, _ in citing if cell.cut > 0}) > 1:
             says = f"{self._name} bị trừ theo «{printed}» ở nhiều tiêu chí"
-            self._form.doubts.append(f"{says}; sổ chỉ tính cho văn bản đó phần ở {code}")
+            where = next(cell.name for cell in cells if cell.code == code)
+            self._form.doubts.append(f"{says}; sổ chỉ tính cho văn bản đó phần ở {where}")
         return code
 
     def _by_kind(self, paper: ReprimandView, cells: Sequence[NotedCell]) -> str:

@@ -4,13 +4,15 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from decimal import Decimal
 
+from ledger.aggregates.scorecard import Layer
 from ledger.kernel import patterns as re
 from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.filled_form import FilledForm
 from ledger.office.filling.totals import criteria_named
 from ledger.rulebook.leaf import Leaf
-from ledger.rulebook.total_line import before_name
+from ledger.rulebook.total_line import TOTAL_LINE, before_name
+from ledger.rulebook.unitemised import rest_of
 from ledger.tables.candidates import NO, choose, question_key
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
@@ -24,6 +26,7 @@ _DISSENT = re.compile(
     r"|(?:xem|xem xet|cham|ra soat) lai|de nghi giu)\b"
 )
 _OBJECTS = re.compile(r"\b(?:(?:khong|chua) (?:nhat tri|dong y|thong nhat)|bao luu)\b")
+_DEDUCTED = re.compile(r"(?i)\bbị trừ (\d{1,4}(?:[.,]\d\d?)?) điểm(?! thưởng)")
 _NOBODY = re.compile(r"\bkhong (?:co|con|ai|don vi nao)\b")
 _OTHER = "viec khac"
 """The answer for a matter other than the unit's own points. No criterion's code has a space."""
@@ -77,24 +80,36 @@ class Dissent:
 
         The one cut against which the paper plainly sets the unit stands until it is changed.
         """
-        name, own = self._choices.names_of_units[unit], self._choices.card_of(unit).own
-        leaves = {
-            code: self._choices.leaves_of(unit).get(code, one) for code, one in leaves.items()
-        }
-        cuts = {
-            code: f": tự chấm {viet(own[code])}, còn {viet(figure)}"
+        name, card = self._choices.names_of_units[unit], self._choices.card_with_groups(unit)
+        known = self._choices.leaves_of(unit)
+        names = {code: known.get(code, leaf).name for code, leaf in leaves.items()}
+        names |= {code: self._choices.groups_of(unit)[code].name for code in card.groups}
+        own = {code: card.figure(code, Layer.SELF) for code in names} if card.own else {}
+        held = card.figures(Layer.COUNCIL)
+        stated = (group for group in card.groups if held.get(rest_of(group)))
+        figures = {**{group: card.figure(group, Layer.COUNCIL) for group in stated}, **figures}
+        lost = {
+            code: (sent, figure)
             for code, figure in figures.items()
-            if figure is not None and figure < own.get(code, figure)
+            if figure is not None and (sent := own.get(code)) is not None and figure < sent
         }
-        options = (
-            {" ".join(cuts): f"Mọi tiêu chí bị trừ: {', '.join(cuts)}"} if len(cuts) > 1 else {}
-        )
+        if lost.keys() - {TOTAL_LINE} and not held.get(rest_of(TOTAL_LINE)):
+            lost.pop(TOTAL_LINE, None)  # its criteria and groups have the cuts
+        cuts = {
+            code: f": tự chấm {viet(sent)}, còn {viet(left)}" for code, (sent, left) in lost.items()
+        }
+        listed = ", ".join(before_name(code, "") or names[code] for code in cuts)
+        options = {" ".join(cuts): f"Mọi tiêu chí bị trừ: {listed}"} if len(cuts) > 1 else {}
         for code in (*cuts, *leaves):
-            called = before_name(code, ". ") + leaves[code].name
+            called = before_name(code, ". ") + names[code]
             options[code] = called.rstrip(". ") + cuts.get(code, "")
         options |= {_OTHER: "Việc khác: ghi riêng sau", NO: "Đơn vị này không có ý kiến khác"}
         at = FileFault(self._table.file, 0, "", f"văn bản ghi «{says}»")
-        asks, named = f"{name} chưa nhất trí với điểm nào?", criteria_named(says) & leaves.keys()
+        asks, named = f"{name} chưa nhất trí với điểm nào?", criteria_named(says) & names.keys()
+        if not named and (deducted := _DEDUCTED.search(says)):
+            amount = Decimal(deducted[1].replace(",", "."))
+            penalties = (c for c in lost if c in leaves and leaves[c].type == "penalty")
+            named = {code for code in penalties if lost[code][0] - lost[code][1] == amount}
         is_plain = len(named) == 1 and named <= cuts.keys() and bool(_OBJECTS.search(plain(says)))
         is_plain = is_plain and units_mentioned(says, self._choices.names_of_units) <= {unit}
         answer: str | None

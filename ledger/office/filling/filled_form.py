@@ -55,6 +55,8 @@ class FilledForm:
     """Whether the ledger has all of it already, so that nothing is to be recorded."""
     reason_in: Sequence[str] = ()
     """The fields that take the reason for what is sent otherwise; none if the form asks for it."""
+    reason: str = ""
+    """What that reason is until somebody writes another."""
     defaults: list[FormField] = field(default_factory=list)
     """Questions on what the file does not say, each with an answer that stands until changed."""
     unanswered: list[FormField] = field(default_factory=list)

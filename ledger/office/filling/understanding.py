@@ -31,6 +31,7 @@ from ledger.office.filling import (
     read_sheets,
     reprimands,
     reviews,
+    verifications,
 )
 from ledger.office.filling.authorship import AUTHOR, party_kind
 from ledger.office.filling.forwarding import list_heads
@@ -46,6 +47,7 @@ from ledger.office.filling.table_papers import (
     issuer_of,
     keeping_offer,
 )
+from ledger.office.filling.totals import prose_totals
 from ledger.office.filling.typed_table import CELLS, PAPER
 from ledger.questions.organising.directory import bodies_of_kinds, names_now
 from ledger.tables.answers import Answers
@@ -151,7 +153,9 @@ class UnderstoodTable:
         self.table: TableReading = read_sheets(
             sheets, self.kind.columns, answers, file.meanings, years
         )
-        if is_bare := file.act == reviews.ACT and reviews.has_no_scores(sheets):
+        is_bare = file.act == reviews.ACT and reviews.has_no_scores(sheets)
+        is_scoring = file.act in {reviews.ACT, verifications.ACT}
+        if is_bare := is_bare or (is_scoring and bool(prose_totals(self.table, self.choices))):
             self.table.faults.clear()  # it needs no table
         self._lacking = self.table.missing
         self.form: FilledForm | None = None
@@ -197,9 +201,8 @@ class UnderstoodTable:
         blanks = dict.fromkeys(doubts, "")
         typed = dict(self.before.typed) | read | blanks | dict(self.file.answers)
         reason = FormField("reason", "area", "Lý do thay đổi", required=True)
-        found = (
-            [replace(reason, value=self.file.answers.get("reason", ""))] if form.reason_in else []
-        )
+        why = self.file.answers.get("reason") or form.reason
+        found = [replace(reason, value=why)] if form.reason_in else []
         for one in drawn(
             self.action.body, Filled([*typed.items()], None, files), choices=self.choices
         ):

@@ -26,7 +26,10 @@ from ledger.office.filling.filled_form import (
     FileKind,
     FilledForm,
 )
-from ledger.office.filling.totals import TotalsTable
+from ledger.office.filling.group_lines import PaperLines, paper_lines
+from ledger.office.filling.totals import NO_REASON, TotalsTable, prose_totals
+from ledger.rulebook.tariffs import TARIFF_LINE
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.answers import Preview
 from ledger.tables.candidates import NO
 from ledger.tables.cells import words
@@ -46,6 +49,7 @@ _OF_CLUSTER = re.compile(
     "(?:cham|danh gia|de nghi|ra soat|tham dinh|thong nhat)|thong nhat|ra soat)"
 )
 _ABOVE_CLUSTERS = re.compile("(?:co quan )?thuong truc|hoi dong|(?:van )?phong|so |ban ")
+_LINES = {TOTAL_LINE: "tổng điểm", TARIFF_LINE: "điểm trừ"}
 _LAYERS = {_VERIFIED: "council", _OF_CLUSTER: "agreed"}
 """The layer of each column of a verification's totals."""
 
@@ -70,7 +74,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     """Return the form with the table's units, of any cluster, and the lines that differ."""
     names = choices.named_in_season(*choices.names_of_units, *choices.names("unit"))
     own, choices.names_of_units = choices.names_of_units, names
-    cards, before = _read(table, choices)
+    cards, before = ({}, {}) if prose_totals(table, choices) else _read(table, choices)
     paper = _Verification(table, choices)
     totals = {} if cards else paper.totals.read(_LAYERS)
     for unit in names:
@@ -89,6 +93,7 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
         if not n.startswith(("units", "lines.", "all_clusters", "on_behalf_of"))
     )
     form.typed = [*kept, *(("units", unit) for unit in paper.units), *paper.fields]
+    form.reason = NO_REASON if totals else ""
     form.is_empty = not paper.units
     form.is_known = bool(listed) and form.is_empty and not (table.faults or form.doubts)
     return form
@@ -181,7 +186,7 @@ class _Verification:
         return body != NO
 
     def take_total(self, unit: str, totals: Mapping[str | None, Decimal]) -> None:
-        """Take a total. If it is not the ledger's, ask which criterion bears the difference."""
+        """Take a unit's total, and what else the paper states of it; the other lines stay."""
         card = self._choices.card_of(unit)
         now, agreed = card.sum(Layer.COUNCIL)[0], card.sum(Layer.AGREED)[0]
         total = totals.get("council", totals.get(None))
@@ -192,19 +197,12 @@ class _Verification:
                 self._names[unit], "bảng không có điểm thẩm định" if now else card.why_not_waiting
             )
             return
-        lines = {}
-        if total != now and self._is_open(unit, card):
-            if not (lines := self.totals.changed_line(unit, now, total)):
-                differs = f"sổ ghi {viet(now)} điểm, thẩm định {viet(total)}"
-                self.form.leave(
-                    self._names[unit], f"{differs}; hãy ghi từng tiêu chí ở «Thẩm định điểm»"
-                )
-                return
-        elif total != now:
+        if total != now and not self._is_open(unit, card):
             return
-        reason = self.totals.reasons.get(unit, "")
-        listed = {code: line_of(n, reason) for code, n in card.figures(Layer.COUNCIL).items()}
-        self._record(unit, card, lines, f"{viet(total)} điểm", listed)
+        reason, figures = self.totals.reasons.get(unit, ""), card.figures(Layer.COUNCIL)
+        lines = {code: line_of(figures[code], reason) for code in card.leaves}
+        lines |= self.totals.lines(unit, total) if card.is_determinable(self._choices.rules) else {}
+        self._record(unit, ReadCard(card.leaves, lines, is_from_ledger=True), f"{viet(total)} điểm")
 
     def take(self, unit: str, read: ReadCard, repeated: ReadCard | None) -> None:
         """Take a unit's lines; a blank cell leaves its line as it is."""
@@ -218,11 +216,10 @@ class _Verification:
             if code in agreed and line.figure not in {None, agreed[code], now[code]}:
                 both = f"sổ ghi {viet(agreed[code])}, bảng ghi {viet(line.figure)}"
                 self._differs(unit, f"{code} {both}")
-        lines = {c: n for c, n in read.lines.items() if n.figure is None or n.figure != now.get(c)}
-        if read.is_stopped or any(line.figure is None for line in lines.values()):
+        if read.is_stopped or any(line.figure is None for line in read.lines.values()):
             self.form.leave(self._names[unit], STOPPED)
-        elif not lines or self._is_open(unit, card):
-            self._record(unit, card, lines, next(read.says()), read.lines)
+        else:
+            self._record(unit, read, next(read.says()))
 
     def _is_open(self, unit: str, card: Scorecard) -> bool:
         """Tell whether a card has come far enough for a change; if not, say so."""
@@ -230,23 +227,24 @@ class _Verification:
             self.form.leave(self._names[unit], card.why_not_waiting)
         return is_open
 
-    def _record(
-        self,
-        unit: str,
-        card: Scorecard,
-        lines: Mapping[str, ReadLine],
-        says: str,
-        listed: Mapping[str, ReadLine],
-    ) -> None:
-        """Take the changed `lines`, and those of the `listed` ones that have a paper deducted."""
+    def _record(self, unit: str, read: ReadCard, says: str) -> None:
+        """Take the lines that differ from the ledger's, and those that have a paper deducted."""
         choices, name = self._choices, self._names[unit]
-        deductions = Deductions(self._table, choices, self.form, unit, in_steps=False)
-        read = {**listed, **lines} if card.is_determinable(choices.rules) else {}
-        now = card.figures(Layer.COUNCIL) if read else {}
-        if (cells := deductions.cells(read, card.leaves, now)) is None:
+        card = choices.card_with_groups(unit)
+        stated = paper_lines(card, Layer.COUNCIL, read)
+        changed = {
+            code for code, line in stated.lines.items() if line.figure != stated.now.get(code)
+        }
+        if changed and not self._is_open(unit, card):
             return
-        deducted = {code for code, cell in cells.items() if cell.shares}
-        lines = {code: line for code, line in read.items() if code in lines or code in deducted}
+        deductions = Deductions(self._table, choices, self.form, unit, in_steps=False)
+        listed = stated.lines if card.is_determinable(choices.rules) else {}
+        if (
+            cells := deductions.cells(listed, {**card.leaves, **stated.groups}, stated.now)
+        ) is None:
+            return
+        changed |= {code for code, cell in cells.items() if cell.shares}
+        lines = {code: line for code, line in listed.items() if code in changed}
         if lines and not self.is_councils and (decided := card.decided_by_council(lines)):
             self.form.leave(
                 self._names[unit], f"bảng khác điểm Hội đồng đã quyết định ở {', '.join(decided)}"
@@ -254,7 +252,7 @@ class _Verification:
         elif lines or card.waits_for_council(choices.rules):
             self.units.append(unit)
             self.form.read.append(f"{name}: {says}, {'khác' if lines else 'khớp'} với sổ")
-            self._put(unit, card, lines, cells)
+            self._put(unit, stated, lines, cells)
         elif card.stage is CardStage.VERIFIED:
             self.form.read.append(f"{name}: khớp với sổ, không ghi lại vì {card.why_not_waiting}")
         else:
@@ -263,18 +261,19 @@ class _Verification:
     def _put(
         self,
         unit: str,
-        card: Scorecard,
+        stated: PaperLines,
         lines: Mapping[str, ReadLine],
         cells: Mapping[str, NotedCell],
     ) -> None:
-        name, now = self._names[unit], card.figures(Layer.COUNCIL)
+        name, now = self._names[unit], stated.seen
         for code, line in lines.items():
-            row, what = f"lines.{len(self.form.sent)}.", f"{name}, {code}"
+            row, what = f"lines.{len(self.form.sent)}.", f"{name}, {_LINES.get(code, code)}"
             self.form.sent.append(FileDifference(what, viet(now.get(code)), viet(line.figure)))
             given = {GIVEN: "unit criterion seen", "unit": unit, "criterion": code}
             given |= {"seen": str(now.get(code, "")), "points": line.points}
             cell = cells.get(code)
             given |= cell.fields if cell else {}
+            given |= stated.itemises(code, what, f"da-tinh-{unit}-{code}", self._ask)
             for n, share in enumerate(cell.shares if cell else ()):
                 given |= {f"reprimands.{n}.{part}": value for part, value in share.fields.items()}
             if line.note:

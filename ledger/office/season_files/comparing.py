@@ -9,18 +9,18 @@ from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.office.summary_check.checking import check_summary
 from ledger.questions.organising.season_names import season_names, season_years
-from ledger.questions.scoring.scorecard import LineView, ScorecardView, scorecard
+from ledger.questions.scoring.scorecard import ScorecardView, scorecard
 from ledger.questions.scoring.standings import Standing, standings
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import words
 from ledger.tables.faults import shown
-from ledger.tables.headings import plain
 from ledger.tables.names import suggestion, unit_named
 from ledger.tables.opening import open_sheets
 from ledger.tables.paper_head import other_year, years_in
 from ledger.tables.printed_sums import LOOK_AGAIN, on_line
 from ledger.tables.sheets import Sheets
 from ledger.tables.summary.columns import LAYERS
+from ledger.tables.summary.group_headings import group_named
 from ledger.tables.summary.rows import whole_summary
 
 _RANK = "thứ hạng"
@@ -179,12 +179,8 @@ def _held(
 
 def _group(heading: str, card: ScorecardView) -> str | None:
     """Return the criterion that a heading such as «I. Kinh tế - xã hội (600 điểm)» names."""
-    number = heading.partition(".")[0].strip()
-    tops: list[LineView] = [line for line in card.lines if line.parent is None]
-    by_name = [line.criterion for line in tops if plain(line.name) == plain(heading)]
-    return next((line.criterion for line in tops if line.criterion == number), None) or next(
-        iter(by_name), None
-    )
+    tops = {line.criterion: line.name for line in card.lines if line.parent is None}
+    return group_named(heading, tops)
 
 
 def _is_within(code: str, top: str, parents: Mapping[str, str | None]) -> bool:

@@ -86,6 +86,11 @@ class SummaryTable:
     marks: Mapping[int, Answers] = field(default_factory=dict)
     """The decimal mark of each column whose figures are only checked, and need not be points."""
 
+    def why_left(self, at: int) -> str:
+        """Return the reason under which the figures of a column that is no sum are `unread`."""
+        heading = one_line(self.columns.header.heading(at))
+        return f"cột «{heading or letters(at)}» không có trong các số đối chiếu"
+
 
 @dataclass(eq=False, slots=True)
 class SummaryRow:
@@ -425,7 +430,7 @@ def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: 
             continue
         is_sum = at in columns.sums or at in ranks
         if has_digits := any(map(str.isdigit, text)) or no_value(text):
-            other = f"cột «{heading or letters(at)}» không có trong các số đối chiếu"
+            other = row.table.why_left(at)
             if not (row.unit and is_sum):
                 summary.leave(row.place(at), other if row.unit else "dòng không có tên đơn vị")
         is_figured = not _UNRANKED.fullmatch(plain(text)) if at in ranks else at in columns.figures

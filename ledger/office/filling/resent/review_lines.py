@@ -1,6 +1,6 @@
 """Patch a review's request with its changed lines, read against the ledger before that entry."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from decimal import Decimal
 from itertools import groupby
 from operator import itemgetter
@@ -12,7 +12,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import TAKES
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
-from ledger.office.filling.cards import ReadCard, ReadLine, line_of, line_values
+from ledger.office.filling.cards import ReadCard, ReadLine, line_values
 from ledger.office.filling.plan import FilePlan, Key
 from ledger.office.filling.resent.entries import PaperEntry
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -25,8 +25,12 @@ _PAPER = itemgetter("batch", "document")
 class LineReader(Protocol):
     """The reader of a table, in an earlier ledger."""
 
-    def changed_line(self, unit: str, now: Decimal, total: Decimal) -> dict[str, ReadLine]:
-        """Return the line that takes a card to a total; nothing while that is asked."""
+    def stated_lines(self, unit: str, total: Decimal) -> dict[str, ReadLine]:
+        """Return all that a table of totals states of a unit."""
+        ...
+
+    def groups_of(self, unit: str) -> Collection[str]:
+        """Return the codes of a card's groups, and that of its total."""
         ...
 
     def reason_for(self, unit: str, code: str) -> str:
@@ -68,32 +72,31 @@ def with_lines(
             lines = {key: line for key, line in lines.items() if key[0] != unit}
             continue
         card, read = past.ledger.state(Scorecard, season, unit), table.cards[unit]
-        before = {**card.figures(Layer.AGREED)} if card.leaves else {}
+        before = {c: n for c, n in card.figures(Layer.AGREED).items() if c in card.leaves}
+        groups, unstated = reader.groups_of(unit), list[str]()
         wanted = {code: read.lines[code] for code in codes}
         if row.get("first"):
             is_own = any(is_self_score(r) and r.stream == card.stream for r in entry.events)
             before = _with_first(row, table.repeated.get(unit) if is_own else read, codes)
-        if TOTAL_LINE in wanted and TOTAL_LINE not in before:
+        if TOTAL_LINE in read.lines and TOTAL_LINE not in before:
             moved = [code for of, code in lines if of == unit]
             moved += (one["criterion"] for one in row.get("reprimands", ()))
-            now, total = card.sum(Layer.AGREED)[0] or Decimal(0), wanted[TOTAL_LINE].figure
-            other = {} if total in {None, now} else reader.changed_line(unit, now, total or now)
-            wanted = (
-                {code: line_of(before[code]) for code in moved} | other
-                if other or total == now
-                else {}
-            )
+            wanted = {code: ReadLine(figure=before[code]) for code in moved if code in before}
+            wanted |= reader.stated_lines(unit, read.lines[TOTAL_LINE].figure or Decimal(0))
+            unstated = [code for code in moved if code not in wanted]
         new = reader.request(unit, wanted, before)
         is_locked = plan.ledger.state(Scorecard, season, unit).stage not in TAKES
         adjusted = {line["criterion"]: line for line in new.get("lines", ())}
-        for code in wanted:
+        for code in (*wanted, *unstated):
             old = lines.get((unit, code), {})
             if code in adjusted:
                 lines[unit, code] = _with_reason(adjusted[code], old.get("reason"), unit, reader)
                 if is_locked and old.get("documents"):  # a locked line keeps citing its papers
                     lines[unit, code]["documents"] = old["documents"]
             elif old and is_locked:  # a locked cut cannot go, so it comes to nothing
-                old |= {"points": before[code], "seen": before[code], "reason": _NO_CUT}
+                points = wanted[code].figure if code in groups and code in wanted else old["seen"]
+                old |= {"points": before.get(code, points), "reason": _NO_CUT}
+                old["seen"] = before.get(code, old["seen"])
             else:
                 lines.pop((unit, code), None)
         cited = {_PAPER(one) for of in new.get("table", ()) for one in of.get("reprimands", ())}
@@ -101,11 +104,13 @@ def with_lines(
         spent = [
             one | nothing
             for one in row.get("reprimands", ())
-            if is_locked and one["criterion"] in wanted and _PAPER(one) not in cited
+            if is_locked and one["criterion"] in (*wanted, *unstated) and _PAPER(one) not in cited
         ]
         new["table"] = [*new.get("table", ()), {"reprimands": spent}]
         for step in _STEPS_ON_LINES:
-            kept = (one for one in row.get(step, ()) if one["criterion"] not in wanted)
+            kept = (
+                one for one in row.get(step, ()) if one["criterion"] not in (*wanted, *unstated)
+            )
             made = (
                 {"reason": _BY_PAPER} | one
                 for of in new.get("table", ())

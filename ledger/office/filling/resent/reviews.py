@@ -64,6 +64,7 @@ class ResentReview:
         self._chair = next((unit for unit, row in meeting.items() if "chaired" in row), None)
         self._plan, self._names, season = plan, choices.names_of_units, choices.season
         self._card_of, self._award_name = choices.card_of, choices.rules.award_name
+        self._groups_of = choices.groups_of
         self._names_nominees = any(IN_PROSE in row for row in meeting.values())
         self._nominees: dict[Key, Row] = {
             (_NOMINATED, unit, level): {}
@@ -237,7 +238,11 @@ class ResentReview:
             if card.stage in _UNFINISHED or not card.leaves:
                 continue
             rows[unit, TOTAL_LINE] = {_POINTS: card.sum(Layer.AGREED)[0]}
-            for code, figure in card.figures(Layer.AGREED).items():
+            for code, group in self._groups_of(unit).items():
+                card = card.knowing(code, group.covers if {*group.covers} <= {*card.leaves} else ())
+            for code in (*card.leaves, *card.groups):
+                if (figure := card.figure(code, Layer.AGREED)) is None or (unit, code) in rows:
+                    continue
                 own = card.own.get(code) if stream in sent else None
                 rows[unit, code] = {_POINTS: figure, _REASON: reasons.get((unit, code)), _OWN: own}
         return rows

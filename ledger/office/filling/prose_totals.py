@@ -1,0 +1,76 @@
+"""Find the totals that a paper states in sentences, as in «thứ nhất thôn Đông 94 điểm; …»."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from decimal import Decimal
+
+from ledger.kernel import patterns as re
+from ledger.tables.names import units_mentioned
+
+_NUMBER = r"\d{1,3}(?:\.\d{3})+(?:,\d\d?)?|\d{1,5}(?:[.,]\d\d?)?"
+_POINTS = re.compile(rf"(?i)(?<![\w.,/])({_NUMBER})(?: ?/ ?[\d.]{{1,6}})? ?điểm\b")
+_FORMER = re.compile(rf"(?i)\btừ (?:{_NUMBER})(?: ?điểm)?")
+_ITEM = re.compile(r"(?:[-+*•–]|(?:\d{1,3}|[a-zđ])[.)]) ?")
+_SENTENCE_END = re.compile(r"(?<!TP)(?<!Tp)\.\s+")
+_TOTAL = re.compile(r"(?i)\btổng (?:số )?điểm\b")
+_NO_TOTAL = re.compile(
+    r"(?i)\b(?:tiêu chí|mục|điểm thưởng|thưởng \d|trừ|(?<!tổng )cộng|tăng|giảm|thêm|hơn|kém"
+    r"|tối đa|trở lên)\b"
+)
+_NOT_DECIDED = re.compile(
+    r"(?i)\b(?:tự (?:chấm|đánh giá)|đề nghị|đề xuất|năm (?:trước|ngoái)|nếu"
+    r"|(?:không|chưa) (?:nhất trí|đồng ý|thống nhất|chấp nhận))\b"
+)
+
+
+def totals_in_prose(
+    paragraphs: Iterable[str], units: Mapping[str, str]
+) -> Iterator[tuple[str, Decimal]]:
+    """Yield each unit with a total: from a list of several units, or where it is called a total.
+
+    >>> units = {"A": "Thôn Đông", "B": "Thôn Đoài"}
+    >>> def read(*paragraphs):
+    ...     return [(unit, str(total)) for unit, total in totals_in_prose(paragraphs, units)]
+    >>> read("Khối thống nhất:", "1. Thôn Đông: 94,5 điểm.", "2. Thôn Đoài đạt 90/100 điểm.")
+    [('A', '94.5'), ('B', '90')]
+    >>> read("Hủy 1 điểm trừ; nâng tổng điểm của thôn Đoài từ 92 điểm lên 93 điểm.")
+    [('B', '93')]
+    >>> read("Điểm thưởng:", "- Thôn Đông 2 điểm;", "- Thôn Đoài 1 điểm.", "Thôn Đông còn 5 điểm.")
+    []
+    """
+    for statement in _statements(paragraphs):
+        if _NOT_DECIDED.search(statement):
+            continue
+        figures, start, text = list[tuple[str, Decimal, str]](), 0, _FORMER.sub("", statement)
+        for points in _POINTS.finditer(text):
+            clause, start = text[start : points.start()].rpartition(";")[2], points.end()
+            if len(named := units_mentioned(clause, units)) == 1:
+                figures.append((named.pop(), _figure(points[1]), clause))
+        is_list = len(figures) > 1 and not _NO_TOTAL.search(text)
+        for unit, total, clause in figures:
+            if is_list or (_TOTAL.search(clause) and not _NO_TOTAL.search(clause)):
+                yield unit, total
+
+
+def sentences_of(paragraphs: Iterable[str]) -> Iterator[str]:
+    """Yield the sentences of some paragraphs, without the marks of list items."""
+    for paragraph in paragraphs:
+        item = _ITEM.match(paragraph)
+        yield from _SENTENCE_END.split(paragraph[item.end() if item else 0 :].rstrip("./"))
+
+
+def _statements(paragraphs: Iterable[str]) -> Iterator[str]:
+    """Yield sentences; one that ends with a colon includes the items that give points below it."""
+    listing = list[str]()
+    for paragraph in paragraphs:
+        sentences = [*sentences_of([paragraph])]
+        if listing and _POINTS.search(paragraph) and not (sentences[1:] or ";" in paragraph[:-1]):
+            listing += sentences
+            continue
+        yield "; ".join(listing)
+        listing = [sentences.pop()] if paragraph.endswith(":") else []
+        yield from sentences
+    yield "; ".join(listing)
+
+
+def _figure(written: str) -> Decimal:
+    return Decimal(re.sub(r"\.(?=\d{3})", "", written).replace(",", "."))
