@@ -14,7 +14,7 @@ from ledger.office.filling.cards import ReadCard, ReadLine, line_of
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import TOTAL_LINE
-from ledger.rulebook.unitemised import inner_first, rest_of
+from ledger.rulebook.unitemised import group_named, inner_first, rest_of
 
 ITEMISES = {"1": "Đã tính rồi: giữ nguyên điểm chung", "0": "Thay đổi mới: điểm chung đổi theo"}
 """The answers for the field `itemises`."""
@@ -22,8 +22,9 @@ ITEMISES = {"1": "Đã tính rồi: giữ nguyên điểm chung", "0": "Thay đ�
 
 def line_called(code: str, groups: Container[str]) -> str:
     """Return a criterion, a group or the total as a sentence names it."""
-    names = {TOTAL_LINE: "tổng điểm", TARIFF_LINE: "dòng điểm trừ"}
-    return names.get(code) or f"{'mục' if code in groups else 'tiêu chí'} {code}"
+    if code == TOTAL_LINE or code in groups:
+        return group_named(code)
+    return "dòng điểm trừ" if code == TARIFF_LINE else f"tiêu chí {code}"
 
 
 class PaperLines(NamedTuple):
@@ -48,10 +49,10 @@ class PaperLines(NamedTuple):
         above = self.card.unitemised(code, self.layer)
         if not (unstated := [group for group in above if group not in self.lines]):
             return {"itemises": "0"} if above else {}
-        group = min(unstated, key=lambda one: inner_first(self.card.groups, one))
+        group = unstated[0]
         rest = self.card.figures(self.layer)[rest_of(group)]
         change = (self.lines[code].figure or 0) - (self.now[code] or Decimal(0))
-        whole = line_called(group, self.card.groups)
+        whole = group_named(group)
         label = (
             f"{name}: sổ đã {'giảm' if rest < 0 else 'tăng'} {viet(abs(rest))} điểm ở {whole}, "
             "chưa chia theo tiêu chí. Thay đổi này đã tính trong đó chưa?"

@@ -20,7 +20,7 @@ from ledger.tables.paper_head import other_year, years_in
 from ledger.tables.printed_sums import LOOK_AGAIN, on_line
 from ledger.tables.sheets import Sheets
 from ledger.tables.summary.columns import LAYERS
-from ledger.tables.summary.group_headings import group_named
+from ledger.tables.summary.group_headings import group_in_heading
 from ledger.tables.summary.rows import whole_summary
 
 _RANK = "thứ hạng"
@@ -180,7 +180,7 @@ def _held(
 def _group(heading: str, card: ScorecardView) -> str | None:
     """Return the criterion that a heading such as «I. Kinh tế - xã hội (600 điểm)» names."""
     tops = {line.criterion: line.name for line in card.lines if line.parent is None}
-    return group_named(heading, tops)
+    return group_in_heading(heading, tops)
 
 
 def _is_within(code: str, top: str, parents: Mapping[str, str | None]) -> bool:

@@ -10,11 +10,11 @@ _NUMBERED = re.compile(
 )
 
 
-def group_named(heading: str, names: Mapping[str, str]) -> str | None:
+def group_in_heading(heading: str, names: Mapping[str, str]) -> str | None:
     """Return the code that a heading begins with, or else that of the only criterion so named.
 
     >>> names = {"I": "Kinh tế", "II": "Văn hóa"}
-    >>> [group_named(h, names) for h in ("Mục II", "I. Thu, chi (600 điểm)", "VĂN HÓA", "Khác")]
+    >>> [group_in_heading(h, names) for h in ("Mục II", "I. Thu (600 điểm)", "VĂN HÓA", "Khác")]
     ['II', 'I', 'II', None]
     """
     numbered = _NUMBERED.match(heading.strip())

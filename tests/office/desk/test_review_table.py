@@ -20,6 +20,8 @@ from ledger.questions.scoring.card_page import card_page
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import rest_of
 from ledger.tables.candidates import NO
 from tests.acts.conftest import (
     COUNCIL,
@@ -580,7 +582,9 @@ def test_a_review_with_a_row_for_each_unit_and_criterion_is_recorded(ward, at_de
 
 
 @pytest.mark.parametrize("headings", [("Điểm khối chấm", "Xếp thứ"), ("Tổng điểm",)])
-def test_minutes_with_totals_only_settle_the_cards_that_have_those_totals(ward, at_desk, headings):
+def test_minutes_with_totals_only_are_recorded_without_a_criterion_or_a_reason(
+    ward, at_desk, headings
+):
     typed_in(ward, EARLY, A, B)
     book = workbook(
         ["BIÊN BẢN tổng kết"], ("TT", "Đơn vị", *headings),
@@ -589,18 +593,14 @@ def test_minutes_with_totals_only_settle_the_cards_that_have_those_totals(ward, 
     clerk = at_desk(STANDING.person)
     seen = Previewing(clerk, load(clerk, "PNV:STANDING_BODY", "cluster.adjust", book, **C1))
     preview = seen.page.response.url.path
-    seen.answer("Nhiều tiêu chí, hoặc chưa rõ")
-    assert "sổ ghi 70,00, bảng ghi 65,00" in seen.page.main.text
-    assert "Rà soát" in seen.click("Mở «Rà soát điểm»")
-    seen.open(preview)
+    assert "TONG-DIEM" not in seen.page.main.text
     record(seen, MINUTES, **{f"hop_{A}": "+NHAT"})
     assert steps(ward, A) == "submitted opened completed agreed"
-    assert (steps(ward, B), past(ward, B)[1].on) == ("submitted opened", date(2026, 12, 3))
-    cut = {"unit": B, "criterion": "1", "points": "45", "seen": "50"}
-    ward.put("cluster.adjust", HEAD, date(2026, 12, 3), lines=[cut], documents=[PAPER], **WHY, **C1)
-    seen.open(preview)
-    record(seen, MINUTES)
-    assert steps(ward, B).endswith("completed agreed")
+    assert steps(ward, B) == "submitted opened adjusted completed agreed"
+    cut = ward.stand.journal.at(past(ward, B)[2].position).facts
+    assert (cut.criterion, cut.before, cut.after) == (TOTAL_LINE, 70, 65)
+    assert cut.reason == "Văn bản không nêu lý do"
+    assert "Sổ đã có đúng như tệp này" in seen.open(preview)
 
 
 def word_minutes(at_desk, *rows, prose="", more=()):
@@ -633,15 +633,16 @@ def test_minutes_with_totals_and_reasons_are_one_recording_that_invents_no_line(
         at_desk, (1, ONE, 70, 67, why), (2, TWO, 70, 69, "Thiếu hồ sơ"),
         (3, f"Phường {C}", "Không gửi", 80, "Theo hồ sơ"), (4, f"Phường {other}", 70, 68, "Theo mục 2"),
     )  # fmt: skip
-    seen.answer("1. Tiêu chí 1: từ 50,00 thành 49,00")
     seen.press("Đọc lại", {seen.named(f"thieu-{C}")[0]: "co"})
     text = seen.page.main.text
     assert f"Phần lời của văn bản BIÊN BẢN tổng kết Khối suy tôn {ONE}." in text
     assert "Chưa ghi Phường" not in text
     assert "không phải là số" not in text
-    assert "Biên bản, điểm rà soát: a.docx" not in record(seen, {}, **{f"tieu_chi_{other}": "1"})
+    assert "Biên bản, điểm rà soát: a.docx" not in record(
+        seen, {}, **{f"tieu_chi_{other}": TOTAL_LINE}
+    )
     moved = [ward.stand.ledger.state(Scorecard, SEASON, unit).moved for unit in (A, B, other)]
-    assert moved == [{"2": 17}, {"1": 49}, {"1": 48}]
+    assert moved == [{"2": 17}, {rest_of(TOTAL_LINE): -1}, {rest_of(TOTAL_LINE): -2}]
     assert (steps(ward, A), steps(ward, C)) == (
         "submitted opened adjusted completed agreed",
         "missing submitted opened completed agreed",
@@ -743,7 +744,6 @@ def test_minutes_ask_for_a_reason_leave_the_list_and_do_not_undo_the_council(war
     preview = seen.page.response.url.path
     seen.answer("2. Tiêu chí 2: tự chấm 20,00, còn 17,00")
     seen.press("Đọc lại", {seen.named(f"tu-cham-{A}")[0]: "co"})
-    seen.answer("1. Tiêu chí 1: từ 50,00 thành 53,00")
     assert "Lý do thay đổi" in seen.page.main.text
     record(seen, WHY)
     assert "a.docx" not in seen.open("/")

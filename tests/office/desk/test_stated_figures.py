@@ -4,8 +4,6 @@ from datetime import date
 from decimal import Decimal
 from pathlib import Path
 
-import pytest
-
 from ledger.aggregates.scorecard import CardStage, CriterionAdjusted, Layer, Scorecard
 from ledger.kernel.refusals import Invalid
 from ledger.office.filling.whole_file import WholeFile
@@ -24,8 +22,8 @@ paper = { example = true, issuer = "UBND xã", symbol = "QĐ-UBND", year = 2026,
 scale = { clause = "1", total = "100.00" }
 clauses = [{ id = "1", cited = "Điều 1", about = ["award", "meeting.yearend"] }]
 awards = [{ clause = "1", code = "GK", name = "Giấy khen", by_place = true, places = 3 }]
+tariffs = [{ clause = "1", on = "REPRIMAND", points = "-2" }]
 """
-TARIFF = 'tariffs = [{ clause = "1", on = "REPRIMAND", points = "-2" }]'
 VILLAGES = {
     "DONG": ("Đông", "94"), "DOAI": ("Đoài", "92.5"), "HOA": ("Trung Hòa", "96.5"),
     "DO": ("Bến Đò", "82.5"), "GAO": ("Cầu Gạo", "89.5"), "SEN": ("Đồng Sen", "92"),
@@ -39,12 +37,7 @@ FIRST = date(2026, 1, 1)
 def record(ward, number, **answers):
     path = [*FILES.glob(f"{number:02}-*"), *FILES.glob(f"da-sua/{number:02}-*")][-1]
     file = WholeFile(path.name, path.read_bytes(), answers)
-    try:
-        file.record(ward.stand.ledger, STANDING)
-    except Exception:
-        print(number, *file.remarks, *[(f.name,f.label,f.choices) for f in file.unanswered], sep="\n") if number>12 else 0
-        raise
-    if number > 12: print(number, *file.remarks, *[(f.name, f.label, f.value) for f in file.assumed], sep="\n")
+    file.record(ward.stand.ledger, STANDING)
     return file
 
 
@@ -82,16 +75,15 @@ def block(stand, at_desk, rules):
     for number in range(5, 13):
         try:
             record(ward, number)
-        except Invalid:  # which column has the self-score
+        except Invalid:  # the Word forms ask which column has the self-score
             record(ward, number, **{"chon-5b457f": "D"})
     return ward
 
 
 def test_a_review_by_group_and_minutes_in_prose_need_no_answer(stand, office, at_desk):
-    ward = block(stand, at_desk, RULES + TARIFF)
+    ward = block(stand, at_desk, RULES)
     record(ward, 13)
     record(ward, 14)
-    print([(p.unit,p.state) for p in reprimands(stand.ledger, SEASON).papers])
     cards = {unit: stand.ledger.state(Scorecard, SEASON, unit) for unit in VILLAGES}
     for unit, (_, total) in VILLAGES.items():
         assert cards[unit].sum(Layer.AGREED)[0] == Decimal(total), unit

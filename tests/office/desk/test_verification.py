@@ -20,6 +20,8 @@ from ledger.projections.reprimand_citations import ScoreGround
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import rest_of
 from ledger.tables.candidates import NO
 from ledger.tables.opening import open_sheets
 from tests import tan_khe
@@ -167,7 +169,7 @@ def test_a_verification_is_a_strong_signal_where_the_standing_body_competes(ward
     assert (first.strength, raised.position in first.positions) == ("STRONG", True)
 
 
-def test_a_table_of_totals_asks_for_the_criterion_and_is_corrected_in_place(ward, at_desk):
+def test_a_table_of_totals_changes_the_total_and_is_corrected_in_place(ward, at_desk):
     paper = {"code": "V1", "document": {"printed": "Công văn số 4/VP", "date": "2026-08-03"}}
     ward.put(
         "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
@@ -175,7 +177,6 @@ def test_a_table_of_totals_asks_for_the_criterion_and_is_corrected_in_place(ward
     )  # fmt: skip
     rows = (1, f"Phường {A}", 80, 78, "Bị nhắc nhở 1 lần"), (2, f"Phường {B}", 79, 80)
     seen = dropped(at_desk, TOTALS, *rows)
-    seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
     text = seen.page.main.text
     assert f"cho Phường {B} khác với sổ: sổ ghi 80,00, bảng ghi 79,00" in text
     assert f"Bảng không có Phường {C}" in text
@@ -185,13 +186,13 @@ def test_a_table_of_totals_asks_for_the_criterion_and_is_corrected_in_place(ward
     assert (changed.author, changed.on) == (STANDING, date(2026, 12, 16))
     assert changed.facts.document.printed == "Báo cáo số 6/BC-TT ngày 16/12/2026"
     assert (changed.facts.reason, changed.facts.reprimands[0].code) == ("Bị nhắc nhở 1 lần", "V1")
-    assert "Thẩm định: từ 30,00 thành 28,00" in seen.open(f"/seasons/{SEASON}/units/{A}/scorecard")
+    assert "Thẩm định: từ 80,00 thành 78,00" in seen.open(f"/seasons/{SEASON}/units/{A}/scorecard")
     assert "16/12/2026 Thẩm định −2,00" in seen.page.main.text
-    for whole, to in (("", 27), ("?whole=1", 26)):
+    for whole, to in (("", 77), ("?whole=1", 76)):
         seen.open(f"/events/{card(ward, A).past[-2].position}/correction{whole}")
         seen.press("Kiểm tra", {"lines.0.points": str(to), "corrects.reason": "Gõ nhầm"})
         seen.press("Ghi")
-        assert totals(ward) == [(50 + to, True), (80, True), (80, False)]
+        assert totals(ward) == [(to, True), (80, True), (80, False)]
         assert card(ward, A).past[-2].facts.by_standing_body
 
 
@@ -237,11 +238,13 @@ def test_one_table_verifies_several_clusters(ward, at_desk):
     seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 80), (2, "Phường Mới", 80, 82))
     assert "Cụm" not in seen.page.main.all("p", **{"class": "lead"})[0].text
     assert "nhiều cụm, khối" in at_desk(STANDING.person).read("/").main.text
-    seen.answer("1. Tiêu chí 1: từ 50,00 thành 52,00")
     record(seen, {"reason": "Đủ hồ sơ"})
     assert "Cụm 2, Cụm thi đua số 1" in seen.page.main.text
     assert totals(ward) == [(80, True), (80, False), (80, False)]
-    assert (card(ward, "PX99").stage, card(ward, "PX99").determined) == ("VERIFIED", {"1": 52})
+    assert (card(ward, "PX99").stage, card(ward, "PX99").determined) == (
+        "VERIFIED",
+        {rest_of(TOTAL_LINE): 2},
+    )
 
 
 def test_the_form_takes_a_changed_line(ward, at_desk):
@@ -363,7 +366,6 @@ def test_the_head_of_a_block_is_called_so_on_a_card(stand, office, at_desk):
 def test_a_table_of_totals_shows_its_rows_and_can_be_the_councils(ward, at_desk):
     seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78), (2, f"Phường {B}", 80, 80))
     assert "đọc 2 dòng" in seen.page.main.text
-    seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
     (council,) = seen.page.main.all("input", type="radio", value=COUNCIL.body)
     seen.press("Đọc lại", {council.attributes["name"]: COUNCIL.body})
     unsigned = seen.press("Đưa vào phiếu", {"reason": "Theo hồ sơ"})
@@ -401,7 +403,7 @@ def test_a_reason_that_cites_a_reprimand_proposes_it(ward, at_desk, answer, appl
         documents=[paper | {"kind": "NHAC_NHO", "units": [A]} for paper in papers],
     )  # fmt: skip
     seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78, "Nhắc nhở ở văn bản 14/VP"))
-    assert "mà sổ chưa có" not in seen.answer("2. Tiêu chí 2: từ 30,00 thành 28,00")
+    assert "mà sổ chưa có" not in seen.page.main.text
     record(seen, {seen.named("V14")[0]: answer} if answer else {})
     papers = reprimands(ward.stand.ledger, SEASON).papers
     assert [one.code for one in papers if one.state == "APPLIED"] == applied
