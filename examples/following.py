@@ -3,9 +3,9 @@
     THIDUA_TOKEN=… python examples/following.py http://127.0.0.1:8000 totals.db
 
 It prints the totals whenever it has caught up, and waits for more. Kill it at any time: a page and
-its resume token are stored in one transaction. A total is the plain sum of a card's lines. The
-ledger's differs where it cuts or rescales that sum, or still awaits a reviewer's points; the feed
-`standings` has that figure.
+its resume token are stored in one transaction. A total is the plain sum of a card's lines, with the
+differences of figures that a document states for a whole group. The ledger's differs where it cuts
+or rescales that sum, or still awaits a reviewer's points; the feed `standings` has that figure.
 
 While the service is away it asks again. Any other refusal, such as 423 for a damaged event, stops
 it with the server's message; its copy and its token stay, so it goes on from there when restarted.
@@ -28,33 +28,64 @@ TOPICS = [
         "reprimand-applied", "reprimand-reversed", "council-score-determined",
     )
 ]  # fmt: skip
+TOTAL = "TONG-DIEM"
 AWAY = {502, 503, 504}  # 502 and 504 come from a proxy whose service does not answer
 TABLES = """
 create table if not exists bookmark (resume text);
 create table if not exists line (
-    position int, topic text, card text, criterion text, cents int, counts int
+    position int, place int, topic text, card text, criterion text, covers text, cents int,
+    counts int
 );
 create index if not exists line_position on line (position);
-create index if not exists line_criterion on line (card, criterion);
--- The last self-score says which lines a card has. The council's points outlast later changes.
-create view if not exists total as select card, sum((
-    select cents from line where counts = 1 and card = sent.card and criterion = sent.criterion
-    order by topic like '%.council-%' desc, position desc limit 1
-)) as cents from line as sent where position in (
-    select max(position) from line where counts = 1 and topic like '%.self-score-%' group by card
-) group by card;
+create index if not exists line_card on line (card);
+create table if not exists total (card text primary key, cents int);
 """
 
 
-def apply(event: dict[str, Any]) -> None:
-    """Store the lines that an event sets, or mark those that it voids or restores."""
+def apply(event: dict[str, Any]) -> set[str]:
+    """Store the lines that an event sets, or mark those that it voids; return their cards."""
     if event["topic"] in TOPICS:
+        # A correction or a late paper counts where it belongs, not where it was recorded.
+        place = (event.get("corrects") or {}).get("stands_at") or event.get("inserted_at")
+        where = event["position"], place or event["position"], event["topic"], event["stream"]
         for line in event["facts"].get("lines", [event["facts"]]):
             cents = round(100 * float(line.get("after") or line["points"]))
-            row = event["position"], event["topic"], event["stream"], line["criterion"], cents
-            db.execute("insert into line values (?, ?, ?, ?, ?, 0)", row)
+            figure = line["criterion"], json.dumps(line.get("covers", [])), cents
+            db.execute("insert into line values (?, ?, ?, ?, ?, ?, ?, 0)", (*where, *figure))
     effect = event["effect"]
     db.execute("update line set counts = counts + :counts where position = :position", effect)
+    cards = db.execute("select card from line where position = :position", effect)
+    return {card for (card,) in cards}
+
+
+def add_up(card: str) -> None:
+    """Store a card's total, from the lines that count, in their order."""
+    points: dict[str, int] = {}
+    council: dict[str, int] = {}  # the council's points outlast later changes by others
+    rests: dict[str, tuple[set[str], int]] = {}  # by group: its criteria, and its difference
+    sent = 0
+    for position, topic, code, covers, cents in db.execute(
+        "select position, topic, criterion, covers, cents from line"
+        " where card = ? and counts = 1 order by place, position, rowid",
+        [card],
+    ).fetchall():
+        if "self-score" in topic and position != sent:  # it says which lines the card has
+            sent, points, rests = position, {}, {}
+        if below := {*json.loads(covers)}:  # the figure of a whole group, or the total
+            inner = (
+                rest
+                for group, (its, rest) in rests.items()
+                if group not in {code, TOTAL} and its <= below
+            )
+            summed = sum(council.get(c, points[c]) for c in below & points.keys()) + sum(inner)
+            rests[code] = below, cents - summed
+        elif "council" in topic:
+            council[code] = cents
+        elif position == sent or code in points:
+            points[code] = cents
+    total = sum(council.get(c, points[c]) for c in points) + sum(n for _, n in rests.values())
+    db.execute("delete from total where card = ?", [card])
+    db.executemany("insert into total values (?, ?)", [(card, total)] if sent else [])
 
 
 address, file = sys.argv[1:]
@@ -78,15 +109,15 @@ while True:
         print(f"{answer.status_code}; asking again", file=sys.stderr)
         pause = max(pause, 1)
     elif answer.status_code == httpx2.codes.CONFLICT:  # the ledger was restored from a backup
-        db.executescript("begin; delete from line; delete from bookmark; commit")
+        db.executescript("begin; delete from line; delete from total; delete from bookmark; commit")
     elif not answer.is_success:
         is_problem = answer.headers.get("Content-Type", "").startswith("application/problem+json")
         sys.exit(f"{answer.status_code}: {answer.json()['detail'] if is_problem else answer.text}")
     else:
         page = answer.json()
         with db:
-            for event in page["events"]:
-                apply(event)
+            for card in {card for event in page["events"] for card in apply(event)}:
+                add_up(card)
             db.execute("replace into bookmark (rowid, resume) values (1, ?)", [page["resume"]])
         if page["next"] is None and (page["events"] or not wait):
             totals = dict(db.execute("select card, printf('%.2f', cents / 100.0) from total"))

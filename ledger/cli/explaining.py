@@ -77,7 +77,11 @@ def _say_explanation(
         moved = [s for s in line.steps if not (s.is_first or s.layer == "SELF") or s.voided_by]
         if len(answer.lines) > 1 and not moved:
             continue
-        say(f"\n{line.criterion} {line.name} (tối đa {viet(line.max)})")
+        say(
+            f"\n{line.name}"
+            if line.rest_of
+            else f"\n{line.criterion} {line.name} (tối đa {viet(line.max)})"
+        )
         for step in line.steps:
             figures = f"{viet(step.before):>10} → {viet(step.after):>10}"
             say(f"  {figures}  {step.says}{void_mark(step)}")

@@ -12,6 +12,7 @@ from ledger.projections.reprimand_account import DEDUCTED_BY
 from ledger.questions.scoring.double_effect import double_effect
 from ledger.questions.scoring.reprimand_states import STATES, TURNS, ReprimandView
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.rulebook.line_words import code_shown
 
 
 class ShortcomingChoice(StrEnum):
@@ -68,7 +69,8 @@ def _say_paper(paper: ReprimandView, season: str) -> None:
             was = "tự chấm" if applied.by == "UNIT" else f"{viet(line.before)} →"
             moved = f"{was} {viet(line.after)}"
             by = DEDUCTED_BY[applied.by] + ", theo ghi chú" * applied.by_note
-            say(f"             {line.criterion}: {moved} (số {applied.position}, {by})")
+            code = code_shown(line.criterion) or "tổng điểm"
+            say(f"             {code}: {moved} (số {applied.position}, {by})")
     for again in paper.repeated:
         back = f", đã trả lại tại số {again.given_back}" if again.given_back else ""
         say(f"             trừ điểm thêm lần nữa tại số {again.position}{back}")

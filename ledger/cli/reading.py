@@ -109,7 +109,8 @@ def _say_card(answer: ScorecardView, rules: Regulation, cut_by: Regulation) -> N
         if line.heading:
             say(f"{line.criterion:<12}{viet(line.max):>10}  {line.name}")
             continue
-        say(f"{line.criterion:<12}{viet(line.max):>10}{figures(line)}")
+        begins = "" if line.rest_of else f"{line.criterion:<12}{viet(line.max):>10}"
+        say(f"{begins:<22}{figures(line)}{f'  {line.name}' if line.rest_of else ''}")
     say(f"{'Tổng':<22}{figures(answer.totals)}")
     if answer.sums and answer.reach and answer.card_scale:
         say(f"{'Trước quy đổi':<22}{figures(answer.sums)}")

@@ -21,6 +21,7 @@ from ledger.questions.organising.directory import NamesView, names_in_season, se
 from ledger.questions.plain_words import for_officials, role_at, with_titles
 from ledger.questions.scoring.explanation import Explanation, PostingView
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.rulebook.line_words import code_shown
 from ledger.rulebook.regulation import Regulation
 
 
@@ -49,7 +50,7 @@ def short_explanation(
     except (Unknown, Damaged):  # a void opening or a damaged batch; the card can still be read
         papers = ()
     if of_criterion:
-        code = answer.lines[0].criterion
+        code = answer.lines[0].stated_as
         papers = tuple(p for p in papers if any(line.criterion == code for line in p.lines))
     if papers:
         listed = (f"· {paper.document.printed}: {paper.standing}" for paper in papers)
@@ -75,10 +76,11 @@ def short_explanation(
     reached = [p for p in (line.own, line.review, line.agreed, line.council) if p is not None]
     points = f"{viet(reached[-1])} điểm" if reached else "chưa có điểm"
     points = "nhóm tiêu chí" if line.heading else points
-    left = [p for p in answer.postings if p.kind == "REMAINDER" and p.criterion == line.criterion]
+    left = [p for p in answer.postings if p.kind == "REMAINDER" and p.criterion == line.stated_as]
     foot[:0] = (f"{row.kind_name}: {signed(row.amount)} điểm." for row in left)
     for step in line.steps:
         was = "" if step.before is None else f"{viet(step.before)} → "
+        was = "giữ nguyên " if step.restates else was
         rows.append(f"· {was}{viet(step.after)}: {source(step)}")
         if step.computed:
             rows.append(f"  {for_officials(step.says, names, step.on)}")
@@ -87,9 +89,8 @@ def short_explanation(
         grounds = [*(paper.printed for paper in step.documents), clauses.get(step.position)]
         if any(grounds):
             rows.append(f"  Căn cứ: {'; '.join(filter(None, grounds))}")
-    return ShortAnswer(
-        [f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})", *head], rows, foot
-    )
+    said = f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})"
+    return ShortAnswer([f"{line.name}: {points}" if line.rest_of else said, *head], rows, foot)
 
 
 def _result_said(ledger: Ledger, answer: Explanation, names: NamesView) -> list[str]:
@@ -113,7 +114,8 @@ def _result_said(ledger: Ledger, answer: Explanation, names: NamesView) -> list[
 
 def _posting_said(row: PostingView, source: str) -> str:
     """Return its size, line and running total; below them its author, reason and papers."""
-    what = f"{row.criterion} {row.criterion_name or ''}" if row.criterion else row.kind_name
+    what = f"{code_shown(row.criterion or '')} {row.criterion_name or ''}".strip() or row.kind_name
+    what += f", giữ nguyên {viet(row.after)}" if row.restates else ""
     size = viet(row.amount) if row.kind == "FIRST" else signed(row.amount)
     effect = "" if row.effect == row.amount else f" (tính vào tổng {signed(row.effect)})"
     said = [

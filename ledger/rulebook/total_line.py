@@ -20,7 +20,8 @@ def total_leaves(scale: Scale) -> dict[str, Leaf]:
 
 def before_name(code: str, sign: str = " ") -> str:
     """Return a criterion's code as it stands before its name; the ledger's own lines show none."""
-    return "" if code in {TOTAL_LINE, TARIFF_LINE} else code + sign
+    is_derived = code.endswith("._")  # the rest of a group, as in `unitemised.py`
+    return "" if is_derived or code in {TOTAL_LINE, TARIFF_LINE} else code + sign
 
 
 def is_total_only(codes: Collection[str]) -> bool:

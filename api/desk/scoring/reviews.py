@@ -33,13 +33,14 @@ from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.office.desk.line_names import LineNames
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.cluster_review import Awaited, ClusterReview, cluster_review
+from ledger.rulebook.line_words import ITEMISES
 
 router = page_router("/desk/{hat}")
 
 ACT = "cluster.adjust"
 _WHOLE = ("reason", "documents", "meeting", "with_deputy", "on_behalf_of", "source", "on")
 """The fields for all lines together."""
-_IN_ROW = frozenset({GIVEN, "unit", "criterion", "seen", "points", "reason"})
+_IN_ROW = frozenset({GIVEN, "unit", "criterion", "seen", "points", "reason", "itemises"})
 
 
 class Change(NamedTuple):
@@ -94,12 +95,13 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         line=lines,
         with_fields=rows,
         opens=OPEN,
+        itemises=ITEMISES,
         changes=changes,
         with_table=filled.is_filled("table."),
         deductions=list(_deductions(filled, choices)),
         wrong=wrong,
         ungrounded=any(
-            name.startswith("lines.") and not name.endswith((".points", ".reason"))
+            name.startswith("lines.") and not name.endswith((".points", ".reason", ".itemises"))
             for name in filled.faults
         ),
         general=[
@@ -131,7 +133,7 @@ def cleaned(typed: Typed) -> Typed:
         given = {f"{begins}{name}" for name in ("unit", "criterion", "seen", GIVEN)}
         same = _figure(filled.value(f"{begins}points")) == _figure(filled.value(f"{begins}seen"))
         own = {name for name in kept if name.startswith(begins) and filled.value(name).strip()}
-        if same and own <= {*given, f"{begins}points"}:
+        if same and own <= {*given, f"{begins}points", f"{begins}itemises"}:
             kept -= {name for name in kept if name.startswith(begins)}
     return [(name, value) for name, value in typed if name in kept]
 

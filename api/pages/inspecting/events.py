@@ -1,5 +1,6 @@
 """Pages of one event, with all its facts, and of one clause of the regulation."""
 
+from collections.abc import Iterator
 from http import HTTPStatus
 from typing import Annotated
 
@@ -14,10 +15,10 @@ from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scoring.units import raising
 from ledger.acts.overrulings import overruled_with
 from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import LineMovement, lines_set
 from ledger.audit.evidence.glossary import OPEN_NAMES
 from ledger.journal.checked_reads import Damaged
-from ledger.kernel.events import viet_stream
+from ledger.kernel.events import Event, viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
@@ -28,6 +29,8 @@ from ledger.questions.organising.clauses import ClauseView, rules_of_clause
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.persons import Seer
+from ledger.questions.scoring.explanation import restated
+from ledger.rulebook.line_words import rest_name
 from ledger.rulebook.regulation import DEFAULT, Coverage, coverage, readings_of
 
 router = page_router()
@@ -77,7 +80,7 @@ def _event_page(
         answer=answer,
         names=names_over_time(ledger, **cut._asdict()),
         happened=facts,
-        moves=[m for m in lines_set(facts) if m.before is not None and m.before != m.after],
+        moves=[*_moves(facts)],
         overruled=overruled_with(ledger, position),
         objecting=is_open and desk_to_object(ledger, caller_of(request).person, position),
         disagreeing=disagreeing and f"{disagreeing}&disputed={position}",
@@ -136,3 +139,13 @@ def _card(stream: str) -> str | None:
     """Return the address of the scorecard page for a scorecard's stream; None for other streams."""
     kind, *codes = stream.split("/")
     return f"/seasons/{codes[0]}/units/{codes[1]}/scorecard" if kind == "scorecard" else None
+
+
+def _moves(facts: Event) -> Iterator[tuple[str, LineMovement]]:
+    """Yield the changes of points that an event makes, each with the name of its line."""
+    figures = (facts, *vars(facts).get("lines", ())) if lines_set(facts) else ()
+    groups = {vars(one)["criterion"] for one in figures if vars(one).get("covers")}
+    for move in lines_set(facts):
+        code = move.criterion
+        if move.before not in {None, move.after} and not restated(facts, code):
+            yield rest_name(code) if code in groups else f"Tiêu chí {code}", move

@@ -195,7 +195,7 @@ class ReportCharts:
                 [Mark("bar", "down", Decimal(0), round(share * 100 / shares[0], 2))],
                 signed(-row.average_lost),
                 note=f"{short[row.cluster or '']} · ở {row.units_losing}/{row.units} đơn vị",
-                aside=f"/{brief(row.max)}",
+                aside=f"/{brief(row.max)}" if row.max else "",
                 tone="down",
             )
             for row, share in zip(shown, shares, strict=True)

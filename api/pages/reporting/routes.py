@@ -23,6 +23,7 @@ from ledger.exports.workbooks.sheet import XLSX, workbook
 from ledger.kernel.values import Code, viet_whole
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import season_in_words
+from ledger.rulebook.line_words import group_of_rest, rest_name
 
 router = page_router()
 
@@ -118,6 +119,8 @@ def losses_page(
     criterion: Code,
 ) -> Response:
     """Return what each unit lost on one criterion of a set."""
+    whole = group_of_rest(criterion)
+    where = f"«{rest_name(whole)}»" if whole else f"tiêu chí {criterion}"
     basis = ReportBasis(ledger, season, *cut)
     rows = [
         row
@@ -128,11 +131,12 @@ def losses_page(
     return render(
         request,
         "reporting/losses.html",
-        Page(f"Điểm mất ở tiêu chí {criterion}, năm {season}", *cut, trail=trail),
+        Page(f"Điểm mất ở {where}, năm {season}", *cut, trail=trail),
         answer=basis.answer,
         names=basis.names,
         season=season,
         rows=rows,
+        where=where,
     )
 
 

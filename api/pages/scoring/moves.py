@@ -9,6 +9,7 @@ from ledger.aggregates.scorecard import ResultNotified
 from ledger.kernel.events import EnteredInError
 from ledger.questions.answer import EventView
 from ledger.questions.scoring.explanation import Explanation, FigureStep, TotalStep
+from ledger.questions.scoring.scorecard import names_of_lines
 
 
 class Move(NamedTuple):
@@ -39,7 +40,7 @@ def moves_of(
     nothing. What replaces a void figure is dated no earlier than the declaration of error: the two
     never counted together.
     """
-    names = {line.criterion: line.name for line in explained.lines}
+    names = names_of_lines(explained.lines)
     steps = {
         (step.position, step.criterion): step for line in explained.lines for step in line.steps
     }

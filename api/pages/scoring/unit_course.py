@@ -227,7 +227,7 @@ def gravest(
 
 
 def _is_about_a_void_figure(row: DisputeRow, card: Explanation) -> bool:
-    steps = (step for line in card.lines if line.criterion == row.criterion for step in line.steps)
+    steps = (step for line in card.lines if line.stated_as == row.criterion for step in line.steps)
     return any(step.voided_by and step.after == row.figure for step in steps)
 
 

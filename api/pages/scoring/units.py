@@ -41,6 +41,7 @@ from ledger.questions.inspecting.history import History, history
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.organising.present_roles import PresentRole, at_work
+from ledger.questions.plain_words import plainly
 from ledger.questions.scoring.card_page import CardPage, card_alone, card_page
 from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.scoring.own_card import AskedToExplain, OwnLine, asked_to_explain, own_lines
@@ -133,7 +134,7 @@ class OwnDesk:
 
 
 def _answer(path: str, says: str, criterion: str) -> str:
-    label = f"{says} về {escape(criterion)}"
+    label = f"{says} về {escape(plainly(criterion))}"
     return f'<a class="to" href="{escape(path)}" aria-label="{label}">{says}</a>'
 
 
@@ -332,7 +333,9 @@ def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineSho
         if layer in layers:
             cells.append((points, giver if points is not None else None, moved))
         before = before if points is None and line.council is not None else points
-    surplus = any(p and line.max is not None and p > line.max for p, _, _ in cells)
+    surplus = not line.rest_of and any(
+        p and line.max is not None and p > line.max for p, _, _ in cells
+    )
     later = [step for step in line.steps if step.layer != "SELF" and not step.is_first]
     if not later:
         return LineShown(tuple(cells), line.due is not None, "", surplus)
@@ -348,7 +351,9 @@ def line_begun(line: LineExplained, drawn: LineShown, links: Mapping[int, Markup
 
     A card has hundreds of cells, which a template draws slowly.
     """
-    parts: list[str] = [_row_head(line.criterion, line.name, viet(line.max), drawn.changed)]
+    called = before_name(line.criterion, ". ") + line.name if line.name else line.criterion
+    most = "" if line.rest_of else viet(line.max)
+    parts: list[str] = [_row_head(line.stated_as, called, most, drawn.changed)]
     for points, position, moved in drawn.cells:
         if points is None and not moved:
             parts.append(_NO_FIGURE)
@@ -361,9 +366,8 @@ def line_begun(line: LineExplained, drawn: LineShown, links: Mapping[int, Markup
 
 
 @lru_cache(maxsize=4_096)  # all units of a cluster have the same criteria
-def _row_head(criterion: str, name: str, most: str, changed: bool) -> Markup:  # noqa: FBT001
+def _row_head(criterion: str, called: str, most: str, changed: bool) -> Markup:  # noqa: FBT001
     marked = Markup(' class="changed"') if changed else ""
-    called = before_name(criterion, ". ") + name if name else criterion
     return _ROW_HEAD.format(criterion, marked, called, most)
 
 

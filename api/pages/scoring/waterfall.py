@@ -13,6 +13,7 @@ from decimal import ROUND_CEILING, ROUND_FLOOR, Decimal
 from typing import Literal, NamedTuple
 
 from ledger.kernel.values import signed, viet, viet_whole
+from ledger.questions.plain_words import plainly
 from ledger.questions.scoring.explanation import Explanation
 
 Kind = Literal["total", "rise", "fall", "still"]
@@ -115,7 +116,7 @@ def way_of(explained: Explanation, begun: str = "Tự chấm") -> Waterfall | No
     steps = [WaterfallRow(begun, first.total, f"/events/{first.position}", whole=True)]
     for row in (row for row in later if row.effect):
         name = "Chênh lệch" if row.kind == "REMAINDER" else names[row.position]
-        label, link = f"{name} {row.criterion or ''}".strip(), f"/events/{row.position}"
+        label, link = plainly(f"{name} {row.criterion or ''}".strip()), f"/events/{row.position}"
         steps.append(WaterfallRow(label, row.effect, link, council=row.layer == "COUNCIL"))
     last = explained.postings[-1]
     label = "Kết quả" if explained.figure is not None else "Tạm tính"

@@ -15,7 +15,15 @@ from ledger.cli.in_english.awards import (
     places_said,
     result_said,
 )
-from ledger.cli.in_english.wording import EnglishWords, called, cited, listed, named, points
+from ledger.cli.in_english.wording import (
+    EnglishWords,
+    called,
+    cited,
+    line_named,
+    listed,
+    named,
+    points,
+)
 from ledger.journal.checked_reads import Damaged
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Unknown
@@ -31,6 +39,8 @@ from ledger.questions.scoring.explanation import Explanation, FigureStep, LineEx
 from ledger.questions.scoring.reprimand_states import STATES
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.scoring.standings import Standings
+from ledger.rulebook.line_words import UNITEMISED
+from ledger.rulebook.total_line import TOTAL_LINE
 
 _RULED = {
     "ACCEPTED": "The council accepted the claim",
@@ -69,7 +79,10 @@ def _explanation(
         layers = (line.council, line.agreed, line.review, line.own)
         reached = points(next((figure for figure in layers if figure is not None), None))
         has = "a group of criteria" if line.heading else f"{reached} points"
-        yield f"{line.criterion} {line.name}: {has} (at most {points(line.max)})"
+        if line.rest_of:
+            yield f"The difference in {_stated(line.rest_of)}: {has}"
+        else:
+            yield f"{line.criterion} {line.name}: {has} (at most {points(line.max)})"
     total, in_all = (
         words.total(answer.figure, answer.layer),
         "in all " * (answer.figure is not None),
@@ -94,7 +107,7 @@ def _explanation(
         for paper in reprimands(
             words.ledger, answer.season, unit=answer.unit, as_of=at, valid_on=answer.valid_on
         ).papers:
-            if not line or any(cost.criterion == line.criterion for cost in paper.lines):
+            if not line or any(cost.criterion == line.stated_as for cost in paper.lines):
                 cost = f"{named(paper.state, STATES)}; points lost: {points(paper.points_lost)}"
                 back = f", given back: {paper.points_returned}" if paper.points_returned else ""
                 yield f"Reprimand or reminder {paper.document.printed}: {cost}{back}"
@@ -115,19 +128,28 @@ def _making_of_total(answer: Explanation) -> Iterator[str]:
         yield f"A limit of the scale cut the total{cited(clause)}."
 
 
+def _stated(group: str) -> str:
+    """Name a figure that a document states for a whole group, or for the total."""
+    whole = "the total" if group == TOTAL_LINE else f"group {group}"
+    return f"{whole} (not itemised, «{UNITEMISED}»)"
+
+
 def _postings(
     words: EnglishWords, answer: Explanation, line: LineExplained | None, *, whole: bool
 ) -> Iterator[str]:
     """Yield what moved the total; of one line, only what none of its steps accounts for."""
-    events = answer.events()
+    events, groups = answer.events(), {one.rest_of for one in answer.lines}
     for row in answer.postings:
         what = listed(row.criterion, row.criterion_name, between=" ")
+        if row.criterion and row.criterion in groups:
+            kept = f", kept at {points(row.after)}" if row.restates else ""
+            what = _stated(row.criterion) + kept
         size = points(row.amount) if row.kind == "FIRST" else f"{row.amount:+.2f}"
         effect = row.effect != row.amount and f"{row.effect:+.2f} of it counts"
         total = row.kind != "FIRST" and f"total {points(row.total)}"
         figures = listed(listed(size, what, between=" on "), effect, total, between=", ")
         if row.kind == "REMAINDER":
-            if not line or row.criterion == line.criterion:
+            if not line or row.criterion == line.stated_as:
                 yield f"· {row.on}  {figures}: {named(row.kind, POSTING_KINDS)}"
         elif not line and (whole or row.amount or row.kind == "FIRST"):
             yield from _step(words, events[row.position], figures)
@@ -163,7 +185,8 @@ def _history(words: EnglishWords, answer: History) -> Iterator[str]:
     yield ""
     for entry in answer.entries:
         moved = entry.after is not None and entry.before not in {None, entry.after}
-        figures = f"{entry.criterion or 'total'} {points(entry.before)} → {points(entry.after)}"
+        line = line_named(entry.criterion or TOTAL_LINE)
+        figures = f"{line} {points(entry.before)} → {points(entry.after)}"
         yield from words.event(entry, figures if moved else "")
         if entry.after is not None and not (moved or entry.criterion):
             yield f"    Total: {points(entry.after)}"
@@ -224,7 +247,7 @@ def _dispute(words: EnglishWords, answer: DisputeView, *, whole: bool) -> Iterat
     yield from _ending(words, answer)
     yield f"{answer.dispute}: {words.name(matter.raised_by)} disagrees; " + listed(
         f"matter: {named(matter.kind, names_of(Kind))}",
-        matter.criterion and f"criterion {matter.criterion}",
+        matter.criterion and f"criterion {line_named(matter.criterion)}",
         matter.level and words.rung(matter.level),
         matter.role and f"{named(matter.role)} in season {matter.for_season}",
         matter.unit and f"of {words.name(matter.unit)}",

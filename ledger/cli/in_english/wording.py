@@ -19,6 +19,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, reason_of
 from ledger.questions.organising.clauses import rules_of_clause
 from ledger.questions.organising.directory import names_in_season
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import out_of_date
 
 _TOLD_FIELDS = ("criterion", "position", "in_favour", "members", "chosen", "referred_to")
@@ -48,6 +49,11 @@ def named(code: str, names: Mapping[Any, str] | None = None) -> str:
     """
     name = names and names.get(code)
     return _in_a_sentence(name) if name else code.lower().replace("_", " ")
+
+
+def line_named(code: str) -> str:
+    """Return the code of a criterion or a group; the total has a word instead."""
+    return "total" if code == TOTAL_LINE else code
 
 
 def listed(*parts: object, between: str = "; ") -> str:
@@ -210,9 +216,12 @@ class EnglishWords:
                 told.append(f"{label}: {self.rung(value)}")
             elif isinstance(value, tuple):
                 moves = (one for one in value if hasattr(one, "after") and one.before != one.after)
-                told += (f"{m.criterion}: {points(m.before)} → {points(m.after)}" for m in moves)
+                told += (
+                    f"{line_named(m.criterion)}: {points(m.before)} → {points(m.after)}"
+                    for m in moves
+                )
             elif isinstance(value, Decimal | date) or field in _TOLD_FIELDS:
-                told.append(f"{label}: {value}")
+                told.append(f"{label}: {line_named(value) if field == 'criterion' else value}")
         return told
 
 

@@ -32,6 +32,7 @@ from ledger.kernel.values import DocumentRef, viet
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.scoring.standings import Standing
 from ledger.questions.working_year.year import MeetingView
+from ledger.rulebook.line_words import UNITEMISED, line_called
 
 _ROOM_TO_SIGN = "\u00a0\n\u00a0"
 _ON_ONE_PAGE = 20
@@ -175,19 +176,25 @@ def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph
             agreed = line.agreed if line.agreed is not None else line.review
             ends = (
                 f"chưa thống nhất, tạm tính {viet(agreed)}"
-                if meeting.left_open(row.unit, line.criterion)
+                if meeting.left_open(row.unit, line.stated_as)
                 else f"thống nhất {viet(line.agreed)}"
                 if line.agreed is not None
                 else f"thống nhất {BLANK}"
             )
+            about = (
+                f"({UNITEMISED}): phần chênh lệch"
+                if line.rest_of
+                else f"({line.name}): tối đa {most(line)};"
+            )
             says = (
-                f"({line.name}): tối đa {most(line)}; "
+                f"{about} "
                 f"{scores.places.first_scored} {viet(line.own)}; "
                 f"{scores.places.kind} chấm {viet(line.review)}; {ends}. "
                 f"{' '.join(why(step, besides=own) for step in steps)}"
             )
             says = " ".join([says, *remainders(scores.cards[row.unit], line, ["REVIEW", "AGREED"])])
-            found.append(Paragraph(says, f"{scores.unit(row.unit)}, tiêu chí {line.criterion}"))
+            called = line_called(line.stated_as, [line.rest_of])
+            found.append(Paragraph(says, f"{scores.unit(row.unit)}, {called}"))
     return found
 
 

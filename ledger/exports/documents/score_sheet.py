@@ -43,7 +43,7 @@ def self_score(card: Explanation, known: ClusterNames, letter: Letterhead) -> Pr
     """Return the sheet by which a unit answers for its own figures (B.II.1)."""
     common = named_for_most(card.lines)
     rows = []
-    for line in card.lines:
+    for line in (line for line in card.lines if not line.rest_of):
         if line.heading:
             rows.append(_heading(card, line, ("SELF",), also=1))
             continue

@@ -19,6 +19,7 @@ from ledger.questions.answer import EventView, ObjectionView
 from ledger.questions.inspecting.attribution import Attribution, attribution, objections_at
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
+from ledger.questions.plain_words import plainly
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained
 from ledger.questions.scoring.scorecard import LineView, card_in
 from ledger.questions.scoring.standings import Standing, Standings, standings_in
@@ -177,6 +178,10 @@ def why(step: FigureStep, besides: DocumentRef | None = None) -> str:
     `besides` is the paper that says so, which does not cite itself.
     """
     reason = "lý do đã được xóa theo quyết định" if step.erased else step.reason
+    if step.restates:
+        return plainly(
+            f"Giữ nguyên {viet(step.after)} điểm: thay đổi ở {step.restates} đã tính trong đó."
+        )
     parts = [
         reason,
         f"{'trả lại điểm đã ' if step.before is not None and step.after > step.before else ''}"
@@ -218,7 +223,7 @@ def remainders(
     return [
         f"{row.kind_name}: từ {viet(row.before)} thành {viet(row.after)} điểm."
         for row in card.postings
-        if row.kind == "REMAINDER" and row.criterion == line.criterion and row.layer in layers
+        if row.kind == "REMAINDER" and row.criterion == line.stated_as and row.layer in layers
     ]
 
 
@@ -228,7 +233,7 @@ def most(line: LineView) -> str:
     >>> most(LineView(criterion="P.1", type="penalty", max=Decimal("25.00")))
     'trừ 25'
     """
-    figure = "" if line.max is None else whole(line.max)
+    figure = "" if line.max is None or line.rest_of else whole(line.max)
     return f"trừ {figure}" if line.type == "penalty" and figure else figure
 
 

@@ -14,6 +14,7 @@ from ledger.kernel.events import standing
 from ledger.projections.projection import drafted
 from ledger.projections.scores import CardDraft
 from ledger.rulebook.leaf import NOTHING
+from ledger.rulebook.line_words import group_of_rest, rest_name
 from ledger.rulebook.scale import SHIPPED_SCALE
 
 
@@ -35,7 +36,8 @@ def losses(
     """Return a cluster's criteria by set, the greatest mean loss of each set first.
 
     A line counts with its latest figure, unless its criterion does not apply to the unit. A code
-    that got another name or maximum in a later version of its set has a row for each.
+    that got another name or maximum in a later version of its set has a row for each. So has the
+    difference of a figure that a document states for a whole group, or for the total.
     """
     issued = {
         (stream, version): {row.code: row.name for row in of_version.criteria}
@@ -43,6 +45,8 @@ def losses(
         for version, of_version in CriteriaSet.folded(stream, history).sets.items()
     }
     found: dict[tuple[str, str, str, Decimal, Decimal], list[UnitLoss]] = defaultdict(list)
+    cards = defaultdict[tuple[str, Decimal], dict[str, dict[str, Decimal]]](dict)
+    rests = set[tuple[str, str, Decimal]]()
     (of_cluster,) = read.histories([Cluster.stream_id(cluster)], undated=True).values()
     units = sorted({unit for recorded in of_cluster for unit in recorded.facts.concerns()})
     for stream, history in read.histories([Scorecard.stream_id(season, u) for u in units]).items():
@@ -61,6 +65,15 @@ def losses(
             if (lost := lost_on(line.type, line.max, points)) is not None:
                 key = card.criteria, code, called.get(code, ""), line.max, scale
                 found[key].append(UnitLoss(unit=unit, points=points, lost=lost))
+        for code in filter(group_of_rest, latest):
+            rests.add((card.criteria, code, scale))
+        cards[card.criteria, scale][unit] = latest
+    for criteria, code, scale in rests:
+        found[criteria, code, rest_name(group_of_rest(code) or ""), NOTHING, scale] = [
+            UnitLoss(unit=unit, points=points, lost=max(NOTHING, -points))
+            for unit, latest in cards[criteria, scale].items()
+            for points in [latest.get(code, NOTHING)]
+        ]
     rows = []
     for (criteria, code, name, most, scale), lines in found.items():
         total = sum((line.lost for line in lines), NOTHING)

@@ -27,8 +27,11 @@ from ledger.exports.workbooks.rule_formulas import total_formula
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.scoring.card_results import CardResult
 from ledger.questions.scoring.scorecard import LineView
+from ledger.rulebook.line_words import code_shown
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import rest_of
 
 KEPT = (("Mục", 7.0), ("Tiêu chí", 40.0), ("Điểm tối đa", 8.0))
 _FIGURE = 8.0
@@ -124,7 +127,8 @@ def _all_lines(cards: Sequence[Sequence[LineView]]) -> dict[str, LineView]:
                         break
             merged.setdefault(line.criterion, line)
         found = merged | rest
-    return found
+    last = rest_of(TOTAL_LINE)
+    return dict(sorted(found.items(), key=lambda item: item[0] == last))
 
 
 def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineView]) -> float:
@@ -133,9 +137,9 @@ def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineView]) -> flo
     for row, line in enumerate(lines.values(), start=_FIRST):
         look = {"bold": True, "bg_color": GREY} if line.heading else {}
         most = -line.max if line.max is not None and line.type == "penalty" else line.max
-        book.write(page, row, 0, line.criterion, **look)
+        book.write(page, row, 0, code_shown(line.criterion), **look)
         book.write(page, row, 1, line.name, **look)
-        book.write(page, row, 2, short_points(most), **look)
+        book.write(page, row, 2, None if line.rest_of else short_points(most), **look)
         height += set_height(page, row, [Wrapped(line.name, KEPT[1][1], line.heading)])
     return height
 
@@ -179,7 +183,8 @@ class _Unit(NamedTuple):
                     self._sum(rows, code, column, figures)
                     continue
                 if code not in mine:
-                    self.book.write(self.page, rows[code], column, ABSENT, align="center")
+                    absent = None if line.rest_of else ABSENT
+                    self.book.write(self.page, rows[code], column, absent, align="center")
                     continue
                 points, last = figures[code], before.get(code)
                 moved = None not in {points, last} and points != last

@@ -10,6 +10,7 @@ from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.questions.inspecting.event_list import EventList
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.plain_words import as_nominated
+from ledger.rulebook.line_words import code_shown
 
 COLUMNS = (
     TabColumn("Số sự kiện", 10), TabColumn("Ngày của việc", 12), TabColumn("Việc đã ghi", 60),
@@ -64,7 +65,7 @@ def _rows(
         )
         for one in event.changes:
             change = one.after - one.before if one.before is not None else None
-            figures = (one.criterion, one.name, one.before, one.after, change)
+            figures = (code_shown(one.criterion), one.name, one.before, one.after, change)
             yield (*first, *units, *figures, *last)
         if not event.changes:
             yield (*first, *units, None, None, None, None, None, *last)

@@ -36,7 +36,9 @@ from ledger.questions.organising.directory import (
     short_name,
 )
 from ledger.questions.scoring.card_results import CardResult, PointsChange, card_results
+from ledger.questions.scoring.scorecard import names_of_lines
 from ledger.questions.scoring.standings import Standing, Standings, standings
+from ledger.rulebook.line_words import code_shown
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layer_names, layers_under, stages_under
 from ledger.rulebook.total_line import is_total_only
@@ -250,12 +252,14 @@ class _Found(NamedTuple):
         objections: Sequence[ObjectionView],
     ) -> tuple[Cell, ...]:
         event = of.event
-        criteria = {line.criterion: line.name for line in self.cards[unit].card.lines}
+        criteria = names_of_lines(self.cards[unit].card.lines)
+        name = criteria.get(of.criterion)
+        name = f"{name}: giữ nguyên" if of.restates else name
         who = self.names.on(event.author.body, event.on)
         who += str(attribution(event, self.names.get(event.on_behalf_of or ""), objections))
         return (
-            cluster, event.on, self.names.get(unit, unit), of.criterion,
-            criteria.get(of.criterion), layer_names(self.rules.scoring)[of.layer],
+            cluster, event.on, self.names.get(unit, unit), code_shown(of.criterion),
+            name, layer_names(self.rules.scoring)[of.layer],
             of.before, of.after,
             None if of.before is None else of.after - of.before,
             who, event.reason,

@@ -66,8 +66,12 @@ def total_formula(summing: Summing, rows: Mapping[str, int], column: int) -> str
         terms = ",".join(filter(None, (cells, *(counted[code] for code in codes))))
         return f"SUM({terms})" if terms else "0"
 
+    last = [code for code, covers in summing.rests.items() if code in rows and not covers]
+    added_last = f"+{summed(last)}" if last else ""
+    counted = {code: term for code, term in counted.items() if code not in last}
     for cap in scale.caps:
-        if below := [code for code in cap.criteria if code in counted]:
+        rests = (code for code, covers in summing.rests.items() if {*covers} <= {*cap.criteria})
+        if below := [code for code in (*cap.criteria, *rests) if code in counted]:
             capped = _at_most(summed(below), cap.cap, taken=summing.part(below[0]) == "penalty")
             for code in below:
                 del counted[code]
@@ -83,7 +87,7 @@ def total_formula(summing: Summing, rows: Mapping[str, int], column: int) -> str
         inside = f"+{_at_most(bonus, scale.bonus_highest)}" if summing.rescales_bonus else ""
         reach = summing.rescaling.reach
         whole = f"ROUNDDOWN(ROUND({whole}+({base}{inside})*{scale.total - reach}/{reach},6),2)"
-    return f"MAX(0,MIN({scale.top},{whole}))"
+    return f"MAX(0,MIN({scale.top},{whole}{added_last}))"
 
 
 def _at_most(formula: str, limit: Decimal | None, *, taken: bool = False) -> str:

@@ -21,6 +21,7 @@ from ledger.acts.organising.new_codes import person_code
 from ledger.acts.policy import LEADS, TABLE
 from ledger.acts.rights import DELEGATED, Behalf, Of
 from ledger.acts.scope import resolve
+from ledger.acts.scoring.verification import VERIFY
 from ledger.acts.working_year.calendars import may_revoke
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import BodyKind
@@ -35,7 +36,7 @@ from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandKind, batch_named
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.aggregates.scorecard.stages import WITH_RESULT
+from ledger.aggregates.scorecard.stages import WITH_RESULT, Layer
 from ledger.aggregates.season import Season
 from ledger.aggregates.year import ClusterYear
 from ledger.aggregates.year.terms import VIET_DUTY
@@ -46,7 +47,7 @@ from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.fields import NEW_CODE, marks_in
 from ledger.kernel.terms import CouncilOrDistrict
-from ledger.kernel.values import viet, viet_day
+from ledger.kernel.values import signed, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.adoptions import proposed_adoption, regulations_named
 from ledger.office.desk.known_documents import known_documents
@@ -75,9 +76,11 @@ from ledger.questions.working_year.calendar import calendar
 from ledger.questions.working_year.duties import UNDATED
 from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
 from ledger.rulebook.leadership import leaders_called
+from ledger.rulebook.line_words import itemises_question
 from ledger.rulebook.regulation import SHIPPED, regulation
 from ledger.rulebook.steps import agrees_at_conference
-from ledger.rulebook.total_line import before_name
+from ledger.rulebook.total_line import before_name, is_total_only
+from ledger.rulebook.unitemised import rest_of
 
 LATEST = 200
 """How many events a list offers at most, the latest first."""
@@ -148,7 +151,10 @@ class Choices(KnownPlace):
                 self._ledger, self._by, self._action, self._place | {"cluster": cluster}
             )
             name, _ = self._members[0][cluster]
-            self._found[key] = tuple(ChoiceGroup(name, g.names) for g in there.of("criterion"))
+            self._found[key] = tuple(
+                ChoiceGroup(", ".join(filter(None, (name, g.heading))), g.names)
+                for g in there.of("criterion")
+            )
         return self._found[key]
 
     def reprimands_from(self, batch: str) -> tuple[ChoiceGroup, ...]:
@@ -457,6 +463,8 @@ class Choices(KnownPlace):
         }
         if kind in grouped:
             return grouped[kind]()
+        if kind == "criterion" and (groups := self.statable):
+            return [ChoiceGroup("", self._criteria()), ChoiceGroup(_AS_A_WHOLE, groups)]
         if kind in WITHIN_UNIT:
             return [ChoiceGroup("", self._within(kind))]
         if kind in STREAMS:
@@ -702,6 +710,25 @@ class Choices(KnownPlace):
         )
         return f"{before_name(code, '. ')}{leaf.name} ({most}{now}){others}"
 
+    @cached_property
+    def statable(self) -> Names:
+        """Return the groups and the total, if the act takes a figure for them."""
+        if self.act not in _BY_GROUP or is_total_only(self.leaves):
+            return {}
+        card, names = self.card_with_groups(self.one_unit) if self.one_unit else None, {}
+        for code, group in self.groups_of(self.one_unit).items():
+            figure = card.figure(code, Layer.COUNCIL) if card else None
+            now = "" if figure is None else f" ({self.has} {viet(figure)})"
+            names[code] = before_name(code, ". ") + group.name + now
+        return {code: name for code, name in names.items() if code not in self.leaves}
+
+    def itemising(self, unit: str, code: str) -> str:
+        """Return what must be asked before a unit's line is changed; empty if nothing must."""
+        card = self.card_with_groups(unit) if unit and self.card_of(unit).groups else None
+        for group in card.unitemised(code, Layer.COUNCIL) if card and code else ():
+            return itemises_question(group, signed(self.figures_of(unit)[rest_of(group)]))
+        return ""
+
     def name_of_line(self, unit: str, code: str) -> str:
         """Return the name of a unit's criterion, of a group of them, or of the total."""
         line = self.leaves_of(unit).get(code) or self.groups_of(unit)[code]
@@ -802,5 +829,11 @@ _SCORERS = {
     "HEAD": "Cụm, khối trưởng",
     "STANDING_BODY": "Thường trực Hội đồng",
 }
+_BY_GROUP = frozenset({
+    "scorecard.adjust", "cluster.adjust", "scorecard.apply-reprimand", "scorecard.determine",
+    VERIFY,
+})  # fmt: skip
+"""The acts whose `criterion` may be a group or the total."""
+_AS_A_WHOLE = "Cả mục hoặc tổng điểm, chưa chia theo tiêu chí"
 _BATCH = "Đợt {}"
 _GROUP = "Bộ tiêu chí gồm {} mục"

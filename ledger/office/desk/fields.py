@@ -40,6 +40,7 @@ from ledger.office.desk.matter_fields import as_objection, by_kind
 from ledger.office.desk.reprimand_fields import with_reprimands
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leadership import leaders_called
+from ledger.rulebook.line_words import ITEMISES
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 
 _LONG = frozenset(
@@ -78,6 +79,7 @@ _CODE_LABELS = {"Mã": "Tên", "Mã văn bản": "Văn bản", "Mã nơi xếp l
 """What fields are called in which a code is chosen by name."""
 _ABOUT_RATER = frozenset({"rated_by_body", "evaluator"})
 """What a rating can say about the party body beside its name."""
+_ITEMISES = "itemises"
 _YES_NO = {"1": "Có", "0": "Không"}
 _SHORTER = {"area": "line", "radio": "select"}
 """How a line of a table asks for what takes more room elsewhere."""
@@ -207,6 +209,8 @@ class _Drawing:
             kind = "document" if issubclass(bare, DocumentRef) else "record"
             return FormField(kind=kind, parts=self.model(bare, f"{name}."), **given)
         given["sometimes"] |= last in {"date", _MONTH}  # both are read from a paper's line
+        if last == _ITEMISES:
+            return self._itemises(self._filled.value(name), given)
         return self._single(bare, field, groups, given)
 
     def _groups(self, name: str, field: FieldInfo) -> tuple[ChoiceGroup, ...] | None:
@@ -329,6 +333,16 @@ class _Drawing:
             value = value or ("1" if field.default is True else "")
             return FormField(kind="radio", value=value, groups=(ChoiceGroup("", _YES_NO),), **given)
         return None
+
+    def _itemises(self, value: str, given: dict[str, Any]) -> FormField:
+        """Ask whether a change is in a figure stated above it, but only where there is one."""
+        row, choices = given["name"].removesuffix(_ITEMISES), self._choices
+        unit = self._filled.value(f"{row}unit") or (choices.one_unit if choices else "")
+        asks = choices.itemising(unit, self._filled.value(f"{row}criterion")) if choices else ""
+        if not (asks or given["faults"]):
+            return FormField(given["name"], "hidden", "", value=value)
+        given |= {"label": asks or given["label"], "hint": "", "sometimes": True}
+        return FormField(kind="radio", value=value, groups=(ChoiceGroup("", ITEMISES),), **given)
 
     def _proposed_code(self, name: str) -> str:
         """Return a code for a new thing in a row, such as VB-02; empty outside of rows."""

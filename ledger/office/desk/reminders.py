@@ -21,6 +21,7 @@ from ledger.questions.organising.directory import NamesView, names_in_season, na
 from ledger.questions.organising.present_roles import PresentRole, at_work, seasons_of
 from ledger.questions.scoring.changed_figures import ChangedCard, ChangedFigure, changed_cards
 from ledger.questions.working_year.board import WorkView, boards
+from ledger.rulebook.line_words import UNITEMISED, line_called
 
 FROM_HOUR = time(7)
 """From when on letters of a day are written, in Vietnam."""
@@ -181,7 +182,8 @@ def _figure(figure: ChangedFigure) -> str:
     before = "chưa có điểm" if figure.before is None else f"{viet(figure.before)} điểm"
     after = "chưa có điểm" if figure.after is None else f"{viet(figure.after)} điểm"
     name = f" ({figure.name})" if figure.name else ""
-    return f"Tiêu chí {figure.criterion}{name}: từ {before} thành {after}"
+    line = line_called(figure.criterion, [figure.criterion] if figure.name == UNITEMISED else ())
+    return f"{line[0].upper()}{line[1:]}{name}: từ {before} thành {after}"
 
 
 def _listed(lines: Sequence[str]) -> list[str]:

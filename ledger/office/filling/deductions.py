@@ -15,11 +15,11 @@ from ledger.kernel.values import numbers_cited, viet, viet_whole
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.cards import ReadLine
 from ledger.office.filling.filled_form import FilledForm
-from ledger.office.filling.group_lines import line_called
 from ledger.office.filling.reprimands import kinds_named
 from ledger.office.filling.totals import criteria_named
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.rulebook.leaf import NOTHING, Leaf
+from ledger.rulebook.line_words import line_called
 from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.candidates import NO

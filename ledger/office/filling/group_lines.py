@@ -4,27 +4,16 @@ One that the lines below it give already is left out. A changed line below a dif
 criterion holds needs an answer: is the change part of that difference, or a new one?
 """
 
-from collections.abc import Callable, Container
+from collections.abc import Callable
 from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.scorecard import Layer, Scorecard
-from ledger.kernel.values import viet
+from ledger.kernel.values import signed
 from ledger.office.filling.cards import ReadCard, ReadLine, line_of
 from ledger.rulebook.leaf import Leaf
-from ledger.rulebook.tariffs import TARIFF_LINE
-from ledger.rulebook.total_line import TOTAL_LINE
-from ledger.rulebook.unitemised import group_named, inner_first, rest_of
-
-ITEMISES = {"1": "Đã tính rồi: giữ nguyên điểm chung", "0": "Thay đổi mới: điểm chung đổi theo"}
-"""The answers for the field `itemises`."""
-
-
-def line_called(code: str, groups: Container[str]) -> str:
-    """Return a criterion, a group or the total as a sentence names it."""
-    if code == TOTAL_LINE or code in groups:
-        return group_named(code)
-    return "dòng điểm trừ" if code == TARIFF_LINE else f"tiêu chí {code}"
+from ledger.rulebook.line_words import ITEMISES, itemises_question
+from ledger.rulebook.unitemised import inner_first, rest_of
 
 
 class PaperLines(NamedTuple):
@@ -52,11 +41,7 @@ class PaperLines(NamedTuple):
         group = unstated[0]
         rest = self.card.figures(self.layer)[rest_of(group)]
         change = (self.lines[code].figure or 0) - (self.now[code] or Decimal(0))
-        whole = group_named(group)
-        label = (
-            f"{name}: sổ đã {'giảm' if rest < 0 else 'tăng'} {viet(abs(rest))} điểm ở {whole}, "
-            "chưa chia theo tiêu chí. Thay đổi này đã tính trong đó chưa?"
-        )
+        label = f"{name}. {itemises_question(group, signed(rest))}"
         fits = 0 < change / rest <= 1
         return {"itemises": ask(key, label, ITEMISES, first="1" if fits else "0")}
 

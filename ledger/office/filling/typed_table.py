@@ -8,6 +8,7 @@ from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.cards import ReadCard, line_of
 from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.line_words import group_of_rest
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.cells import BadCell, points
 from ledger.tables.meant_points import meant
@@ -24,9 +25,17 @@ def open_cards(choices: Choices) -> dict[str, Mapping[str, Leaf]]:
     return {
         unit: {TOTAL_LINE: choices.leaves[TOTAL_LINE]}
         if card.is_total_only
-        else choices.leaves_of(unit)
+        else choices.leaves_of(unit) | _groups(choices, unit)
         for unit in choices.names_of_units
         if (card := choices.card_of(unit)).stage in TAKES | OPEN_FOR_UNIT
+    }
+
+
+def _groups(choices: Choices, unit: str) -> dict[str, Leaf]:
+    """Return the groups and the total of a unit's card, each as if it were a criterion."""
+    card, groups = choices.card_with_groups(unit), choices.groups_of(unit)
+    return {
+        c: card.leaf_or_group(c)._replace(name=groups[c].name) for c in groups if c in card.groups
     }
 
 
@@ -36,6 +45,7 @@ def shown_now(choices: Choices) -> str:
         f"{unit}/{code}={viet(figure)}"
         for unit in choices.names_of_units
         for code, figure in choices.figures_of(unit).items()
+        if not group_of_rest(code)
     )
 
 
@@ -51,6 +61,8 @@ def typed_cards(
     shown = set(cells.get(SHOWN, "").split())
     for unit, leaves in open_cards(choices).items():
         now, reason = choices.figures_of(unit), cells.get(f"{unit}/", "")
+        groups = choices.card_with_groups(unit).groups
+        criteria = {code: leaf for code, leaf in leaves.items() if code not in groups}
         for code, leaf in leaves.items():
             cell = f"{unit}/{code}"
             low, high = leaf.span()
@@ -65,6 +77,7 @@ def typed_cards(
                 faults[cell] = f"phải từ {viet(low)} đến {viet(high)}"
             if figure != now.get(code, figure) and f"{cell}={viet(figure)}" in shown:
                 faults[cell] = f"sổ vừa đổi thành {viet(now[code])}; hãy xem lại theo văn bản"
-            cards.setdefault(unit, ReadCard(leaves)).lines[code] = line_of(figure, reason)
-            cards[unit].is_stopped |= cell in faults
+            card = cards.setdefault(unit, ReadCard(criteria, is_from_ledger=True))
+            card.lines[code] = line_of(figure, reason)
+            card.is_stopped |= cell in faults
     return cards, faults

@@ -10,6 +10,7 @@ from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventView, Moment, version_view
+from ledger.questions.scoring.explanation import restated
 from ledger.questions.scoring.scorecard import ScorecardView, cards, scorecard_view
 from ledger.rulebook.scale import Rescaling, Summing
 
@@ -23,6 +24,8 @@ class PointsChange:
     before: Points | None
     after: Points
     event: EventView
+    restates: str | None = None
+    """If this only keeps a group's figure: the criterion whose change was already in it."""
 
 
 class CardResult(NamedTuple):
@@ -66,6 +69,7 @@ def _changes(versions: FactVersions) -> tuple[PointsChange, ...]:
                 criterion=row.criterion, layer=row.layer, after=row.after,
                 before=None if row.is_first else row.before,
                 event=version_view(row.event, versions),
+                restates=restated(row.event.facts, row.criterion),
             )  # fmt: skip
             found.append(change)
     return tuple(found)

@@ -10,6 +10,8 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.ledger import Ledger
+from ledger.rulebook.line_words import UNITEMISED
+from ledger.rulebook.unitemised import rest_of
 
 _CARDS = (
     "select distinct stream from reading.event where at_position > %s and at_position <= %s"
@@ -58,14 +60,23 @@ def _changed(
     before = now.figures(Layer.SELF) if own else then.figures(Layer.COUNCIL)
     figures = now.figures(Layer.COUNCIL)
     by_others = _touched_by_others(history, unit, after)
+    stated = dict[str, tuple[Decimal | None, Decimal | None]]()
+    groups = {**then.groups, **now.groups}
+    for group, covers in groups.items():
+        card = now.knowing(group, covers)
+        if figures.get(rest_of(group), 0) != before.get(rest_of(group), 0):
+            was, points = card.group_figure(group, before), card.group_figure(group, figures)
+            stated |= {group: (was, points)} if was != points else {}
     moved = [c for c in now.leaves if c in by_others and before.get(c) != figures.get(c)]
-    if not moved:
+    if not (moved or stated):
         return
     names = line_names(ledger.issued(now.criteria, now.criteria_version, now.submitted_at))
     for criterion in moved:
         yield ChangedFigure(
             criterion, names.get(criterion, ""), before.get(criterion), figures.get(criterion)
         )
+    for group in (group for group in stated if group in by_others):
+        yield ChangedFigure(group, UNITEMISED, *stated[group])
 
 
 def _touched_by_others(history: tuple[AnyRecorded, ...], unit: str, after: int) -> set[str]:

@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
+from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
@@ -18,7 +19,7 @@ from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, SelfScoreSu
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import DocumentRef, Points, viet, viet_whole
+from ledger.kernel.values import DocumentRef, Points, signed, viet, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.rosters import places
 from ledger.questions.answer import Answer, cut_view, season_at
@@ -27,7 +28,10 @@ from ledger.questions.scoring.charges import charges_of
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.calendar import duties_of_cluster
 from ledger.rulebook.leadership import VIET_LEADS
+from ledger.rulebook.leaf import NOTHING
+from ledger.rulebook.line_words import itemises_question, rest_name
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
+from ledger.rulebook.unitemised import rest_of
 
 _NOT_SENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
 _Table = Mapping[str, Criterion]
@@ -95,6 +99,8 @@ class UnitOnCriterion:
     note: str | None = None
     evidence: tuple[DocumentRef, ...] = ()
     handed: tuple[DocumentRef, ...] = ()
+    itemising: str = ""
+    """What must be asked before the points are changed, if a figure is stated above them."""
     explained: int | None = None
     """The event of an explanation that is not answered yet."""
 
@@ -109,11 +115,13 @@ class ClusterReview(Answer):
     awaited: tuple[Awaited, ...]
     criterion: Criterion | None = None
     open: tuple[UnitOnCriterion, ...] = ()
+    rests: Mapping[str, Mapping[str, Points]] = {}
+    """By name and unit, what the figures stated for groups differ by from their criteria."""
 
     def beside(self, step: int) -> str | None:
         """Return the criterion so many steps after the open one; None at either end."""
         leaves = [row.criterion.code for row in self.rows if not row.heading]
-        if self.criterion is None:
+        if self.criterion is None or self.criterion.code not in leaves:
             return None
         at = leaves.index(self.criterion.code) + step
         return leaves[at] if 0 <= at < len(leaves) else None
@@ -131,8 +139,18 @@ def cluster_review(
     cards = _cards(ledger, season, members, cut)
     table, on_cards = _tables(ledger, season, cluster, cards, cut)
     chosen = table.get(criterion or "")
-    if criterion and (chosen is None or chosen.type is None):
+    if criterion == TOTAL_LINE and chosen is None:
+        chosen = Criterion(code=TOTAL_LINE, name="Tổng điểm")
+    if criterion and chosen is None:
         raise Unknown(f"bộ tiêu chí của cụm, khối {cluster} không có tiêu chí {criterion}")
+    rests = defaultdict[str, dict[str, Decimal]](dict)
+    for unit, card in cards.items():
+        for group in card.groups:
+            rests[rest_name(group)][unit] = card.figures(Layer.COUNCIL).get(rest_of(group), NOTHING)
+    if chosen and chosen.type is None:
+        cards = {
+            u: _with_group(card, chosen.code, on_cards.get(u, {})) for u, card in cards.items()
+        }
     return ClusterReview(
         as_of=cut_view(at),
         season=season,
@@ -149,6 +167,7 @@ def cluster_review(
         rows=tuple(_row(one, cards, on_cards) for one in table.values()),
         awaited=tuple(_awaited(ledger, season, cluster, cards)),
         criterion=chosen,
+        rests=dict(sorted(rests.items())),
         open=tuple(_opened(ledger, season, cards, _row(chosen, cards, on_cards), cut))
         if chosen
         else (),
@@ -190,6 +209,15 @@ def _tables(
     return found, on_cards
 
 
+def _with_group(card: Scorecard, group: str, table: _Table) -> Scorecard:
+    """Return a card that can give the figure of a heading of its criteria, or of its total."""
+
+    def is_below(code: str | None) -> bool:
+        return group in {code, TOTAL_LINE} or (code in table and is_below(table[code].parent))
+
+    return card if group in card.leaves else card.knowing(group, (*filter(is_below, card.leaves),))
+
+
 def _leads(cluster: Cluster, unit: str, today: date, season: str) -> str | None:
     return next(
         (says for role, says in VIET_LEADS.items() if cluster.holder(role, today, season) == unit),
@@ -207,9 +235,11 @@ def _row(
         if (own := table.get(code)) and (own.name, own.max) != (criterion.name, criterion.max)
     }
     figures = {
-        unit: ReviewedFigure(card.own.get(code), card.figure(code, Layer.COUNCIL), others.get(unit))
+        unit: ReviewedFigure(
+            card.figure(code, Layer.SELF), card.figure(code, Layer.COUNCIL), others.get(unit)
+        )
         for unit, card in cards.items()
-        if criterion.type is not None and code in card.leaves
+        if code in (card.groups if criterion.type is None else card.leaves)
     }
     return ReviewedRow(criterion=criterion, figures=figures)
 
@@ -346,6 +376,9 @@ def _opened(
     notes = {r.stream.rpartition("/")[2]: r.facts.notes for r in whole}
     for unit, card in cards.items():
         leaf, submission = card.leaves.get(criterion), sent[unit]
+        leaf = card.leaf_or_group(criterion) if criterion in card.groups else leaf
+        stated = card.unitemised(criterion, Layer.COUNCIL)[:1] if leaf else ()
+        rests = ((g, signed(card.figures(Layer.COUNCIL)[rest_of(g)])) for g in stated)
         lines = submission.facts.lines if submission else ()
         line = next((one for one in lines if one.criterion == criterion), None)
         explained = [at for at, c in _unanswered(card).items() if c == criterion]
@@ -358,6 +391,7 @@ def _opened(
             note=next((n.note for n in notes.get(unit, ()) if n.criterion == criterion), None),
             evidence=line.evidence if line else (),
             handed=tuple(_handed(handed[Evidence.stream_id(season, unit)], criterion)),
+            itemising="".join(itemises_question(*rest) for rest in rests),
             explained=max(explained, default=None),
         )
 

@@ -70,11 +70,14 @@ from ledger.questions.scoring.scorecard import (
     ScaleCut,
     TotalParts,
     card,
+    names_of_lines,
     scorecard_view,
     with_scale,
 )
 from ledger.rulebook.formulas import Computed
+from ledger.rulebook.line_words import group_of_rest, stated_name
 from ledger.rulebook.scale import NOTHING, Scale
+from ledger.rulebook.total_line import TOTAL_LINE
 
 MOVED_BY_OTHERS = (LineRecomputed, RecomputationFlagged)
 """The event types through which another unit's result changes a scorecard."""
@@ -105,6 +108,8 @@ class FigureStep(EventView):
     cited_numbers: tuple[str, ...] = ()
     """The reprimands that the event cites only by document number."""
     causes: tuple[StepCause, ...] = ()
+    restates: str | None = None
+    """If this only keeps a group's figure: the criterion whose change was already in it."""
 
     @property
     def reprimands(self) -> tuple[str, ...]:
@@ -173,6 +178,8 @@ class PostingView:
     layer: str
     criterion: str | None = None
     criterion_name: str | None = None
+    restates: str | None = None
+    """If this only keeps a group's figure: the criterion whose change was already in it."""
     before: Points
     after: Points
     amount: Points
@@ -258,6 +265,7 @@ def explained(
     Raises `Unknown` if the scorecard has no such criterion.
     """
     plain = with_scale(ledger, scorecard_view(of, season, unit, valid_on))
+    criterion = criterion and (group_of_rest(criterion) or criterion)
     versions = FactVersions(of.history, ledger.journal)
     of = of._replace(history=(*versions.listed(),))
     causes = _causes(ledger, of, around or {})
@@ -278,24 +286,27 @@ def explained(
             if criterion is None or code == criterion or position not in views:
                 views[position] = FigureStep(
                     layer=layer, criterion=code, before=before, after=after, computed=how,
-                    causes=caused, cited_numbers=numbers, **shown,
+                    causes=caused, cited_numbers=numbers,
+                    restates=restated(recorded.facts, code), **shown,
                 )  # fmt: skip
                 steps[code].append(views[position])
     lines = tuple(
         LineExplained(
             **vars(line),
-            steps=tuple(steps.get(line.criterion, ())),
+            steps=() if line.heading else tuple(steps.get(line.stated_as, ())),
             papers=papers.get(line.criterion, ()),
             note=notes.get(line.criterion),
             evidence=tuple(handed.get(line.criterion, ())),
         )
         for line in plain.lines
-        if criterion is None or line.criterion == criterion
+        if criterion is None or line.stated_as == criterion
     )
+    lines = lines[-1:] if criterion else lines  # a group's figures are on its derived line
     if criterion is not None and not lines:
         raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
     postings = [*statement([r for r in of.history if r.position not in versions.voiders])]
-    names = {line.criterion: line.name for line in plain.lines}
+    names = {TOTAL_LINE: stated_name(TOTAL_LINE, {})} | names_of_lines(plain.lines)
+    on_card = {line.stated_as for line in plain.lines if not line.heading}
     cites = papers or any(step.documents for step in views.values())
     fates = _fates(ledger, of.cut, unit) if cites else ()
     return Explanation(
@@ -305,7 +316,7 @@ def explained(
         lines=lines,
         way=tuple(_way(postings, lambda r: views[r.position].says)),
         postings=tuple(_posted(p, views[p.event.position], names, fates) for p in postings),
-        off_the_card=tuple(step for step in views.values() if step.criterion not in names),
+        off_the_card=tuple(step for step in views.values() if step.criterion not in on_card),
         other=tuple(other),
         proof=proof_view(ledger, of.cut.position),
     )
@@ -315,6 +326,13 @@ _SHARED = (
     "season", "unit", "cluster", "stage", "version", "figure", "layer", "lacking", "totals",
     "reach", "sums", "uncut", "scale", "card_scale", "parts",
 )  # fmt: skip
+
+
+def restated(facts: Event, code: str) -> str | None:
+    """Return the criterion whose change an event offsets by keeping the figure of group `code`."""
+    if type(facts) is CouncilScoreDetermined:
+        return next((line.restates for line in facts.lines if line.criterion == code), None)
+    return vars(facts).get("restates")
 
 
 def in_its_cluster(read: Reckoning, card: Explanation) -> Explanation:
@@ -354,6 +372,7 @@ def _posted(
     )  # fmt: skip
     if kind == "REMAINDER":
         return row
+    row.restates = restated(event.facts, code or "")
     row.author = None if kind == "RECOMPUTATION" else step.author
     row.reason, row.documents, row.reprimands = step.reason, step.documents, step.reprimands
     row.entered_on = entered_late(step)

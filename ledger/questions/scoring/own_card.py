@@ -33,6 +33,7 @@ from ledger.questions.inspecting.history import history
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.owed.debts import debts_around
 from ledger.questions.working_year.calendar import clusters_of
+from ledger.rulebook.line_words import stated_name
 from ledger.rulebook.steps import stages_under
 
 _LATEST = 12
@@ -188,12 +189,16 @@ def own_lines(
     setting = card.past if figures != card.own else ()
     last = {move.criterion: r for r in setting for move in lines_set(r.facts)}
     found = []
-    for criterion in card.leaves:
+    for criterion in (*card.leaves, *card.groups):
         own, now = card.own.get(criterion), figures.get(criterion)
+        name = names.get(criterion, "")
+        if criterion in card.groups:
+            own, now = card.figure(criterion, Layer.SELF), card.figure(criterion, Layer.COUNCIL)
+            name = stated_name(criterion, names)
         found.append(
             OwnLine(
                 criterion=criterion,
-                name=names.get(criterion, ""),
+                name=name,
                 own=own,
                 now=now,
                 changed=event_view(last[criterion]) if now != own and criterion in last else None,

@@ -4,7 +4,7 @@ They are those of two units in a season, or of one unit in two seasons. Criteria
 their codes.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 
@@ -13,6 +13,8 @@ from ledger.ledger import Ledger
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import Answer, Moment
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explanation
+from ledger.rulebook.leaf import NOTHING
+from ledger.rulebook.line_words import group_of_rest
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -63,6 +65,9 @@ def side_by_side(
     one = explanation(ledger, *first, as_of=as_of, valid_on=valid_on)
     other = explanation(ledger, *second, as_of=one.as_of.position, valid_on=valid_on)
     mine, theirs = _figures(one), _figures(other)
+    for own, others in ((mine, theirs), (theirs, mine)):  # a card without a derived line has 0
+        rests = (code for code in others if group_of_rest(code) and code not in own)
+        own |= {code: replace(others[code], points=NOTHING, steps=()) for code in rests}
     return SideBySide(
         as_of=one.as_of,
         valid_on=valid_on,
@@ -101,7 +106,7 @@ def _figures(card: Explanation) -> dict[str, FigureBeside]:
                 step
                 for step in line.steps
                 if step.layer != "SELF" and step.before != step.after
-                if not (step.is_first or step.voided_by)
+                if not (step.is_first or step.voided_by or step.restates)
             ),
         )
         for line in card.lines

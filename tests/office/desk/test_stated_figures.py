@@ -1,17 +1,35 @@
 """A paper with figures for groups or totals is recorded as it stands, without an invented line."""
 
+import re
 from datetime import date
 from decimal import Decimal
+from io import BytesIO
 from pathlib import Path
+from types import SimpleNamespace
 
+import pytest
+from docx import Document
+from openpyxl import load_workbook
+from pypdf import PdfReader
+
+from ledger.acts.scoring.verification import VERIFY
 from ledger.aggregates.scorecard import CardStage, CriterionAdjusted, Layer, Scorecard
 from ledger.kernel.refusals import Invalid
+from ledger.office.filling.plan import REASON
 from ledger.office.filling.whole_file import WholeFile
+from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.reprimands import reprimands
-from tests.acts.conftest import CITY, COUNCIL, OFFICE, PAPER, STANDING
-from tests.office.desk.test_office_files import load
+from ledger.questions.scoring.scorecard import scorecard
+from ledger.questions.scoring.side_by_side import side_by_side
+from tests.acts.conftest import ADMIN, CITY, COUNCIL, OFFICE, PAPER, STANDING
+from tests.cli.conftest import thidua
+from tests.office.desk.test_office_files import load, workbook
 from tests.office.desk.test_preview import Previewing
+from tests.pages.conftest import HTML
+from tests.pages.reading import Read
 from tests.regulations.ward import SEASON, under
+
+__all__ = ["thidua"]
 
 FILES = Path(__file__).parents[1] / "season_files/kept/S06-mot-nam-cua-khoi-thon"
 RULES = """
@@ -30,6 +48,8 @@ VILLAGES = {
     "MOI": ("Trại Mới", "80.5"), "LOI": ("Vân Lôi", "88"),
 }  # fmt: skip
 """Each village's name, and its total in the head's review."""
+GAO = f"/seasons/{SEASON}/units/GAO"
+CODES = re.compile(r".{0,60}(?:\w\._|TONG-DIEM).{0,40}")
 HAT = "PNV:STANDING_BODY"
 FIRST = date(2026, 1, 1)
 
@@ -58,6 +78,9 @@ def block(stand, at_desk, rules):
         "cluster.assign-leadership", COUNCIL, FIRST, cluster="K2", unit="DONG", role="HEAD",
         from_day=FIRST, season=SEASON,
     )  # fmt: skip
+    ward.put(
+        "role.grant", ADMIN, FIRST, person="p-khoi-truong", body="DONG", role="HEAD", from_day=FIRST
+    )
     clerk, criteria = at_desk(STANDING.person), next(FILES.glob("02-*"))
     place = {"season": SEASON, "cluster": "K2", "group": "CHUNG"}
     sent = load(clerk, HAT, "criteria.issue", criteria.read_bytes(), criteria.name, **place)
@@ -90,5 +113,141 @@ def test_a_review_by_group_and_minutes_in_prose_need_no_answer(stand, office, at
         assert cards[unit].stage is CardStage.AGREED
     moves = [r.facts for c in cards.values() for r in c.past if type(r.facts) is CriterionAdjusted]
     assert {move.criterion for move in moves if not move.covers} <= {"V.1", "VI"}
+    assert {move.reason for move in moves if move.covers} == {"Văn bản không nêu lý do"}
+    assert cards["SEN"].past[-1].facts.unsettled == ("TRU-QD",)
     papers = reprimands(stand.ledger, SEASON).papers
     assert {p.unit: p.points_most for p in papers} == {"DO": 2, "SEN": 1, "MOI": 1}
+
+
+def total_of(ward, unit="GAO"):
+    return ward.stand.ledger.state(Scorecard, SEASON, unit).sum(Layer.COUNCIL)[0]
+
+
+def by_group(ward, *figures, **answers):
+    """Record a review of Cầu Gạo, which gave itself 23, 27.5, 14.5, 14, 9 and a bonus of 2."""
+    columns = (*(f"Mục {n}" for n in ("I", "II", "III", "IV", "V")), "Điểm thưởng", "Khối chấm")
+    book = workbook(
+        ["BÁO CÁO kết quả rà soát"], ["Số: 05/BC-KTĐ2 ngày 20/11/2026"],
+        ("TT", "Đơn vị", *columns), (1, "Thôn Cầu Gạo", *figures),
+    )  # fmt: skip
+    paper = {"source.printed": "Báo cáo số 05/BC-KTĐ2 ngày 20/11/2026", "cluster": "K2"}
+    file = WholeFile("a.xlsx", book, {"kind": "cluster.adjust", **paper, **answers})
+    file.record(ward.stand.ledger, STANDING)
+    card = ward.stand.ledger.state(Scorecard, SEASON, "GAO")
+    return {code: str(points) for code, points in card.moved.items() if points}
+
+
+def test_groups_that_do_not_add_up_are_doubted_and_a_mended_table_corrects_them(
+    stand, office, at_desk
+):
+    ward = block(stand, at_desk, RULES)
+    with pytest.raises(Invalid):
+        by_group(ward, 22, 27.5, 14.5, 14, 9, 2, 88)
+    assert by_group(ward, 22, 27.5, 14.5, 14, 9, 2, 89) == {"I._": "-1.00"}
+    mended = {REASON: "Gõ nhầm cột"}
+    assert by_group(ward, 23, 26.5, 14.5, 14, 9, 2, 89, **mended) == {"II._": "-1.00"}
+
+
+def stated_in_all_layers(ward, at_desk):
+    """Give Cầu Gạo figures for a group and the total in each layer, by the forms of the desk."""
+    record(ward, 13)
+    clerk = at_desk(STANDING.person)
+    seen = Previewing(clerk, clerk.read(f"/desk/{HAT}/seasons/{SEASON}/clusters/K2/review"))
+    for paper, kind, typed in (
+        ("Báo cáo số 7/BC ngày 21/11/2026", "ra-soat", {"GAO/TONG-DIEM": "89"}),
+        ("Biên bản số 8/BB ngày 25/11/2026", "tong-ket", {"GAO/I": "22", "GAO/TONG-DIEM": "87"}),
+    ):
+        seen.open(f"/desk/{HAT}/seasons/{SEASON}/clusters/K2/review")
+        seen.press("Tiếp tục", {"source.printed": paper, **typed})
+        assert not CODES.findall(seen.page.main.text)
+        checked = seen.press("Đưa vào phiếu", {seen.named("bang")[0]: kind, "reason": "Theo hồ sơ"})
+        assert not CODES.findall(checked)
+        assert not CODES.findall(seen.press("Ghi vào sổ"))
+        assert total_of(ward) == Decimal(typed["GAO/TONG-DIEM"])
+
+    council = at_desk(COUNCIL.person)
+    form = f"/desk/HD:COUNCIL/acts/scorecard.determine?season={SEASON}&unit=GAO"
+    seen = Previewing(council, council.read(form))
+    for points, answers, total in (
+        ({"II.1": "8"}, {"II.1": "Đã tính rồi"}, 87),
+        ({"III": "14", "TONG-DIEM": "88"}, {}, 88),
+    ):
+        assert not CODES.findall(seen.open(form))
+        inputs = (one.attributes for one in seen.page.main.all("input"))
+        rows = {i["value"]: i["name"][:-9] for i in inputs if i["name"].endswith(".criterion")}
+        assert not any(code.endswith("._") for code in rows)
+        typed = {f"{rows[code]}points": figure for code, figure in points.items()}
+        typed |= {f"{rows[code]}itemises": says for code, says in answers.items()}
+        paper = f"Thông báo số {total}/TB-HĐ ngày 10/12/2026"
+        checked = seen.record(typed | {"document.printed": paper, "reason": "Hội đồng xét lại"})
+        assert not CODES.findall(checked)
+        assert total_of(ward) == total
+
+
+def text_of(response):
+    """Return what a person reads in a page, a document or a workbook."""
+    kind, content = response.headers["content-type"], BytesIO(response.content)
+    if "pdf" in kind:
+        return " ".join(" ".join(p.extract_text().split()) for p in PdfReader(content).pages)
+    if "spreadsheet" in kind:
+        rows = (row for sheet in load_workbook(content) for row in sheet.values)
+        return " ".join(str(cell) for row in rows for cell in row)
+    if "wordprocessing" in kind:
+        return "".join(Document(content).element.itertext())
+    return Read(response).main.text
+
+
+def test_every_place_names_the_difference_in_words_and_adds_up(stand, office, at_desk, thidua):
+    ward = block(stand, at_desk, RULES)
+    since = stand.ledger.journal.head()[0]
+    stated_in_all_layers(ward, at_desk)
+    card, reader = stand.ledger.state(Scorecard, SEASON, "GAO"), at_desk(STANDING.person)
+    season, papers = f"/seasons/{SEASON}", f"/seasons/{SEASON}/papers"
+    naming = [
+        f"{GAO}/scorecard", f"{GAO}/history", f"{GAO}/compare?with=LOI", f"{season}/events",
+        f"{season}/results.xlsx", f"{season}/events.xlsx", f"{papers}/score-sheet/GAO",
+        f"{papers}/review-notice/K2", f"{season}/losses?cluster=K2&group=CHUNG&criterion=II._",
+        *(f"/events/{r.position}" for r in card.past if "determined" in r.topic),
+    ]  # fmt: skip
+    others = [
+        "/", season, f"{season}/clusters/K2/standings", f"{season}/reports", f"{GAO}/eligibility",
+        f"{season}/reports.xlsx", f"{season}/changes", f"{season}/matters", f"{season}/signals",
+        f"{season}/reprimands", f"{papers}/self-score/GAO", f"{papers}/summary/K2",
+        f"{papers}/result-statement/GAO", f"{papers}/year-report/K2", f"{GAO}/evidence",
+        f"/desk/{HAT}/acts/{VERIFY}?season={SEASON}&cluster=K2", "/search?q=Cầu Gạo",
+        *(f"/events/{r.position}" for r in card.past if r.position > since),
+    ]  # fmt: skip
+    texts = {}
+    for path in {*naming, *others}:
+        response = reader.client.get(path, headers=HTML)
+        texts[path] = text_of(response) if response.is_success else f"{response} TONG-DIEM"
+    head = at_desk("p-khoi-truong")
+    for query in ("", "?criterion=II", "?criterion=TONG-DIEM"):
+        naming.append(path := f"/desk/DONG:HEAD{season}/clusters/K2/review{query}")
+        texts[path] = head.read(path).main.text
+    for line in (
+        "scorecard 2026 GAO", "explain 2026 GAO --all", "explain 2026 GAO II --all",
+        "explain 2026 GAO TONG-DIEM --all", "--lang en explain 2026 GAO --all",
+        "--lang en explain 2026 GAO TONG-DIEM", "history 2026 GAO --all",
+        "--lang en history 2026 GAO", "standings 2026 K2", "reprimands 2026",
+    ):  # fmt: skip
+        status, texts[line], complaint = thidua(SimpleNamespace(stand=stand), *line.split())
+        assert not status, complaint
+        naming += [line] if "explain" in line or "scorecard" in line else []
+    assert {at: codes for at, text in texts.items() if (codes := CODES.findall(text))} == {}
+    assert [at for at in naming if "chưa chia theo tiêu chí" not in texts[at].lower()] == []
+    assert "giữ nguyên 27" in texts[f"{GAO}/scorecard"]
+
+    shown = scorecard(stand.ledger, SEASON, "GAO")
+    for layer, total in {"own": 90, "review": 89, "agreed": 87, "council": 88}.items():
+        lines = (getattr(line, layer) for line in shown.lines if not line.heading)
+        assert sum(lines) == getattr(shown.totals, layer) == total
+    both = side_by_side(stand.ledger, (SEASON, "GAO"), (SEASON, "DONG"))
+    assert sum(row.difference for row in both.rows) == 94 - 88
+    scores, changes = (
+        [row for row in feed(stand.ledger, name, limit=1000).rows if row["unit"] == "GAO"]
+        for name in ("scores", "changes")
+    )
+    assert all(row["criterion_name"] for row in (*scores, *changes))
+    assert sum(Decimal(row["points"]) for row in scores) == 88
+    assert sum(Decimal(row["difference"]) for row in changes) == 88 - 90

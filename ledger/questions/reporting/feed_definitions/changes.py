@@ -61,6 +61,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     OF_AUTHOR,
     OF_SET,
     OF_UNIT,
+    criterion_name,
     document_number,
     name_of,
     role_name,
@@ -270,7 +271,11 @@ CHANGES = declare(
     SEASON,
     UNIT,
     FeedColumn("event", "integer", "Số thứ tự của sự kiện trong sổ", key=True),
-    key("criterion", "Mã tiêu chí; chỉ có nghĩa trong bộ tiêu chí của nó"),
+    key(
+        "criterion",
+        "Mã tiêu chí; chỉ có nghĩa trong bộ tiêu chí của nó. Là mã của mục, hoặc TONG-DIEM, khi "
+        "văn bản chỉ ghi điểm của cả mục hoặc tổng điểm",
+    ),
     points("from_points", "Điểm trước đó, không kể việc ghi nhầm; trống nếu chưa có"),
     points("to_points", "Điểm sau đó"),
     points("difference", "Điểm sau trừ điểm trước; âm là bị giảm, 0 là chấm mà không đổi"),
@@ -362,7 +367,8 @@ CHANGES = declare(
           ))
       )
       select p.season, p.unit, e.at_position as event, e.criterion, e.stream, e.topic, e.role,
-        e.body, b.name as body_name, e.on_day as day, e.recorded_on, c.name as criterion_name,
+        e.body, b.name as body_name, e.on_day as day, e.recorded_on,
+        {criterion_name("e.criterion")},
         {sql.of_set("p")}, {sql.OF_UNIT}, p.corrected,
         e.behalf as on_behalf_of, f.name as on_behalf_of_name, e.represented, o.objected_by,
         greatest(e.at_position, p.moved, p.corrected, b.moved, f.moved, o.moved, r.moved)

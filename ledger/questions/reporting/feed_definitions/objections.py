@@ -38,6 +38,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     OF_SET,
     OF_UNIT,
     UNIT_NAME,
+    criterion_name,
     document_number,
     name_of,
 )
@@ -130,7 +131,8 @@ DISAGREEMENTS = declare(
         greatest(l.moved, v.moved, p.moved, k.moved, k.corrected, o.moved, e.moved) as position,
         {sql.OF_SEASON}, settled_by, o.objected_by,
         p.unit_name as raised_by_name, p.cluster, p.cluster_name, {sql.of_set("k")},
-        case when d.unit is not null then k.unit_name end as unit_name, c.name as criterion_name
+        case when d.unit is not null then k.unit_name end as unit_name,
+        {criterion_name("d.criterion")}
       from {{at}}dispute d left join cards p on p.season = d.season and p.unit = d.raised_by
       left join cards k on k.season = d.season and k.unit = coalesce(d.unit, d.raised_by)
       left join {sql.objectors("stream")} on o.stream = 'dispute/' || d.season || '/' || d.code

@@ -31,12 +31,13 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     SCORER_NAME,
     TYPE_NAME,
     UNIT_NAME,
+    criterion_name,
     name_of,
     scorer,
 )
 from ledger.rulebook.formulas import LeafType
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
+from ledger.rulebook.total_line import TOTAL_LINE
 
 WHOLE = (
     "case s.whole_layer when 'SELF' then s.self when 'REVIEW' then s.review"
@@ -53,7 +54,11 @@ SCORES = declare(
     "Một tiêu chí trên phiếu chấm điểm của một đơn vị trong một năm thi đua.",
     SEASON,
     UNIT,
-    key("criterion", "Mã tiêu chí; chỉ có nghĩa trong bộ tiêu chí của nó"),
+    key(
+        "criterion",
+        "Mã tiêu chí; chỉ có nghĩa trong bộ tiêu chí của nó. Mã kết thúc bằng «._» là phần chưa "
+        "chia theo tiêu chí của một mục hoặc của tổng điểm",
+    ),
     text("type", "Mã cách chấm của tiêu chí", LeafType),
     points("max", "Điểm tối đa của tiêu chí"),
     text("scored_by", "Mã bên chấm tiêu chí"),
@@ -82,8 +87,7 @@ SCORES = declare(
       select l.season, l.unit, l.criterion, l.type, l.max, l.scored_by, l.self, l.review, l.agreed,
         l.council, greatest(l.position, p.moved, b.moved) as position, {sql.OF_UNIT},
         {sql.of_set("p")}, {scorer("l.scored_by")}, {_STANDS} as points,
-        coalesce(c.name, case l.criterion when '{TOTAL_LINE}' then '{TOTAL_NAME}' end)
-          as criterion_name,
+        {criterion_name("l.criterion")},
         case when l.council is not null then 'COUNCIL' when l.agreed is not null then 'AGREED'
           when l.review is not null then 'REVIEW' else 'SELF' end as layer,
         case when l.type = 'bonus' or l.criterion = '{TOTAL_LINE}' or not {_APPLIES} then null

@@ -5,7 +5,10 @@ from typing import Any
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.questions.reporting.feed_definitions.declaration import FeedColumn, Naming, number, text
+from ledger.rulebook.line_words import rest_name
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
+from ledger.rulebook.unitemised import REST_SUFFIX, rest_of
 
 _NUMBER = re.compile(r"\b\d+[a-z]?(?:/\d{4})?(?:-\w+)?/[^\W\d][\w&]*(?:[-/.][\w&]+)*")
 _SCORERS = {
@@ -37,6 +40,17 @@ def scorer(code: str) -> str:
     """Return the SQL for the name of who scores a criterion; a body is joined as `b`."""
     cases = " ".join(f"when '{key}' then '{name}'" for key, name in _SCORERS.items())
     return f"case {code} {cases} else b.name end as scored_by_name"
+
+
+def criterion_name(code: str) -> str:
+    """Return the SQL for the name of any line of a scorecard; its criterion is joined as `c`."""
+    of_group = rest_name(f"' || left({code}, -2) || '")
+    return (
+        f"case when {code} = '{TOTAL_LINE}' then '{TOTAL_NAME}'"
+        f" when {code} = '{rest_of(TOTAL_LINE)}' then '{rest_name(TOTAL_LINE)}'"
+        f" when right({code}, 2) = '{REST_SUFFIX}' then '{of_group}'"
+        " else c.name end as criterion_name"
+    )
 
 
 def document_number(
