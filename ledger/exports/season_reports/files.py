@@ -10,6 +10,7 @@ from ledger.exports.season_reports.rows import ReportRow
 from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
+from ledger.rulebook.line_words import code_shown
 
 
 def _columns(name: str) -> dict[str, tuple[type, str]]:
@@ -28,11 +29,13 @@ def report_sheet(name: str, rows: Iterable[ReportRow]) -> Tab:
     return Tab(
         REPORTS[name].title,
         [TabColumn(says, 40 if c.endswith("_name") else 14) for c, (_, says) in columns.items()],
-        [[_cell(getattr(row, column)) for column in columns] for row in rows],
+        [[_cell(column, getattr(row, column)) for column in columns] for row in rows],
     )
 
 
-def _cell(value: Cell) -> Cell:
+def _cell(column: str, value: Cell) -> Cell:
+    if column == "criterion":
+        return code_shown(str(value))
     return ("có" if value else "không") if isinstance(value, bool) else value
 
 

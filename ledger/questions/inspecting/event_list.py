@@ -38,6 +38,8 @@ from ledger.questions.inspecting.corrected import is_reasoned, mended_streams, r
 from ledger.questions.inspecting.history import corrected_step
 from ledger.questions.inspecting.proof import clock_steps, doubted_by
 from ledger.questions.scoring.notified import changed_after_notice
+from ledger.rulebook.line_words import stated_name
+from ledger.rulebook.total_line import TOTAL_LINE
 
 PAGE_SIZE = 50
 ALL_AT_ONCE = 20_000
@@ -436,5 +438,9 @@ def _criterion_names(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[tupl
             continue
         facts = sent[-1].facts
         if issued := ledger.issued(facts.criteria, facts.criteria_version, sent[-1].position):
-            names.update({(stream, code): name for code, name in line_names(issued).items()})
+            named = line_names(issued)
+            groups = [row.code for row in issued.criteria if row.type is None]
+            groups += [] if facts.is_total_only else [TOTAL_LINE]
+            named |= {group: stated_name(group, named) for group in groups}
+            names.update({(stream, code): name for code, name in named.items()})
     return names

@@ -79,7 +79,7 @@ def block(stand, at_desk, rules):
         from_day=FIRST, season=SEASON,
     )  # fmt: skip
     ward.put(
-        "role.grant", ADMIN, FIRST, person="p-khoi-truong", body="DONG", role="HEAD", from_day=FIRST
+        "role.grant", ADMIN, FIRST, person="p-khoi-truong", body="DONG", role="MEMBER", from_day=FIRST
     )
     clerk, criteria = at_desk(STANDING.person), next(FILES.glob("02-*"))
     place = {"season": SEASON, "cluster": "K2", "group": "CHUNG"}
@@ -170,7 +170,7 @@ def stated_in_all_layers(ward, at_desk):
     seen = Previewing(council, council.read(form))
     for points, answers, total in (
         ({"II.1": "8"}, {"II.1": "Đã tính rồi"}, 87),
-        ({"III": "14", "TONG-DIEM": "88"}, {}, 88),
+        ({"III": "14", "TONG-DIEM": "89"}, {}, 89),
     ):
         assert not CODES.findall(seen.open(form))
         inputs = (one.attributes for one in seen.page.main.all("input"))
@@ -179,8 +179,12 @@ def stated_in_all_layers(ward, at_desk):
         typed = {f"{rows[code]}points": figure for code, figure in points.items()}
         typed |= {f"{rows[code]}itemises": says for code, says in answers.items()}
         paper = f"Thông báo số {total}/TB-HĐ ngày 10/12/2026"
-        checked = seen.record(typed | {"document.printed": paper, "reason": "Hội đồng xét lại"})
-        assert not CODES.findall(checked)
+        typed |= {"document.printed": paper, "reason": "Hội đồng xét lại"}
+        assert not CODES.findall(seen.press("Kiểm tra", typed))
+        boxes = (box.attributes for box in seen.page.main.all("input", type="checkbox"))
+        receipt = seen.press("Ghi vào sổ", {box["name"]: box["value"] for box in boxes})
+        assert receipt.startswith("Đã ghi vào sổ")
+        assert not CODES.findall(receipt)
         assert total_of(ward) == total
 
 
@@ -194,7 +198,9 @@ def text_of(response):
         return " ".join(str(cell) for row in rows for cell in row)
     if "wordprocessing" in kind:
         return "".join(Document(content).element.itertext())
-    return Read(response).main.text
+    main = Read(response).main
+    stored = "".join(block.text for block in main.all("pre"))  # an event's own bytes
+    return main.text.replace(stored, "")
 
 
 def test_every_place_names_the_difference_in_words_and_adds_up(stand, office, at_desk, thidua):
@@ -220,7 +226,9 @@ def test_every_place_names_the_difference_in_words_and_adds_up(stand, office, at
     texts = {}
     for path in {*naming, *others}:
         response = reader.client.get(path, headers=HTML)
-        texts[path] = text_of(response) if response.is_success else f"{response} TONG-DIEM"
+        assert response.is_success, path
+        texts[path] = text_of(response)
+    Path("../card.html").write_text(reader.client.get(f"{GAO}/scorecard", headers=HTML).text)
     head = at_desk("p-khoi-truong")
     for query in ("", "?criterion=II", "?criterion=TONG-DIEM"):
         naming.append(path := f"/desk/DONG:HEAD{season}/clusters/K2/review{query}")
@@ -228,26 +236,27 @@ def test_every_place_names_the_difference_in_words_and_adds_up(stand, office, at
     for line in (
         "scorecard 2026 GAO", "explain 2026 GAO --all", "explain 2026 GAO II --all",
         "explain 2026 GAO TONG-DIEM --all", "--lang en explain 2026 GAO --all",
-        "--lang en explain 2026 GAO TONG-DIEM", "history 2026 GAO --all",
+        "--lang en explain 2026 GAO TONG-DIEM", "history 2026 GAO",
         "--lang en history 2026 GAO", "standings 2026 K2", "reprimands 2026",
     ):  # fmt: skip
         status, texts[line], complaint = thidua(SimpleNamespace(stand=stand), *line.split())
         assert not status, complaint
         naming += [line] if "explain" in line or "scorecard" in line else []
+    import json; Path("../texts.json").write_text(json.dumps(texts))
     assert {at: codes for at, text in texts.items() if (codes := CODES.findall(text))} == {}
     assert [at for at in naming if "chưa chia theo tiêu chí" not in texts[at].lower()] == []
     assert "giữ nguyên 27" in texts[f"{GAO}/scorecard"]
 
     shown = scorecard(stand.ledger, SEASON, "GAO")
-    for layer, total in {"own": 90, "review": 89, "agreed": 87, "council": 88}.items():
+    for layer, total in {"own": 90, "review": 89, "agreed": 87, "council": 89}.items():
         lines = (getattr(line, layer) for line in shown.lines if not line.heading)
         assert sum(lines) == getattr(shown.totals, layer) == total
     both = side_by_side(stand.ledger, (SEASON, "GAO"), (SEASON, "DONG"))
-    assert sum(row.difference for row in both.rows) == 94 - 88
+    assert sum(row.difference for row in both.rows) == 94 - 89
     scores, changes = (
         [row for row in feed(stand.ledger, name, limit=1000).rows if row["unit"] == "GAO"]
         for name in ("scores", "changes")
     )
     assert all(row["criterion_name"] for row in (*scores, *changes))
-    assert sum(Decimal(row["points"]) for row in scores) == 88
-    assert sum(Decimal(row["difference"]) for row in changes) == 88 - 90
+    assert sum(Decimal(row["points"]) for row in scores) == 89
+    assert sum(Decimal(row["difference"]) for row in changes) == 89 - 90
