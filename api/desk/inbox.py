@@ -24,7 +24,7 @@ from ledger.office.desk.represented import represented
 from ledger.office.filling import proposals, ratings, reviews
 from ledger.office.filling.council_minutes import is_minutes, ruling_on, vote_on_ruling
 from ledger.office.filling.inbox import GLANCE, DroppedFile, drop_files, paragraphs, waiting_files
-from ledger.office.filling.letter_fields import quoted, suggested_fields
+from ledger.office.filling.letter_fields import quoted, ruled_points, suggested_fields
 from ledger.office.filling.letters import disagreement_begun
 from ledger.office.filling.recognising import (
     DISAGREEMENT,
@@ -150,7 +150,14 @@ def _ruling(ledger: Ledger, hat: Hat, file: DroppedFile, dispute: str) -> str:
     if is_open(ledger, "dispute.decide", place):
         kept = office_file(ledger, file.id, hat.actor)
         lines = paragraphs(kept) if kept else ()
-        place |= vote_on_ruling(lines, author) | {"reasons": quoted(ruling_on(lines, author))}
+        ruling, row = (
+            ruling_on(lines, author),
+            next(r for r, _ in file.undecided if r.dispute == dispute),
+        )
+        if row.unit and row.criterion:
+            choices = Choices(ledger, hat.actor, ACTIONS["dispute.decide"], {**place})
+            place |= ruled_points(ruling, row.unit, row.criterion, choices)
+        place |= vote_on_ruling(lines, author) | {"reasons": quoted(ruling)}
         return hand_form(hat, "dispute.decide", place, file.glance.head, names_now(ledger), file.id)
     return hat.offer(ledger, "dispute.escalate", **place) or _LIST
 

@@ -458,6 +458,23 @@ def test_the_example_has_the_ledgers_totals_after_a_correction_a_voiding_and_a_r
         stopping.set()
 
 
+def test_the_example_keeps_a_stated_total_through_a_correction_and_an_itemising(
+    review, tmp_path, monkeypatch
+):
+    monkeypatch.setattr(routes, "STOPPING", stopping := threading.Event())
+    with served(review.app) as address, example(review, address, tmp_path / "totals.db") as agrees:
+        wrong = adjust(review, "385", "390")
+        adjust(review, "900", "923.5", criterion="TONG-DIEM")
+        agrees("900.00")
+        correct(review, wrong, "380", "390")
+        agrees("900.00")
+        adjust(review, "530.5", "540.5", criterion="I.2", itemises=True)
+        agrees("900.00")
+        adjust(review, "370", "380", itemises=False)
+        agrees("890.00")
+        stopping.set()
+
+
 def answering_first(app, answers):
     """Return an application that gives the answers in a list, while there are any, for `app`."""
 

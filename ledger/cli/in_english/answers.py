@@ -120,7 +120,8 @@ def _making_of_total(answer: Explanation) -> Iterator[str]:
         if last.total != answer.figure:
             yield f"With the scoring still under way: {points(last.total)} points"
     if parts := answer.parts:
-        yield f"Of that: base {parts.base}, bonus {parts.bonus}, penalty {parts.penalty}"
+        rest = f", not itemised {parts.unitemised:+}" if parts.unitemised else ""
+        yield f"Of that: base {parts.base}, bonus {parts.bonus}, penalty {parts.penalty}{rest}"
     if answer.reach:
         yield f"The total is rescaled from the {answer.reach} points that apply to the unit."
     if answer.scale or (parts and parts.limits):

@@ -36,6 +36,7 @@ from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandKind, batch_named
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import WITH_RESULT, Layer
 from ledger.aggregates.season import Season
 from ledger.aggregates.year import ClusterYear
@@ -119,6 +120,8 @@ class Choices(KnownPlace):
         super().__init__(ledger, by, action, place)
         self._found: dict[tuple[str, ...], tuple[ChoiceGroup, ...]] = {}
         """What was asked for: each row of a long form offers the same."""
+        self._stated: dict[str, Scorecard | None] = {}
+        """By unit, its scorecard if that has a figure for a group; each row of a form asks."""
 
     def of(self, *kinds: str) -> tuple[ChoiceGroup, ...]:
         """Return what can be chosen, in groups; none if the ledger has nothing of these kinds."""
@@ -724,7 +727,9 @@ class Choices(KnownPlace):
 
     def itemising(self, unit: str, code: str) -> str:
         """Return what must be asked before a unit's line is changed; empty if nothing must."""
-        card = self.card_with_groups(unit) if unit and self.card_of(unit).groups else None
+        if unit and unit not in self._stated:
+            self._stated[unit] = self.card_with_groups(unit) if self.card_of(unit).groups else None
+        card = self._stated.get(unit)
         for group in card.unitemised(code, Layer.COUNCIL) if card and code else ():
             return itemises_question(group, signed(self.figures_of(unit)[rest_of(group)]))
         return ""

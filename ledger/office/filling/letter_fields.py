@@ -4,13 +4,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from textwrap import shorten
 
 from ledger.acts.scoring.verification import VERIFY
+from ledger.aggregates.scorecard import Layer
 from ledger.kernel import patterns as re
 from ledger.office.desk.choices import Choices
 from ledger.office.filling import reprimands
 from ledger.office.filling.cards import line_of
+from ledger.office.filling.prose_totals import totals_in_prose
 from ledger.office.filling.recognising import DISAGREEMENT, POSITION
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.headings import plain
 from ledger.tables.names import units_mentioned
 
@@ -43,6 +46,19 @@ def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[s
     fields = {f"lines.{n}.{part}": v for n, row in enumerate(rows) for part, v in row.items()}
     named = units_mentioned(". ".join(lines), choices.names("unit"))
     return fields | ({"all_clusters": "1"} if choices.span_all_clusters(named) else {})
+
+
+def ruled_points(ruling: Sequence[str], unit: str, code: str, choices: Choices) -> dict[str, str]:
+    """Return the fields that take a disputed line to the total that a ruling states."""
+    card, names = choices.card_with_groups(unit), choices.named_in_season(unit)
+    totals = {total for _, total in totals_in_prose(ruling, names)}
+    now, was = card.sum(Layer.COUNCIL)[0], card.figure(code, Layer.COUNCIL)
+    if len(totals) != 1 or now is None or was is None or (total := totals.pop()) == now:
+        return {}
+    figures, (low, high) = card.figures(Layer.COUNCIL), card.span_of(code)
+    figures |= card.as_line(code, points := was + total - now, figures)
+    fits = low <= points <= high and card.group_figure(TOTAL_LINE, figures) == total
+    return {"criterion": code, "points": line_of(points).points} if fits else {}
 
 
 def quoted(lines: Sequence[str]) -> str:

@@ -21,12 +21,13 @@ from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.side_by_side import side_by_side
-from tests.acts.conftest import ADMIN, CITY, COUNCIL, OFFICE, PAPER, STANDING
+from tests.acts.conftest import ADMIN, CITY, COUNCIL, HEAD, OFFICE, PAPER, STANDING
 from tests.cli.conftest import thidua
 from tests.office.desk.test_office_files import load, workbook
 from tests.office.desk.test_preview import Previewing
 from tests.pages.conftest import HTML
 from tests.pages.reading import Read
+from tests.regulations.test_small_seasons import C1
 from tests.regulations.ward import SEASON, under
 
 __all__ = ["thidua"]
@@ -79,7 +80,13 @@ def block(stand, at_desk, rules):
         from_day=FIRST, season=SEASON,
     )  # fmt: skip
     ward.put(
-        "role.grant", ADMIN, FIRST, person="p-khoi-truong", body="DONG", role="MEMBER", from_day=FIRST
+        "role.grant",
+        ADMIN,
+        FIRST,
+        person="p-khoi-truong",
+        body="DONG",
+        role="MEMBER",
+        from_day=FIRST,
     )
     clerk, criteria = at_desk(STANDING.person), next(FILES.glob("02-*"))
     place = {"season": SEASON, "cluster": "K2", "group": "CHUNG"}
@@ -103,7 +110,7 @@ def block(stand, at_desk, rules):
     return ward
 
 
-def test_a_review_by_group_and_minutes_in_prose_need_no_answer(stand, office, at_desk):
+def test_a_review_by_group_minutes_in_prose_and_a_ruling_need_no_answer(stand, office, at_desk):
     ward = block(stand, at_desk, RULES)
     record(ward, 13)
     record(ward, 14)
@@ -111,12 +118,32 @@ def test_a_review_by_group_and_minutes_in_prose_need_no_answer(stand, office, at
     for unit, (_, total) in VILLAGES.items():
         assert cards[unit].sum(Layer.AGREED)[0] == Decimal(total), unit
         assert cards[unit].stage is CardStage.AGREED
-    moves = [r.facts for c in cards.values() for r in c.past if type(r.facts) is CriterionAdjusted]
+    moves = [
+        stand.journal.at(r.position).facts
+        for c in cards.values()
+        for r in c.past
+        if type(r.facts) is CriterionAdjusted
+    ]
     assert {move.criterion for move in moves if not move.covers} <= {"V.1", "VI"}
     assert {move.reason for move in moves if move.covers} == {"Văn bản không nêu lý do"}
     assert cards["SEN"].past[-1].facts.unsettled == ("TRU-QD",)
     papers = reprimands(stand.ledger, SEASON).papers
     assert {p.unit: p.points_most for p in papers} == {"DO": 2, "SEN": 1, "MOI": 1}
+
+    clerk, ruling = at_desk(STANDING.person), next(FILES.glob("17-*"))
+    files = {"files": (ruling.name, ruling.read_bytes())}
+    seen = Previewing(clerk, clerk.send(f"/desk/{HAT}/inbox", files=files))
+    seen.click("Ghi kết luận về kiến nghị")
+    checked = seen.press("Kiểm tra")
+    assert checked.startswith("Kiểm tra trước khi ghi"), checked
+    seen.press("Ghi vào sổ", ticked(seen))
+    assert total_of(ward, "SEN") == 93
+    assert {p.unit: p.points_most for p in reprimands(stand.ledger, SEASON).papers}["SEN"] == 0
+
+
+def ticked(seen):
+    boxes = (box.attributes for box in seen.page.main.all("input", type="checkbox"))
+    return {box["name"]: box["value"] for box in boxes}
 
 
 def total_of(ward, unit="GAO"):
@@ -146,6 +173,80 @@ def test_groups_that_do_not_add_up_are_doubted_and_a_mended_table_corrects_them(
     assert by_group(ward, 22, 27.5, 14.5, 14, 9, 2, 89) == {"I._": "-1.00"}
     mended = {REASON: "Gõ nhầm cột"}
     assert by_group(ward, 23, 26.5, 14.5, 14, 9, 2, 89, **mended) == {"II._": "-1.00"}
+
+
+@pytest.fixture
+def small(stand, office):
+    """A ward whose unit PX03 gave itself 30 + 20 in group A and 40 on B, and has no deductions."""
+    leaf = {"type": "graded", "scored_by": "SELF"}
+    ward = under(stand, RULES, [
+        {"code": "A", "name": "Kinh tế", "max": 60},
+        *({"code": f"A.{n}", "parent": "A", "name": f"Việc {n}", "max": 30, **leaf} for n in (1, 2)),
+        {"code": "B", "name": "Văn hóa", "max": 40, **leaf},
+    ])  # fmt: skip
+    own = {"A.1": 30, "A.2": 20, "B": 40}
+    lines = [{"unit": "PX03", "criterion": code, "points": n} for code, n in own.items()]
+    ward.put("cluster.submit-scores", STANDING, date(2026, 11, 2), lines=lines, **C1)
+    return ward
+
+
+def reviewed(ward, day, *rows, **answers):
+    """Record a review's table; return the points that differ from the self-score."""
+    paper = {"source.printed": f"Báo cáo số {day}/BC ngày {day}/11/2026", "kind": "cluster.adjust"}
+    WholeFile("a.xlsx", workbook(*rows), paper | answers).record(ward.stand.ledger, STANDING)
+    card = ward.stand.ledger.state(Scorecard, SEASON, "PX03")
+    return {c: n for c, n in card.figures(Layer.AGREED).items() if n != card.own.get(c, 0)}
+
+
+GROUPS = "TT", "Đơn vị", "Mục A", "Văn hóa", "Khối chấm"
+LINES = "Đơn vị", "Mã tiêu chí", "Điểm khối chấm", "Ghi chú"
+
+
+@pytest.mark.parametrize(
+    ("lines", "answers", "moved"),
+    [
+        ({"A.1": 29}, {}, {"A.1": 29, "A._": -1}),
+        ({"A.1": 29}, {"chon-san-da-tinh-PX03-A.1": "0"}, {"A.1": 29, "A._": -2}),
+        ({"A.1": 27}, {}, {"A.1": 27, "A._": -2}),
+        ({"A.1": 29, "A.2": 20, "B": 40}, {}, {"A.1": 29}),
+    ],
+)
+def test_a_later_table_of_lines_itemises_a_group_or_moves_it(small, lines, answers, moved):
+    assert reviewed(small, 10, GROUPS, (1, "Phường PX03", 48, 40, 88)) == {"A._": -2}
+    rows = (("Phường PX03", code, n, "Theo hồ sơ") for code, n in lines.items())
+    answers = {"reason": "Theo hồ sơ", **answers} | ({} if "B" in lines else {"anyway": "co"})
+    assert reviewed(small, 12, LINES, *rows, **answers) == moved
+
+
+@pytest.mark.parametrize(("group", "total"), [(50, 88), (49, 87)])
+def test_a_deduction_without_a_line_of_its_own_goes_on_the_total(small, group, total):
+    paper = {"printed": "Công văn số 4/VP", "date": date(2026, 8, 3)}
+    small.put(
+        "reprimand.forward", OFFICE, date(2026, 8, 3), season=SEASON, batch="D1", month="2026-08",
+        documents=[{"code": "V1", "document": paper, "kind": "PHE_BINH", "units": ["PX03"]}],
+    )  # fmt: skip
+    moved = reviewed(
+        small, 10, (*GROUPS[:-1], "Điểm trừ", "Khối chấm"), (1, "Phường PX03", group, 40, 2, total),
+        ["Phường PX03 bị trừ 02 điểm theo Công văn số 4/VP."],
+    )  # fmt: skip
+    assert moved == {"TONG-DIEM._": -2} | ({"A._": -1} if group == 49 else {})
+    assert [p.points_most for p in reprimands(small.stand.ledger, SEASON).papers] == [2]
+
+
+def test_the_heads_sheet_takes_a_group_and_then_asks_about_its_criteria(small, at_desk):
+    small.put("cluster.open-reviews", HEAD, date(2026, 11, 3), **C1)
+    head, sheet = (
+        at_desk(HEAD.person),
+        f"/desk/{HEAD.body}:HEAD/seasons/{SEASON}/clusters/C1/review",
+    )
+    seen = Previewing(head, head.read(sheet))
+    for line, points, answer in (("A. Kinh tế", "48", ""), ("A.1. Việc 1", "29", "Đã tính rồi")):
+        seen.open(sheet, line)
+        assert len(seen.named("itemises")) == bool(answer)
+        typed = {seen.named(".points")[0]: points, seen.named(".reason")[0]: "Thiếu hồ sơ"}
+        typed |= dict.fromkeys(seen.named("itemises"), answer)
+        seen.record(typed | {"documents.0.printed": f"Biên bản kiểm tra số {points}/BB"})
+        assert total_of(small, "PX03") == 88
 
 
 def stated_in_all_layers(ward, at_desk):
@@ -181,8 +282,7 @@ def stated_in_all_layers(ward, at_desk):
         paper = f"Thông báo số {total}/TB-HĐ ngày 10/12/2026"
         typed |= {"document.printed": paper, "reason": "Hội đồng xét lại"}
         assert not CODES.findall(seen.press("Kiểm tra", typed))
-        boxes = (box.attributes for box in seen.page.main.all("input", type="checkbox"))
-        receipt = seen.press("Ghi vào sổ", {box["name"]: box["value"] for box in boxes})
+        receipt = seen.press("Ghi vào sổ", ticked(seen))
         assert receipt.startswith("Đã ghi vào sổ")
         assert not CODES.findall(receipt)
         assert total_of(ward) == total
@@ -228,7 +328,6 @@ def test_every_place_names_the_difference_in_words_and_adds_up(stand, office, at
         response = reader.client.get(path, headers=HTML)
         assert response.is_success, path
         texts[path] = text_of(response)
-    Path("../card.html").write_text(reader.client.get(f"{GAO}/scorecard", headers=HTML).text)
     head = at_desk("p-khoi-truong")
     for query in ("", "?criterion=II", "?criterion=TONG-DIEM"):
         naming.append(path := f"/desk/DONG:HEAD{season}/clusters/K2/review{query}")
@@ -242,7 +341,6 @@ def test_every_place_names_the_difference_in_words_and_adds_up(stand, office, at
         status, texts[line], complaint = thidua(SimpleNamespace(stand=stand), *line.split())
         assert not status, complaint
         naming += [line] if "explain" in line or "scorecard" in line else []
-    import json; Path("../texts.json").write_text(json.dumps(texts))
     assert {at: codes for at, text in texts.items() if (codes := CODES.findall(text))} == {}
     assert [at for at in naming if "chưa chia theo tiêu chí" not in texts[at].lower()] == []
     assert "giữ nguyên 27" in texts[f"{GAO}/scorecard"]
