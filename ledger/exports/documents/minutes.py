@@ -193,7 +193,7 @@ def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph
                 f"{' '.join(why(step, besides=own) for step in steps)}"
             )
             says = " ".join([says, *remainders(scores.cards[row.unit], line, ["REVIEW", "AGREED"])])
-            called = line_called(line.stated_as, [line.rest_of])
+            called = line_called(line.stated_as, [line.rest_of or ""])
             found.append(Paragraph(says, f"{scores.unit(row.unit)}, {called}"))
     return found
 

@@ -213,7 +213,9 @@ def _with_group(card: Scorecard, group: str, table: _Table) -> Scorecard:
     """Return a card that can give the figure of a heading of its criteria, or of its total."""
 
     def is_below(code: str | None) -> bool:
-        return group in {code, TOTAL_LINE} or (code in table and is_below(table[code].parent))
+        return group in {code, TOTAL_LINE} or bool(
+            code and code in table and is_below(table[code].parent)
+        )
 
     return card if group in card.leaves else card.knowing(group, (*filter(is_below, card.leaves),))
 
