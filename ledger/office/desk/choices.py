@@ -16,12 +16,12 @@ from typing import Any, NamedTuple
 from ledger.acts.act import Action
 from ledger.acts.awarding.results import ResultList
 from ledger.acts.correcting.erasures import APPROVES
+from ledger.acts.correcting.requests import row_model
 from ledger.acts.offering import IN_SESSION, offer_of
 from ledger.acts.organising.new_codes import person_code
 from ledger.acts.policy import LEADS, TABLE
 from ledger.acts.rights import DELEGATED, Behalf, Of
 from ledger.acts.scope import resolve
-from ledger.acts.scoring.verification import VERIFY
 from ledger.acts.working_year.calendars import may_revoke
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import BodyKind
@@ -716,7 +716,13 @@ class Choices(KnownPlace):
     @cached_property
     def statable(self) -> Names:
         """Return the groups and the total, if the act takes a figure for them."""
-        if self.act not in _BY_GROUP or is_total_only(self.leaves):
+        body = self._action.body
+        lines = (
+            row_model(body.model_fields["lines"].annotation)
+            if "lines" in body.model_fields
+            else None
+        )
+        if "itemises" not in (lines or body).model_fields or is_total_only(self.leaves):
             return {}
         card, names = self.card_with_groups(self.one_unit) if self.one_unit else None, {}
         for code, group in self.groups_of(self.one_unit).items():
@@ -834,11 +840,6 @@ _SCORERS = {
     "HEAD": "Cụm, khối trưởng",
     "STANDING_BODY": "Thường trực Hội đồng",
 }
-_BY_GROUP = frozenset({
-    "scorecard.adjust", "cluster.adjust", "scorecard.apply-reprimand", "scorecard.determine",
-    VERIFY,
-})  # fmt: skip
-"""The acts whose `criterion` may be a group or the total."""
 _AS_A_WHOLE = "Cả mục hoặc tổng điểm, chưa chia theo tiêu chí"
 _BATCH = "Đợt {}"
 _GROUP = "Bộ tiêu chí gồm {} mục"
