@@ -112,8 +112,12 @@ def block(stand, at_desk, rules):
 
 def test_a_review_by_group_minutes_in_prose_and_a_ruling_need_no_answer(stand, office, at_desk):
     ward = block(stand, at_desk, RULES)
-    record(ward, 13)
-    record(ward, 14)
+    for number in (13, 14):
+        seen = dropped(at_desk, number)
+        preview = seen.click(f"Biên bản, điểm rà soát: {number}-")
+        assert not re.search("Không khớp|Không tìm thấy", preview), preview
+        assert seen.press("Đưa vào phiếu").startswith("Kiểm tra trước khi ghi")
+        assert seen.press("Ghi vào sổ", ticked(seen)).startswith("Đã ghi vào sổ")
     cards = {unit: stand.ledger.state(Scorecard, SEASON, unit) for unit in VILLAGES}
     for unit, (_, total) in VILLAGES.items():
         assert cards[unit].sum(Layer.AGREED)[0] == Decimal(total), unit
@@ -130,15 +134,19 @@ def test_a_review_by_group_minutes_in_prose_and_a_ruling_need_no_answer(stand, o
     papers = reprimands(stand.ledger, SEASON).papers
     assert {p.unit: p.points_most for p in papers} == {"DO": 2, "SEN": 1, "MOI": 1}
 
-    clerk, ruling = at_desk(STANDING.person), next(FILES.glob("17-*"))
-    files = {"files": (ruling.name, ruling.read_bytes())}
-    seen = Previewing(clerk, clerk.send(f"/desk/{HAT}/inbox", files=files))
+    seen = dropped(at_desk, 17)
     seen.click("Ghi kết luận về kiến nghị")
     checked = seen.press("Kiểm tra")
     assert checked.startswith("Kiểm tra trước khi ghi"), checked
     seen.press("Ghi vào sổ", ticked(seen))
     assert total_of(ward, "SEN") == 93
     assert {p.unit: p.points_most for p in reprimands(stand.ledger, SEASON).papers}["SEN"] == 0
+
+
+def dropped(at_desk, number):
+    clerk, paper = at_desk(STANDING.person), next(FILES.glob(f"{number}-*"))
+    files = {"files": (paper.name, paper.read_bytes())}
+    return Previewing(clerk, clerk.send(f"/desk/{HAT}/inbox", files=files))
 
 
 def ticked(seen):
