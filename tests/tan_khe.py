@@ -169,7 +169,7 @@ def decide(stand: Stand, awards: dict[str, str] = AWARDS) -> None:
     enter(stand, "award.decide-all", "12-25", "UB", lines=lines, document=decision)
 
 
-def found(stand: Stand, *, without_line: str = "") -> None:
+def found(stand: Stand, *, without_line: str = "", rules: str = RULES) -> None:
     with closing(open_ledger(stand.owner)) as owner:
         init(
             owner, person=ADMIN.person, body="VHXH", body_name="Phòng Văn hóa - Xã hội",
@@ -186,7 +186,7 @@ def found(stand: Stand, *, without_line: str = "") -> None:
     for who in (COUNCIL, INSPECTOR):
         since("role.grant", ADMIN, person=who.person, body=who.body, role=who.role)
     undated = {"printed": ISSUED["printed"]}  # it holds from the start of the year
-    enter(stand, "regulation.issue", "01-01", text=RULES, document=undated)
+    enter(stand, "regulation.issue", "01-01", text=rules, document=undated)
     enter(
         stand, "season.open", "01-01", code=SEASON, name=f"Năm thi đua {SEASON}", kind="CALENDAR",
         starts_on=FIRST, ends_on=f"{SEASON}-12-31", council="HD", regulation="tan-khe",

@@ -43,6 +43,13 @@ def lines_set(facts: Event, settled: Container[str] = ()) -> Sequence[LineMoveme
     return read(facts, settled) if read else ()
 
 
+def with_restatements(facts: Event) -> list[tuple[LineMovement, str | None]]:
+    """Return `lines_set`, each restatement with the criterion whose change it offsets."""
+    if type(facts) is CouncilScoreDetermined:
+        return [*zip(lines_set(facts), (line.restates for line in facts.lines), strict=True)]
+    return [(move, vars(facts).get("restates")) for move in lines_set(facts)]
+
+
 def starts_from(facts: Event, other: Event) -> bool:
     """Return whether the event `facts` depends on points that the event `other` sets.
 

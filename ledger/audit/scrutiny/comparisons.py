@@ -8,6 +8,7 @@ from ledger.audit.signals.changes import points_of
 from ledger.audit.signals.lenient import cluster_cuts
 from ledger.audit.signals.record import ClusterRecord, SeasonRecord
 from ledger.audit.signals.uneven import PricedPaper, priced_papers, usual_prices
+from ledger.rulebook.total_line import TOTAL_LINE
 
 _MUCH = 5
 """From so many points of 1000 on, a cell of the grid is drawn dark."""
@@ -75,16 +76,16 @@ def clusters_compared(record: SeasonRecord) -> list[ClusterCompared]:
 
 
 def change_grid(cluster: ClusterRecord) -> list[ChangeRow]:
-    """Return the criteria that were changed, in the order of the cards.
+    """Return the criteria, groups and totals that were changed, in the order of the cards.
 
     Where cards give one code to different criteria, each has its row.
     """
     rows: dict[tuple[str, str], dict[str, ChangeCell]] = {}
-    for criteria, units in cluster.tables:
-        for criterion in criteria:
-            cells = rows.setdefault((criterion.code, criterion.name), {})
+    for _, units, criteria in cluster.tables:
+        for code, name in (*((row.code, row.name) for row in criteria), (TOTAL_LINE, "Tổng điểm")):
+            cells = rows.setdefault((code, name), {})
             for unit in units:
-                if changes := [c for c in unit.changes if c.criterion == criterion.code]:
+                if changes := [c for c in unit.changes if c.criterion == code]:
                     points = points_of(changes)
                     cells[unit.code] = ChangeCell(
                         points,

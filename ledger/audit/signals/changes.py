@@ -30,6 +30,7 @@ from ledger.questions.inspecting.corrected import is_reasoned
 from ledger.questions.scoring.reprimand_states import Listed, accounts_on
 from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
+from ledger.rulebook.unitemised import above, codes_below, rest_of
 
 
 class ScoreChange(NamedTuple):
@@ -142,8 +143,26 @@ class UnitRecord:
                 own[line] = own.get(line, NO_POINTS) + change.points
             elif line in own:
                 since[line] = since.get(line, NO_POINTS) + change.points
+            elif self.card.groups and not change.deduction:
+                # A later figure for a group can take back what its criteria have gained or lost.
+                rest = change.points
+                for code in own.keys() & codes_below(self.card.groups, line):
+                    taken = remaining(rest, -remaining(own[code], own[code] + since.get(code, 0)))
+                    since[code], rest = since.get(code, NO_POINTS) + taken, rest - taken
         left = {c: remaining(p, p + since.get(c, NO_POINTS)) for c, p in own.items()}
         return {line: points for line, points in left.items() if points}
+
+    def points(self, code: str) -> Decimal | None:
+        """Return the present points of a criterion, or of a group whose figure was stated."""
+        is_group = code in self.card.groups
+        return self.card.group_figure(code, self.lines) if is_group else self.lines.get(code)
+
+    def unitemised_cut(self, lines: Iterable[str]) -> Decimal:
+        """Return the points that groups above some lines have lost on no named criterion."""
+        groups = {g for line in lines for g in above(self.card.groups, line)}
+        return max(
+            -sum((self.lines.get(rest_of(g), NO_POINTS) for g in groups), NO_POINTS), NO_POINTS
+        )
 
     def lasting(self, changes: Sequence[ScoreChange]) -> tuple[list[ScoreChange], Decimal]:
         """Return the changes that were not wholly taken back, and the points left of them."""
@@ -247,6 +266,10 @@ def unit_record(
     for r in since:
         if type(r.facts) is ExplanationGiven:
             spoke[r.facts.criterion] = min(r.stands_at, spoke.get(r.facts.criterion, r.stands_at))
+    for code, at in [*spoke.items()] if card.groups else ():
+        # Speaking about a group is speaking about its criteria, and its figure may answer for one.
+        for other in (*codes_below(card.groups, code), *above(card.groups, code)):
+            spoke[other] = min(at, spoke.get(other, at))
     reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
     changes = []
     for r, criterion, before, after in moves:
@@ -266,12 +289,44 @@ def unit_record(
         changes.append(
             ScoreChange(r, criterion, before, after, deduction, judged, prompted, late, explained)
         )
+    if card.groups:
+        changes = _without_itemising(card, changes)
     return UnitRecord(
         code=member.unit, name=name, cluster=cluster, left=left, card=card, self_score=self_score,
         notice=notice, lines=present_points(card), total=postings[-1].total, changes=tuple(changes),
         net=points_of(change for change in changes if change.judged), papers=charged, facts=facts,
         postings=postings,
     )  # fmt: skip
+
+
+def _without_itemising(card: Scorecard, changes: Sequence[ScoreChange]) -> list[ScoreChange]:
+    """Return changes without the points that a command only shifted within a group.
+
+    A group's figure offsets the opposite changes that its command made below it. A deduction for a
+    reprimand is never offset: the group's earlier cuts, which contained it, are reduced instead.
+    """
+    left = [*changes]
+
+    def offset(n: int, m: int, most: Decimal | None = None) -> None:
+        shifted = remaining(left[n].points, -left[m].points)
+        shifted = shifted if most is None else remaining(shifted, most)
+        left[n] = left[n]._replace(before=left[n].before + shifted)
+        left[m] = left[m]._replace(before=left[m].before - shifted)
+
+    for n, change in enumerate(changes):
+        below, deducted = codes_below(card.groups, change.criterion), NO_POINTS
+        for m, earlier in enumerate(changes[:n] if below else ()):
+            if earlier.criterion in below and earlier.event.act == change.event.act:
+                if earlier.deduction:
+                    deducted += earlier.points
+                else:
+                    offset(n, m)
+        for m in reversed(range(n)) if deducted else ():
+            if changes[m].criterion == change.criterion and not changes[m].deduction:
+                was = left[n].points
+                offset(n, m, -deducted)
+                deducted += was - left[n].points
+    return [change for change in left if change.points]
 
 
 def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Decimal, Decimal]]:

@@ -47,7 +47,7 @@ class _Otherwise(NamedTuple):
 def contradicted(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each unit with such lines; strong if their points decide an award."""
     facts = _RecordedFacts(record.dossier)
-    for leaves, units in record.tables:
+    for leaves, units, _ in record.tables:
         rewarding = [*_rewarding(leaves)]
         for unit in units:
             against = [
@@ -55,7 +55,11 @@ def contradicted(record: ClusterRecord) -> Iterator[SignalView]:
                 for leaf, fact in rewarding
                 if _is_full(unit, leaf.code) and (otherwise := facts.against(unit, leaf, fact))
             ]
-            if against:
+            if not against:
+                continue
+            undue = sum(unit.lines[leaf.code] - otherwise.due for leaf, otherwise in against)
+            # A cut of the whole group may be for this very fault.
+            if unit.unitemised_cut(leaf.code for leaf, _ in against) < undue:
                 yield _signal(record, unit, against)
 
 

@@ -45,6 +45,8 @@ class ScoredTable(NamedTuple):
 
     leaves: tuple[Criterion, ...]
     units: Sequence[UnitRecord]
+    rows: tuple[Criterion, ...] = ()
+    """All its rows, with the headings of groups."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -202,7 +204,8 @@ def _tables(read: Reckoning, units: Iterable[UnitRecord]) -> Iterator[ScoredTabl
         users[unit.card.criteria, unit.card.criteria_version].append(unit)
     for (stream, version), scored in users.items():
         if issued := CriteriaSet.folded(stream, read.histories([stream])[stream]).sets.get(version):
-            yield ScoredTable(tuple(leaf for leaf in issued.criteria if leaf.type), scored)
+            leaves = tuple(leaf for leaf in issued.criteria if leaf.type)
+            yield ScoredTable(leaves, scored, issued.criteria)
 
 
 @reckoned

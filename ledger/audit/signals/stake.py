@@ -4,7 +4,7 @@ Totals, ranks and awards come from `effect`, so each sentence is true of the sce
 signal carries. A threshold is at stake only if the unit's party rating and discipline admit it.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from decimal import ROUND_CEILING, Decimal
 
 from ledger.aggregates.scorecard.movements import moves_by_amount
@@ -26,6 +26,7 @@ from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
+from ledger.rulebook.unitemised import above
 
 WITHOUT_THIS = "Nếu không có việc này"
 _TOTAL_WITHOUT, _TOTAL_WITH = "Tổng điểm nếu không có việc này", "Tổng điểm khi có việc này"
@@ -66,7 +67,7 @@ class Stakes:
 
         A later figure for the same criterion would stand, so trimming a raise by one point would
         hide it. The reviewers' later changes are therefore left out too. After a change by anybody
-        else, the points that are left are taken back instead.
+        else, or a later figure for a group above, the points that are left are taken back instead.
         """
         first = {change.criterion: change.event.order for change in reversed(changes)}
         positions = {change.position for change in changes}
@@ -76,8 +77,11 @@ class Stakes:
             if change.event.order > first.get(change.criterion, change.event.order)
             if not (change.position in positions or moves_by_amount(change.event.facts))
         ]
-        if all(change.judged for change in later):
-            return self.of(unit, without=positions | {change.position for change in later})
+        without = positions | {change.position for change in later}
+        if all(change.judged for change in later) and not (
+            unit.card.groups and _is_restated(unit, first, without)
+        ):
+            return self.of(unit, without=without)
         return self.of(
             unit, deducted=unit.net_of(changes), lead="Nếu bỏ số điểm còn lại của việc này"
         )
@@ -92,11 +96,11 @@ class Stakes:
         """
         leaves = unit.card.leaves
         penalties = (code for code, leaf in leaves.items() if leaf.type == "penalty")
-        known = [
-            code for code in (*lines, *penalties, *leaves) if code in leaves and code in unit.lines
-        ]
-        spans = ((code, *leaves[code].span()) for code in known)
-        fitting = (code for code, low, high in spans if low <= unit.lines[code] - gained <= high)
+        known = (code for code in (*lines, *penalties, *leaves) if unit.card.has(code))
+        spans = ((code, unit.points(code), *unit.card.span_of(code)) for code in known)
+        fitting = (
+            c for c, now, low, high in spans if now is not None and low <= now - gained <= high
+        )
         return next(
             (self.of(unit, deducted={code: gained}, lead=lead) for code in fitting), NO_STAKE
         )
@@ -192,6 +196,19 @@ class Stakes:
 
     def _name(self, rung: Rung) -> str:
         return self._rules.award_name(rung.code) if isinstance(rung, AwardRule) else rung.name
+
+
+def _is_restated(
+    unit: UnitRecord, first: Mapping[str, tuple[int, int]], without: Container[int]
+) -> bool:
+    """Tell whether a figure that remains was stated over some lines after their `first` changes."""
+    return any(
+        row.criterion in {line, *above(unit.card.groups, line)} and row.event.order > order
+        for row in unit.postings
+        if row.criterion in unit.card.groups and row.amount and row.kind == "CHANGE"
+        if row.event.position not in without and not moves_by_amount(row.event.facts)
+        for line, order in first.items()
+    )
 
 
 def _rungs(rules: Regulation) -> list[Rung]:

@@ -67,7 +67,7 @@ def usual_prices(units: Iterable[UnitRecord]) -> Prices:
     return tuple(key for key, n in sorted(paid.items()) if _FEWEST <= papers[key[0]] < 2 * n)
 
 
-def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[PricedPaper, ...]:
+def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[PricedPaper, ...]:  # noqa: C901
     """Return each reprimand that stands, once for each unit that it names, by unit."""
     charged_to: dict[str, set[str]] = defaultdict(set)
     paid = Counter[tuple[str, Decimal]]()
@@ -101,6 +101,8 @@ def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[Priced
                 excused = "Hội đồng trả lại điểm" if paper.is_returned else excused
                 if first and not (first.is_exact or papers[1:] or excused) and cost > (price or 0):
                     excused = "không rõ số điểm trừ theo văn bản"
+                if unit.card.groups and not (first or excused):
+                    excused = _unitemised_excuse(unit, price)
                 rows.append(PricedPaper(unit, paper, first, cost, price, basis, excused))
     return tuple(rows)
 
@@ -168,8 +170,15 @@ def _at_limit(record: ClusterRecord, unit: UnitRecord, lines: Sequence[str]) -> 
     penalties = [code for code, leaf in leaves.items() if leaf.type == "penalty"]
     if limit is not None and -sum(unit.lines.get(code, NO_POINTS) for code in penalties) >= limit:
         return True
-    lines = [code for code in lines if code in leaves] or penalties
-    return bool(lines) and all(unit.lines.get(code) == leaves[code].span()[0] for code in lines)
+    lines = [code for code in lines if unit.card.has(code)] or penalties
+    return bool(lines) and all(unit.points(code) == unit.card.span_of(code)[0] for code in lines)
+
+
+def _unitemised_excuse(unit: UnitRecord, price: Decimal | None) -> str:
+    """Return an excuse if a figure for a group or the total can contain the missing deduction."""
+    penalties = [code for code, leaf in unit.card.leaves.items() if leaf.type == "penalty"]
+    is_possible = price and unit.unitemised_cut(penalties or unit.card.leaves) >= price
+    return "có thể đã trừ trong điểm chưa chia theo tiêu chí" if is_possible else ""
 
 
 def _excuse(unit: UnitRecord, first: PaperCost | None, *, no_room: bool, mixed: bool) -> str:

@@ -7,6 +7,7 @@ from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.stake import from_to
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.values import signed, viet
+from ledger.rulebook.total_line import TOTAL_LINE
 
 UNEXPLAINED = SignalKind(
     "UNEXPLAINED",
@@ -42,7 +43,9 @@ def _of_units(record: ClusterRecord) -> Iterator[SignalView]:
         what += signed(points)
         if len(criteria) == 1:
             how = "cao" if points > 0 else "thấp"
-            what = f"Tiêu chí {changes[0].criterion} của {unit.name} được chấm {how} hơn tự chấm "
+            code = changes[0].criterion
+            what = "Tổng điểm" if code == TOTAL_LINE else f"Tiêu chí {code}"
+            what += f" của {unit.name} được chấm {how} hơn tự chấm "
             what += viet(abs(points))
         crossing = ""
         before, after = unit.around(changes)

@@ -50,6 +50,7 @@ from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.unitemised import REST_SUFFIX, Groups, codes_below, inner_first
 
 ActEvents = tuple[AnyRecorded, ...]
 BaselineKind = Literal["FIRST_SCORE", "NOTICE", "AGREEMENT"]
@@ -495,7 +496,9 @@ class _Replay:
         self.cards[stream], self.figures[stream] = card, (now, figures)
         if now != was:
             gained = ((c, now.get(c, Decimal(0)) - was.get(c, 0)) for c in {**was, **now})
-            lines[card.unit] = {criterion: points for criterion, points in gained if points}
+            lines[card.unit] = moved = {criterion: points for criterion, points in gained if points}
+            if not moved.keys() <= card.card.leaves.keys():
+                lines[card.unit] = _by_group(card.card.groups, moved)
         return figures != before
 
     def _note(
@@ -587,3 +590,16 @@ def _chances(facts: Facts, rules: Regulation) -> AwardOutcome:
     codes = tuple(a.code for a in rules.awards if a.code in sure or a.code in possible)
     waiting = tuple(code for code in codes if code not in sure)
     return AwardOutcome(codes, waiting, grade=grade, graded=facts.grade)
+
+
+def _by_group(groups: Groups, gained: Mapping[str, Decimal]) -> dict[str, Decimal]:
+    """Return gains with each difference under its group's code.
+
+    A change below a figure that stands only shifts points within that figure, so both are dropped.
+    """
+    left = {line.removesuffix(REST_SUFFIX): points for line, points in gained.items()}
+    for group in sorted(left.keys() & groups.keys(), key=lambda code: inner_first(groups, code)):
+        for code in sorted(codes_below(groups, group) & left.keys()):
+            _, shifted, _ = sorted((Decimal(0), left[code], -left[group]))
+            left[code], left[group] = left[code] - shifted, left[group] + shifted
+    return {code: points for code, points in left.items() if points}

@@ -11,7 +11,7 @@ from ledger.aggregates import award, dispute, scorecard
 from ledger.aggregates.complaint import ComplaintDecided
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandDocumentWithdrawn
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import lines_set, with_restatements
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.unit import UnitRegistered
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -88,7 +88,8 @@ def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> boo
     due = [*_points_due(step, known[step.stream], past)]
     return bool(due) and all(
         after == before or any(code == line and low <= after <= high for line, low, high in due)
-        for _, code, before, after, _ in lines_set(facts)
+        for (_, code, before, after, _), restates in with_restatements(facts)
+        if not restates
     )
 
 

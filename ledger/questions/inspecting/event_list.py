@@ -15,7 +15,7 @@ from psycopg import Connection
 from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import lines_set, with_restatements
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import name_codes
@@ -408,8 +408,12 @@ def _view(
     names: Mapping[tuple[str, str], str],
     corrected: CorrectedTotal | None,
 ) -> ListedEvent:
-    lines = () if isinstance(recorded.facts, SelfScoreSubmitted) else lines_set(recorded.facts)
-    moved = [m for m in lines if m.layer != "SELF" and m.before != m.after]
+    lines = (
+        () if isinstance(recorded.facts, SelfScoreSubmitted) else with_restatements(recorded.facts)
+    )
+    moved = [
+        m for m, restates in lines if not restates and m.layer != "SELF" and m.before != m.after
+    ]
     day = recorded.first_recorded_at.astimezone(VIETNAM).date()
     return ListedEvent(
         **version_fields(recorded, versions),

@@ -22,6 +22,7 @@ from ledger.kernel.values import viet_whole
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
+from ledger.questions.supposing.supposed_cards import line_of
 
 _UNSETTLING = {EnteredInError, RecomputationFlagged}
 
@@ -37,13 +38,13 @@ def setting(
     """Return who can set a line now, and how; None if the card is unsent, or closed unfinished."""
     unit = {"unit": card.code(2)}
     asked: dict[str, str | int] = {**unit, "criterion": criterion, "points": viet_whole(points)}
-    is_councils = criterion in card.determined
+    is_councils = line_of(card, criterion) in card.determined
     if card.stage is CardStage.SUBMITTED and not is_councils:
         return leaders.reviewer(cluster), OwedAct("scorecard.open-review", unit)
     if card.stage in TAKES and not is_councils:
         act = "scorecard.reverse-reprimand" if withdrawal else "scorecard.adjust"
         if withdrawal:
-            amount = points - card.figures(Layer.AGREED)[criterion]
+            amount = points - (card.figure(criterion, Layer.AGREED) or 0)
             del asked["points"]
             asked |= {"withdrawal": withdrawal, "amount": viet_whole(amount)}
         if meeting := card.meeting_that_set(criterion):
@@ -66,9 +67,10 @@ def card_debts(
     # A reprimand that moves a line by its amount takes the remainder along.
     figured = card.but(past=tuple(r for r in card.past if not moves_by_amount(r.facts)))
     for code, amount, fact, cause in _remainders(history):
-        if code not in now or is_set_after(figured, code, cause):
+        figure = card.figure(code, Layer.COUNCIL)
+        if figure is None or is_set_after(figured, code, cause):
             continue
-        if who := setting(leaders, cluster, card, code, now[code] - amount):
+        if who := setting(leaders, cluster, card, code, figure - amount):
             yield Debt(
                 code="REMAINDER", unit=unit, fact=fact, cause=cause.position,
                 says=f"tiêu chí {code} vẫn {'tăng' if amount > 0 else 'giảm'} "
@@ -124,10 +126,10 @@ def withdrawal_debts(
             [n for n in paper.lines if n.criterion in paper.owed],
         )
         line, cut = held[0], ", ".join(one.criterion for one in held)
-        now = card.figures(Layer.COUNCIL).get(line.criterion)
+        now = card.figure(line.criterion, Layer.COUNCIL)
         if now is None:
             continue
-        points = min(now + line.lost, card.leaves[line.criterion].span()[1])
+        points = min(now + line.lost, card.span_of(line.criterion)[1])
         if who := setting(leaders, cluster, card, line.criterion, points, paper.withdrawal):
             yield Debt(
                 code="WITHDRAWAL_UNANSWERED", unit=paper.unit,

@@ -25,10 +25,10 @@ from ledger.projections.rosters import places
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.consequences import dependants, read_from
 from ledger.questions.supposing.shifts import Shift, shifts
-from ledger.questions.supposing.supposed_cards import points_without, settings
+from ledger.questions.supposing.supposed_cards import line_of, points_without, settings
 
 Amounts = tuple[tuple[str, str, Decimal], ...]
-"""Points to add: the unit, the criterion, and the points, which are negative for a deduction."""
+"""Points to add: the unit, a criterion or a stated group, and the points, negative if cut."""
 
 
 class ClusterEffect(NamedTuple):
@@ -65,12 +65,14 @@ class ClusterEvents(NamedTuple):
 
         added = defaultdict[str, dict[str, Decimal]](lambda: defaultdict(Decimal))
         for unit, criterion, amount in amounts:
-            added[Scorecard.stream_id(season, unit)][criterion] += amount
+            card = before.units[unit].card
+            added[card.stream][line_of(card, criterion)] += amount
         supposed = {**histories}
         for stream in {r.stream for r in dropped} | added.keys():
             supposed[stream] = standing(history := histories[stream], gone)
             if Scorecard.owns(stream):
-                points = {c: p + added[stream][c] for c, p in points_without(history, gone).items()}
+                points = points_without(history, gone)
+                points |= {c: points.get(c, 0) + amount for c, amount in added[stream].items()}
                 supposed[stream] += (*settings(history, gone, points, self.in_order[-1].position),)
 
         members, cluster = before.members, Cluster.stream_id(before.cluster)

@@ -20,6 +20,7 @@ from ledger.kernel.values import viet, viet_day
 from ledger.projections.versions import as_corrected
 from ledger.questions.supposing.consequences import ExclusionCause
 from ledger.rulebook.regulation import PARTY_LEVELS
+from ledger.rulebook.unitemised import Groups
 
 History = Sequence[AnyRecorded]
 
@@ -30,9 +31,14 @@ class _Path(NamedTuple):
     order: Sequence[tuple[int, int]]
     states: Sequence[Scorecard]
 
-    def figure(self, criterion: str, layer: Layer, before: AnyRecorded) -> Decimal | None:
-        """Return a line's points before an event."""
-        return self._before(before).figure(criterion, layer)
+    def figure(
+        self, criterion: str, layer: Layer, before: AnyRecorded, groups: Groups
+    ) -> Decimal | None:
+        """Return the points of a line, or of one of `groups`, before an event."""
+        card = self._before(before)
+        return (card.knowing(criterion, groups[criterion]) if criterion in groups else card).figure(
+            criterion, layer
+        )
 
     def total(self, layer: Layer, before: AnyRecorded) -> Decimal | None:
         """Return a layer's total before an event."""
@@ -107,11 +113,12 @@ def _differing(
     The event named with them is the last one left out that changed the first such line.
     """
     at = recorded.position
-    found, because_of = [], None
+    found, because_of, groups = [], None, was.states[-1].groups
     for criterion, layer in lines if left else ():
-        before, instead = (path.figure(criterion, layer, recorded) for path in (was, would))
+        before, instead = (path.figure(criterion, layer, recorded, groups) for path in (was, would))
         if before != instead:
-            moved = [r for r in left if criterion in _moved(r)] or left
+            about = {criterion, *groups.get(criterion, ())}
+            moved = [r for r in left if about & _moved(r)] or left
             because_of = because_of or moved[-1].position
             found.append(
                 f"dựa trên điểm tiêu chí {criterion} là {viet(before)}, "

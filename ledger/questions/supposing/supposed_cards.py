@@ -3,6 +3,9 @@
 Dropping an event is not enough, because each later event on its criterion stores the resulting
 points. So the later events are read by what their authors meant: a new figure stands, a reprimand
 keeps its amount, and an event that only confirmed the points does nothing.
+
+The same holds for a figure that is stated for a group of criteria or for the total. Its difference
+to the criteria is derived again from the points that they would have had at that time.
 """
 
 from collections import defaultdict
@@ -10,7 +13,9 @@ from collections.abc import Collection, Container, Iterator, Mapping, Sequence
 from datetime import UTC, date, datetime
 from decimal import Decimal
 from itertools import groupby
+from operator import attrgetter
 
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import (
     CardStage,
     CouncilScoreDetermined,
@@ -21,12 +26,16 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import moves_by_amount
+from ledger.aggregates.scorecard.movements import moves_by_amount, with_restatements
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.scorecard.terms import AdjustedLayer
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.values import DocumentRef
+from ledger.rulebook.leaf import NOTHING
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import Groups, above, inner_first, rest_of, within
 
 SUPPOSED_PAPER = DocumentRef(printed="giả định")
 
@@ -38,6 +47,21 @@ def present_points(card: Scorecard) -> dict[str, Decimal]:
     return {**first, **card.figures(Layer.COUNCIL)}
 
 
+def with_group(read: Reckoning, card: Scorecard, code: str | None) -> Scorecard:
+    """Return a scorecard that knows the criteria below `code`, if that is a group or the total."""
+    if not (code and card.leaves) or code in card.leaves or code in card.groups:
+        return card
+    [history] = read.histories([card.criteria], undated=True).values()
+    table = CriteriaSet.folded(card.criteria, history)
+    below = table.below(code, card.criteria_version) if card.criteria_version in table.sets else ()
+    return card.knowing(code, tuple(c for c in card.leaves if c in below or code == TOTAL_LINE))
+
+
+def line_of(card: Scorecard, code: str) -> str:
+    """Return the line that takes points for a code: the criterion, or a group's difference."""
+    return code if code in card.leaves else rest_of(code)
+
+
 def points_without(history: Sequence[AnyRecorded], gone: Collection[int]) -> dict[str, Decimal]:
     """Return the points by criterion that a scorecard would have without the events at `gone`."""
     if not history:
@@ -46,7 +70,72 @@ def points_without(history: Sequence[AnyRecorded], gone: Collection[int]) -> dic
     tables = {r.first_recorded_at for r in dropped if type(r.facts) is ReprimandApplied}
     card = Scorecard.folded(history[0].stream, history, gone)
     today, supposed = (_carried(events, tables) for events in (standing(history), card.past))
-    return {c: points - supposed[c] + today[c] for c, points in present_points(card).items()}
+    points = {c: points - supposed[c] + today[c] for c, points in present_points(card).items()}
+    if card.groups:
+        recorded = Scorecard.folded(card.stream, history)
+        present, meant = present_points(recorded), _differences(recorded, recorded, tables)
+        for line, difference in _differences(card, recorded, tables).items():
+            # A remainder that a voided event has left today is no effect of the scenario.
+            points[line] = difference + present.get(line, NOTHING) - meant.get(line, NOTHING)
+    return points
+
+
+def _differences(  # noqa: C901 — one case for each meaning of a figure
+    supposed: Scorecard, recorded: Scorecard, tables: Container[datetime]
+) -> dict[str, Decimal]:
+    """Return the differences of groups that the authors of a scorecard's events meant.
+
+    `recorded` is the scorecard with all its events. After an itemising change, each group above it
+    that has a difference keeps its earlier figure. Without any, the change counts as a new one.
+    """
+    card, known = Scorecard(stream=supposed.stream), dict[str, Decimal]()
+    differences: dict[str, Decimal] = {}
+    for _, command in groupby(supposed.past, attrgetter("act")):
+        held, before_change = {**differences}, dict[str, dict[str, Decimal]]()
+        for event in command:
+            card = card.after(event).but(past=(*card.past, event))
+            leaves = _leaf_points(card, recorded, tables)
+            if type(event.facts) is SelfScoreSubmitted:
+                known, differences = leaves, {}
+                continue
+            for move, itemised in with_restatements(event.facts):
+                code, line = move.criterion, rest_of(move.criterion)
+                before_change[code] = known | differences
+                if code not in card.groups:
+                    known |= {code: leaves[code]} if code in leaves else {}
+                    continue
+                differences.setdefault(line, NOTHING)
+                figures: dict[str, Decimal | None] = {}
+                if itemised:
+                    if earlier := before_change.get(itemised):
+                        outer = (code, *above(card.groups, code))
+                        kept = (group for group in outer if held.get(rest_of(group)))
+                        figures = {group: card.group_figure(group, earlier) for group in kept}
+                elif move.before is not None and _moves_by_amount(event, tables):
+                    differences[line] += move.after - move.before
+                elif move.before != move.after:
+                    figures = {code: move.after}
+                for group, figure in figures.items():
+                    if figure is not None:
+                        differences |= card.as_line(group, figure, known | differences)
+    return differences
+
+
+def _leaf_points(
+    card: Scorecard, recorded: Scorecard, tables: Container[datetime]
+) -> dict[str, Decimal]:
+    """Return the points that the criteria would have after the events that `card` has so far."""
+    points = {c: p for c, p in present_points(card).items() if c in card.leaves}
+    so_far = tuple(r for r in recorded.past if r.order <= card.past[-1].order)
+    if so_far == card.past:
+        return points
+    supposed, today = _carried(card.past, tables), _carried(so_far, tables)
+    return {c: p - supposed[c] + today[c] for c, p in points.items()}
+
+
+def _moves_by_amount(event: AnyRecorded, tables: Container[datetime]) -> bool:
+    is_row = type(event.facts) is ReprimandApplied and event.first_recorded_at in tables
+    return is_row or moves_by_amount(event.facts)
 
 
 def _carried(events: Sequence[AnyRecorded], tables: Container[datetime]) -> dict[str, Decimal]:
@@ -73,11 +162,16 @@ def _carried(events: Sequence[AnyRecorded], tables: Container[datetime]) -> dict
 
 
 def settings(
-    history: Sequence[AnyRecorded], gone: Collection[int], points: Mapping[str, Decimal], after: int
+    history: Sequence[AnyRecorded],
+    gone: Collection[int],
+    points: Mapping[str, Decimal],
+    after: int,
+    groups: Groups | None = None,
 ) -> Iterator[AnyRecorded]:
     """Yield supposed events that give a scorecard these points, within each criterion's range.
 
-    They follow the events of `history` that are not `gone`, at positions above `after`.
+    They follow the events of `history` that are not `gone`, at positions above `after`. `groups`
+    are those for which `points` has a difference although no event states their figure.
     """
     if not history:
         return
@@ -94,6 +188,38 @@ def settings(
             facts = _setting(card, code, present, min(max(wanted, lowest), highest))
             yield (event := imagined(stream, facts, after := after + 1))
             card = card.after(event).but(past=(*card.past, event))
+    if not points.keys() <= card.leaves.keys():
+        # Voided events count here: the points that a voiding gave back can be supposed away.
+        rows = (vars(n) for r in history for n in (r.facts, *vars(r.facts).get("lines", ())))
+        stated = {row["criterion"]: row["covers"] for row in rows if row.get("covers")}
+        yield from _group_settings(card, {**stated, **(groups or {}), **card.groups}, points, after)
+
+
+def _group_settings(
+    card: Scorecard, groups: Groups, points: Mapping[str, Decimal], after: int
+) -> Iterator[AnyRecorded]:
+    """Yield supposed events that give groups the differences in `points`, within their ranges."""
+    for group in sorted(groups, key=lambda code: inner_first(groups, code)):
+        line, covers = rest_of(group), groups[group]
+        is_right = points.get(line) in {None, card.figures(Layer.COUNCIL).get(line, NOTHING)}
+        if is_right or card.leaves.keys().isdisjoint(covers):
+            continue
+        card = card.knowing(group, covers)
+        known = card.figures(Layer.COUNCIL)
+        before, wanted = (
+            card.group_figure(group, n) for n in (known, known | {line: points[line]})
+        )
+        if before is None or wanted is None:
+            continue
+        lowest, highest = card.span_of(group)
+        wanted = min(max(wanted, lowest), highest)
+        figure = Figure(criterion=group, before=before, after=wanted, covers=covers)
+        facts: Event = CriterionAdjusted(**dict(figure))
+        is_councils = any(code in card.determined for code in within(card.groups, group))
+        if is_councils or card.stage is CardStage.SUBMITTED:
+            facts = supposed_decision(card, [figure])
+        yield (event := imagined(card.stream, facts, after := after + 1))
+        card = card.after(event)
 
 
 def _setting(card: Scorecard, code: str, before: Decimal, points: Decimal) -> Event:

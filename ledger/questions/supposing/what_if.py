@@ -60,14 +60,18 @@ from ledger.questions.supposing.shifts import Allotment, Shift, allotment, shift
 from ledger.questions.supposing.supposed_cards import (
     SUPPOSED_PAPER,
     imagined,
+    line_of,
     points_without,
     settings,
     supposed_decision,
+    with_group,
 )
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import assess_each, grade_of
+from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.unitemised import Groups, above, rest_of
 from ledger.rulebook.validity import status_on
 
 
@@ -276,9 +280,10 @@ def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded
     """Return the remaining events, followed by the supposed decisions."""
     coming: list[AnyRecorded] = []
     gone = {r.position for r in without}
-    for stream, points in _points(read, scenario, without).items():
-        history = read.histories([stream])[stream]
-        coming += settings(history, gone, points, read.cut.position + len(coming))
+    supposed, groups = _points(read, scenario, without)
+    for stream, points in supposed.items():
+        history, after = read.histories([stream])[stream], read.cut.position + len(coming)
+        coming += settings(history, gone, points, after, groups.get(stream))
     for n, decision in enumerate(scenario.decisions, start=len(coming) + 1):
         stream, event = _event(read, scenario.season, decision, read.supposing(coming, without))
         if event is not None:
@@ -288,8 +293,11 @@ def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded
 
 def _points(
     read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
-) -> dict[str, dict[str, Decimal]]:
-    """Return the points of the scorecards that lose events, or whose reprimands cost otherwise."""
+) -> tuple[dict[str, dict[str, Decimal]], dict[str, Groups]]:
+    """Return the points of the scorecards that lose events, or whose reprimands cost otherwise.
+
+    The second result has by scorecard the groups on which points are supposed to be deducted.
+    """
     gone = {r.position for r in without}
     named = [r for r in without if r.position in scenario.without]
     costs = _withdrawn_costs(read.supposing((), named), scenario)
@@ -299,19 +307,46 @@ def _points(
     supposed = {}
     for stream, history in read.histories(sorted(cards)).items():
         points = supposed[stream] = points_without(history, gone)
-        for code, lines in costs.get(stream, {}).items():
-            # An event that also had other grounds stays, so the document's cost is a range.
-            base = points_without(history, {r.position for r in named}).get(code)
-            if base is not None and code in points:
-                least, most = sum(n.least for n in lines), sum(n.most for n in lines)
-                points[code] = min(max(points[code], base + least), base + most)
+        if stream in costs:
+            base = points_without(history, {r.position for r in named})
+            _give_back(
+                read.state(Scorecard, scenario.season, Scorecard.part(stream, "unit")),
+                points,
+                base,
+                costs[stream],
+            )
+    groups: dict[str, Groups] = {}
     for deduction in deductions:
         code, card = deduction.criterion, read.state(Scorecard, scenario.season, deduction.unit)
-        if code not in (points := supposed[card.stream]) or code not in card.leaves:
+        card, points = with_group(read, card, code), supposed[card.stream]
+        if not points.keys() >= {*card.groups.get(code, [code])} or not card.has(code):
             raise _no_criterion(deduction.unit, code)
-        points[code] -= deduction.points
-        card.leaves[code].check(code, points[code])
-    return supposed
+        known = groups[card.stream] = {**groups.get(card.stream, {}), **card.groups}
+        line = line_of(card, code)
+        figure = (
+            card.but(groups=known).group_figure(code, points) if code in known else points[code]
+        )
+        card.check_points(code, (figure or NOTHING) - deduction.points)
+        points[line] = points.get(line, NOTHING) - deduction.points
+    return supposed, groups
+
+
+def _give_back(
+    card: Scorecard,
+    points: dict[str, Decimal],
+    base: Mapping[str, Decimal],
+    costs: Mapping[str, Sequence[LineCost]],
+) -> None:
+    """Add to `points` what withdrawn documents cost; `base` are the points with those documents."""
+    for group in {group for code in costs for group in above(card.groups, code)} - costs.keys():
+        # A figure stated since for a group above contains the deduction, so it rises too.
+        points[rest_of(group)] = base.get(rest_of(group), NOTHING)
+    for code, lines in costs.items():
+        # An event that also had other grounds stays, so the document's cost is a range.
+        if (line := line_of(card, code)) in base and (line in points or code in card.groups):
+            least, most = sum(n.least for n in lines), sum(n.most for n in lines)
+            now = points.get(line, NOTHING)
+            points[line] = min(max(now, base[line] + least), base[line] + most)
 
 
 def _withdrawn_costs(read: Reckoning, scenario: Scenario) -> dict[str, dict[str, list[LineCost]]]:
@@ -352,16 +387,14 @@ def _event(
             )
             return _event(read, season, line, so_far)
         case SetLine(unit=unit, criterion=criterion, points=points):
-            card = so_far.state(Scorecard, season, unit)
-            if criterion not in card.leaves:
+            card = with_group(read, so_far.state(Scorecard, season, unit), criterion)
+            if not card.has(criterion):
                 raise _no_criterion(unit, criterion)
-            leaf = card.leaves[criterion]
-            leaf.check(criterion, points)
-            figure = Figure(
-                criterion=criterion,
-                before=card.figure(criterion, Layer.COUNCIL),
-                after=points,
-            )
+            card.check_points(criterion, points)
+            before, covers = card.figure(criterion, Layer.COUNCIL), card.groups.get(criterion)
+            if covers and before is None:
+                raise Refused(f"phiếu của đơn vị {unit} còn tiêu chí chưa có điểm")
+            figure = Figure(criterion=criterion, before=before, after=points, covers=covers)
             return card.stream, supposed_decision(card, [figure])
         case RateParty(unit=unit, level=level):
             rating = PartyRatingRecorded(

@@ -58,6 +58,8 @@ from ledger.rulebook.complaints import INSTANCES, clocks
 from ledger.rulebook.eligibility import to_confirm
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import ClusterMeeting, agreeing_meeting, first_points, has_meeting
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import rest_of
 
 UPWARD = "upward"
 """Asks the sheet of proposals for the awards that the office passes on."""
@@ -196,6 +198,8 @@ def _changed_points(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     card = _card_in_review(ledger, season, by)
     now = {code: card.figure(code, Layer.COUNCIL) for code in card.leaves} if card else {}
     changed = [c for c, points in now.items() if card and points not in {None, card.own.get(c)}]
+    if card and card.groups:
+        changed += (g for g in card.groups if card.figures(Layer.COUNCIL).get(rest_of(g)))
     is_unsent = card and not card.own
     if changed:
         first = first_points(rules_at_hand(ledger, season).scoring)
@@ -293,7 +297,8 @@ def _moved(change: Event) -> str:
     """Return a change of the head in a few words."""
     if not isinstance(change, CriterionAdjusted | ReprimandApplied):
         return change.words()
-    return f"{change.criterion} từ {viet(change.before)} thành {viet(change.after)}"
+    what = "tổng điểm" if change.criterion == TOTAL_LINE else change.criterion
+    return f"{what} từ {viet(change.before)} thành {viet(change.after)}"
 
 
 def _guidance(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:

@@ -32,12 +32,14 @@ from ledger.questions.scoring.reprimand_states import (
     application_of,
     cost_said,
 )
+from ledger.questions.supposing.supposed_cards import line_of
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import duties
 from ledger.questions.working_year.findings.finding import Finding
 from ledger.questions.working_year.findings.reprimands import papers_of
 from ledger.rulebook.regulation import DISCIPLINES
 from ledger.rulebook.tariffs import REPORTS, for_discipline, for_late_report, for_reprimand
+from ledger.rulebook.unitemised import rest_of
 
 _PAST_REVIEW = frozenset({CardStage.REVIEWED, CardStage.AGREED, CardStage.VERIFIED})
 _ENDS_REVIEW = (ReviewCompleted, ScoresAgreed, ScoreVerified, CouncilScoreDetermined)
@@ -244,5 +246,12 @@ def _deducted(card: Scorecard, charges: Sequence[Charge]) -> Decimal:
     lost = {code: max(was - now.get(code, was), _NOTHING) for code, was in start.items()}
     held: dict[str, Decimal] = defaultdict(Decimal)
     for line in (line for one in charges for line in one.lines if line.criterion not in penalties):
-        held[line.criterion] += line.lost
-    return sum((max(lost.get(code, _NOTHING), held[code]) for code in {*lost, *held}), _NOTHING)
+        held[line_of(card, line.criterion)] += line.lost
+    returned = _NOTHING
+    for group, covers in card.groups.items():
+        difference, of_penalties = now.get(rest_of(group), _NOTHING), penalties.keys() >= {*covers}
+        if of_penalties or not penalties:
+            lost[rest_of(group)] = max(-difference, _NOTHING)
+        returned += max(difference, _NOTHING) if of_penalties else _NOTHING
+    deducted = sum((max(lost.get(c, _NOTHING), held[c]) for c in {*lost, *held}), _NOTHING)
+    return max(deducted - returned, _NOTHING)

@@ -69,8 +69,10 @@ def _decided(state: State, step: AnyRecorded, rules: Regulation) -> Event | Ledg
     given |= {"on": step.on, "seen": own.get("before")}
     given["role"] = own.get("escalated_by_role", given.get("role"))  # not the matter's role
     if isinstance(state, Scorecard):
+        state = state.knowing(own.get("criterion", ""), own.get("covers"))
         seen = state.figure(own.get("criterion", ""), Layer.AGREED)
         given |= {"seen": seen, "code": own.get("reprimand_code"), "measured": None}
+        given["itemises"] = False  # a restatement of the group is an event of its own
         given.pop("withdrawal", None)  # the decision takes more than its position
     _, *parameters = inspect.signature(decision).parameters.values()
     if any(p.name not in given and p.default is p.empty for p in parameters):
