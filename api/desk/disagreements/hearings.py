@@ -50,6 +50,7 @@ from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.rulebook.line_words import ITEMISES
 
 router = page_router()
 
@@ -151,6 +152,7 @@ def hearing_page(
         ballot_day=tuple(f.within("ballot") for f in _fields(BALLOT, vote, "on")),
         decision_fields=_decision(answer, decision, hats[DECISION]),
         paper_fields=_whose_points(ledger, answer, decision, hats[DECISION]),
+        itemises_fields=_itemises(ledger, answer, decision, hats[DECISION]),
         outcome_fields=_outcome(ledger, answer, decision, hats[DECISION]),
     )
 
@@ -231,6 +233,23 @@ def _decision(answer: HearingSheet, filled: Filled, hat: Hat | None) -> tuple[Fo
     fields = reasons, *others
     is_entered = hat is not None and hat.actor.role is not Role.COUNCIL
     return with_file_needed(fields, "document") if is_entered else fields
+
+
+def _itemises(
+    ledger: Ledger, answer: HearingSheet, filled: Filled, hat: Hat | None
+) -> tuple[FormField, ...]:
+    """Return the question whether the decided points are already in a figure stated above them."""
+    if hat is None or not answer.unitemised:
+        return ()
+    unit, name = answer.matter.unit or "", "effects.0.itemises"
+    choices = Choices(ledger, hat.actor, ACTIONS[DECISION], {"season": answer.season, "unit": unit})
+    asks, answers = (
+        choices.itemising(unit, answer.matter.criterion or ""),
+        ChoiceGroup("", ITEMISES),
+    )
+    return (
+        FormField(name, "radio", asks, value=filled.value(name), groups=(answers,), sometimes=True),
+    )
 
 
 def _whose_points(

@@ -13,16 +13,18 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
+from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.refusals import Invalid, Refused
 from ledger.kernel.values import Code, Points, points, viet
 from ledger.ledger import Ledger
 from ledger.office.desk.adoptions import regulations_named
 from ledger.questions.answer import unknown_season
 from ledger.questions.disagreements.dispute import dispute as dispute_of
+from ledger.questions.disagreements.hearing_sheet import line_or_group
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import directory, names_in_season
+from ledger.questions.plain_words import plainly
 from ledger.questions.scoring.card_page import awards_on_card
-from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.supposing.left_out import named_events
 from ledger.questions.supposing.scenario import (
     DeductReprimand,
@@ -31,6 +33,7 @@ from ledger.questions.supposing.scenario import (
     Supposed,
     UpholdDisagreement,
 )
+from ledger.questions.supposing.supposed_cards import with_group
 from ledger.questions.supposing.supposed_words import changed_units, supposition_said
 from ledger.questions.supposing.what_if import Supposition, what_if
 
@@ -56,7 +59,7 @@ def upheld(request: Request, ledger: Asked, season: Code, dispute: Code, cut: Cu
         raise Refused(f"ý kiến {dispute} không đề nghị một số điểm cụ thể nên không tính thử được")
     decision = UpholdDisagreement(kind="UPHOLD_DISAGREEMENT", disagreement=dispute)
     answer = _supposed(ledger, season, decision, cut)
-    title = f"Nếu ý kiến về tiêu chí {criterion} được chấp nhận"
+    title = plainly(f"Nếu ý kiến về tiêu chí {criterion} được chấp nhận")
     question = _question(ledger, season, unit, criterion, cut, viet(about.claimed))
     return _page(request, ledger, title, season, unit, cut, question, answer)
 
@@ -83,7 +86,7 @@ def other_points(
             question = question._replace(typed=viet(line.points))
         except (Invalid, Refused) as fault:
             question = question._replace(fault=fault.says)
-    title = f"Nếu tiêu chí {criterion} được điểm khác"
+    title = plainly(f"Nếu tiêu chí {criterion} được điểm khác")
     return _page(request, ledger, title, season, unit, cut, question, answer)
 
 
@@ -169,9 +172,10 @@ def _question(
     ledger: Ledger, season: str, unit: str, criterion: str, cut: PageCut, typed: str
 ) -> SupposedPoints:
     """Return the criterion asked about with its present points."""
-    card = scorecard(ledger, season, unit, **cut._asdict())
-    line = next((n for n in card.lines if n.criterion == criterion and not n.heading), None)
-    if line is None:
+    read = ledger.reckoning(ledger.cut(*cut)[0])
+    card = with_group(read, read.state(Scorecard, season, unit), criterion)
+    line = line_or_group(ledger, card, criterion, read.cut)
+    if line is None or not card.has(criterion):
         raise Refused(f"phiếu của đơn vị không có tiêu chí {criterion}", field="criterion")
     layers = (line.council, line.agreed, line.review, line.own)
     now = next((figure for figure in layers if figure is not None), None)

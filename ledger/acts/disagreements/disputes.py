@@ -26,6 +26,7 @@ from ledger.acts.lookups import (
     new,
     of_cluster,
     registered,
+    with_groups,
 )
 from ledger.acts.needed import Needed, NeededWhen, Paper, Reason, Seen
 from ledger.acts.offering import AT_ANY_MEETING, IN_SESSION, Offering
@@ -88,10 +89,11 @@ from ledger.aggregates.dispute.terms import (
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
-from ledger.aggregates.scorecard.terms import ForOther
+from ledger.aggregates.scorecard.terms import ForOther, Itemises
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.fields import ORDERED, Called, blank_counts
@@ -128,10 +130,12 @@ from ledger.questions.disagreements.ties import outcome_by_order
 from ledger.questions.organising.coming_season import coming_season, opened_after
 from ledger.questions.organising.season_streams import season_of
 from ledger.questions.scoring.reprimands import reprimands_in
+from ledger.questions.supposing.supposed_cards import with_group
 from ledger.questions.working_year.dossier import Upto
 from ledger.rulebook.leadership import LeadingRole
 from ledger.rulebook.regulation import NominatedLevel
 from ledger.rulebook.steps import asks_for_report, scoring_meeting
+from ledger.rulebook.total_line import TOTAL_LINE
 
 DISPUTE = Dispute.stream_template
 OF_DISPUTE = "seasons/{season}/disputes/{dispute}"
@@ -218,12 +222,13 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     sent = [r for r in card.past if of_figure and isinstance(r.facts, SelfScoreSubmitted)][:1]
     for earlier in (*sent, *_named(desk, season, card, disputed)):
         after_what(desk, earlier)
-    if criterion is not None:
+    if criterion is not None and not (criterion == TOTAL_LINE and card.leaves):
         _must_be_scored(desk, season, card, unit, criterion, kind)
     if claimed is not None and abs(claimed) > card.scale.top:
         says = f"điểm đề nghị {viet(claimed)} vượt quá {viet(card.scale.top)} điểm của cả phiếu"
         desk.faults.add(OutOfRange(says, under=clause_about("criteria.scale"), field="claimed"))
-    leaf, notices = card.leaves.get(criterion or ""), []
+    card, notices = with_groups(desk, card, [criterion] if criterion else []), []
+    leaf = card.leaf_or_group(criterion) if criterion and card.has(criterion) else None
     figure = card.figure(criterion, Layer.COUNCIL) if criterion and leaf else None
     if leaf and leaf.type == "penalty" and claimed and claimed > 0:
         notices.append(f"tiêu chí {criterion} là điểm trừ, nên sổ hiểu là trừ {viet(claimed)} điểm")
@@ -491,6 +496,7 @@ def settle(  # noqa: PLR0913 — each is a field of the body
     with_deputy: WithDeputy = False,
     cited_numbers: CitedNumbers = None,
     for_other: ForOther = False,
+    itemises: Itemises = None,
 ) -> Receipt:
     """Record that the cluster settled a dispute itself, without a council decision.
 
@@ -514,6 +520,7 @@ def settle(  # noqa: PLR0913 — each is a field of the body
             seen=figure, reason=outcome or "-", documents=documents or [*dict.fromkeys(shown)],
             meeting=meeting if at and at.kind == scoring_meeting(desk.scope.rules) else None,
             with_deputy=with_deputy, cited_numbers=cited_numbers, for_other=for_other,
+            itemises=itemises,
         )  # fmt: skip
     decision = partial(
         Dispute.settle, outcome=outcome, meeting=at.stream if at else None, points=points,
@@ -703,13 +710,14 @@ def _figure_replaced(
         return None
     card = desk.state(Scorecard, CARD.format(season=season, unit=dispute.matter.unit))
     criterion = dispute.matter.criterion or ""
+    card = with_groups(desk, card, [criterion] if criterion else [])
     with desk.faults.at(*path):
-        if points is not None and criterion not in card.leaves:
+        if points is not None and not card.has(criterion):
             says = "ý kiến này không nói về điểm của một tiêu chí; hãy để trống mức điểm"
             raise Refused(says, under=COLLECTIVE, field="points")
         if points is not None:
-            card.leaves[criterion].check(criterion, points)
-    return card.figure(criterion, Layer.COUNCIL) if criterion in card.leaves else None
+            card.check_points(criterion, points)
+    return card.figure(criterion, Layer.COUNCIL) if card.has(criterion) else None
 
 
 def _compared(receipt: Receipt, before: Dispute) -> Receipt:
@@ -757,12 +765,13 @@ def send_back(
 
 
 class Decided(Value):
-    """The points that the council sets for one criterion; `seen` is the value being replaced."""
+    """The points that the council sets for a criterion, a group or the total."""
 
     unit: UnitCode
     criterion: CriterionCode
     points: CriterionPoints
     seen: Seen = None
+    itemises: Itemises = None
 
 
 @act(
@@ -840,7 +849,10 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     held = _session(desk, season, meeting, known)
     effects = tuple(_with_seen(desk, season, line) for line in effects)
     lines = [
-        Effect(unit=e.unit, criterion=e.criterion, before=e.seen, after=e.points) for e in effects
+        Effect(
+            unit=e.unit, criterion=e.criterion, before=e.seen, after=e.points, itemises=e.itemises
+        )
+        for e in effects
     ]
     units = tuple(dict.fromkeys(e.unit for e in effects if e.unit in ours))
     leaders = Leaders(desk.ledger.reckoning(), desk.ledger.state(Season, season), desk.mandate.on)
@@ -859,6 +871,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
                 if unit in answered.get(at, ()) or not {*units} & {*answered.get(at, ())}
             },
             document=document, reason=reasons, for_other=for_other, dispute=known.stream,
+            itemises={code: e.itemises for code, (_, e) in mine.items()},
         )  # fmt: skip
         placed = at_places(decision, "lines", [("effects", n) for n, _ in mine.values()])
         cards.append(Act(Scorecard, Scorecard.stream_id(season, unit), placed))
@@ -871,7 +884,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     if matter := known.matter:
         about = leaders, desk.scope.cluster, known, matter
         remedy = TieRemedy(*about) if order else remedy_of(*about)
-        ruling = _checked(desk, remedy, ruling)
+        ruling = _checked(desk, remedy, _with_group_outcome(remedy, ruling, after))
         if document and reasons and not desk.faults:
             parts = remedy.parts(ruling._replace(document=document, reason=reasons))
             desk.faults.check(
@@ -915,6 +928,21 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         if paper.state == "UNAPPLIED" and paper.belongs_to == season
     )
     return _compared(receipt._replace(notices=(*receipt.notices, *filter(None, notices))), known)
+
+
+def _with_group_outcome(remedy: DisputeRemedy, ruling: Ruling, after: Reckoning) -> Ruling:
+    """Infer that a claim on a group or the total is accepted, if decided criteria add up to it."""
+    code, claimed = remedy.matter.criterion, remedy.state.claimed
+    if (
+        ruling.outcome
+        or not code
+        or claimed is None
+        or all(e.before == e.after for e in ruling.effects)
+    ):
+        return ruling
+    card = with_group(after, after.state(Scorecard, remedy.season, remedy.unit), code)
+    is_met = code in card.groups and card.figure(code, Layer.COUNCIL) == claimed
+    return ruling._replace(outcome="ACCEPTED") if is_met else ruling
 
 
 def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
@@ -1001,7 +1029,7 @@ def _with_seen(desk: Desk, season: str, line: Decided) -> Decided:
     """
     if line.seen is not None:
         return line
-    card = desk.ledger.state(Scorecard, season, line.unit)
+    card = with_groups(desk, desk.ledger.state(Scorecard, season, line.unit), [line.criterion])
     is_kept = line.points == card.figure(line.criterion, Layer.COUNCIL)
     is_open = not card.is_determinable(desk.scope.rules)
     return line.model_copy(update={"seen": line.points}) if is_kept and is_open else line

@@ -32,6 +32,7 @@ from ledger.aggregates.dispute.terms import (
     Settlement,
     Statement,
 )
+from ledger.aggregates.scorecard.terms import Itemises
 from ledger.kernel.dependence import AT_ITS_MEETING, cites, needs, steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
 from ledger.kernel.fields import BLANK_IS_NULL, STATED, Called, CodeOf, Link
@@ -97,12 +98,13 @@ class Matter(Value):
 
 
 class Effect(Value):
-    """A unit's points on one criterion, before and after the council's decision."""
+    """A unit's points on a criterion, a group or the total, before and after the decision."""
 
     unit: UnitCode
     criterion: CriterionCode
     before: PointsBefore | None = None
     after: PointsAfter
+    itemises: Itemises = None
 
 
 class Ballot(Value):
@@ -433,6 +435,7 @@ class CouncilDecisionIssued(
         """Describe the event in plain Vietnamese."""
         moves = "; ".join(
             f"{e.unit} tiêu chí {e.criterion} từ {viet(e.before)} thành {viet(e.after)} điểm"
+            + (" (đã tính trong điểm chưa chia theo tiêu chí)" if e.itemises else "")
             for e in self.effects
         )
         moves = moves or (f"chọn {self.chosen}" if self.chosen else "")

@@ -31,6 +31,7 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet
 from ledger.questions.awarding.proceedings import subject
 from ledger.questions.disagreements.roll_call import Attendee, RollCall
+from ledger.questions.plain_words import plainly
 
 Ballots = Sequence[Recorded[AwardBallotRecorded]]
 Item = tuple[str, list[Part]]
@@ -217,7 +218,7 @@ def _ruled(
     decision: CouncilDecisionIssued, year: CouncilYear, outcome: str | None
 ) -> Iterator[Paragraph]:
     points = "".join(
-        f"; tiêu chí {e.criterion} của {year.name(e.unit)} được {viet(e.after)} điểm"
+        f"; {plainly(f'tiêu chí {e.criterion}')} của {year.name(e.unit)} được {viet(e.after)} điểm"
         for e in decision.effects
     )
     yield Paragraph(sentence(f"{outcome or OUTCOMES[decision.outcome]}{points}"), "Kết luận:")

@@ -12,6 +12,7 @@ from ledger.exports.documents.parts import (
 from ledger.exports.documents.scores import ClusterNames, most, papers, sentence
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, SideView
+from ledger.rulebook.total_line import TOTAL_LINE
 
 
 def disagreement_report(
@@ -74,8 +75,10 @@ def matter(sheet: HearingSheet, known: ClusterNames, *, introduced: bool = False
     who = "đơn vị" if row.unit == row.raised_by else known.within(row.raised_by)
     claimed = f"; {who} đề nghị {viet(row.claimed)}" if row.claimed is not None else ""
     reviewed = "" if row.figure is None else f"; {known.kind} chấm {viet(row.figure)}"
+    is_total = line.criterion == TOTAL_LINE
+    title = "Tổng điểm" if is_total else f"Tiêu chí {line.criterion} «{line.name}»"
     figures = (
-        f"Tiêu chí {line.criterion} «{line.name}»: tối đa {most(line)} điểm; "
+        f"{title}: tối đa {most(line)} điểm; "
         f"{known.first_scored} {viet(line.own)}{reviewed}{claimed}."
     )
     if row.changed_to is not None:

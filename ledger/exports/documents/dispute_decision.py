@@ -22,6 +22,7 @@ from ledger.questions.disagreements.handovers import FollowUp
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.rulings import RulingView
 from ledger.questions.organising.directory import short_name
+from ledger.questions.plain_words import plainly
 
 _RULINGS = {
     "STANDS": "Không chấp nhận ý kiến của {unit}; giữ nguyên kết quả đã có.",
@@ -179,7 +180,9 @@ def _ruling(
     """Return what is decided; an order, or points that nobody asked for, speak for themselves."""
     unit = year.name(sheet.matter.raised_by)
     lines = [
-        f"Điểm tiêu chí {e.criterion} của {year.name(e.unit)} là {viet(e.after)} điểm."
+        f"{plainly(f'Điểm tiêu chí {e.criterion}')} của {year.name(e.unit)} "
+        f"là {viet(e.after)} điểm"
+        + (", đã tính trong điểm chưa chia theo tiêu chí." if e.itemises else ".")
         for e in effects
     ]
     if sheet.ruling and sheet.ruling.is_partial:

@@ -25,6 +25,7 @@ from ledger.questions.answer import EventView
 from ledger.questions.disagreements.dispute import HearingFileView
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.stake_words import answer_of, question_of
+from ledger.questions.plain_words import plainly
 
 
 def hearing_paper(
@@ -57,7 +58,8 @@ def hearing_paper(
     if sheet.decision:
         decided = f"{_decided(sheet, sheet.decision, known)}{known.attributed(sheet.decision)}"
         lines = (
-            f"Tiêu chí {e.criterion} của {known.names.get(e.unit, e.unit)}: {viet(e.after)} điểm."
+            f"{plainly(f'Tiêu chí {e.criterion}')} của {known.names.get(e.unit, e.unit)}: "
+            f"{viet(e.after)} điểm."
             for e in sheet.other_effects
         )
         does = sheet.ruling.does if sheet.ruling else ()
@@ -141,7 +143,8 @@ def _stake(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
         bands = (f"- {band.label.capitalize()}: {band.says}." for band in supposed.bands)
         said += [supposed.says and f"{supposed.says}:", *bands]
     claims = (
-        f"{one.unit or one.raised_by} ({'không nêu điểm' if one.best is None else one.criterion})"
+        f"{one.unit or one.raised_by} "
+        f"({'không nêu điểm' if one.best is None else plainly(one.criterion or '')})"
         for one in stake.claims
     )
     said += [f"Ý kiến khác đang chờ: {'; '.join(claims)}."] if stake.claims else []

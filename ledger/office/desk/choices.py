@@ -733,6 +733,7 @@ class Choices(KnownPlace):
 
     def itemising(self, unit: str, code: str) -> str:
         """Return what must be asked before a unit's line is changed; empty if nothing must."""
+        code = (self.disputed_code if self.act == "dispute.settle" else code) or ""
         if unit and unit not in self._stated:
             self._stated[unit] = self.card_with_groups(unit) if self.card_of(unit).groups else None
         card = self._stated.get(unit)

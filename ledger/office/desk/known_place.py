@@ -579,8 +579,12 @@ class KnownPlace:
         """Return the criteria that the act is about: in a disagreement, the disputed one."""
         if "dispute" not in self._place:
             return self.leaves
-        matter = self._matter
-        return {c: leaf for c, leaf in self.leaves.items() if matter and c == matter.criterion}
+        return {code: leaf for code, leaf in self.leaves.items() if code == self.disputed_code}
+
+    @property
+    def disputed_code(self) -> str | None:
+        """Return the criterion, group or total that the place's disagreement is about, if any."""
+        return self._matter.criterion if "dispute" in self._place and self._matter else None
 
     @cached_property
     def _matter(self) -> Matter | None:

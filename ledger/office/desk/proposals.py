@@ -187,7 +187,10 @@ def _rows(
             if points is not None:
                 yield f"{row}.points", _written(points)
         yield from _as_sent(item, row, sent_as.get(criterion, ""), choices)
-    for n, group in enumerate(choices.statable if "itemises" in about else (), len(leaves)):
+    groups = [*choices.statable] if "itemises" in about else []
+    if choices.act == "dispute.decide":
+        groups = [group for group in groups if group == choices.disputed_code]
+    for n, group in enumerate(groups, len(leaves)):
         given = {"criterion": group} | ({"unit": choices.one_unit} if "unit" in about else {})
         yield f"{name}.{n}.{GIVEN}", " ".join(given)
         yield from ((f"{name}.{n}.{part}", value) for part, value in given.items())

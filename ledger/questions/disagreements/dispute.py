@@ -49,6 +49,7 @@ from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.owed.terms import OwedBy
 from ledger.questions.working_year.dossier import Upto
 from ledger.questions.working_year.findings import READING
+from ledger.rulebook.line_words import group_of_rest, rest_name
 from ledger.rulebook.quorum import too_few
 
 NOT_REPORTED = "Ý kiến chưa được báo cáo Hội đồng nên chưa có hồ sơ giải quyết."
@@ -297,7 +298,9 @@ def _criteria(ledger: Ledger, file: HearingFile | None, before: int) -> dict[str
     card = file.card if file else None
     if card is None or card.criteria is None or card.criteria_version is None:
         return {}
-    return line_names(ledger.issued(card.criteria, card.criteria_version, before))
+    names = line_names(ledger.issued(card.criteria, card.criteria_version, before))
+    codes = (line.criterion for line in card.lines)
+    return names | {code: rest_name(group) for code in codes if (group := group_of_rest(code))}
 
 
 def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[EventView, ...]:

@@ -33,6 +33,8 @@ from ledger.projections.history import units_of
 from ledger.projections.versions import as_corrected, carried_from
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands_in
+from ledger.questions.supposing.supposed_cards import line_of, with_group
+from ledger.rulebook.unitemised import codes_below
 
 RATED = ("level", "after")
 """The field with the level, in a first and in a revised rating."""
@@ -200,7 +202,7 @@ def adjusted_after_keeping(read: Reckoning, dispute: Dispute) -> KeptLine | None
         if (r.on if r.dated and ending.dated else ending.on, r.order) > (ending.on, ending.order)
     }
     now, moved = card.figure(code, Layer.COUNCIL), sum(since.values())
-    if now is None or not moved or code in card.determined:
+    if now is None or not moved or line_of(card, code) in card.determined:
         return None
     return KeptLine(card, code, now - moved, (*since,))
 
@@ -230,9 +232,10 @@ def unapplied_lines(read: Reckoning, dispute: Dispute) -> Iterator[tuple[Scoreca
             case _:
                 named = []
         for unit, criterion, points in named:
-            card = read.state(Scorecard, dispute.code(1), unit)
-            has_them = card.figures(Layer.COUNCIL).get(criterion) == points
-            if not (has_them or is_set_after(card, criterion, ending)):
+            card = with_group(read, read.state(Scorecard, dispute.code(1), unit), criterion)
+            has_them = card.figure(criterion, Layer.COUNCIL) == points
+            lines = (criterion, *codes_below(card.groups, criterion))
+            if not (has_them or any(is_set_after(card, line, ending) for line in lines)):
                 yield card, criterion, points
 
 

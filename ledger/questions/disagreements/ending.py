@@ -17,6 +17,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.journal.reckoning import Reckoning
+from ledger.questions.supposing.supposed_cards import with_group
 
 COURSE = (
     DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, DisagreementSentBack,
@@ -52,15 +53,21 @@ def ending_of(read: Reckoning, state: Dispute) -> DisputeEnding:
     for effect in state.decision.effects if state.decision else ():
         if result and state.outcome and (effect.unit, effect.criterion) == (unit, criterion):
             return DisputeEnding(state.outcome, result.on, effect.after, effect.before)
-    stood = None
+    stood = points = None
     if unit and criterion:
-        card = read.state(Scorecard, state.code(1), unit)
+        card = present = read.state(Scorecard, state.code(1), unit)
         if result and card.past and card.past[-1].order > result.order:
             card = Scorecard.folded(card.stream, [r for r in card.past if r.order < result.order])
-        stood = card.figures(Layer.COUNCIL).get(criterion)
+        card = with_group(read, card, criterion)
+        stood = points = card.figure(criterion, Layer.COUNCIL)
+        if result and criterion in card.groups:  # a decision on its criteria moves a group too
+            later = (r for r in present.past if r.order > result.order)
+            own = next((r for r in later if vars(r.facts).get("dispute") == state.stream), None)
+            if own and state.decision and state.decision.effects:
+                points = card.after(own).figure(criterion, Layer.COUNCIL)
     if result is None:
         return DisputeEnding("OPEN", stood=stood)
-    points, facts = stood, result.facts
+    facts = result.facts
     # A settlement in words alone may mean points that the card gets only later.
     if isinstance(facts, DisagreementSettled) and (
         facts.points is not None or stood == state.figure

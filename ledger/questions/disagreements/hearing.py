@@ -59,6 +59,8 @@ from ledger.questions.answer import documents_of
 from ledger.questions.disagreements.ending import COURSE
 from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
 from ledger.questions.working_year.findings.year import READING, findings_to_seal
+from ledger.rulebook.leaf import NOTHING
+from ledger.rulebook.unitemised import rest_of
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
 Read = Callable[[Sequence[str]], Histories]
@@ -271,6 +273,10 @@ def _card(card: Scorecard) -> CardHeard | None:
     reached = {layer.value.lower(): card.figures(layer) for layer in _reached(card)}
     sums = {layer.value.lower(): card.sum(layer)[0] for layer in _reached(card)}
     own = {"self": "own"}
+    most = {criterion: leaf.max for criterion, leaf in card.leaves.items()}
+    for line in map(rest_of, card.groups):
+        if any(known.get(line) for known in reached.values()):
+            most[line] = NOTHING
     return CardHeard(
         stream=card.stream,
         version=card.version,
@@ -280,10 +286,10 @@ def _card(card: Scorecard) -> CardHeard | None:
         lines=tuple(
             LineHeard(
                 criterion=criterion,
-                max=leaf.max,
+                max=maximum,
                 **{own.get(name, name): known.get(criterion) for name, known in reached.items()},
             )
-            for criterion, leaf in card.leaves.items()
+            for criterion, maximum in most.items()
         ),
         **{own.get(name, name): total for name, total in sums.items()},
     )

@@ -5,9 +5,10 @@ how the council voted. Unlike the hearing file it is not frozen: it answers for 
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
+from typing import Any
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.award.terms import STEPS
@@ -27,7 +28,7 @@ from ledger.aggregates.dispute.hearing import Motion, Vote
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.meeting.terms import Workplace
-from ledger.aggregates.scorecard import LineRecomputed, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import Layer, LineRecomputed, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import movements
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
@@ -62,8 +63,10 @@ from ledger.questions.owed.debts import debts_around
 from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.scorecard import LineView, scorecard
 from ledger.questions.scoring.standings import in_order
+from ledger.questions.supposing.supposed_cards import with_group
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_report
+from ledger.rulebook.unitemised import codes_below
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -199,6 +202,8 @@ class HearingSheet(Answer):
     """What the decision did; before that, what the carried motion or else upholding would do."""
     under_way: Mapping[str, AwardStep] = {}
     """How far the awards of the units have come on which the matter bears."""
+    unitemised: tuple[str, ...] = ()
+    """The groups above the disputed line that hold a difference; a decision must say `itemises`."""
 
     @property
     def ruling_supposes(self) -> str:
@@ -265,8 +270,8 @@ def sheet_in(
     stream = Dispute.stream_id(season, code)
     histories = read.histories([stream, card, award, of_season], whole=True)
     state, events = Dispute.folded(stream, histories[stream]), standing(histories[stream])
-    scored = Scorecard.folded(card, histories[card])
-    on_card = row.criterion is not None and row.criterion in scored.leaves
+    scored = with_group(read, Scorecard.folded(card, histories[card]), row.criterion)
+    on_card = row.criterion is not None and scored.has(row.criterion)
     cluster, versions = SupposedCluster(read, season, unit), FactVersions(histories[stream], read)
     peers = {u: cluster.figure(u, row.criterion) for u in cluster.result.units}
     year = Season.folded(of_season, histories[of_season])
@@ -291,8 +296,9 @@ def sheet_in(
         council=year.council,
         dispute=code,
         matter=row,
-        line=_line(ledger, season, unit, row.criterion, cut) if on_card else None,
-        sides=tuple(_sides(row, head, card, histories[card], events, versions)),
+        line=line_or_group(ledger, scored, row.criterion or "", cut) if on_card else None,
+        unitemised=(*scored.unitemised(row.criterion or "", Layer.COUNCIL),) if on_card else (),
+        sides=tuple(_sides(row, head, scored, histories[card], events, versions)),
         report=_last(events, DisagreementEscalated),
         consequences=options_in(read, state, cluster, tried),
         award=own,
@@ -340,11 +346,19 @@ def sheet_in(
     )
 
 
-def _line(
-    ledger: Ledger, season: str, unit: str, criterion: str | None, cut: Cut
-) -> LineView | None:
-    card = scorecard(ledger, season, unit, as_of=cut.position, valid_on=cut.valid_on)
-    return next((line for line in card.lines if line.criterion == criterion), None)
+def line_or_group(ledger: Ledger, card: Scorecard, code: str, cut: Cut) -> LineView | None:
+    """Return a scorecard's line; for a known group or the total, with its maximum and sums."""
+    view = scorecard(ledger, card.code(1), card.code(2), as_of=cut.position, valid_on=cut.valid_on)
+    line = next((line for line in view.lines if line.criterion == code), None)
+    if code not in card.groups:
+        return line
+    first = next(one for one in view.lines if one.criterion in card.groups[code])
+    layers = zip(Layer, ("own", "review", "agreed", "council"), strict=True)
+    sums: dict[str, Any] = {
+        n: card.figure(code, layer) for layer, n in layers if getattr(first, n) is not None
+    }
+    leaf, line = card.leaf_or_group(code), line or LineView(criterion=code, name="Tổng điểm")
+    return replace(line, type=leaf.type, max=leaf.max, **sums)
 
 
 def _head(ledger: Ledger, season: Season, row: DisputeRow, cut: Cut) -> str | None:
@@ -367,8 +381,8 @@ def _side_of(recorded: AnyRecorded, head: str | None) -> tuple[str, Role]:
 def _sides(
     row: DisputeRow,
     head: str | None,
-    stream: str,
-    card: Sequence[AnyRecorded],
+    card: Scorecard,
+    history: Sequence[AnyRecorded],
     events: Sequence[AnyRecorded],
     versions: FactVersions,
 ) -> Iterator[SideView]:
@@ -377,12 +391,7 @@ def _sides(
     A side is a party, has spoken to the matter, or set the disputed line before it was raised.
     """
     raised = next(r.order for r in events if isinstance(r.facts, DisagreementRaised))
-    said: list[tuple[AnyRecorded, Decimal | None]] = [
-        (recorded, move.after)
-        for recorded, moves in movements(stream, standing(card))
-        for move in moves
-        if recorded.order < raised and move.criterion == row.criterion
-    ]
+    said = [one for one in _figures_set(card, history, row.criterion) if one[0].order < raised]
     said += [
         (r, vars(r.facts).get("claimed", vars(r.facts).get("points")))
         for r in events
@@ -420,6 +429,28 @@ def _sides(
                 for paper in (*_letter(r), *papers(r.facts, row.criterion))
             ),
         )
+
+
+def _figures_set(
+    card: Scorecard, history: Sequence[AnyRecorded], code: str | None
+) -> Iterator[tuple[AnyRecorded, Decimal | None]]:
+    """Yield the events that set the disputed points, with those points.
+
+    For a group or the total, that is the last event of each command that set anything in it.
+    """
+    moved = movements(card.stream, standing(history))
+    if code is None or code not in card.groups:
+        yield from (
+            (r, move.after) for r, moves in moved for move in moves if move.criterion == code
+        )
+        return
+    lines, then, last = {code, *codes_below(card.groups, code)}, Scorecard(stream=card.stream), {}
+    for recorded, moves in moved:
+        then = then.after(recorded).knowing(code, card.groups[code])
+        if any(move.criterion in lines for move in moves):
+            layer = Layer.SELF if moves[0].layer == "SELF" else Layer.COUNCIL
+            last[recorded.act] = recorded, then.figure(code, layer)
+    yield from last.values()
 
 
 def _letter(said: AnyRecorded) -> tuple[DocumentRef, ...]:

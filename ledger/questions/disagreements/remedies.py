@@ -44,7 +44,9 @@ from ledger.questions.disagreements.ties import open_levels, orders_by_award, ti
 from ledger.questions.organising.coming_season import days_after
 from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
+from ledger.questions.supposing.supposed_cards import with_group
 from ledger.rulebook.regulation import PARTY_LEVELS
+from ledger.rulebook.unitemised import codes_below
 
 ACCEPTED_IN_PART = "chấp nhận một phần ý kiến"
 _ONE_DAY = timedelta(days=1)
@@ -207,8 +209,11 @@ class DisputeRemedy:
         )
         if not (gains and may_contest and self.unit == matter.raised_by):
             return
+        code = matter.criterion or ""
+        card = with_group(self.read, self.read.state(Scorecard, self.season, self.unit), code)
+        contested = {code, *codes_below(card.groups, code)}
         for paper in reprimands_in(self.read, self.season, {self.unit}):
-            costs = [cost for cost in paper.lines if matter.criterion in {None, cost.criterion}]
+            costs = [cost for cost in paper.lines if not code or cost.criterion in contested]
             back = sum((gains.get(cost.criterion, Decimal(0)) for cost in costs), Decimal(0))
             if back > 0 and (self.fact is None or paper.forwarded == self.fact.position):
                 yield back, costs

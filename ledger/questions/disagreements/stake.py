@@ -174,7 +174,7 @@ def stake_of(
     if (standing := cluster.figure(matter.unit, criterion)) is not None:
         named = {points for points, _ in figures_spoken_of(dispute, standing)}
         if len(named) == 1:  # nobody has named another, so any may be decided
-            most = cluster.result.units[unit].card.leaves[criterion].max
+            most = cluster.card(unit, criterion).leaf_or_group(criterion).max
             named |= {-most, Decimal(0), most}
         figures = _possible(cluster, unit, criterion, [*named, tried]) or [standing]
         for lines in cases.values():
@@ -279,7 +279,7 @@ def _possible(
     cluster: SupposedCluster, unit: str, criterion: str, figures: Iterable[Decimal | None]
 ) -> list[Decimal]:
     """Return those figures that a line can have; its maximum stands in for a higher one."""
-    most = cluster.result.units[unit].card.leaves[criterion].max
+    most = cluster.card(unit, criterion).leaf_or_group(criterion).max
     within = (max(-most, min(points, most)) for points in figures if points is not None)
     return [points for points in within if not cluster.refusal(unit, criterion, points)]
 

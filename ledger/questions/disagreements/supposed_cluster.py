@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from decimal import Decimal
 
-from ledger.aggregates.scorecard import Figure, Layer, Scorecard
+from ledger.aggregates.scorecard import CouncilScoreDetermined, Figure, Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
@@ -16,8 +16,9 @@ from ledger.projections.cluster_result import (
     result_around,
 )
 from ledger.projections.rosters import MemberPlace
-from ledger.questions.supposing.supposed_cards import imagined, supposed_decision
+from ledger.questions.supposing.supposed_cards import imagined, supposed_decision, with_group
 from ledger.rulebook.placing import Placing
+from ledger.rulebook.unitemised import inner_first
 
 Lines = Mapping[tuple[str, str], Decimal]
 """Points by unit and criterion."""
@@ -48,13 +49,18 @@ class SupposedCluster:
 
     def figure(self, unit: str | None, criterion: str | None) -> Decimal | None:
         """Return the present points of a member's line; None if it has none."""
-        member = self.result.units.get(unit or "")
-        return member.card.figures(Layer.COUNCIL).get(criterion or "") if member else None
+        if not (unit and criterion) or unit not in self.result.units:
+            return None
+        return self.card(unit, criterion).figure(criterion, Layer.COUNCIL)
+
+    def card(self, unit: str, criterion: str) -> Scorecard:
+        """Return a member's scorecard, on which `criterion` may be a group or the total."""
+        return with_group(self._read, self.result.units[unit].card, criterion)
 
     def refusal(self, unit: str, criterion: str, points: Decimal) -> str | None:
         """Return why a line cannot have some points; None if it can."""
         try:
-            self.result.units[unit].card.leaves[criterion].check(criterion, points)
+            self.card(unit, criterion).check_points(criterion, points)
         except Refused as answer:
             return answer.says
         return None
@@ -67,7 +73,7 @@ class SupposedCluster:
             if of == unit and (before := self.figure(of, criterion)) != points
         )
         if figures and (unit, figures) not in self._members:
-            decided = supposed_decision(self.result.units[unit].card, figures)
+            decided = self._decision(self.result.units[unit].card, figures)
             at = self._read.cut.position + len(self._coming) + 1
             event = imagined(Scorecard.stream_id(self._season, unit), decided, at)
             read = self._read.supposing([*self._coming, event], self._without)
@@ -75,6 +81,21 @@ class SupposedCluster:
             result = result_among(read, self._season, self.result.cluster, alone, self.rules)
             self._members[unit, figures] = result.units[unit]
         return self._members.get((unit, figures), self.result.units[unit])
+
+    def _decision(self, card: Scorecard, figures: Sequence[Figure]) -> CouncilScoreDetermined:
+        """Return one decision for separate claims: that on a group adds to those on its lines."""
+        for figure in figures:
+            card = with_group(self._read, card, figure.criterion)
+        if not card.groups:
+            return supposed_decision(card, figures)
+        known, decided = card.figures(Layer.COUNCIL), []
+        for figure in sorted(figures, key=lambda one: inner_first(card.groups, one.criterion)):
+            code, after = figure.criterion, figure.after
+            if covers := card.groups.get(code):
+                after += (card.group_figure(code, known) or 0) - (figure.before or 0)
+            known |= card.as_line(code, after, known)
+            decided.append(figure.model_copy(update={"after": after, "covers": covers}))
+        return supposed_decision(card, decided)
 
     def placing(self, lines: Lines) -> Placing:
         """Return the ranks, grades and awards that would follow."""

@@ -23,6 +23,7 @@ from ledger.ledger import Ledger
 from ledger.projections.directory import all_names, names
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.rulebook.binding import Names
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import status_on
 
 
@@ -177,6 +178,7 @@ def names_now(ledger: Ledger) -> "NamesView":
 
 _CODE = re.compile(r"(?<![\w/.-])(\w+(?:[.-]\w+)*)(?![\w/])")
 """What may be a code in a sentence; a part of a document's number is none."""
+_TOTAL = re.compile(f"(?:điểm )?tiêu chí {TOTAL_LINE}")
 _MEETING = re.compile(r"cuộc họp ([\w.-]*\w)(?:, năm \w+)?")
 """A meeting in a sentence, which names it by its code."""
 
@@ -267,6 +269,8 @@ class NamesView(dict[str, str]):
         return "".join(part if part in kept else self._all_named(part, day) for part in parts)
 
     def _all_named(self, text: str, day: date | None) -> str:
+        if TOTAL_LINE in text:
+            text = _TOTAL.sub("tổng điểm", text)
         pieces = _CODE.split(_MEETING.sub(lambda found: self._gathered(found, day), text))
         pieces[1::2] = [
             self._named(word, day) if word in self else member_called(word) or word
