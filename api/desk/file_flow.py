@@ -37,7 +37,7 @@ from ledger.office.filling.inbox import GLANCE, read_with, tell_waiting
 from ledger.office.filling.recognising import UNITS
 from ledger.questions.organising.directory import names_now
 from ledger.tables.answers import Answers, Preview, answered
-from ledger.tables.candidates import NO, name_asked
+from ledger.tables.candidates import NO, YES, name_asked
 from ledger.tables.faults import FileFault
 from ledger.tables.limits import MEGABYTE, MOST_BYTES, reading_in_time
 from ledger.tables.noted import with_notes
@@ -197,7 +197,9 @@ class FileFlow(ABC):
             again = upload_address(self.hat, file.act, f"?{urlencode(dict(file.place))}")
             return RedirectResponse("/" if GLANCE in file.answers else again.rstrip("?"), 303)
         answers, asked, mark = said_about(file.answers, sent), self.asked(), self.mark
-        edited = any(not k.startswith(DEFAULT) for k, _ in answers.items() ^ file.answers.items())
+        shown = dict.fromkeys(self.preview.confirmations, YES) | dict(file.answers)  # preset ticks
+        changes = (dict.fromkeys(self.preview.confirmations, YES) | answers).items() ^ shown.items()
+        edited = any(not key.startswith(DEFAULT) for key, _ in changes)
         edited = edited and self.goes_on != "keep"  # its form and preview show the edits
         papers = {one.name for one in asked if one.kind == "upload"}
         kept = {one.name for one in asked} - papers

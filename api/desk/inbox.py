@@ -21,9 +21,16 @@ from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
 from ledger.office.desk.represented import represented
-from ledger.office.filling import proposals, ratings, reviews
+from ledger.office.filling import proposals, ratings, reprimands, reviews
 from ledger.office.filling.council_minutes import is_minutes, ruling_on, vote_on_ruling
-from ledger.office.filling.inbox import GLANCE, DroppedFile, drop_files, paragraphs, waiting_files
+from ledger.office.filling.inbox import (
+    GLANCE,
+    DroppedFile,
+    drop_files,
+    needs_confirming,
+    paragraphs,
+    waiting_files,
+)
 from ledger.office.filling.letter_fields import quoted, ruled_points, suggested_fields
 from ledger.office.filling.letters import disagreement_begun
 from ledger.office.filling.recognising import (
@@ -73,7 +80,9 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
         return RedirectResponse(form, 303)
     names = names_now(ledger)
     act = request.query_params.get("as") or file.glance.by_hand
-    if act in USUAL and "choose" not in request.query_params:
+    if act == reprimands.ACT and needs_confirming(ledger, hat.actor, file):
+        file = file._replace(glance=file.glance._replace(kind=act))
+    elif act in USUAL and "choose" not in request.query_params:
         return RedirectResponse(_by_hand(ledger, hat, file, act), 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)

@@ -10,12 +10,13 @@ from ledger.kernel import patterns as re
 from ledger.kernel.values import position_written
 from ledger.office.filling.filled_form import DEFAULT
 from ledger.tables.answers import Preview, answers_in
+from ledger.tables.candidates import YES
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.grids import IGNORED, ROW_ROLES
 from ledger.tables.headings import plain
 from ledger.tables.overruling import EMPTIED, not_followed, rulings_said
-from ledger.tables.questions import RULING, FileQuestion
+from ledger.tables.questions import RULING, TICKS, FileQuestion
 from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.table import cell_at
 
@@ -34,6 +35,9 @@ def said_about(before: Mapping[str, str], sent: Sent) -> dict[str, str]:
     if sent.own.get("_do") == "reset":
         return {key: value for key, value in before.items() if not answers_in({key: value})}
     typed = {key: value.replace("\r\n", "\n").replace("\0", "") for key, value in sent.typed}
+    for key in [key for key in typed if key.startswith(TICKS)]:
+        ticked = ",".join(value for name, value in sent.typed if name == key and value != "0")
+        typed[key] = YES if ticked == sent.own.get(f"_preset.{key}") else ticked or "0"
     said = {k: v for k, v in before.items() if not (k in typed and k.startswith(DEFAULT))}
     said |= answers_in(typed)
     for key, value in typed.items():
@@ -133,13 +137,14 @@ class ShownPreview:
         self.wrong = [fault for fault in faults if not fault.question]
         self.wrong += () if self.open else not_followed(preview)
         self.rulings, self.is_answered = rulings_said(preview), bool(answers_in(said))
-        self.window = window
+        self.window, self.confirmations = window, [*preview.confirmations.values()]
         answered = (
             ShownQuestion(fault.asked, fault, said[key])
             for key, fault in preview.answered.items()
             if fault.asked
         )
-        self._asked = _by_row((one.at, one) for one in (*self.open, *answered))
+        asked = (q for q in (*self.open, *answered) if q.question.key not in preview.confirmations)
+        self._asked = _by_row((one.at, one) for one in asked)
         self._faults = _by_row((fault, fault) for fault in self.wrong)
         self._remarks = _by_row((remark, remark) for remark in remarks)
         self._room = _CELLS

@@ -139,7 +139,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
 
     def drawn(self, _request: Request) -> Mapping[str, object]:
         """Return what the preview shows besides the table."""
-        file, columns = self.file, self.kind.columns
+        file = self.file
         return {
             "place": chosen(self.ledger, file.by, self.action, file.place, whole=True).named,
             "form": self.form,
@@ -152,7 +152,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
                 names_now(self.ledger),
             ),
             "units": self.choices.names_of_units,
-            "missing": [c.called for c in columns if c.name in self.table.missing],
+            "missing": self.lacking_columns,
         }
 
     def follow(self, request: Request, sent: Sent) -> Response:

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from ledger.tables.faults import FileFault
 from ledger.tables.grids import SheetGrid
-from ledger.tables.questions import CHOICE, QUESTIONS, RULING
+from ledger.tables.questions import CHOICE, QUESTIONS, RULING, RowConfirmation
 from ledger.tables.sheets import Sheet
 
 
@@ -16,6 +16,7 @@ class Preview:
 
     sheets: dict[tuple[str, str], Sheet] = field(default_factory=dict)
     answered: dict[str, FileFault] = field(default_factory=dict)
+    confirmations: dict[str, RowConfirmation] = field(default_factory=dict)
 
 
 class Answers(NamedTuple):

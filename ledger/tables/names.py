@@ -5,7 +5,7 @@ a suggestion. Case, signs, the form of Unicode and the place of a tone (Hoà, H�
 """
 
 import unicodedata
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from difflib import get_close_matches
 from functools import lru_cache
 from typing import NamedTuple
@@ -211,17 +211,27 @@ def units_mentioned(text: str, units: Mapping[str, str]) -> set[str]:
     >>> sorted(units_mentioned("TDP số 12 và trường TH Mẫu chưa nhất trí", units))
     ['B', 'C']
     """
-
-    def loosely(spelt: str) -> str:
-        return " ".join(_IDLE.sub(" ", _unmarked(_in_full(spelt))).split())
-
-    forms = {(loosely(form), code) for code, called in _borne(units) for form in _forms(called)}
-    rest, found = loosely(spelling(text)), set[str]()
+    forms = {
+        (loose_spelling(form), code) for code, _, of in written_forms(units) for form in of[:-1]
+    }
+    rest, found = loose_spelling(spelling(text)), set[str]()
     for name in sorted({name for name, _ in forms if name}, key=lambda name: (-len(name), name)):
         if _has(rest, name):
             found |= {code for form, code in forms if form == name}
             rest = f" {rest} ".replace(f" {name} ", " | ")
     return found
+
+
+def written_forms(units: Mapping[str, str]) -> Iterator[tuple[str, str, tuple[str, ...]]]:
+    """Yield each code and name with the name's spellings: three with its kind, three without."""
+    for code, name in _borne(units):
+        yield code, name, (*_forms(name), _hamlet(_forms(name)[2]))
+
+
+@lru_cache(maxsize=16_384)
+def loose_spelling(spelt: str) -> str:
+    """Return a spelling without marks and idle words, and with usual abbreviations in full."""
+    return " ".join(_IDLE.sub(" ", _unmarked(_in_full(spelt))).split())
 
 
 def suggestion(name: str, units: Mapping[str, str]) -> str | None:

@@ -202,7 +202,8 @@ def name_prose_grants(
 ) -> None:
     """Remark on each sentence that grants a unit what no row does; only rows are recorded."""
     listed = {(one.unit, one.level) for one in read.proposals}
-    cells = (c for sheet in table.sheets.visible for row in sheet.rows for c in row.cells or ())
+    sheets = (s for s in table.sheets.visible if not s.marks.listed)  # those have their own check
+    cells = (c for sheet in sheets for row in sheet.rows for c in row.cells or ())
     for line in (" ".join(words(cell).split()) for cell in cells):
         if (named := _grantees(line, units)) and not _FOR_PERSONS.match(plain(line)):
             award = _granted_in(line)

@@ -3,7 +3,8 @@
     title -> what the paper is about -> clauses that open a list -> the names in and below them
 
 A list is the units of a cluster, or those that get one rating, award or reprimand. The table has
-the usual headings, so the usual reader takes it. What may be a row, but is not read, is a warning.
+the usual headings, so the usual reader takes it. These rows are only presets: `prose_check.py`
+decides whether a person must confirm them, so a new wording needs no new pattern here.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -13,19 +14,18 @@ from typing import NamedTuple
 from ledger.kernel import patterns as re
 from ledger.kernel.values import viet_day
 from ledger.tables import prose_clauses as clauses
-from ledger.tables.faults import shown
 from ledger.tables.headings import plain
+from ledger.tables.mentions import UnitFinder, tokens_of
 from ledger.tables.names import spelling, unit_named
 from ledger.tables.paper_head import TableHead
-from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.prose_clauses import ADDRESSEE, BLAME, COUNT, DENIED, Given
-from ledger.tables.prose_names import LEADING, has_name, is_name, names_in_row, shared_kind
-from ledger.tables.sheets import Listed
+from ledger.tables.prose_names import LEADING, is_name, names_in_row, shared_kind
+from ledger.tables.sheets import Listed, Prose, ProseRow
 
 SOURCE = "Theo câu"
 """The heading of the column with the clause that grants a row's award."""
-_LONGEST = 600
-"""Of a clause in which a topic is looked for; it bounds the time of the patterns."""
+_SOURCE_LENGTH = 300
+"""Each row repeats its clause, so only so much of either end is kept."""
 _MARKER = re.compile(
     r"(?:(?i:điều) \d+ ?[.:]|\(?(?:\d{1,3}(?:\.\d+)*|[IVX]+|[a-zđA-E])(?:[.)](?!\d)|[/-] )"
     r"|\d+\.\d+|[-–—+•*])\s*"
@@ -47,7 +47,7 @@ _NOBODY = re.compile(r"(?i)(?:^|: )(?:không(?: có)?|00?)\b(?! hoàn)|\(00? ")
 _NO_VERB = re.compile(
     rf"(?i)$|[:–-]|(?:do|vì|đạt \d+|(?:đã )?có thành tích|(?:l[àa]m? )?(?:phó )?{LEADING})\b"
 )
-_TASK = re.compile(r"(?:có trách nhiệm|chịu|theo dõi|cần|phải|chủ trì|phối hợp|tổng hợp)\b")
+_TASK = r"có trách nhiệm|chịu|theo dõi|cần|phải|chủ trì|phối hợp|tổng hợp"
 _QUOTES = str.maketrans("", "", '"“”«»')
 
 
@@ -59,6 +59,7 @@ class ProseTable(NamedTuple):
     rows: Sequence[tuple[int, Sequence[str]]]
     items: frozenset[int]
     remarks: Sequence[str]
+    prose: Prose
 
 
 class _Subject(NamedTuple):
@@ -90,7 +91,7 @@ _REPRIMANDS = _Subject(
     clauses.reprimand_in,
     clauses.BLAMES,
     ("Đơn vị", "Hình thức", "Số, ký hiệu", "Ngày ban hành", "Trích yếu", "Cơ quan ban hành"),
-    re.compile(rf"biểu dương|^(?:đã (?:\w+ ){{1,3}}đúng|{_TASK.pattern})"),
+    re.compile(rf"biểu dương|^(?:đã (?:\w+ ){{1,3}}đúng|(?:{_TASK})\b)"),
 )
 _TITLE = re.compile(r"(?:quyet dinh|thong bao|to trinh|bien ban|bao cao|ke hoach|nghi quyet)\b")
 _NO_LIST = re.compile(r"huy (?:bo|quyet)|thu hoi|dinh chinh|sua doi|kien nghi|khieu nai|quy che")
@@ -107,23 +108,33 @@ _BY_TITLE = (
 def prose_table(paragraphs: Mapping[int, str], head: TableHead) -> ProseTable | None:
     """Return the table of a paper's lists; None if it has none."""
     to = next((line.partition(":")[2] for line in head.lines if line.startswith("Kính gửi")), "")
+    paragraphs = {
+        at: "\n".join(" ".join(line.split()) for line in text.split("\n"))
+        for at, text in paragraphs.items()
+    }
     for subject in _subjects(head):
         reading = _Reading(subject, to.strip())
         for at, text in paragraphs.items():
             for line in text.split("\n"):
-                reading.paragraph(at, " ".join(line.split()))
-        if any(one.bodies for one in reading.lists):
+                reading.paragraph(at, line)
+        # A letter titled as a reprimand gets its table even without rows, so that it is checked.
+        is_reprimand = subject is _REPRIMANDS and re.match(BLAME, _about(head))
+        if is_reprimand or any(one.bodies for one in reading.lists):
             break
     else:
         return None
-    rows = {(spelling(cells[0]), cells[1]): (at, cells) for at, cells in reading.rows(head)}
-    remarks = [*reading.remarks()]
-    if subject is _REPRIMANDS and len(rows) == 1 and re.search(BLAME, _about(head)) and not remarks:
-        return None  # a letter that only blames one unit has a form of its own
-    numbered = [(at, (str(n), *cells)) for n, (at, cells) in enumerate(rows.values(), 1)]
-    remarks = ["các dòng của bảng được đọc từ lời văn", *remarks]
+    rows = {(spelling(row.name), row.value): (row, more) for row, more in reading.rows(head)}
+    numbered = [
+        (row.paragraph, (str(n), row.name, row.value, *more))
+        for n, (row, more) in enumerate(rows.values(), 1)
+    ]
+    remarks = ["các dòng của bảng được đọc từ lời văn"]
+    persons = [name for one in reading.lists for name in one.persons]
+    if persons and subject.header != _OF_AWARDS:
+        remarks.append(f"cá nhân không ghi vào sổ này: {', '.join(persons)}")
+    prose = Prose(paragraphs, [row for row, _ in rows.values()], _other_cells(subject, head))
     header = "STT", *subject.header
-    return ProseTable(subject.listed, header, numbered, frozenset(reading.items), remarks)
+    return ProseTable(subject.listed, header, numbered, frozenset(reading.items), remarks, prose)
 
 
 def _subjects(head: TableHead) -> list[_Subject]:
@@ -147,6 +158,14 @@ def _about(head: TableHead) -> str:
     """Return a paper's subject (trích yếu)."""
     said = (re.search(r"(?:V/v|Về việc):? (.+)", line) for line in head.lines)
     return next((one[1][0].upper() + one[1][1:] for one in said if one), "")
+
+
+def _other_cells(subject: _Subject, head: TableHead) -> Sequence[str]:
+    """Return the cells after name and value that all rows of a paper share."""
+    if subject is not _REPRIMANDS:
+        return ("Tập thể",) if subject.header == _OF_AWARDS else ()
+    day = viet_day(head.day) if head.day else ""
+    return head.paper.partition(" ngày ")[0], day, _about(head), head.issuer
 
 
 @dataclass
@@ -187,7 +206,6 @@ class _Reading:
     lists: list[_List] = field(default_factory=list)
     items: set[int] = field(default_factory=set)
     clauses: list[str] = field(default_factory=list)
-    unread: list[str] = field(default_factory=list)
     open: _List | None = None
     is_in_row: bool = False
     """Whether the last clause had names, so that the next may have more."""
@@ -200,17 +218,17 @@ class _Reading:
         marker = re.sub(r"\b[a-zđ]\b", "a", marker)
         if _CITES.match(text) and not re.search(f", [^,]*{BLAME}", text):
             return
-        if not marker and _ANNEX.match(text) and not self.subject.topic(text[:_LONGEST]):
+        if not marker and _ANNEX.match(text) and not self.subject.topic(text):
             self.open = next((one for one in self.lists[-1:] if not one.bodies), self.open)
             return
         parts = (_MARKER.sub("", c, 1) if _MARKER.match(c) else c for c in _CLAUSE_ENDS.split(text))
         self.is_in_row = is_whole = False
         for n, clause in enumerate(filter(None, (part.strip(" .;/") for part in parts))):
-            self.clauses.append(clause[:_LONGEST])
-            if topic := self.subject.topic(clause[:_LONGEST]):
-                whom = topic.whom.replace(ADDRESSEE, self.addressee) + clause[_LONGEST:]
+            self.clauses.append(clause)
+            if topic := self.subject.topic(clause):
+                whom = topic.whom.replace(ADDRESSEE, self.addressee)
                 is_of_persons = bool(re.search(r"^(?!.*tập thể).*\bcá nhân", clause))
-                self.open = _List(topic.value, clause, marker, is_of_persons)
+                self.open = _List(topic.value, _abridged(clause), marker, is_of_persons)
                 self.lists.append(self.open)
                 self._add(self.open, at, whom, clause)
                 is_whole = bool(whom) or (self.subject is _REPRIMANDS and bool(n))
@@ -222,24 +240,20 @@ class _Reading:
     def _other(self, at: int, clause: str, marker: str | None) -> None:
         """Read a clause that opens no list; `marker` is None unless it begins its paragraph."""
         own, label = self.open, _LABEL.fullmatch(clause)
-        speaks = self.subject.speaks.search(clause[:_LONGEST])
+        speaks = self.subject.speaks.search(clause)
         if own and label and not (marker or "").startswith("Đ"):
             own.item_marker, own.is_of_persons = None, label[1].lower() == "cá nhân"
             self._add(own, at, label[2].strip(), clause)
         elif speaks:
-            self.unread.append(clause)
             self.open = own if own and marker is not None and own.takes(marker, clause) else None
         elif own and marker is not None and own.takes(marker, clause):
             self.items.add(at)
             self._add(own, at, clause, own.clause)
         elif marker is not None:
-            self.unread += [clause] if marker and self.lists and _is_only_names(clause) else []
             # A remark between two items has no marker.
             self.open = own if own and own.item_marker and not marker else None
         elif own and self.is_in_row and _is_only_names(clause):
             self._add(own, at, clause, own.clause)
-        elif own and is_name(clause) and not _TASK.match(names_in_row(clause).tail):
-            self.unread.append(clause)
         else:
             self.is_in_row = False
 
@@ -250,59 +264,48 @@ class _Reading:
             return
         names = names_in_row(text, shared_kind(clause.removesuffix(text)))
         is_denied = self.subject.denies.search(names.tail)
-        if names.may_have_more or is_denied or (at in self.items and not any(names[:2])):
-            self.unread.append(text)
         if persons := names.persons or (names.bodies[:1] if own.is_of_persons else []):
             own.persons |= dict.fromkeys(persons, at)
         elif not is_denied:
             own.bodies |= dict.fromkeys(names.bodies, at)
 
-    def rows(self, head: TableHead) -> Iterator[tuple[int, Sequence[str]]]:
-        """Yield each row without its number, with its paragraph."""
+    def rows(self, head: TableHead) -> Iterator[tuple[ProseRow, Sequence[str]]]:
+        """Yield each row with the cells that follow its name and value."""
         leads = self._leads() if self.subject is _CLUSTERS else {}
-        day = viet_day(head.day) if head.day else ""
-        letter = head.paper.partition(" ngày ")[0], day, _about(head), head.issuer
+        cells = _other_cells(self.subject, head)
         for one in self.lists:
             for name, at in one.bodies.items():
                 more = {
                     _CLUSTERS.header: (leads.get(name, ""),),
                     _OF_AWARDS: ("Tập thể", one.clause),
-                    _REPRIMANDS.header: letter,
                 }
-                yield at, (name, one.value, *more.get(self.subject.header, ()))
+                yield ProseRow(at, name, one.value), more.get(self.subject.header, cells)
             for name, at in one.persons.items() if self.subject.header == _OF_AWARDS else ():
-                yield at, (name, one.value, "Cá nhân", one.clause)
+                yield ProseRow(at, name, one.value, is_person=True), ("Cá nhân", one.clause)
 
     def _leads(self) -> dict[str, str]:
         """Return the titles of members. A leader who is also listed in short is one unit."""
-        members = {name: name for one in self.lists for name in one.bodies}
+        finder = UnitFinder({name: name for one in self.lists for name in one.bodies})
+
+        def members_in(text: str) -> set[str]:
+            return {name for mention in finder.mentions(tokens_of(text)) for name in mention.codes}
+
         leads: dict[str, str] = {}
         for clause in self.clauses:
-            for named, lead in clauses.leaders_in(clause, members):
+            for named, lead in clauses.leaders_in(clause, members_in):
                 leads |= dict.fromkeys(named, lead)
-                self.unread += [] if named or not has_name(clause) else [clause]
         for one in self.lists:
-            for name in sorted(leads.keys() & one.bodies.keys(), key=len):
+            for name in sorted(filter(leads.__contains__, one.bodies), key=len):
                 if unit_named(name, {n: n for n in one.bodies if n != name}, whole=True) in leads:
                     del one.bodies[name]
         return leads
 
-    def remarks(self) -> Iterator[str]:
-        """Yield a warning for each count that is not that of the names, and each unread clause."""
-        for one in self.lists:
-            alike = [one] if one.bodies else [o for o in self.lists if o.value == one.value]
-            count, read = COUNT.search(one.clause), sum(len(o.bodies) for o in alike)
-            is_lacking = has_name(one.clause.replace(one.value, "")) or self.subject is _REPRIMANDS
-            if count and int(count[1]) != read:
-                yield f"văn bản ghi «{count[0]}» ({one.value}), đọc được {read}, {LOOK_AGAIN}"
-            elif is_lacking and not (
-                one.bodies or one.persons or count or _NOBODY.search(one.clause)
-            ):
-                self.unread.append(one.clause)
-            if one.persons and self.subject.header != _OF_AWARDS:
-                yield f"cá nhân không ghi vào sổ này: {', '.join(one.persons)}"
-        for clause in dict.fromkeys(self.unread):
-            yield f"có thể chưa đọc hết câu «{shown(clause)}», {LOOK_AGAIN}"
+
+def _abridged(clause: str) -> str:
+    """Return a clause without the middle of a long list; its ends say what is given, and why."""
+    if len(clause) <= 2 * _SOURCE_LENGTH:
+        return clause
+    return f"{clause[:_SOURCE_LENGTH]} … {clause[-_SOURCE_LENGTH:]}"
 
 
 def _is_only_names(clause: str) -> bool:

@@ -1,10 +1,9 @@
 """The clauses by which a paper puts units in a cluster, or rates, rewards or blames them."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
-from ledger.tables.names import units_mentioned
 from ledger.tables.prose_names import LEADING, is_name, shared_kind
 
 ADDRESSEE = "\0"
@@ -56,6 +55,8 @@ _LEAD = re.compile(
     r"(?i)(?P<after>(?:\blàm|\blà|vai trò|nhiệm vụ|đảm nhiệm|[-–(:,])(?: đơn vị)? ?)?"
     rf"(?P<title>(?:phó )?{LEADING})(?P<before>(?: năm(?: học)? [\d –-]+| của \w+)?(?: ?:| là))?"
 )
+_LEADERS_NAMES = 400
+"""How many characters may name the holders of one title."""
 
 
 def cluster_in(clause: str) -> Given | None:
@@ -67,11 +68,13 @@ def cluster_in(clause: str) -> Given | None:
     return Given(named[1][0].upper() + named[1][1:], "" if is_described else _introduced(named[2]))
 
 
-def leaders_in(clause: str, members: Mapping[str, str]) -> Iterator[tuple[set[str], str]]:
+def leaders_in(
+    clause: str, members_in: Callable[[str], set[str]]
+) -> Iterator[tuple[set[str], str]]:
     """Yield for each title that a clause gives the members who get it, and «Trưởng» or «Phó».
 
-    >>> members = {"A": "Thôn A", "B": "Thôn B"}
-    >>> [*leaders_in("Thôn A, Thôn B (khối trưởng), khối phó: Thôn A", members)]
+    >>> members_in = lambda text: {name for name in "AB" if name in text}
+    >>> [*leaders_in("Thôn A, Thôn B (khối trưởng), khối phó: Thôn A", members_in)]
     [({'B'}, 'Trưởng'), ({'A'}, 'Phó')]
     """
     titles = [*_LEAD.finditer(clause)]
@@ -79,7 +82,7 @@ def leaders_in(clause: str, members: Mapping[str, str]) -> Iterator[tuple[set[st
         lead = "Phó" if "phó" in title["title"].lower() else "Trưởng"
         if title["before"]:
             after = clause[title.end() : titles[n + 1].start() if titles[n + 1 :] else None]
-            yield units_mentioned(re.split(r"(?i)thành viên|gồm", after)[0], members), lead
+            yield members_in(re.split(r"(?i)thành viên|gồm", after)[0]), lead
         elif title["after"]:
             before = clause[titles[n - 1].end() if n else 0 : title.start()]
             before = re.split(r":(?=.)|\bdo ", before)[-1]
@@ -87,8 +90,8 @@ def leaders_in(clause: str, members: Mapping[str, str]) -> Iterator[tuple[set[st
             cuts = (
                 () if lead == "Phó" and title["after"][0] == "l" else re.finditer(", | và ", before)
             )
-            ends = [before[cut.end() :] for cut in cuts][::-1]
-            named = (units_mentioned(end, members) for end in (*ends, before))
+            starts = [0, *(cut.end() for cut in cuts)][::-1]
+            named = (members_in(before[start : start + _LEADERS_NAMES]) for start in starts)
             yield next(filter(None, named), set()), lead
 
 

@@ -54,8 +54,6 @@ _TAIL = re.compile(
 )
 _GOES_ON = re.compile(rf"(?:và|số|cơ sở|phân hiệu|{_KIND})")
 """Small words that a name may have after its proper name."""
-_NAME = re.compile(rf"\b(?=[A-ZĐỦẤ]){_KIND}|\b(?:{_PLACES}|trường|chi bộ) (?:[A-ZĐ]|\d)")
-_ANOTHER = re.compile(rf"(?:,| và) (?:{_NAME.pattern})")
 
 
 class NamesInRow(NamedTuple):
@@ -65,22 +63,11 @@ class NamesInRow(NamedTuple):
     persons: list[str]
     tail: str
 
-    @property
-    def may_have_more(self) -> bool:
-        """Tell whether the words after the names go on with another one."""
-        tail = self.tail.replace(",", "") if self.persons else self.tail  # not the workplace
-        return bool((self.bodies or self.persons) and _ANOTHER.search(tail))
-
 
 def is_name(text: str) -> bool:
     """Tell whether a text begins as the name of a body or a person does."""
     text = _IDLE.sub("", text)
     return bool(_BEGINS.match(text) or _PERSON.match(text) or _OF_UNIT.match(text))
-
-
-def has_name(text: str) -> bool:
-    """Tell whether a sentence seems to name a body after its first word."""
-    return bool(_NAME.search(text, 1))
 
 
 def shared_kind(text: str) -> str:
@@ -111,7 +98,7 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
         before = re.search(rf"(?i)\b{word} ", last) if word.islower() else None
         if before:  # «UBND xã Một, xã Hai»
             names.append(last[: before.start()] + piece)
-        elif last and not kind and _is_address(piece, last, parts[n + 1 :], parts[n - 1]):
+        elif last and not kind and _is_address(piece, last, parts[n + 1 : n + 3], parts[n - 1]):
             pass
         elif word or _OF_UNIT.match(piece):
             names.append(piece)

@@ -4,11 +4,14 @@ Nobody guesses. A page asks with these words and reads the file again with the a
 refuses the file and names the option that decides.
 """
 
+from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
 Key = Literal["decimal", "dates", "year", "unit"]
 CHOICE = "chon-"
 """Begins the key of each question whose candidates come from the file (`candidates.py`)."""
+TICKS = f"{CHOICE}dong-"
+"""Begins the key of each confirmation of rows (`prose_confirming.py`)."""
 RULING = "sua-"
 """Begins the key of each ruling (`overruling.py`)."""
 
@@ -23,6 +26,27 @@ class FileQuestion(NamedTuple):
     asks: str
     choices: tuple[tuple[str, str], ...]
     option: str
+
+
+class RowTick(NamedTuple):
+    """A row of a confirmation. `is_read` is false for a unit that the document only names."""
+
+    number: int
+    name: str
+    value: str
+    is_ticked: bool
+    is_preset: bool
+    is_read: bool
+
+
+class RowConfirmation(NamedTuple):
+    """The rows read from a document, beside its paragraphs; a piece of text has a row's number."""
+
+    key: str
+    asks: str
+    doubts: Sequence[str]
+    ticks: Sequence[RowTick]
+    paragraphs: Sequence[Sequence[tuple[str, int]]]
 
 
 QUESTIONS: dict[str, FileQuestion] = {

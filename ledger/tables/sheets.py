@@ -25,6 +25,24 @@ class SheetRow(NamedTuple):
     fault: str = ""
 
 
+class ProseRow(NamedTuple):
+    """A name that was read from a paragraph, and its cluster, level, award or reprimand."""
+
+    paragraph: int
+    name: str
+    value: str
+    is_person: bool = False
+
+
+class Prose(NamedTuple):
+    """A document's paragraphs by number, and the rows read from them, which end its sheet."""
+
+    paragraphs: Mapping[int, str]
+    rows: Sequence[ProseRow]
+    other_cells: Sequence[str] = ()
+    """What follows the name and value in a row that a person adds."""
+
+
 class SheetMarks(NamedTuple):
     """What a sheet shows beside its values. Rows have their numbers; columns count from 0."""
 
@@ -48,6 +66,8 @@ class SheetMarks(NamedTuple):
     """Whether it is a paper in prose; a table in it was made from its lists."""
     listed: Listed | None = None
     """The subject of that table, if there is one."""
+    prose: Prose | None = None
+    """What that table was made from."""
 
 
 @dataclass(frozen=True, slots=True)

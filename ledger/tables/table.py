@@ -76,6 +76,7 @@ from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.paper_head import is_signing
 from ledger.tables.printed_sums import LOOK_AGAIN, figure
+from ledger.tables.prose_confirming import confirmed
 from ledger.tables.questions import QUESTIONS, FileQuestion, Key
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile
 from ledger.tables.shorthand import is_ditto, is_none
@@ -217,10 +218,12 @@ def read_table(
     """Return the table with these columns in a file; its errors are in `faults`."""
     file = file or layout.file
     try:
-        sheets = overruled(open_sheets(file, raw), answers)
+        sheets, unconfirmed = confirmed(open_sheets(file, raw), answers, {})
     except UnreadableFile as unreadable:
         return unreadable_table(layout, file, unreadable)
-    return find_table(layout, sheets, answers, years=years)
+    table = find_table(layout, overruled(sheets, answers), answers, years=years)
+    table.faults.extend(unconfirmed if table.rows else ())
+    return table
 
 
 def find_table(
@@ -359,6 +362,7 @@ class TableReading:
         found = [
             SheetLayout.of(sheet, header, written)
             for sheet, written in zip(self.sheets.visible, sheets.visible, strict=True)
+            if sheet.marks.listed or not sheet.marks.is_prose  # sentences have no columns
             if (header := header_of(sheet, known, frozenset(needed), guess=guess))
         ]
 

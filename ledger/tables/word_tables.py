@@ -25,7 +25,7 @@ from ledger.tables.limits import MEGABYTE, Counting, check_sheets
 from ledger.tables.note_marks import joined_runs
 from ledger.tables.paper_head import paper_head
 from ledger.tables.prose import ProseTable, prose_table
-from ledger.tables.sheets import Listed, Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile
+from ledger.tables.sheets import Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile
 
 MOST_MARKUP = 16 * MEGABYTE
 """The unpacked text with its formats, without pictures; it takes some ten times that in memory."""
@@ -151,12 +151,13 @@ def _listing(rows: Sequence[_Row], table: ProseTable) -> Sheet:
         r for at, r in enumerate(rows) if at < first or (r.is_paragraph and at not in table.items)
     )
     listed = (_Row(cells, rows[at].struck, rows[at].hidden) for at, cells in table.rows)
-    return _prose_sheet([*text, _Row(table.header), *listed], table.listed)
+    return _prose_sheet([*text, _Row(table.header), *listed], table)
 
 
-def _prose_sheet(rows: Sequence[_Row], listed: Listed | None = None) -> Sheet:
+def _prose_sheet(rows: Sequence[_Row], table: ProseTable | None = None) -> Sheet:
     sheet = _sheet("Lời văn", rows)
-    return replace(sheet, marks=sheet.marks._replace(is_prose=True, listed=listed))
+    listed, prose = (table.listed, table.prose) if table else (None, None)
+    return replace(sheet, marks=sheet.marks._replace(is_prose=True, listed=listed, prose=prose))
 
 
 def _with_letterhead(rows: Sequence[_Row]) -> Sequence[_Row]:

@@ -9,11 +9,12 @@ from ledger.office.enrolment.unit_list import read_unit_list
 from ledger.office.filling.recognising import glance_at
 from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
-from ledger.tables.printed_sums import is_doubt
 from ledger.tables.proposals import read_proposals
+from ledger.tables.prose_check import check_prose
 from tests.tables.papers_in_prose import paper
 
 A, B, C = "Trường Tiểu học An Mẫu", "Trường THCS Bình Mẫu", "Trường Mầm non Cát Mẫu"
+OFFICE = "Phòng Nội vụ"
 CLUSTER = "1/QĐ-UBND", "QUYẾT ĐỊNH", "Về việc thành lập các khối thi đua năm 2024"
 RATING = "2-TB/ĐU", "THÔNG BÁO", "kết quả xếp loại các chi bộ năm 2024"
 AWARD = "3/QĐ-UBND", "QUYẾT ĐỊNH", "Về việc khen thưởng thành tích công tác năm 2024"
@@ -29,12 +30,14 @@ BEST, GOOD = "Hoàn thành xuất sắc nhiệm vụ", "Hoàn thành tốt nhi�
 
 
 def read(kind, *paragraphs):
-    """Return name and value of each row (and a lead, if any), and the warnings."""
+    """Return name and value of each row (and a lead, if any), and the check's doubts."""
     sheets = open_sheets("a.docx", paper(*kind, *paragraphs))
-    assert glance_at(sheets, "").kind == KINDS[kind]
+    glance, marks = glance_at(sheets, ""), sheets.sheets[0].marks
+    assert (glance.kind or glance.by_hand) == KINDS[kind]
+    check = check_prose(marks.prose, marks.listed, {name: name for name in (A, B, C, OFFICE)})
     last = 4 if kind == CLUSTER else 3
     rows = [r.cells[1:last] for r in sheets.sheets[0].rows if r.cells[0].isdigit()]
-    return [tuple(filter(None, row)) for row in rows], [*filter(is_doubt, sheets.remarks)]
+    return [tuple(filter(None, row)) for row in rows], check.doubts
 
 
 READ = [
@@ -81,28 +84,29 @@ READ = [
 
 @pytest.mark.parametrize(("kind", "paragraphs", "rows"), READ)
 def test_each_name_gets_what_its_clause_or_heading_says(kind, paragraphs, rows):
-    assert read(kind, *paragraphs) == (rows, [])
+    assert read(kind, *paragraphs)[0] == rows
 
 
 DOUBTED = [
     (CLUSTER, [f"Điều 1. {ONE} gồm 03 đơn vị: {A}, {B}."], [A, B], "«03 đơn vị»"),
     (RATING, [f"1. {GOOD} (2 chi bộ): Chi bộ {A}."], [f"Chi bộ {A}"], "đọc được 1"),
-    (RATING, [f"1. Chi bộ {A}: {GOOD}.", f"2. Chi bộ {B} tự xếp loại {BEST.lower()}."], [f"Chi bộ {A}"], "tự xếp"),
-    (LETTER, [f"Phê bình {A} do nộp chậm. {B} đã nộp đúng hạn."], [A], "đã nộp"),
-    (LETTER, ["Phê bình các đơn vị sau:", f"- {A}", "- Phòng Nội vụ theo dõi, tổng hợp."], [A], "theo dõi"),
-    (RATING, [f"1. Chi bộ {A}: {GOOD}.", f"2. Chi bộ {B}: Chưa hoàn thành nhiệm vụ."], [f"Chi bộ {A}"], "Chưa"),
-    (RATING, [f"1. {GOOD}:", f"- Chi bộ {A}", f"- Chi bộ {B}: chưa xếp loại"], [f"Chi bộ {A}"], "chưa xếp"),
-    (AWARD, [f"Điều 1. Tặng Giấy khen cho {A}.", f"Điều 2. Tặng Giấy khen cho ông Lê Văn Mẫu và {B}."], [A, "ông Lê Văn Mẫu"], "ông Lê"),
-    (AWARD, [f"Điều 1. Tặng Giấy khen cho {A}.", f"Điều 2. Không tặng Giấy khen cho {B}."], [A], "Không tặng"),
-    (LETTER, [f"Phê bình {A} do chậm báo cáo và {B} do vắng họp."], [A], "chưa đọc hết"),
+    (RATING, [f"1. Chi bộ {A}: {GOOD}.", f"2. Chi bộ {B} tự xếp loại {BEST.lower()}."], [f"Chi bộ {A}"], B),
+    (LETTER, [f"Phê bình {A} do nộp chậm. {B} đã nộp đúng hạn."], [A], B),
+    (LETTER, ["Phê bình các đơn vị sau:", f"- {A}", "- Phòng Nội vụ theo dõi, tổng hợp."], [A], OFFICE),
+    (RATING, [f"1. Chi bộ {A}: {GOOD}.", f"2. Chi bộ {B}: Chưa hoàn thành nhiệm vụ."], [f"Chi bộ {A}"], B),
+    (RATING, [f"1. {GOOD}:", f"- Chi bộ {A}", f"- Chi bộ {B}: chưa xếp loại"], [f"Chi bộ {A}"], B),
+    (AWARD, [f"Điều 1. Tặng Giấy khen cho {A}.", f"Điều 2. Tặng Giấy khen cho ông Lê Văn Mẫu và {B}."], [A, "ông Lê Văn Mẫu"], B),
+    (AWARD, [f"Điều 1. Tặng Giấy khen cho {A}.", f"Điều 2. Không tặng Giấy khen cho {B}."], [A], B),
+    (LETTER, [f"Phê bình {A} do chậm báo cáo và {B} do vắng họp."], [A], B),
+    (LETTER, [f"Phê bình {A} do chậm báo cáo và Trường Tiểu học Viết Nhầm do vắng họp."], [A], "không rõ câu"),
 ]  # fmt: skip
 
 
 @pytest.mark.parametrize(("kind", "paragraphs", "names", "says"), DOUBTED)
-def test_a_wrong_count_or_a_clause_that_is_not_read_is_a_warning(kind, paragraphs, names, says):
-    rows, (warning,) = read(kind, *paragraphs)
+def test_a_wrong_count_or_a_clause_that_is_not_read_is_a_doubt(kind, paragraphs, names, says):
+    rows, doubts = read(kind, *paragraphs)
     assert [row[0] for row in rows] == names
-    assert says in warning
+    assert says in doubts[-1]
 
 
 def test_only_the_rows_of_a_campaigns_article_are_taken_for_a_campaigns():

@@ -13,6 +13,7 @@ from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received
 from api.downloads import download
+from ledger.aggregates.unit import Unit
 from ledger.exports.workbooks.sheet import XLSX
 from ledger.journal.document_files import storing
 from ledger.kernel.refusals import Conflict
@@ -89,7 +90,8 @@ class _UnitList(FileFlow):
 
     def read(self, answers: Answers) -> None:
         ledger, file, said = self.ledger, self.file, self.file.answers
-        table = read_unit_list(file.name, file.content, answers)
+        units = {unit.code(1): unit.names.last for unit in ledger.states(Unit).values()}
+        table = read_unit_list(file.name, file.content, answers, units)
         day = typed_day(said.get("from_day", ""))
         if said.get("from_day") and day is None:
             fault = FileFault(

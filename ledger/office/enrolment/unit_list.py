@@ -55,6 +55,7 @@ from ledger.tables.left_out import around_left_out, row_words, rows_left_out, wi
 from ledger.tables.names import spelling
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
+from ledger.tables.prose_confirming import confirmed
 from ledger.tables.prose_names import LEADING
 from ledger.tables.sheets import Cell, Sheet, SheetRow, UnreadableFile
 from ledger.tables.shorthand import is_none
@@ -160,12 +161,18 @@ _READ = UNIT_LIST.columns[1:-3]
 _CONTACT = ("person", "email", "party")
 
 
-def read_unit_list(file: str, raw: bytes, answers: Answers) -> FileTable:
-    """Return the units in a file, each with its cluster; the errors are in `faults`."""
+def read_unit_list(
+    file: str, raw: bytes, answers: Answers, units: Mapping[str, str] = {}
+) -> FileTable:
+    """Return the units in a file, each with its cluster; the errors are in `faults`.
+
+    A list in prose is checked against the ledger's `units`, and confirmed on the preview.
+    """
     try:
-        sheets = overruled(open_sheets(file, raw, most_rows=_MOST_ROWS + _OTHER_ROWS), answers)
+        sheets = open_sheets(file, raw, most_rows=_MOST_ROWS + _OTHER_ROWS)
     except UnreadableFile as unreadable:
         return unreadable_table(UNIT_LIST, file, unreadable)
+    sheets = overruled(confirmed(sheets, answers, units)[0], answers)
     columns = (c._replace(asked=c.name not in {"number", "note"}) for c in UNIT_LIST.columns)
     table = find_table(Layout(UNIT_LIST.file, tuple(columns)), sheets, answers, read=_read)
     if not table.readable and not table.questions:

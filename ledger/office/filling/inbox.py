@@ -57,6 +57,7 @@ from ledger.tables.limits import MOST_ROWS_SHOWN, reading_in_time
 from ledger.tables.names import unit_named, units_mentioned
 from ledger.tables.opening import open_sheets
 from ledger.tables.printed_forms import MARKS
+from ledger.tables.prose_confirming import is_of_one_unit
 from ledger.tables.sheets import Sheet, Sheets, UnreadableFile
 
 GLANCE = "_glance"
@@ -164,9 +165,25 @@ def paragraphs(file: OfficeFile) -> list[str]:
     """Return all the text of a file; its glance keeps only the beginning."""
     with READING_TURN.get()():
         sheets = sheets_or_fault(file.name, file.content)
-    rows = () if isinstance(sheets, str) else (r for one in sheets.visible for r in one.rows)
+    visible = () if isinstance(sheets, str) else sheets.visible
+    if len(visible) == 1 and (prose := visible[0].marks.prose):
+        return [" ".join(text.split()) for text in prose.paragraphs.values()]
+    rows = (row for sheet in visible for row in sheet.rows)
     texts = (" ".join(" ".join(map(words, row.cells or ())).split()) for row in rows)
     return [normalize("NFC", text) for text in texts if text]
+
+
+def needs_confirming(ledger: Ledger, by: Actor, letter: DroppedFile) -> bool:
+    """Tell whether a letter that seems to blame one unit may mean others too."""
+    season, file = letter.place.get("season"), office_file(ledger, letter.id, by)
+    if not (season and file):
+        return False
+    with READING_TURN.get()():
+        sheets = sheets_or_fault(file.name, file.content)
+        if isinstance(sheets, str) or sheets.sheets[0].marks.listed != "reprimands":
+            return False
+        with reading_in_time(file.name):
+            return not is_of_one_unit(sheets.sheets[0], _Known(ledger, season).units)
 
 
 def other_units_named(

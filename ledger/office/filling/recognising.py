@@ -82,6 +82,9 @@ _OF_PROSE: dict[Listed, str] = {
     "proposals": proposals.ACT, "reprimands": reprimands.ACT,
 }  # fmt: skip
 """The kind of a table that was made from prose, by its subject."""
+_OF_SCORES = criteria.ACT, ONE, MANY, reviews.ACT
+_POINTS = re.compile(r"(?i)\d ?điểm\b")
+_LETTERHEAD_CELLS = 2
 _TEXTS, _LETTERS = 60, 300
 """How much of a file is kept to find names in."""
 
@@ -148,7 +151,11 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
     for sheet in sheets.visible:
         head = paper_head(sheet)
         if listed := sheet.marks.listed:  # a complaint or a regulation only speaks of its lists
-            is_letter = FileGlance(head=head).by_hand in {DISAGREEMENT, REGULATION}
+            by_hand = FileGlance(head=head).by_hand
+            is_letter = by_hand in {DISAGREEMENT, REGULATION}
+            # A letter that only blames one unit has a form of its own.
+            is_of_one = sheet.marks.prose and len(sheet.marks.prose.rows) <= 1
+            is_letter |= bool(is_of_one) and by_hand == _OF_PROSE[listed] == reprimands.ACT
             kind = "" if is_letter else _OF_PROSE[listed]
         else:
             kind = _guessed(sheet, head, sheets.file)
@@ -172,6 +179,8 @@ def _guessed(sheet: Sheet, head: TableHead, file: str) -> str:
     kind = _kind(sheet, plain(" ".join([*head.lines, sheet.name, file])))
     if (by_hand := FileGlance(head=head).by_hand) == DISAGREEMENT:
         kind = ""
+    elif not (_is_of_cluster_meeting(head) or _may_have_scores(sheet, head)):
+        kind = "" if sheet.marks.is_prose or kind in _OF_SCORES else kind
     elif not any(is_figure(cell) for row in sheet.rows for cell in row.cells or ()):
         is_letter = head.paper.startswith("Công văn") and "bien ban" not in plain(head.title)
         is_prose = is_letter or by_hand == REGULATION
@@ -184,6 +193,16 @@ def _guessed(sheet: Sheet, head: TableHead, file: str) -> str:
     elif kind in {"", MANY} and _is_of_cluster_meeting(head):
         kind = reviews.ACT
     return (_step_to_award(sheet, head) if kind in {"", UNITS, proposals.ACT} else "") or kind
+
+
+def _may_have_scores(sheet: Sheet, head: TableHead) -> bool:
+    """Tell whether a sheet is minutes, or has a table or a sentence that gives points."""
+    rows = [[text for cell in row.cells or () if (text := words(cell))] for row in sheet.rows]
+    has_table = not sheet.marks.is_prose and any(
+        len(cells) > _LETTERHEAD_CELLS or any(map(is_figure, cells)) for cells in rows
+    )
+    texts = (text for cells in rows for text in cells)
+    return has_table or "bien ban" in plain(head.title) or any(map(_POINTS.search, texts))
 
 
 def _is_of_cluster_meeting(head: TableHead) -> bool:

@@ -58,6 +58,7 @@ from ledger.tables.outsiders import ask_about_outsiders
 from ledger.tables.overruling import overruled
 from ledger.tables.paper_head import draft_word, paper_head
 from ledger.tables.printed_sums import is_doubt
+from ledger.tables.prose_confirming import confirmed
 from ledger.tables.sheets import Sheets
 from ledger.tables.table import ask_for_missing
 
@@ -83,6 +84,13 @@ class UnderstoodTable:
     def sheets(self) -> Sheets:
         """Return the sheets of all its files."""
         return Sheets(self.file.name, ()) if self.is_typed else as_one_file(self.files)
+
+    @property
+    def lacking_columns(self) -> list[str]:
+        """Return the headings of the needed columns that the table lacks; prose has no table."""
+        if all(sheet.marks.is_prose for sheet in self.sheets.visible):
+            return []
+        return [column.called for column in self.kind.columns if column.name in self.table.missing]
 
     @property
     def is_typed(self) -> bool:
@@ -142,11 +150,14 @@ class UnderstoodTable:
         """Read the table, and fill the form with it."""
         ledger, file = self.ledger, self.file
         self.kind, self.action = KINDS[file.act], ACTIONS[file.act]
-        sheets = overruled(self.sheets, answers)
+        self.choices = Choices(ledger, file.by, self.action, file.place)
+        is_listed = any(sheet.marks.listed for sheet in self.sheets.visible)
+        units = self.choices.named_in_season(*self.choices.names("unit")) if is_listed else {}
+        sheets, self.unconfirmed = confirmed(self.sheets, answers, units)
+        sheets = overruled(sheets, answers)
         self.heads = [paper_head(sheet) for sheet in sheets.visible if not self.files[1:]]
         self.heads = list_heads(sheets) if file.act == reprimands.ACT else self.heads
         self.before = self.begun()
-        self.choices = Choices(ledger, file.by, self.action, file.place)
         season = ledger.state(Season, self.choices.season)
         years = years_of(season.starts_on, season.ends_on) if "season" in file.place else ()
         self._starts_on = season.starts_on

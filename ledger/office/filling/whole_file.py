@@ -273,6 +273,7 @@ class WholeFile(UnderstoodTable):
         self.remarks += [*form.read, *table.remarks, *form.doubts]
         self.assumed = [one for one in every(form.defaults) if not one.parts]
         self.assumed = [one for one in self.assumed if one not in form.unanswered]
+        table.faults[:0] = self.unconfirmed
         self._refuse(
             (f._replace(accepts=None) if f.question else f for f in table.faults),
             (_question(q.key, q.asks, dict(q.choices)) for q in table.questions),
@@ -286,9 +287,7 @@ class WholeFile(UnderstoodTable):
         if form.waits or form.links:
             raise Invalid("có phần chưa ghi được, như nêu ở trên")
         if form.is_empty and not (form.is_known or self.plan.acts):
-            self._refuse(
-                f"thiếu cột «{c.called}»" for c in table.columns if c.name in table.missing
-            )
+            self._refuse(f"thiếu cột «{heading}»" for heading in self.lacking_columns)
             raise Invalid("không đọc được dòng nào để ghi")
         return form
 

@@ -27,7 +27,7 @@ def test_a_decision_forms_its_cluster_and_a_wrong_count_is_shown_first(office, a
     )  # fmt: skip
     clerk = dropped(browser := at_desk(STANDING.person), **{"a.docx": decision})
     shown = clerk.click("Danh sách đơn vị: a.docx")
-    assert "nên xem lại Văn bản ghi «03 đơn vị» (Khối các trường), đọc được 2" in shown
+    assert "Văn bản ghi «03 đơn vị», đọc được 2" in shown
     assert "Trường Hai Đơn vị mới (trường học). Vào Khối các trường. Làm khối trưởng" in shown
     clerk.press("Ghi vào sổ")
     names = names_now(browser.ledger)

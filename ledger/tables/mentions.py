@@ -1,0 +1,118 @@
+"""Find where a text names the ledger's units, in time that is linear in the text.
+
+The search is generous, because its result is only shown to a person: «Lê Văn Tám» may mean the
+school of that name.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import takewhile
+from typing import NamedTuple
+
+from ledger.kernel import patterns as re
+from ledger.tables.names import loose_spelling, spelling, unit_named, written_forms
+
+_TOKEN = re.compile(r"[^\W_]+|[^\w\s]")
+_WITHIN_NAMES = frozenset({"-", "–", ",", ".", "&", "(", ")", "và", "số"})
+_PLACES = frozenset({"phường", "xã", "quận", "huyện", "tỉnh", "phố"})
+
+
+class Token(NamedTuple):
+    """A word or a punctuation mark, with its place in the text."""
+
+    text: str
+    start: int
+    end: int
+
+
+class UnitMention(NamedTuple):
+    """A stretch of text, and the codes of the units that it may name."""
+
+    start: int
+    end: int
+    codes: Sequence[str]
+
+
+def tokens_of(text: str) -> list[Token]:
+    """Return the words and punctuation marks of a text."""
+    return [Token(match[0], *match.span()) for match in _TOKEN.finditer(text)]
+
+
+class UnitFinder:
+    """An index of the units' names: whole, without «UBND», and as proper names alone.
+
+    >>> finder = UnitFinder({"A": "Trường Tiểu học An Mẫu", "B": "Thôn Đông"})
+    >>> [m.codes for m in finder.mentions(tokens_of("trường TH An Mẫu, Đông; đông đủ ở Hà Đông"))]
+    [['A'], ['B']]
+    """
+
+    def __init__(self, units: Mapping[str, str]) -> None:
+        """Take names by code."""
+        self.units = units
+        self._whole = defaultdict[str, dict[str, str]](dict)
+        self._short = defaultdict[str, dict[str, str]](dict)
+        for code, name, forms in written_forms(units):
+            proper = [*takewhile(lambda word: word[0].isupper(), name.split()[:0:-1])][::-1]
+            proper = [word for word in proper if not (word.isupper() and len(word) > 1)]
+            for form in {*forms, spelling(" ".join(proper))}:
+                is_whole = form in forms[:3]
+                if is_whole or (len(form) > 1 and not form.isdigit()):
+                    (self._whole if is_whole else self._short)[_key(form)][code] = name
+        keys = (key.split() for key in (*self._whole, *self._short))
+        self._beginnings = {" ".join(key[:n]) for key in keys for n in range(1, len(key) + 1)}
+
+    def unit_of(self, name: str) -> str | None:
+        """Return the unit whose name this is."""
+        codes = (code for mention in self.mentions(tokens_of(name)) for code in mention.codes)
+        return unit_named(name, {code: self.units[code] for code in codes})
+
+    def mentions(self, tokens: Sequence[Token]) -> Iterator[UnitMention]:
+        """Yield the names from left to right; of two that begin together, the longer."""
+        first = 0
+        while first < len(tokens):
+            last, codes = self._longest(tokens, first)
+            if codes:
+                yield UnitMention(tokens[first].start, tokens[last].end, codes)
+            first = last + 1
+
+    def _longest(self, tokens: Sequence[Token], first: int) -> tuple[int, list[str]]:
+        longest: tuple[int, list[str]] = first, []
+        key = ""
+        for last in range(first, len(tokens)):
+            if tokens[last].text in _WITHIN_NAMES and key:
+                if (
+                    tokens[last - 1].text in _WITHIN_NAMES
+                    and tokens[last - 2].text in _WITHIN_NAMES
+                ):
+                    break
+                continue
+            word = _key(spelling(tokens[last].text))
+            if not word or (key := f"{key} {word}".lstrip()) not in self._beginnings:
+                break
+            if named := self._whole.get(key) or self._by_proper_name(key, tokens, first, last):
+                written = " ".join(token.text for token in tokens[first : last + 1])
+                exact = unit_named(written, named) if len(named) > 1 else None
+                longest = last, [exact] if exact else [*named]
+        return longest
+
+    def _by_proper_name(
+        self, key: str, tokens: Sequence[Token], first: int, last: int
+    ) -> dict[str, str]:
+        """Return the units of a short name, unless it is part of another name or a place's."""
+        before = tokens[first - 1].text if first else ""
+        after = tokens[last + 1].text if last + 1 < len(tokens) else ""
+        is_part = after.istitle() or (before.istitle() and first == last)
+        if is_part or not any(token.text[0].isupper() for token in tokens[first : last + 1]):
+            return {}
+        return {
+            code: name
+            for code, name in self._short.get(key, {}).items()
+            if first < last or spelling(tokens[last].text) in spelling(name).split()
+            if before.lower() not in _PLACES or before.lower() in name.lower()
+        }
+
+
+def _key(spelt: str) -> str:
+    """Return a name as it is looked up, word by word, so that a text can be matched as it goes."""
+    words = (word for word in spelt.split() if word not in {spelling("và"), spelling("số")})
+    return " ".join(filter(None, map(loose_spelling, words)))
