@@ -15,7 +15,7 @@ def test_a_draft_is_written_to_a_file(thidua, review, tmp_path):
 
 def test_what_cannot_be_written_is_said(thidua, review, tmp_path):
     out = ("--out", tmp_path / "x")
-    status, _, complained = thidua(review, "paper", "summary", "2024", "C1", "--word", *out)
+    status, _, complained = thidua(review, "paper", "score-sheet", "2024", "PX01", "--word", *out)
     assert (status, "chỉ có bản PDF" in complained) == (1, True)
     status, _, complained = thidua(review, "paper", "score-sheet", "2024", "PX01", *out)
     assert status == 1

@@ -18,6 +18,7 @@ from ledger.questions.awarding.grades import cluster_grades
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.working_year.calendar import findings_of_cluster
 from ledger.questions.working_year.turns import turns
+from ledger.rulebook.regulation import from_text
 from tests.acts.conftest import (
     ADMIN,
     CITY,
@@ -137,6 +138,9 @@ def test_schools_with_two_totals_are_rewarded_by_per_cent_in_a_school_year(stand
     assert not decide(ward, CITY, A, "BK-TINH").contradicts
     assert decide(ward, CITY, B, "BK-TINH").verdict.award == "GK-XA"
     assert not decide(ward, DISTRICT, B, "GK-XA").contradicts
+    assert all(
+        name in paper(ward) for name in ("Khen thưởng", from_text(SCHOOLS).award_name("GK-XA"))
+    )
 
 
 def test_a_province_grades_straight_after_the_review(stand, at_desk):  # noqa: F811

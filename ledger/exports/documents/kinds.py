@@ -95,7 +95,7 @@ _TRAITS = {
     ),
     PaperKind.SUMMARY: Trait(
         "Bảng tổng hợp kết quả chấm điểm", "cluster", "Kèm báo cáo kết quả chấm điểm.",
-        act="year.report-agreed-scores",
+        word=True, act="year.report-agreed-scores",
     ),
     PaperKind.MINUTES: Trait(
         "Biên bản họp trừ bị", "cluster", "Thư ký hoàn thiện và ký tại cuộc họp.",

@@ -10,6 +10,8 @@ _WITH_A_SIGNATURE, _FITS_A_PAGE = 300, 1_500
 Align = Literal["left", "center", "right"]
 Layout = Literal["letter", "form", "wide"]
 """A letter has margins for binding; a form has its page numbers at the foot; a wide one lies."""
+WIDE_TEXT = 262
+"""The width of a wide paper within its margins, in millimetres."""
 
 
 @dataclass(frozen=True)

@@ -1,12 +1,17 @@
-"""The summary (bảng tổng hợp): the figures of all units of a cluster on one sheet."""
+"""The summary (bảng tổng hợp): the figures of all units of a cluster on one sheet, by rank.
 
-from collections.abc import Sequence
+Every line of a scorecard counts in exactly one column, and a last column holds what caps and
+rescaling change. So the figures of a row add up to its total, in each layer.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import NamedTuple
 
 from ledger.aggregates.scorecard.stages import CardStage
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
+    WIDE_TEXT,
     Cell,
     Notes,
     PrintedPaper,
@@ -15,99 +20,98 @@ from ledger.exports.documents.parts import (
     Signatures,
 )
 from ledger.exports.documents.score_sheet import in_bold_where_changed, layer_headings
-from ledger.exports.documents.scores import ClusterNames, ClusterScores, most, sums
+from ledger.exports.documents.scores import ClusterNames, ClusterScores, most
 from ledger.kernel.values import viet, viet_day
 from ledger.projections.card_score import LAYER_FIELDS
+from ledger.questions.scoring.explanation import Explanation
+from ledger.questions.scoring.scorecard import LineView
 from ledger.questions.scoring.standings import Standing
+from ledger.rulebook.scale import NOTHING
+from ledger.rulebook.total_line import TOTAL_LINE
 
 _STEPS = 3
 """So many layers fit beside each other."""
-_WIDTH = 262
-"""The width of the sheet within its margins, in millimetres."""
-_NAME = 24
-"""The least width for the names of units."""
-_TOTAL = 11.0
-"""The width of a total."""
-_GRADE = 28
-"""The width of a grade."""
+_NUMBER, _NAME, _TOTAL, _RANK, _RESULT = 8, 24, 11.0, 11, 28
+"""Widths in millimetres: a row's number, a name at least, a total, a rank, a grade or an award."""
 _SIZE = 9.0
 _SHORT = {"SELF": "TC", "REVIEW": "CC", "AGREED": "TN", "COUNCIL": "HĐ"}
+_BASE, _UNITEMISED, _LIMITS = "Điểm các tiêu chí", "Chưa chia theo tiêu chí", "Giới hạn, quy đổi"
+_OUTSIDE_BASE = {"bonus": "Điểm thưởng", "penalty": "Điểm trừ"}
+_ORDER = (_BASE, *_OUTSIDE_BASE.values(), _UNITEMISED, _LIMITS)
+"""The columns that follow those of the groups."""
 
 
-class CriteriaHeading(NamedTuple):
-    """A heading of the criteria, and the width that a figure below it needs, in millimetres."""
+@dataclass
+class SummaryColumn:
+    """A part of the total, with its points by unit and layer.
 
-    code: str
-    name: str
-    most: str
-    width: float
+    `criteria` are the groups or criteria that have it to themselves; criteria sets may differ.
+    """
+
+    title: str
+    criteria: list[LineView] = field(default_factory=list)
+    points: dict[tuple[str, str], Decimal] = field(default_factory=dict)
+
+    def add(self, unit: str, layer: str, points: Decimal) -> None:
+        """Count points in a unit's cell."""
+        self.points[unit, layer] = self.points.get((unit, layer), NOTHING) + points
+
+    @property
+    def heading(self) -> str:
+        """Return the title, above the maximum of its criteria."""
+        return f"{self.title}\n{'; '.join(dict.fromkeys(map(most, self.criteria)))}".strip()
+
+    @property
+    def width(self) -> float:
+        """Return the width that its figures need, in millimetres."""
+        shortest = "000,00" if self.title in _ORDER else "0,00"  # a word must fit above them
+        return max(map(_width, (shortest, *map(viet, self.points.values()))))
 
 
 def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     """Return the summary of a cluster (A.II.3, C.2)."""
-    groups = _groups(scores)
+    rules, rows = scores.places.rules, scores.standings.rows
     names = layer_headings(scores.cards.values(), scores.places)
-    graded = (_GRADE,) if scores.places.rules.grades else ()
-    layers = _fitting(groups, tuple(names), sum(graded))
-    short = _SHORT if scores.places.rules.scoring.review else _SHORT | {"REVIEW": "TT"}
-    short = short if scores.places.rules.is_shipped else short | {"COUNCIL": "SC"}
-    figures = [group.width for group in groups for _ in layers] + [_TOTAL] * len(layers)
-    over = [
-        Cell(f"{group.code}\n{group.most}", "center", bold=True, across=len(layers))
-        for group in groups
-    ]
-    said = "; ".join(f"{short[layer]}: {names[layer]}" for layer in layers)
-    headings = "; ".join(f"{group.code}: {group.name}" for group in groups)
+    results = {}
+    if rules.grades:
+        results["Xếp loại"] = [row.grade.says if row.grade else "" for row in rows]
+    if any(row.granted for row in rows):
+        results["Khen thưởng"] = ["; ".join(map(rules.award_name, row.granted)) for row in rows]
+    columns, layers = _fitting(scores, tuple(names), _RESULT * len(results))
+    short = _SHORT if rules.scoring.review else _SHORT | {"REVIEW": "TT"}
+    short = short if rules.is_shipped else short | {"COUNCIL": "SC"}
+    widths = [column.width for column in columns for _ in layers] + [_TOTAL] * len(layers)
+    over = [*(column.heading for column in columns), f"Tổng điểm\n{scores.scale}"]
+    head = (
+        *(Cell(title, "center", bold=True, down=2) for title in ("STT", "Đơn vị")),
+        *(Cell(title, "center", bold=True, across=len(layers)) for title in over),
+        *(Cell(title, "center", bold=True, down=2) for title in ("Xếp hạng", *results)),
+    )
+    under = tuple(Cell(short[layer], "center", bold=True) for _ in over for layer in layers)
+    body = tuple(
+        PrintedRow(
+            (
+                Cell(str(n + 1), "center"),
+                *_cells(scores, row, columns, layers),
+                *(Cell(result[n]) for result in results.values()),
+            )
+        )
+        for n, row in enumerate(rows)
+    )
+    legend = "; ".join(f"{short[layer]}: {names[layer]}" for layer in layers)
+    notes = (f"{legend}. Số in đậm khác với cột đứng trước", *_notes(scores, columns, layers[-1]))
     return letter.paper(
         layout="wide",
         title=f"Bảng tổng hợp kết quả chấm điểm thi đua {letter.year}",
         parts=(
             Notes(("Đơn vị tính: điểm",), italic=True, align="right"),
             PrintedTable(
-                widths=(8, None, *figures, 11, *graded),
-                head=(
-                    PrintedRow(
-                        (
-                            Cell("STT", "center", bold=True, down=2),
-                            Cell("Đơn vị", "center", bold=True, down=2),
-                            *over,
-                            Cell(
-                                f"Tổng điểm\n{scores.scale}",
-                                "center",
-                                bold=True,
-                                across=len(layers),
-                            ),
-                            Cell("Xếp hạng", "center", bold=True, down=2),
-                            *(Cell("Xếp loại", "center", bold=True, down=2) for _ in graded),
-                        )
-                    ),
-                    PrintedRow(
-                        tuple(
-                            Cell(short[layer], "center", bold=True)
-                            for _ in range(len(groups) + 1)
-                            for layer in layers
-                        )
-                    ),
-                ),
-                rows=tuple(
-                    _row(scores, n, row, groups, layers)
-                    for n, row in enumerate(scores.in_order(), start=1)
-                ),
+                widths=(_NUMBER, None, *widths, _RANK, *(_RESULT for _ in results)),
+                head=(PrintedRow(head), PrintedRow(under)),
+                rows=body,
                 size=_SIZE,
             ),
-            Notes(
-                (
-                    f"{said}. Số in đậm khác với cột đứng trước.",
-                    *((f"{headings}.",) if headings else ()),
-                    *((f"{scores.standings.compared}.",) if scores.standings.compared else ()),
-                    *(
-                        f"{scores.unit(unit)}: {'; '.join(card.parts.limits)}."
-                        for unit, card in scores.cards.items()
-                        if card.parts and card.parts.limits
-                    ),
-                    *((f"{scores.standings.scale.says}.",) if scores.standings.scale else ()),
-                )
-            ),
+            Notes(tuple(f"{note}." for note in notes if note)),
             Signatures(letter.table_signatures()),
         ),
     )
@@ -127,68 +131,120 @@ def left(row: Standing) -> str:
     return f"rời cụm, khối sau ngày {viet_day(row.left_on)}" if row.left_on else ""
 
 
-def _row(
-    scores: ClusterScores,
-    nth: int,
-    row: Standing,
-    groups: Sequence[CriteriaHeading],
-    layers: Sequence[str],
-) -> PrintedRow:
+def _cells(
+    scores: ClusterScores, row: Standing, columns: Sequence[SummaryColumn], layers: Sequence[str]
+) -> list[Cell]:
+    """Return a unit's name, figures and rank."""
     share = "" if row.percent is None else f"{viet(row.percent)} % của {viet(row.out_of)} điểm"
     is_unseen = row.figure is not None and row.layer not in layers  # it is ranked by that
     total = f"đang có {viet(row.figure)} điểm" if is_unseen else ""
     notes = (f"({said})" for said in (total, share, left(row)) if said)
-    name = "\n".join((scores.unit(row.unit), *notes))
-    begin = (Cell(str(nth), "center"), Cell(name))
-    columns = (len(groups) + 1) * len(layers) + 1
-    grade = [Cell(row.grade.says if row.grade else "")] if scores.places.rules.grades else []
+    cells = [Cell("\n".join((scores.unit(row.unit), *notes)))]
     card = scores.cards.get(row.unit)
     if card is None:
-        why = without_score(row, scores.places)
-        return PrintedRow((*begin, Cell(why, "center", italic=True, across=columns), *grade))
-    cells = [
-        cell
-        for group in groups
-        for cell in in_bold_where_changed(sums(card.lines, group.code, layers))
-    ]
+        why, across = without_score(row, scores.places), (len(columns) + 1) * len(layers) + 1
+        return [*cells, Cell(why, "center", italic=True, across=across)]
+    for column in columns:
+        cells += in_bold_where_changed([column.points.get((row.unit, layer)) for layer in layers])
     totals = [getattr(card.totals, LAYER_FIELDS[layer]) for layer in layers]
-    if groups:
+    if columns:
         cells += [Cell(viet(total), "right", bold=True) for total in totals]
     else:
         cells += in_bold_where_changed(totals)
-    return PrintedRow((*begin, *cells, Cell(str(row.rank or "—"), "center", bold=True), *grade))
+    return [*cells, Cell(str(row.rank or "—"), "center", bold=True)]
 
 
-def _groups(scores: ClusterScores) -> list[CriteriaHeading]:
-    """Return the first headings of the criteria, in the order of the cards."""
-    found: dict[str, CriteriaHeading] = {}
-    for card in scores.cards.values():
-        for line in card.lines:
-            if line.heading and line.parent is None:
-                figures = [*sums(card.lines, line.criterion, tuple(LAYER_FIELDS)), Decimal("0.00")]
-                known = found.get(line.criterion)
-                width = max([known.width if known else 0, *(_width(viet(one)) for one in figures)])
-                found[line.criterion] = CriteriaHeading(
-                    line.criterion, line.name, most(line), width
-                )
-    return list(found.values())
+def _notes(scores: ClusterScores, columns: Sequence[SummaryColumn], layer: str) -> Iterator[str]:
+    """Yield the names of the columns, and why a row's figures are not plain sums of criteria."""
+    named = (f"{line.criterion}: {line.name}" for column in columns for line in column.criteria)
+    yield "; ".join(dict.fromkeys(named))
+    yield scores.standings.compared or ""
+    for unit, card in scores.cards.items():
+        remarks = [*(card.parts.limits if card.parts else ())]
+        if card.reach and card.card_scale:
+            remarks.append(f"quy đổi từ {viet(card.reach)} về {viet(card.card_scale.total)} điểm")
+        # Only the derived line of a figure that was stated for a whole group has no maximum.
+        differences = [
+            f"nhóm {line.parent} {'+' * (points > 0)}{viet(points)}"
+            for line in card.lines
+            if line.parent and not (line.heading or line.max)
+            if (points := getattr(line, LAYER_FIELDS[layer]))
+        ]
+        if differences:
+            remarks.append(f"{_UNITEMISED.lower()}, đã tính trong {', '.join(differences)}")
+        if remarks:
+            yield f"{scores.unit(unit)}: {'; '.join(remarks)}"
+    if scores.standings.scale:
+        yield scores.standings.scale.says
+
+
+def _fitting(
+    scores: ClusterScores, layers: Sequence[str], results: int
+) -> tuple[list[SummaryColumn], tuple[str, ...]]:
+    """Return the columns and the layers for which there is room beside `results` millimetres.
+
+    The middle layers give way first, then the unit's own, and at last the groups.
+    """
+    room = WIDE_TEXT - _NUMBER - _NAME - _RANK - results
+    counts = range(min(_STEPS, len(layers)), 1, -1)
+    choices = [*((layers[0], *layers[1 - count :]) for count in counts), (layers[-1],)]
+    has_groups = any(line.heading for card in scores.cards.values() for line in card.lines)
+    for by_group in (True, False) if has_groups else (False,):
+        for shown in choices:
+            columns = _columns(scores, shown, by_group=by_group)
+            if (sum(column.width for column in columns) + _TOTAL) * len(shown) <= room:
+                return columns, shown
+    return columns, shown
+
+
+def _columns(
+    scores: ClusterScores, layers: Sequence[str], *, by_group: bool
+) -> list[SummaryColumn]:
+    """Return the parts of the totals; none if one column would only repeat the total."""
+    columns: dict[str, SummaryColumn] = {}
+    for unit, card in scores.cards.items():
+        left_over = {layer: getattr(card.totals, LAYER_FIELDS[layer]) for layer in layers}
+        for line, top in _with_tops(card):
+            title = _title(top if by_group else line, by_group=by_group)
+            column = columns.setdefault(title, SummaryColumn(title))
+            column.criteria += [] if title in _ORDER else [top]
+            for layer in layers:
+                points = getattr(line, LAYER_FIELDS[layer])
+                if points is not None and left_over[layer] is not None:
+                    column.add(unit, layer, points)
+                    left_over[layer] -= points
+        for layer, points in left_over.items():
+            if points is not None:
+                columns.setdefault(_LIMITS, SummaryColumn(_LIMITS)).add(unit, layer, points)
+    for title in (_UNITEMISED, _LIMITS):
+        if title in columns and not any(columns[title].points.values()):
+            del columns[title]
+    groups = [column for column in columns.values() if column.criteria]
+    others = [columns[title] for title in _ORDER if title in columns]
+    return [] if [*columns] == [_BASE] else [*groups, *others]
+
+
+def _with_tops(card: Explanation) -> Iterator[tuple[LineView, LineView]]:
+    """Yield each line that has points with its outermost group, or with itself if it has none."""
+    groups = {line.criterion: line for line in card.lines if line.heading}
+    for line in card.lines:
+        top = line
+        while top.parent in groups:
+            top = groups[top.parent]
+        if not line.heading:
+            yield line, top
+
+
+def _title(line: LineView, *, by_group: bool) -> str:
+    """Return the title of the column in which a line or a group counts."""
+    if line.heading:
+        return line.criterion
+    if line.criterion == TOTAL_LINE or not (line.max or line.parent):
+        return _UNITEMISED
+    return _OUTSIDE_BASE.get(line.type or "", line.criterion if by_group else _BASE)
 
 
 def _width(figure: str) -> float:
     """Return the width of a figure in a column: digits are half as wide as the letters are high."""
     ems = sum(0.25 if sign in ",." else 0.5 for sign in figure)
     return round(ems * _SIZE * 0.353 + 1.65, 2)
-
-
-def _fitting(
-    groups: Sequence[CriteriaHeading], layers: Sequence[str], also: int
-) -> tuple[str, ...]:
-    """Return the last layers for which there is room beside `also` mm, and the unit's own.
-
-    With very many groups only the last one is left.
-    """
-    for count in range(min(_STEPS, len(layers)), 1, -1):
-        needed = (sum(group.width for group in groups) + _TOTAL) * count
-        if needed + 8 + 11 + _NAME + also <= _WIDTH:
-            return (layers[0], *layers[-count + 1 :])
-    return (layers[-1],)

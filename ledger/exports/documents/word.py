@@ -10,6 +10,7 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 import docx
 from docx.document import Document
+from docx.enum.section import WD_ORIENT
 from docx.enum.table import WD_CELL_VERTICAL_ALIGNMENT
 from docx.enum.text import WD_ALIGN_PARAGRAPH
 from docx.oxml import OxmlElement
@@ -22,6 +23,7 @@ from docxtpl.template import DocxTemplate
 
 from ledger.exports.documents.lettering import MISSING, relettered
 from ledger.exports.documents.parts import (
+    WIDE_TEXT,
     Annex,
     BlankBallot,
     Cell,
@@ -42,7 +44,7 @@ from ledger.exports.documents.parts import (
 DOCX = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
 _TEMPLATE = Path(__file__).parent / "templates" / "letter.docx"
 _WIDTH = 165.0
-"""The width of the text, in millimetres."""
+"""The width of a letter's text, in millimetres."""
 _SHORT_TABLE = 10
 _FIRST_MOMENT = (1980, 1, 1, 0, 0, 0)
 _NOT_IN_XML = dict.fromkeys((0xFFFE, 0xFFFF), MISSING)
@@ -75,6 +77,8 @@ def written(paper: PrintedPaper) -> bytes:
     if not paper.over:  # the issuer's name then stands level with that of the state
         empty = document.tables[0].cell(0, 0).paragraphs[0]._p  # noqa: SLF001 — no other way
         empty.getparent().remove(empty)
+    if paper.layout == "wide":
+        _turn_page(document)
     before_signature = {n for first, last in signed_ends(paper.parts) for n in range(first, last)}
     for n, part in enumerate(paper.parts):
         _add(document, part)
@@ -83,6 +87,20 @@ def written(paper: PrintedPaper) -> bytes:
     made = BytesIO()
     document.save(made)
     return _timeless(made)
+
+
+def _turn_page(document: Document) -> None:
+    """Lay the page on its side, and spread the letterhead over it."""
+    page = document.sections[0]
+    page.orientation = WD_ORIENT.LANDSCAPE
+    page.page_width, page.page_height = page.page_height, page.page_width
+    page.left_margin, page.right_margin = Mm(20), Mm(15)
+    _set_widths(document.tables[0], (WIDE_TEXT * 0.45, WIDE_TEXT * 0.55))
+
+
+def _text_width(document: Document) -> float:
+    """Return the width within the margins, in millimetres."""
+    return WIDE_TEXT if document.sections[0].orientation == WD_ORIENT.LANDSCAPE else _WIDTH
 
 
 def _keep_with_next(document: Document, part: Part) -> None:
@@ -145,7 +163,7 @@ def _add_end(document: Document, part: Closing | Signatures | Receivers) -> None
             _add_signature(right, part.sign)
         case Signatures():
             count = len(part.signs)
-            cells = _side_by_side(document, (_WIDTH / count,) * count)
+            cells = _side_by_side(document, (_text_width(document) / count,) * count)
             for cell, sign in zip(cells, part.signs, strict=True):
                 _add_signature(cell, sign)
         case Receivers():
@@ -160,9 +178,14 @@ def _add_table(document: Document, part: PrintedTable) -> None:
     table = document.add_table(len(rows), len(part.widths), style="Table Grid")
     table.autofit = False
     shared = part.widths.count(None)
-    rest = (_WIDTH - sum(width or 0 for width in part.widths)) / (shared or 1)
+    rest = (_text_width(document) - sum(width or 0 for width in part.widths)) / (shared or 1)
     widths = [rest if width is None else width for width in part.widths]
     _set_widths(table, widths)
+    if _text_width(document) == WIDE_TEXT:  # its columns leave 0.8 mm beside a figure
+        margins = OxmlElement("w:tblCellMar")
+        for side in ("w:left", "w:right"):
+            margins.append(OxmlElement(side, {qn("w:w"): "40", qn("w:type"): "dxa"}))
+        table._tbl.tblPr.insert_element_before(margins, "w:tblLook")  # noqa: SLF001 — no other way
     grid, style = [list(row.cells) for row in table.rows], document.styles["Cell"].style_id
     for top, left, cell in _placed(part, len(widths)):
         there = grid[top][left]

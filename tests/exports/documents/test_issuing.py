@@ -166,7 +166,7 @@ def test_whoever_may_read_gets_drafts_and_others_do_not(office):
     assert draft.headers["ledger-position"] == str(office.ledger.journal.head()[0])
     word = office.get(f"{NOTICE}?format=docx")
     assert word.headers["content-disposition"].endswith('.docx"')
-    problem(office.get("/v1/seasons/2024/papers/summary/C1?format=docx"), 422, "refused")
+    problem(office.get("/v1/seasons/2024/papers/score-sheet/PX03?format=docx"), 422, "refused")
     problem(office.get(NOTICE, person="p-laai"), 403, "not-allowed")
 
 
