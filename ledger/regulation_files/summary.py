@@ -378,10 +378,12 @@ def _conditions(rules: Regulation) -> _Lines:
 
 
 def _tariffs(rules: Regulation) -> _Lines:
+    is_apart = any(row.on == "REMINDER" for row in rules.tariffs)
     for row in rules.tariffs:
         form = f" từ {DISCIPLINES[row.form]} trở lên" if row.form else ""
         ground = {
-            "REPRIMAND": "mỗi văn bản phê bình, nhắc nhở",
+            "REPRIMAND": "mỗi văn bản phê bình" if is_apart else "mỗi văn bản phê bình, nhắc nhở",
+            "REMINDER": "mỗi văn bản nhắc nhở",
             "DISCIPLINE": f"{_WHOSE[row.who]} bị kỷ luật{form}",
             "LATE_REPORT": f"báo cáo chậm từ {row.from_days or 1} ngày",
         }[row.on]

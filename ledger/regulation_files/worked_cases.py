@@ -366,7 +366,7 @@ class _BallotCase(WorkedCase):
 
 
 class _Charge(Value):
-    on: Literal["REPRIMAND", "DISCIPLINE", "LATE_REPORT"]
+    on: Literal["REPRIMAND", "REMINDER", "DISCIPLINE", "LATE_REPORT"]
     days: int = 1
     form: DisciplineForm = "REPRIMAND"
     leader: bool = False
@@ -387,6 +387,7 @@ class _TariffCase(WorkedCase):
         charge = self.tariff
         row = {
             "REPRIMAND": for_reprimand(rules),
+            "REMINDER": for_reprimand(rules, "NHAC_NHO"),
             "DISCIPLINE": for_discipline(
                 rules, charge.form, leader=charge.leader, chief=charge.chief
             ),

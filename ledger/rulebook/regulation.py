@@ -419,7 +419,7 @@ class Condition(Parameter):
 class Tariff(Parameter):
     """The points that a reprimand, a discipline or a late report costs; a person applies them."""
 
-    on: Literal["REPRIMAND", "DISCIPLINE", "LATE_REPORT"]
+    on: Literal["REPRIMAND", "REMINDER", "DISCIPLINE", "LATE_REPORT"]
     points: Decimal
     from_days: int | None = None
     form: DisciplineForm | None = None
@@ -594,7 +594,8 @@ class Regulation(Value):
         if isinstance(clause, ClauseAbout):
             own = self._about.get(clause.topic) or self._about.get(clause.topic.partition(".")[0])
             if own is None and clause.topic == "reprimand.batch":
-                return next((t.clause for t in self.tariffs if t.on == "REPRIMAND"), None)
+                priced = (t for t in self.tariffs if t.on in {"REPRIMAND", "REMINDER"})
+                return next((tariff.clause for tariff in priced), None)
             return own
         return clause if clause in self._clauses else None
 

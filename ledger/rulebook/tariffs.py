@@ -4,6 +4,8 @@ The ledger only proposes these points; a person applies them. Each function retu
 regulation that applies, or None where the matter costs nothing.
 """
 
+from decimal import Decimal
+
 from ledger.rulebook.regulation import DISCIPLINES, DisciplineForm, Regulation, Tariff
 
 REPORTS = frozenset({"MODELS", "SELF_SCORE", "REPORT_HALF_YEAR", "REPORT_YEAR"})
@@ -14,9 +16,19 @@ TARIFF_NAME = "Điểm trừ theo quy định"
 _WEIGHT = {None: -1} | {form: weight for weight, form in enumerate(DISCIPLINES)}
 
 
-def for_reprimand(rules: Regulation) -> Tariff | None:
-    """Return the tariff for one written reprimand or reminder."""
-    return next((row for row in rules.tariffs if row.on == "REPRIMAND"), None)
+def for_reprimand(rules: Regulation, kind: str = "PHE_BINH") -> Tariff | None:
+    """Return the tariff for one written reprimand, or for a reminder (`kind` NHAC_NHO).
+
+    A reminder without a row of its own costs as much as a reprimand.
+    """
+    rows = {row.on: row for row in reversed(rules.tariffs)}
+    return (rows.get("REMINDER") if kind == "NHAC_NHO" else None) or rows.get("REPRIMAND")
+
+
+def reprimand_price(rules: Regulation, kind: str) -> Decimal:
+    """Return the points, not negative, that a reprimand or a reminder costs; 0 without a tariff."""
+    tariff = for_reprimand(rules, kind)
+    return abs(tariff.points) if tariff else Decimal(0)
 
 
 def for_discipline(

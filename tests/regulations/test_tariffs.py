@@ -56,6 +56,32 @@ def test_without_a_tariff_nothing_is_proposed():
     assert for_reprimand(from_text(WARD)) is for_late_report(from_text(WARD), 99) is None
 
 
+@pytest.mark.parametrize(
+    ("prices", "charged"),
+    [
+        ({"REPRIMAND": 2, "REMINDER": 1}, [2, 1]),
+        ({"REPRIMAND": 2}, [2, 2]),
+        ({"REMINDER": 1}, [1]),
+    ],
+)
+def test_a_reminder_costs_its_own_price_or_else_that_of_a_reprimand(office, prices, charged):
+    rows = (
+        f'[[tariffs]]\nclause = "10.1"\non = "{on}"\npoints = "-{n}"\n' for on, n in prices.items()
+    )
+    ward = under(office.stand, WARD + "".join(rows))
+    documents = [
+        {"code": f"V{n}", "kind": kind, "units": [A],
+         "document": {"printed": f"Công văn số {n}/VP", "date": "2026-08-10"}}
+        for n, kind in enumerate(("PHE_BINH", "NHAC_NHO"), 1)
+    ]  # fmt: skip
+    ward.put(
+        "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
+        documents=documents,
+    )  # fmt: skip
+    ward.reviewing(A)
+    assert [one.points for one in charges_of(ward.stand.ledger, SEASON, A).charges] == charged
+
+
 def test_the_form_proposes_the_points_and_a_card_that_differs_is_shown(office, at_desk):
     stand = office.stand
     ward, head = under(stand, TEXT), at_desk(HEAD.person)

@@ -3,7 +3,7 @@
 Only valid events count, except in `outcomes`, which also replays the void ones.
 """
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
@@ -34,7 +34,7 @@ from ledger.questions.supposing.effect import ClusterEvents, cluster_events
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.dossier import Dossier, cluster_dossier
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.tariffs import for_reprimand
+from ledger.rulebook.tariffs import reprimand_price
 
 _NOT_ASSESSED = frozenset({"NOT_ASSESSED", "CARRIED"})
 _PAST_REVIEW = LOCKED | {CardStage.REVIEWED}
@@ -98,12 +98,12 @@ class ClusterRecord:
     @cached_property
     def at_tariff(self) -> Collection[int]:
         """The positions of events that only took what the regulation charges for reprimands."""
-        tariff, positions = for_reprimand(self.rules), set[int]()
-        if tariff is None:
-            return positions
+        positions = set[int]()
         for unit in self.units.values():
-            paid = Counter(paper.deductions[0] for paper in unit.papers if paper.deductions)
-            exact = {d.position for d, n in paid.items() if d.points == n * abs(tariff.points)}
+            prices = defaultdict(list)
+            for paper in (paper for paper in unit.papers if paper.deductions):
+                prices[paper.deductions[0]].append(reprimand_price(self.rules, paper.kind))
+            exact = {d.position for d, due in prices.items() if all(due) and d.points == sum(due)}
             positions |= exact - {c.position for c in unit.changes if not c.deduction}
         return positions
 

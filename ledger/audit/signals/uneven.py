@@ -75,10 +75,10 @@ def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[Priced
         paid[kind, deduction.points] += deduction.is_exact
         charged_to[kind].update(deduction.criteria)
     paid = +paid
-    tariff, of_cluster = for_reprimand(record.rules), dict(usual_prices(record.units.values()))
+    of_cluster = dict(usual_prices(record.units.values()))
 
     def usual(paper: UnitPaper) -> tuple[Decimal | None, PriceBasis | None]:
-        if tariff:
+        if tariff := for_reprimand(record.rules, paper.kind):
             return abs(tariff.points), "TARIFF"
         if price := of_cluster.get(paper.kind):
             return price, "CLUSTER"

@@ -20,7 +20,7 @@ from ledger.office.filling.totals import criteria_named
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.rulebook.leaf import NOTHING, Leaf
 from ledger.rulebook.line_words import line_called
-from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
+from ledger.rulebook.tariffs import TARIFF_LINE, reprimand_price
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.candidates import NO
 from ledger.tables.cells import BadCell, points
@@ -288,12 +288,16 @@ class Deductions:
         whole = cut if cut > 0 or cell.leaf.type != "penalty" else cell.room
         left = whole - sum(filter(None, (*stated, *others)))
         left -= sum(one for one in note.loose if one < whole) if any(own) else 0
-        tariff, likely = for_reprimand(self._choices.rules), None
         if left > 0 and len(papers) == 1 and not (any(own) and None in others):
-            likely = left
-        elif tariff and abs(tariff.points) * stated.count(None) == left:
-            likely = abs(tariff.points)
-        return [likely if amount is None else amount for amount in stated]
+            return [left if amount is None else amount for amount in stated]
+        prices = {
+            n: reprimand_price(self._choices.rules, paper.kind)
+            for n, paper in enumerate(papers)
+            if stated[n] is None
+        }
+        if all(prices.values()) and sum(prices.values()) == left:
+            return [prices.get(n, amount) for n, amount in enumerate(stated)]
+        return stated
 
     def _amount(
         self, cell: NotedCell, paper: ReprimandView, likely: Decimal | None

@@ -88,7 +88,6 @@ def _criterion(text: str, leaves: Mapping[str, Leaf]) -> str:
 
 def _changes(sentences: Sequence[str], choices: Choices) -> Iterator[dict[str, str]]:
     """Yield the lines that a verification changes. Only a tariff that it repeats gives points."""
-    tariff = for_reprimand(choices.rules)
     for sentence in sentences:
         says = plain(sentence)
         if not re.search(r"(?<!khong )(?<!chua )\b(?:tru|giam|cong|tang|nang)\b", says):
@@ -98,7 +97,7 @@ def _changes(sentences: Sequence[str], choices: Choices) -> Iterator[dict[str, s
             papers = choices.unapplied_reprimands(unit) if reprimands.kinds_named(sentence) else []
             if code := _criterion(sentence, choices.leaves_of(unit)):
                 yield {"unit": unit, "criterion": code}
-            elif tariff and len(papers) == 1:
+            elif len(papers) == 1 and (tariff := for_reprimand(choices.rules, papers[0].kind)):
                 is_repeated = plain(f"tru {-tariff.points.normalize():f} diem") in says
                 points = "" if now is None else line_of(now + tariff.points).points
                 yield {

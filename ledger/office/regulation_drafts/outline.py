@@ -383,8 +383,8 @@ _TARIFFS = _rule(
     _one_of(
         "on", "Trừ khi",
         {
-            "REPRIMAND": "Bị phê bình, nhắc nhở", "DISCIPLINE": "Có người bị kỷ luật",
-            "LATE_REPORT": "Nộp báo cáo chậm",
+            "REPRIMAND": "Bị phê bình, nhắc nhở", "REMINDER": "Bị nhắc nhở, nếu có mức riêng",
+            "DISCIPLINE": "Có người bị kỷ luật", "LATE_REPORT": "Nộp báo cáo chậm",
         },
         required=True,
     ),

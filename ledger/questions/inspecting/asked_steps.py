@@ -153,14 +153,15 @@ def _follows_place(read: Reckoning, season: str, cluster: str, step: AnyRecorded
 def _deducts_first(read: Reckoning, step: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
     """Tell whether the council only deducts for forwarded reprimands, at an ordinary price.
 
-    That is the tariff; without one, at most a hundredth of the scale.
+    That is at most the higher tariff of a reprimand or reminder; without one, at most a hundredth of the scale.
     """
     facts = step.facts
     if not isinstance(facts, scorecard.CouncilScoreDetermined) or not (facts.reprimands and card):
         return False
     tariffs = read.regulations.by_id(step.regulation).tariffs
     scale = scorecard.Scorecard.folded(card[0].stream, card).scale.total
-    price = max((t.points for t in tariffs if t.on == "REPRIMAND"), default=scale / 100)
+    prices = (abs(row.points) for row in tariffs if row.on in {"REPRIMAND", "REMINDER"})
+    price = max(prices, default=scale / 100)
     cuts = [(line.before or 0) - line.after for line in facts.lines]
     is_one_each = len(cuts) <= len(facts.reprimands) and all(cut >= 0 for cut in cuts)
     return is_one_each and sum(cuts) <= price * len(facts.reprimands)

@@ -133,9 +133,10 @@ def charged_cards(of: Dossier) -> Iterator[ChargedCard]:
 
 
 def _reprimands(of: Dossier) -> Iterator[tuple[str, Charge]]:
-    if tariff := for_reprimand(of.rules):
+    if for_reprimand(of.rules, "NHAC_NHO"):  # any tariff for these documents prices a reminder
         for paper in papers_of(of):
-            if paper.state in {"UNAPPLIED", "APPLIED"}:
+            tariff = for_reprimand(of.rules, paper.kind)
+            if tariff and paper.state in {"UNAPPLIED", "APPLIED"}:
                 known = paper.document.date if paper.day_assumed else paper.sent_on
                 yield paper.unit, Charge(
                     says=paper.document.printed, points=abs(tariff.points), clause=tariff.clause,

@@ -44,9 +44,9 @@ def reprimands(of: Dossier) -> Iterator[Finding]:
     )
     known = {r.position: r for history in histories for r in history}
     twice: dict[tuple[int, ...], Finding] = {}  # two batches may have brought the document
-    costs = of.rules.windows or of.asked("reprimand.batch") or for_reprimand(of.rules)
+    costs = of.rules.windows or of.asked("reprimand.batch")
     for paper in papers_of(of):
-        if paper.state in _UNAPPLIED and costs:
+        if paper.state in _UNAPPLIED and (costs or for_reprimand(of.rules, paper.kind)):
             yield from _unapplied(paper, known)
         elif paper.state in _WITHDRAWN and paper.withdrawal is not None:
             yield from _unanswered(paper, known)
