@@ -73,7 +73,7 @@ def read(table):
 
 @pytest.mark.parametrize("seed", range(12))
 def test_every_row_adds_up_in_every_layer_and_rows_go_by_rank(stand, office, seed):
-    random, is_limited = Random(seed), seed % 2 == 1
+    random, is_limited = Random(seed), seed % 2 == 1  # noqa: S311 — no secret
     criteria = drawn_table(random, (1, 3, 5, 6, 12, 40)[seed // 2], capped=is_limited)
     ward = under(stand, LIMITED if is_limited else UNLIMITED, criteria, not_applicable="RESCALE")
     leaves = {row["code"]: row for row in criteria if "type" in row}

@@ -153,7 +153,7 @@ def _follows_place(read: Reckoning, season: str, cluster: str, step: AnyRecorded
 def _deducts_first(read: Reckoning, step: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
     """Tell whether the council only deducts for forwarded reprimands, at an ordinary price.
 
-    That is at most the higher tariff of a reprimand or reminder; without one, at most a hundredth of the scale.
+    That is the higher of their tariffs; without one, at most a hundredth of the scale.
     """
     facts = step.facts
     if not isinstance(facts, scorecard.CouncilScoreDetermined) or not (facts.reprimands and card):
