@@ -12,7 +12,7 @@ from ledger.office.filling.filled_form import DEFAULT
 from ledger.tables.answers import Preview, answers_in
 from ledger.tables.candidates import YES
 from ledger.tables.cells import words
-from ledger.tables.faults import FileFault, questions_of
+from ledger.tables.faults import FileFault, questions_of, shown
 from ledger.tables.grids import IGNORED, ROW_ROLES
 from ledger.tables.headings import plain
 from ledger.tables.overruling import EMPTIED, not_followed, rulings_said
@@ -137,7 +137,8 @@ class ShownPreview:
         self.wrong = [fault for fault in faults if not fault.question]
         self.wrong += () if self.open else not_followed(preview)
         self.rulings, self.is_answered = rulings_said(preview), bool(answers_in(said))
-        self.window, self.confirmations = window, [*preview.confirmations.values()]
+        self.window, self._files = window, preview.sheets
+        self.confirmations = [*preview.confirmations.values()]
         answered = (
             ShownQuestion(fault.asked, fault, said[key])
             for key, fault in preview.answered.items()
@@ -158,24 +159,45 @@ class ShownPreview:
         self.elsewhere = [one for asked in self._asked.values() for one in asked]
         """The questions that stand at no row of this page."""
 
+    def cell_named(self, at: FileFault) -> str:
+        """Return a question's cell by its row and column in the file's own words.
+
+        A Word file shows no addresses of cells, so «ô D9» alone would tell its reader nothing.
+        """
+        sheet = self._files.get((at.file, at.sheet))
+        rows = {row.number: row for row in sheet.rows} if sheet and at.line else {}
+        if sheet is None or at.line not in rows:
+            return ""
+        texts = [words(cell) for cell in rows[at.line].cells or ()]
+        column = next((n for n in range(len(texts)) if at.cell == f"{letters(n)}{at.line}"), None)
+        header = [rows[number] for number in sheet.grid.header_rows if number in rows]
+        if column is None or at.line <= max(sheet.grid.header_rows, default=at.line):
+            names = {"": " ".join(texts) if column is None else texts[column]}
+        else:
+            worded = (text for text in texts if any(map(str.isalpha, text)) and text[4:])
+            heading = " ".join(words(cell_at(row, column)) for row in header)
+            names = {"dòng ": next(worded, ""), "cột ": heading}
+        named = ((what, " ".join(text.split())) for what, text in names.items())
+        return ", ".join(f"{what}«{shown(text)}»" for what, text in named if text)
+
     def _sheet(self, file: str, sheet: Sheet) -> ShownSheet:
         rows, grid = sheet.rows, sheet.grid
         width = min(width_of(rows), _COLUMNS)
         is_wanted = self.window.startswith(grid.key)
         start = position_written(self.window.removeprefix(grid.key)) or 0
-        shown = {row.number for row in rows[start : start + _ROWS] if is_wanted or self._room > 0}
+        numbers = {row.number for row in rows[start : start + _ROWS] if is_wanted or self._room > 0}
         marked = [at[2] for at in (*self._asked, *self._faults) if at[:2] == (file, sheet.name)]
         pages = {
             n: f"{rows[n].number}–{rows[n : n + _ROWS][-1].number}"
-            for n in range(0, len(rows) if len(shown) < len(rows) else 0, _ROWS)
+            for n in range(0, len(rows) if len(numbers) < len(rows) else 0, _ROWS)
         }
-        shown |= {*grid.header_rows, *marked[:_ROWS]}
-        self._room -= len(shown) * width
+        numbers |= {*grid.header_rows, *marked[:_ROWS]}
+        self._room -= len(numbers) * width
         return ShownSheet(
             FileFault(file, 0, "", "", sheet=sheet.name).place,
             sheet,
             [*map(letters, range(width))],
-            [self._row(file, sheet, row, width) for row in rows if row.number in shown],
+            [self._row(file, sheet, row, width) for row in rows if row.number in numbers],
             Counter(grid.role(row.number)[0] for row in rows),
             pages,
         )

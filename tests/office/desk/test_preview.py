@@ -62,6 +62,7 @@ def test_each_column_and_row_says_what_it_is_and_a_cell_what_is_recorded(unit):
         "ghi: 170",
         "ghi: -5",
     ]
+    assert "open" not in seen.page.main.one("details", class_="as-read").attributes
     assert seen.press("Đưa vào phiếu").startswith("Kiểm tra")
 
 
@@ -69,6 +70,8 @@ def test_one_slip_is_one_question_at_its_cell_and_can_be_taken_back(unit):
     seen = Previewing(unit, score(unit, workbook(*changed("Tiêu chí I.1", 308))))
     assert "Ô D7 ghi 308 có đúng không?" in seen.page.main.one("legend").text
     assert "Ô D7 ghi 308 có đúng không?" in seen.page.main.one("p", role="alert").text
+    assert "Ô D7 là dòng «Tiêu chí I.1», cột «" in seen.page.main.one("fieldset").text
+    assert "open" in seen.page.main.all("details", class_="as-read")[0].attributes
     assert not seen.page.main.all("button", value="fill")
     assert "ô D7: «308» sửa thành «380»" in seen.answer("Sửa thành 380")
     assert "942,50 điểm" in seen.press("Đọc lại")
