@@ -12,6 +12,7 @@ MAXIMUM = (
 POINTS = (
     "Điểm tự chấm", "Điểm đơn vị tự chấm", "Đơn vị tự chấm", "Tự chấm", "Điểm tự đánh giá",
     "Đơn vị tự đánh giá", "Điểm tự chấm của đơn vị", "Điểm do đơn vị tự chấm", "Số điểm tự chấm",
+    *(f"{unit} tự chấm" for unit in ("Thôn", "Tổ dân phố", "Trường", "Phòng", "Cơ quan")),
     "Kết quả tự chấm", "Điểm cá nhân tự chấm", "Điểm đạt được", "Điểm đạt", "Số điểm đạt được",
     "Số điểm", "Điểm",
 )  # fmt: skip
