@@ -26,6 +26,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk import shared, uploads
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.office_files import (
+    FORM,
     KEPT_DAYS,
     OfficeFile,
     explain,
@@ -43,8 +44,6 @@ from ledger.tables.limits import MEGABYTE, MOST_BYTES, reading_in_time
 from ledger.tables.noted import with_notes
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
-FORM = "_form"
-"""The key, in a file's answers, of the form that it filled last."""
 CHECK = "summary.check"
 """Stands for the act of a file that is only checked."""
 _PATHS = {UNITS: "/unit-list", "season.load": "/season-files", CHECK: "/summary-check"}

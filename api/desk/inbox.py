@@ -83,6 +83,9 @@ def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noq
     if act == reprimands.ACT and needs_confirming(ledger, hat.actor, file):
         file = file._replace(glance=file.glance._replace(kind=act))
     elif act in USUAL and "choose" not in request.query_params:
+        if file.glance.kind and (kept := office_file(ledger, id, hat.actor)):
+            glance = file.glance._replace(typed_as=act)  # so that it leaves the list with that act
+            explain(ledger, kept, {**kept.answers, GLANCE: glance.written}, kept.meanings)
         return RedirectResponse(_by_hand(ledger, hat, file, act), 303)
     kinds = {
         act: says for act, says in HOLDS.items() if act == UNITS or hat.may(act) or hat.enters(act)

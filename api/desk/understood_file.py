@@ -10,7 +10,7 @@ from functools import partial
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.desk.file_flow import FORM, FileFlow
+from api.desk.file_flow import FileFlow
 from api.desk.forms.beside_tables import hand_form
 from api.desk.forms.on_page import ON_PAGE
 from api.desk.forms.places import chosen
@@ -25,7 +25,14 @@ from ledger.office.desk import forms, shared, uploads
 from ledger.office.desk.days import DAY, overdue
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed, with_values
-from ledger.office.desk.office_files import PLANNED, SUPPOSED, TAKEN_BY, explain, release_files
+from ledger.office.desk.office_files import (
+    FORM,
+    PLANNED,
+    SUPPOSED,
+    TAKEN_BY,
+    explain,
+    release_files,
+)
 from ledger.office.filling import (
     IGNORED,
     KINDS,

@@ -42,7 +42,7 @@ from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import Actor
 from ledger.kernel.fields import fields_with
-from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, Refused, Stale
+from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, NotAllowed, Refused, Stale
 from ledger.ledger import Ledger
 from ledger.questions.inspecting.entry import positions_named
 
@@ -243,11 +243,37 @@ def _decide(request: _Request, desk: Desk) -> Receipt:
     """
     action, ledger, mandate, scope = request.action, desk.ledger, desk.mandate, desk.scope
     row = TABLE[action.name]
-    mandate = authorised(ledger, row, holders(scope, action.name), mandate, scope, request.fields)
+    try:
+        mandate = authorised(
+            ledger, row, holders(scope, action.name), mandate, scope, request.fields
+        )
+    except NotAllowed as denial:
+        _refuse_day_outside_season(request, desk, denial)
+        raise
     faults = Faults()
     check_paper(faults, row, mandate, request.fields)
     desk = replace(desk, mandate=mandate, faults=faults)
     return carry_out(action, desk, request.where, request.fields, request.version)
+
+
+def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed) -> None:
+    """Name the date as the fault, if it is outside the season and the author may act within it.
+
+    Roles begin with their season, so a slip in a document's year would look like a missing right.
+    """
+    season, mandate, name = desk.scope.season_state, desk.mandate, request.action.name
+    if season is None or not mandate.dated or (nearest := season.within(mandate.on)) == mandate.on:
+        return
+    for day in (nearest, season.within(desk.ledger.today())):
+        then, may = replace(mandate, on=day), holders(desk.scope, name)
+        try:
+            with suppress(Refused):  # the right exists, and something else is lacking
+                authorised(desk.ledger, TABLE[name], may, then, desk.scope, request.fields)
+        except NotAllowed:
+            continue
+        says = f"việc này đề {season.outside(mandate.on)}; hãy xem lại ngày của văn bản và của việc"
+        ended = f". Nếu ngày đó đúng: {denial.says}" if mandate.on > nearest else ""
+        raise NotAllowed(says + ended, under=denial.under, field="on") from denial
 
 
 def _add_field_paths(answer: LedgerError, request: _Request) -> None:

@@ -209,6 +209,11 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         begun = [r for r in self.regulations if r.from_day <= on]
         return next(iter(reversed(begun)), next(iter(self.regulations), None))
 
+    def outside(self, on: date) -> str:
+        """Say in Vietnamese that a date lies outside the season, and which days the season has."""
+        days = (viet_day(self.within(end)) for end in (date.min, date.max))
+        return f"ngày {viet_day(on)}, ngoài năm thi đua (từ {' đến '.join(days)})"
+
     def within(self, on: date) -> date:
         """Clamp a date to the season's date range. If the season was never opened, return `on`."""
         if self.starts_on is None or self.ends_on is None:

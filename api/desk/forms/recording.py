@@ -71,7 +71,7 @@ from ledger.office.desk.papers import departures, outdated_among
 from ledger.office.desk.rows import DROP, list_of, with_rows
 from ledger.office.desk.unproposed import with_reasons_moved
 from ledger.office.desk.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
-from ledger.office.filling.inbox import other_units_named
+from ledger.office.filling.inbox import days_before_season, other_units_named
 from ledger.office.filling.overlaps import planned_at
 from ledger.office.filling.resent.ratings import STEPS
 from ledger.questions.answer import EventView, event_view
@@ -277,6 +277,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
             *departing,
             *signed.notices,
             *other_units_named(ledger, form, files, own),
+            *days_before_season(ledger, form, own),
             *_flaws(own),
             *(
                 f"Sau khi ghi, với {names.get(p.unit, p.unit)}, {p.document.printed}: {p.standing}"

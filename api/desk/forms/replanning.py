@@ -2,13 +2,12 @@
 
 from collections.abc import Iterable
 
-from api.desk.file_flow import FORM
 from api.desk.hats import Hat
 from api.desk.understood_file import UnderstoodFile
 from ledger.kernel.refusals import Conflict
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
-from ledger.office.desk.office_files import PLANNED, TAKEN_BY, OfficeFile, files_in
+from ledger.office.desk.office_files import FORM, PLANNED, TAKEN_BY, OfficeFile, files_in
 from ledger.office.desk.uploads import READING_TURN
 from ledger.office.filling.overlaps import PLAN, PLANNED_AT
 

@@ -19,6 +19,8 @@ KEPT_DAYS = 7
 """So long after it was sent a file is removed."""
 TAKEN_BY = "_taken_by"
 """The key, in a file's answers, of the form that records the whole file."""
+FORM = "_form"
+"""The key, in a file's answers, of the form that it filled last."""
 SUPPOSED = "_supposed"
 """The key, in a file's answers, of the notice on assumed values."""
 PLANNED = "_planned"

@@ -35,7 +35,7 @@ from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.uploads import READING_TURN, Upload
 from ledger.office.filling import criteria, proposals, ratings, reviews
 from ledger.office.filling.council_minutes import is_minutes
-from ledger.office.filling.letters import is_cited, recorded_letters
+from ledger.office.filling.letters import forms_typed_for, is_cited, recorded_letters
 from ledger.office.filling.recognising import (
     DISAGREEMENT,
     HOLDS,
@@ -79,6 +79,8 @@ class DroppedFile(NamedTuple):
     """The disagreements without a result on which it may rule, each with its author's name."""
     ballots: Sequence[tuple[str, str]] = ()
     """The awards that lack a ballot which its prose may have, each with its name."""
+    is_early: bool = False
+    """Its day lies before its season, which is most often a slip in the year."""
 
     @property
     def holds(self) -> str:
@@ -131,8 +133,22 @@ def _dropped(ledger: Ledger, by: Actor) -> list[DroppedFile]:
         for id_, name, written, is_recorded in files_with(ledger, by, GLANCE)
     ]
     typed = recorded_letters(ledger, by, {f.id: f.glance for f in files if not f.is_recorded})
+    typed |= {
+        f.id for f in files if f.glance.kind and not f.is_recorded and _is_typed(ledger, by, f)
+    }
     files = [file._replace(is_recorded=True) if file.id in typed else file for file in files]
     return [file for file in files if file.glance.has_rulings or not file.is_recorded]
+
+
+def _is_typed(ledger: Ledger, by: Actor, table: DroppedFile) -> bool:
+    """Tell whether a table was recorded by hand. Clusters number their papers alike."""
+    for form in forms_typed_for(ledger, by, table.id, table.glance):
+        if "cluster" not in form.place or table.glance.typed_as:
+            return True
+        own = _Known(ledger, form.place["season"]).placed(table).place.get("cluster")
+        if own in {form.place["cluster"], None}:
+            return True
+    return False
 
 
 def letters_cited(ledger: Ledger, form: Form) -> dict[str, OfficeFile]:
@@ -208,6 +224,15 @@ def other_units_named(
             yield f"Tệp «{name}» nêu {theirs}, mà việc này ghi cho {ours}. Hãy xem lại tệp"
 
 
+def days_before_season(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield a notice if a form's stated day lies before the season that it concerns."""
+    days = [event.on for event in events if event.dated]
+    if days and (code := form.place.get("season")):
+        season = ledger.state(Season, code)
+        if min(days) < season.within(min(days)):
+            yield f"Văn bản đề {season.outside(min(days))}. Hãy xem lại ngày của văn bản"
+
+
 def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
     """Return the waiting files, grouped by recording, in the order in which to record them."""
     return placed_files(ledger, by, files) if (files := _dropped(ledger, by)) else []
@@ -230,6 +255,9 @@ def placed_files(
             placed = file
         else:
             placed = known(season).placed(file) if season else file._replace(waits="năm thi đua")
+        if season and file.glance.day and file.glance.by_hand != REGULATION:
+            first = seasons[season].starts_on or date.min
+            placed = placed._replace(is_early=file.glance.day < first)
         if season and file.glance.has_rulings:
             rows, day = disputes(ledger, season).disputes, file.glance.day or date.max
             names, left = (

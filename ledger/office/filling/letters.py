@@ -1,22 +1,39 @@
 """Papers without a table (công văn, tờ trình), which are typed by hand: when one is recorded.
 
 The clerk may reach the act's form from the list of work as well as from the file, so a letter is
-known by the paper that the recorded events cite.
+known by the paper that the recorded events cite. The same holds for a table that the clerk typed
+instead of letting the ledger read it.
 """
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from ledger.acts.act import ACTIONS
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import printed_day, printed_number
 from ledger.ledger import Ledger
-from ledger.office.desk.office_files import forms_recorded_since
+from ledger.office.desk import forms
+from ledger.office.desk.forms import Form
+from ledger.office.desk.office_files import (
+    FORM,
+    PLANNED,
+    files_in,
+    forms_recorded_since,
+    office_file,
+)
+from ledger.office.filling import ratings, reviews
 from ledger.office.filling.recognising import DISAGREEMENT, LETTERS, POSITION, FileGlance
+from ledger.office.filling.self_scores import ONE
 from ledger.projections.papers import every_paper
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.tables.headings import plain
+
+_ALSO_TYPED_AS = {
+    reviews.ACT: ("cluster.complete-reviews", "cluster.agree-scores", "cluster.hold-preparatory"),
+    ratings.OF_UNITS: (ratings.ACT,),
+}
+"""The further acts that record all of a kind of table."""
 
 
 def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance]) -> set[str]:
@@ -49,6 +66,35 @@ def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance])
         ):
             recorded.add(id_)
     return recorded
+
+
+def forms_typed_for(ledger: Ledger, by: Actor, id_: str, table: FileGlance) -> Iterator[Form]:
+    """Yield the forms that were filled in by hand and recorded with a waiting table's paper.
+
+    Only a form for the whole table counts. Other acts may cite the paper, or take one figure from
+    it, while its table still waits.
+    """
+    kinds = {table.kind, *_ALSO_TYPED_AS.get(table.kind, ())} & ACTIONS.keys()
+    acts = [*kinds, *([ONE, "scorecard.enter"] if table.bundle else ()), table.typed_as]
+    number = printed_number(table.head.paper or table.head.document)
+    for form in forms_recorded_since(ledger, by, acts, id_):
+        events = ledger.journal.of_command(by.person, form.command)
+        has_file = any(
+            paper.file == table.digest for e in events for paper in every_paper(e.facts, e.source)
+        )
+        has_number = bool(number) and not table.bundle and any(_cites(e, number) for e in events)
+        if (has_file or has_number) and not _may_be_read(ledger, form, id_):
+            yield form
+
+
+def _may_be_read(ledger: Ledger, form: Form, table: str) -> bool:
+    """Tell whether a file filled a form, or the table has gone on to a later form since."""
+    if any(file.content for file in files_in(ledger, form.id, (FORM, PLANNED))):
+        return True
+    file = office_file(ledger, table, form.by)
+    own = (file.answers.get(key) for key in (FORM, PLANNED)) if file else ()
+    later = (forms.form(ledger, id_, form.by.person) for id_ in own if id_)
+    return any(one and one.changed > form.changed for one in later)
 
 
 def is_cited(letter: FileGlance, printed: str, act: str) -> bool:

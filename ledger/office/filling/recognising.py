@@ -104,6 +104,8 @@ class FileGlance(NamedTuple):
     digest: str = ""
     has_rulings: bool = False
     """Whether it is the council's minutes, and speaks of disagreements."""
+    typed_as: str = ""
+    """The act whose form the clerk chose to fill in by hand for it."""
 
     @property
     def day(self) -> date | None:

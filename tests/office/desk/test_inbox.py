@@ -11,17 +11,18 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.remaining_names import remaining
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
+from ledger.kernel.refusals import NotAllowed
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.letter_fields import suggested_fields
 from ledger.office.filling.recognising import LETTERS, FileGlance, glance_at
 from ledger.rulebook.regulation import regulation
 from ledger.tables import open_sheets
 from ledger.tables.questions import CHOICE
-from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, member
+from tests.acts.conftest import COUNCIL, HEAD, OFFICE, PAPER, STANDING, member
 from tests.office.desk.test_office_files import A, load, workbook
 from tests.office.desk.test_preview import PLACE, SOUND, Previewing
 from tests.regulations.test_small_office_pages import PRIZES
-from tests.regulations.ward import under
+from tests.regulations.ward import WARD, under
 
 CRITERIA = "TT;Nội dung;Điểm chuẩn"
 RATED = "TT;Tên chi bộ;Xếp loại\n1;Chi bộ Phường PX01;Hoàn thành tốt nhiệm vụ"
@@ -235,6 +236,41 @@ def test_a_letter_leaves_the_list_when_it_is_recorded_and_another_stays(office, 
     clerk.press("Ghi vào sổ")
     (left,) = waiting(clerk)
     assert "điền tay: b" in left
+
+
+def test_a_letter_dated_outside_the_year_is_told_so(office, at_desk):
+    under(office.stand, WARD)  # the clerk has held the role since 2024
+    clerk = dropped(at_desk(STANDING.person), a=LETTER.replace("2024", "2025").encode())
+    assert "15/09/2025, ngoài năm thi đua" in waiting(clerk)[0]
+    clerk.click("Văn bản phê bình, nhắc nhở, điền tay: a")
+    said = {"on_behalf_of": "VP", "documents.0.kind": "NHAC_NHO", "documents.0.units": A}
+    checked = clerk.press("Kiểm tra", said)
+    assert "15/09/2025, ngoài năm thi đua (từ 01/01/2026 đến 31/12/2026)" in checked
+
+
+def test_a_day_before_the_year_and_its_roles_is_no_missing_right(office):
+    outside = "15/09/2023, ngoài năm thi đua (từ 01/01/2024 đến 31/12/2024)"
+    batch = {
+        "season": "2024",
+        "batch": "D1",
+        "month": "2023-09",
+        "nil": True,
+        "on": date(2023, 9, 15),
+    }
+    assert outside in office.refused(NotAllowed, "reprimand.forward", OFFICE, **batch).says
+    assert "không có quyền" in office.refused(NotAllowed, "reprimand.forward", HEAD, **batch).says
+
+
+def test_a_table_that_is_typed_by_hand_leaves_the_list_and_another_stays(office, at_desk):
+    table = f"{LETTER};\nSố, ký hiệu;Ngày;Đơn vị\n45/VP;21/05/2024;Phường PX01"
+    other = table.replace("31/", "32/")
+    clerk = dropped(at_desk(STANDING.person), a=table.encode(), b=other.encode())
+    clerk.click("Văn bản phê bình, nhắc nhở: a", "Là bảng khác", "Văn bản phê bình, nhắc nhở")
+    said = {"on_behalf_of": "VP", "documents.0.kind": "NHAC_NHO", "documents.0.units": A}
+    clerk.press("Kiểm tra", said)
+    clerk.press("Ghi vào sổ")
+    (left,) = waiting(clerk)
+    assert "nhắc nhở: b" in left
 
 
 COMPLAINT = "sep=;\nUBND PHƯỜNG PX01;\nSố: 61/CV-UBND;Mẫu, ngày 27 tháng 11 năm 2024\nV/v kiến nghị điểm thi đua"
