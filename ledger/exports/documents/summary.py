@@ -33,8 +33,11 @@ _STEPS = 3
 """So many layers fit beside each other."""
 _NUMBER, _NAME, _TOTAL, _RANK, _RESULT = 8, 24, 11.0, 11, 28
 """Widths in millimetres: a row's number, a name at least, a total, a rank, a grade or an award."""
+_WORD = 12.6
+"""The width of the longest word in the title of a column."""
 _SIZE = 9.0
 _SHORT = {"SELF": "TC", "REVIEW": "CC", "AGREED": "TN", "COUNCIL": "HĐ"}
+_OF_CLUSTER = ("REVIEW", "AGREED")
 _BASE, _UNITEMISED, _LIMITS = "Điểm các tiêu chí", "Chưa chia theo tiêu chí", "Giới hạn, quy đổi"
 _OUTSIDE_BASE = {"bonus": "Điểm thưởng", "penalty": "Điểm trừ"}
 _ORDER = (_BASE, *_OUTSIDE_BASE.values(), _UNITEMISED, _LIMITS)
@@ -61,11 +64,10 @@ class SummaryColumn:
         """Return the title, above the maximum of its criteria."""
         return f"{self.title}\n{'; '.join(dict.fromkeys(map(most, self.criteria)))}".strip()
 
-    @property
-    def width(self) -> float:
-        """Return the width that its figures need, in millimetres."""
-        shortest = "000,00" if self.title in _ORDER else "0,00"  # a word must fit above them
-        return max(map(_width, (shortest, *map(viet, self.points.values()))))
+    def width(self, layers: int) -> float:
+        """Return the width of each of so many layers, in millimetres."""
+        figures = (_width(viet(points)) for points in (NOTHING, *self.points.values()))
+        return max(*figures, _WORD / layers if self.title in _ORDER else 0)
 
 
 def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
@@ -80,7 +82,7 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     columns, layers = _fitting(scores, tuple(names), _RESULT * len(results))
     short = _SHORT if rules.scoring.review else _SHORT | {"REVIEW": "TT"}
     short = short if rules.is_shipped else short | {"COUNCIL": "SC"}
-    widths = [column.width for column in columns for _ in layers] + [_TOTAL] * len(layers)
+    widths = _widths(columns, layers)
     over = [*(column.heading for column in columns), f"Tổng điểm\n{scores.scale}"]
     head = (
         *(Cell(title, "center", bold=True, down=2) for title in ("STT", "Đơn vị")),
@@ -136,17 +138,18 @@ def _cells(
 ) -> list[Cell]:
     """Return a unit's name, figures and rank."""
     share = "" if row.percent is None else f"{viet(row.percent)} % của {viet(row.out_of)} điểm"
-    is_unseen = row.figure is not None and row.layer not in layers  # it is ranked by that
+    card = scores.cards.get(row.unit)
+    seen = [_field(scores, card, layer) if card else LAYER_FIELDS[layer] for layer in layers]
+    is_unseen = row.figure is not None and LAYER_FIELDS.get(row.layer or "") not in seen
     total = f"đang có {viet(row.figure)} điểm" if is_unseen else ""
     notes = (f"({said})" for said in (total, share, left(row)) if said)
     cells = [Cell("\n".join((scores.unit(row.unit), *notes)))]
-    card = scores.cards.get(row.unit)
     if card is None:
         why, across = without_score(row, scores.places), (len(columns) + 1) * len(layers) + 1
         return [*cells, Cell(why, "center", italic=True, across=across)]
     for column in columns:
         cells += in_bold_where_changed([column.points.get((row.unit, layer)) for layer in layers])
-    totals = [getattr(card.totals, LAYER_FIELDS[layer]) for layer in layers]
+    totals = [getattr(card.totals, _field(scores, card, layer)) for layer in layers]
     if columns:
         cells += [Cell(viet(total), "right", bold=True) for total in totals]
     else:
@@ -165,10 +168,10 @@ def _notes(scores: ClusterScores, columns: Sequence[SummaryColumn], layer: str) 
             remarks.append(f"quy đổi từ {viet(card.reach)} về {viet(card.card_scale.total)} điểm")
         # Only the derived line of a figure that was stated for a whole group has no maximum.
         differences = [
-            f"nhóm {line.parent} {'+' * (points > 0)}{viet(points)}"
+            f"nhóm {line.parent} ({'+' * (points > 0)}{viet(points)})"
             for line in card.lines
             if line.parent and not (line.heading or line.max)
-            if (points := getattr(line, LAYER_FIELDS[layer]))
+            if (points := getattr(line, _field(scores, card, layer)))
         ]
         if differences:
             remarks.append(f"{_UNITEMISED.lower()}, đã tính trong {', '.join(differences)}")
@@ -192,7 +195,7 @@ def _fitting(
     for by_group in (True, False) if has_groups else (False,):
         for shown in choices:
             columns = _columns(scores, shown, by_group=by_group)
-            if (sum(column.width for column in columns) + _TOTAL) * len(shown) <= room:
+            if sum(_widths(columns, shown)) <= room:
                 return columns, shown
     return columns, shown
 
@@ -203,13 +206,13 @@ def _columns(
     """Return the parts of the totals; none if one column would only repeat the total."""
     columns: dict[str, SummaryColumn] = {}
     for unit, card in scores.cards.items():
-        left_over = {layer: getattr(card.totals, LAYER_FIELDS[layer]) for layer in layers}
+        left_over = {layer: getattr(card.totals, _field(scores, card, layer)) for layer in layers}
         for line, top in _with_tops(card):
             title = _title(top if by_group else line, by_group=by_group)
             column = columns.setdefault(title, SummaryColumn(title))
             column.criteria += [] if title in _ORDER else [top]
             for layer in layers:
-                points = getattr(line, LAYER_FIELDS[layer])
+                points = getattr(line, _field(scores, card, layer))
                 if points is not None and left_over[layer] is not None:
                     column.add(unit, layer, points)
                     left_over[layer] -= points
@@ -242,6 +245,23 @@ def _title(line: LineView, *, by_group: bool) -> str:
     if line.criterion == TOTAL_LINE or not (line.max or line.parent):
         return _UNITEMISED
     return _OUTSIDE_BASE.get(line.type or "", line.criterion if by_group else _BASE)
+
+
+def _field(scores: ClusterScores, card: Explanation, layer: str) -> str:
+    """Return the field that has a card's points under a layer's heading.
+
+    An office's own regulation calls the last layer the final points. Where the council changed
+    nothing, these are the cluster's.
+    """
+    if layer == "COUNCIL" and not scores.places.rules.is_shipped and card.layer in _OF_CLUSTER:
+        return LAYER_FIELDS[card.layer]
+    return LAYER_FIELDS[layer]
+
+
+def _widths(columns: Sequence[SummaryColumn], layers: Sequence[str]) -> list[float]:
+    """Return the widths of all figures of a row, with the totals."""
+    widths = [*(column.width(len(layers)) for column in columns), _TOTAL]
+    return [width for width in widths for _ in layers]
 
 
 def _width(figure: str) -> float:

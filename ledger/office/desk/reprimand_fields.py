@@ -15,6 +15,7 @@ from ledger.kernel.values import numbers_cited, viet_day, viet_whole
 from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.projections.reprimand_account import LineCost
+from ledger.questions.plain_words import plainly
 from ledger.questions.scoring.reprimand_states import ReprimandView
 
 _OF_PAPERS = frozenset({"reprimands", "withdrawals", "for_other", "cited_numbers"})
@@ -325,4 +326,4 @@ def _said(paper: ReprimandView, choices: Choices | None = None) -> str:
     now = [figures[n.criterion] for n in _to_return(paper) if n.criterion in figures][:1]
     cost = f"đang {paper.cost}" if paper.points_most else "chưa áp dụng"
     has = f"; tiêu chí {choices.has} {viet_whole(now[0])} điểm" if choices and now else ""
-    return f"{paper.document.printed} ({cost}{has})"
+    return f"{paper.document.printed} ({plainly(cost)}{has})"
