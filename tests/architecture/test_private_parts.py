@@ -33,7 +33,7 @@ USED = {
     "eventsourcing": {"_reconstruct_aggregate", "_insert_tracking", "_recorder", "_topics"},
     "pydantic": {"_rebuild_lock"},
     "pypdf": {"_data"},
-    "python-docx": {"_Cell", "_p", "_tr", "_sectPr"},
+    "python-docx": {"_Cell", "_p", "_tr", "_tbl", "_sectPr"},
     "starlette": {"_get_form", "_json"},
     "typer": {"_click"},
     "uvicorn": {"H11Protocol", "ServerState", "Server"},
@@ -119,6 +119,7 @@ def test_python_docx_gives_the_elements_of_paragraphs_rows_and_sections():
     paragraph._p.style = "Heading1"
     assert paragraph.style.name == "Heading 1"
     assert [row._tr.get_or_add_trPr()] == document.element.xpath("//w:trPr")
+    assert [row.table._tbl.tblPr] == document.element.xpath("//w:tblPr")
     assert [document.add_section()._sectPr] == document.element.xpath("w:body/w:sectPr")
 
 

@@ -82,8 +82,6 @@ def prepare(clerk: Clerk) -> None:
 
 
 def enter_units(clerk: Clerk) -> None:
-    clerk.clicks += 1
-    clerk.page.click(".as-read > summary")
     clerk.page.select_option("[name^=sua-][name$='-8']", label="Nhóm")  # the title names the block
     clerk.click("Đọc lại", "Ghi vào sổ")
 
