@@ -43,6 +43,18 @@ def test_the_usual_price_is_that_of_more_than_half_of_three_deductions_or_else_t
     assert signal.says.endswith(f"trừ {row.usual:.0f},00 điểm.")
 
 
+def test_a_reminder_is_compared_with_its_own_tariff():
+    rules = with_tariff("-2")
+    reminder = Tariff(on="REMINDER", points="-1", clause="B.I")
+    year = priced("2", rules=rules.model_copy(update={"tariffs": (*rules.tariffs, reminder)}))
+    year.deduct("A", 2, 412)
+    for number, paid in ((7, 1), (8, 2)):
+        year.enter(f"N{number}", "700")
+        year.reprimand(number, f"N{number}", kind="NHAC_NHO")
+        year.deduct(f"N{number}", paid, number)
+    assert [signal.units for signal in uneven(year.agree().record())] == [("N8",)]
+
+
 def test_a_paper_that_cost_nothing_is_told_once_the_card_is_agreed():
     year = priced(*"555")
     assert year.strength(uneven) is None

@@ -303,14 +303,15 @@ def test_a_cut_for_a_reprimand_that_the_ledger_lacks_is_told_at_the_preview(ward
 BOTH = "Bị phê bình tại văn bản 305/VP (trừ 5 điểm); Bị nhắc nhở tại CV số 412/VP, trừ 02 điểm"
 
 
-def reprimanded(ward, *numbers):
+def reprimanded(ward, *numbers, reminders=()):
     papers = [
         {"code": f"V{n}", "document": {"printed": f"Công văn số {n}/VP", "date": "2026-08-03"}}
+        | {"kind": "NHAC_NHO" if n in reminders else "PHE_BINH"}
         for n in numbers
     ]
     ward.put(
         "reprimand.forward", OFFICE, date(2026, 9, 2), season=SEASON, batch="D1", month="2026-08",
-        documents=[paper | {"kind": "PHE_BINH", "units": [A]} for paper in papers],
+        documents=[paper | {"units": [A]} for paper in papers],
     )  # fmt: skip
 
 
@@ -503,6 +504,22 @@ def test_a_table_need_not_have_the_regulations_line_of_deductions(stand, office,
     )  # fmt: skip
     record(seen, MINUTES)
     assert (costs(ward), steps(ward, A).split()[-1]) == ([2, 2, 2, 64], "completed")
+
+
+def test_one_cut_is_shared_by_the_prices_of_a_reprimand_and_a_reminder(stand, office, at_desk):
+    prices = """tariffs = [
+      { clause = "1", on = "REPRIMAND", points = "-2" },
+      { clause = "1", on = "REMINDER", points = "-1" },
+    ]"""
+    ward = under(stand, RULES + prices, HUNDRED)
+    typed_in(ward, EARLY, A)
+    reprimanded(ward, 305, 412, reminders=[412])
+    seen = dropped_rows(
+        at_desk, ["Bảng điểm khối chấm"], ("TT", "Đơn vị", "Tiêu chí 1", "Tiêu chí 2", "Ghi chú"),
+        (1, f"Phường {A}", 47, 20, "Bị phê bình, nhắc nhở tại 305/VP và 412/VP"),
+    )  # fmt: skip
+    record(seen, MINUTES)
+    assert costs(ward) == [2, 1, 67]
 
 
 def test_a_table_without_self_scores_invents_none_and_waits_for_a_unit_left_out(ward, at_desk):
