@@ -14,11 +14,13 @@ from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.documents.parts import WIDE_TEXT
 from ledger.exports.documents.printing import printed
 from ledger.exports.documents.word import written
+from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import standings
 from tests.acts.conftest import HEAD, PAPER, UNITS, member
 from tests.regulations.ward import PROVINCE, SEASON, under
 
 SCORED, GROUP = UNITS[:4], {"season": SEASON, "cluster": "C1", "group": "CHUNG"}
+QUARTER = Decimal("0.25")
 LIMITS = "Giới hạn, quy đổi"
 PLAIN = str.maketrans(",\N{MINUS SIGN}", ".-")
 OUTSIDE = {"bonus": "Điểm thưởng", "penalty": "Điểm trừ"}
@@ -102,6 +104,17 @@ def test_every_row_adds_up_in_every_layer_and_rows_go_by_rank(stand, office, see
             reason="Thiếu hồ sơ", documents=[PAPER], **ward.of(unit),
         )  # fmt: skip
         entered[unit, "CC"] = own | {code: Decimal(0)}
+    unitemised = {}
+    for unit, code in zip(SCORED[2:], ("N0", "TONG-DIEM"), strict=True):
+        # A paper lowers a whole group, or the total, by a quarter of a point.
+        below = [p for c, p in entered[unit, "CC"].items() if c.startswith(f"{code}.")]
+        seen = sum(below) if code == "N0" else scorecard(stand.ledger, SEASON, unit).figure
+        if 0 < seen < 100:
+            ward.put(
+                "scorecard.adjust", HEAD, criterion=code, points=str(seen - QUARTER),
+                seen=str(seen), reason="Theo báo cáo", documents=[PAPER], **ward.of(unit),
+            )  # fmt: skip
+            unitemised[unit, "CC"] = code
 
     drawing = Drawing(stand.ledger, SEASON, lambda _: OfficeSettings())
     paper = drawing.paper(WantedPaper(PaperKind.SUMMARY, "C1"))
@@ -117,6 +130,9 @@ def test_every_row_adds_up_in_every_layer_and_rows_go_by_rank(stand, office, see
         for code, points in entered[unit, layer].items():
             top, kind = code.partition(".")[0], leaves[code]["type"]
             expected[top if top in figures else OUTSIDE.get(kind, "Điểm các tiêu chí")] += points
+        if code := unitemised.get((unit, layer)):
+            title = "Điểm các tiêu chí" if code == "N0" else "Chưa chia theo tiêu chí"
+            expected[code if code in figures else title] -= QUARTER
         assert figures == expected
     assert [row.cells[1].text.split()[1] for row in table.rows] == [row.unit for row in ranking]
     assert sum(filter(None, table.widths)) <= WIDE_TEXT - 24
