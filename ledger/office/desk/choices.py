@@ -717,12 +717,9 @@ class Choices(KnownPlace):
     def statable(self) -> Names:
         """Return the groups and the total, if the act takes a figure for them."""
         body = self._action.body
-        lines = (
-            row_model(body.model_fields["lines"].annotation)
-            if "lines" in body.model_fields
-            else None
-        )
-        if "itemises" not in (lines or body).model_fields or is_total_only(self.leaves):
+        rows = filter(None, (row_model(field.annotation) for field in body.model_fields.values()))
+        sets_points = any("itemises" in model.model_fields for model in (body, *rows))
+        if not (sets_points or self.act == "dispute.raise") or is_total_only(self.leaves):
             return {}
         card, names = self.card_with_groups(self.one_unit) if self.one_unit else None, {}
         for code, group in self.groups_of(self.one_unit).items():
