@@ -12,7 +12,7 @@ from ledger.projections.reprimand_account import DEDUCTED_BY
 from ledger.questions.scoring.double_effect import double_effect
 from ledger.questions.scoring.reprimand_states import STATES, TURNS, ReprimandView
 from ledger.questions.scoring.reprimands import reprimands
-from ledger.rulebook.line_words import code_shown
+from ledger.rulebook.unitemised import code_shown
 
 
 class ShortcomingChoice(StrEnum):

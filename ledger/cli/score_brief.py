@@ -21,8 +21,8 @@ from ledger.questions.organising.directory import NamesView, names_in_season, se
 from ledger.questions.plain_words import for_officials, role_at, with_titles
 from ledger.questions.scoring.explanation import Explanation, PostingView
 from ledger.questions.scoring.reprimands import reprimands
-from ledger.rulebook.line_words import code_shown
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.unitemised import code_shown
 
 
 def short_explanation(

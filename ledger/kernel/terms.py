@@ -134,6 +134,14 @@ ReceivedOn = Annotated[
 CriterionPoints = Annotated[
     Points, Called("Điểm", "Số điểm của tiêu chí, tối đa hai số lẻ.", "12.50")
 ]
+Itemises = Annotated[
+    bool | None,
+    Called(
+        "Đã nằm trong điểm chưa chia theo tiêu chí",
+        "Chỉ cần khi mục hoặc tổng điểm có điểm chưa chia theo tiêu chí. Có: điểm của mục giữ "
+        "nguyên. Không: đây là thay đổi mới.",
+    ),
+]
 ComputablePoints = Annotated[
     PointsLeftOut,
     Called("Điểm", "Số điểm của tiêu chí; để trống nếu điểm tính theo công thức.", "12.50"),

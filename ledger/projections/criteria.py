@@ -7,10 +7,13 @@ from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.directory import Contents, StateDraft, nothing_of
 from ledger.projections.projection import Projection, RowBuilder, Table
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import rest_of
 
 CRITERION = Table(
     "criterion",
@@ -97,3 +100,18 @@ CRITERIA = Projection(
     (CRITERION, CARD_CRITERIA),
     {"criteria": CriterionDraft, "scorecard": CardCriteriaDraft},
 )
+
+
+def with_group(read: Reckoning, card: Scorecard, code: str | None) -> Scorecard:
+    """Return a scorecard that knows the criteria below `code`, if that is a group or the total."""
+    if not (code and card.leaves) or code in card.leaves or code in card.groups:
+        return card
+    [history] = read.histories([card.criteria], undated=True).values()
+    table = CriteriaSet.folded(card.criteria, history)
+    below = table.below(code, card.criteria_version) if card.criteria_version in table.sets else ()
+    return card.knowing(code, tuple(c for c in card.leaves if c in below or code == TOTAL_LINE))
+
+
+def line_of(card: Scorecard, code: str) -> str:
+    """Return the line that takes points for a code: the criterion, or a group's difference."""
+    return code if code in card.leaves else rest_of(code)

@@ -35,7 +35,13 @@ _VALUES: dict[Listed, re.Pattern[str]] = {
     "reprimands": re.compile(r"(?i)phê bình|nhắc nhở"),
 }
 """The words by which a sentence says what its units get."""
-_SENTENCE_END = re.compile(r"(?<=[^\W\d_]{2}|[)”\"]|\w \d{1,4})(?<!TP|Điều \d+)\. (?=[^a-z])|\n")
+_LETTERS = [chr(code) for code in (*range(0x1B1), *range(0x1EA0, 0x1EFA))]
+_UPPER = f"[{''.join(filter(str.isupper, _LETTERS))}]"
+_LOWER = f"[{''.join(filter(str.islower, _LETTERS))}]"
+_SENTENCE_END = re.compile(
+    r"(?:(?<=[^\W\d_]{2})|(?<=[)”\"])|(?<=\w \d)|(?<=\w \d\d)|(?<=\w \d{3})|(?<=\w \d{4}))"
+    r"(?<!TP)(?<!Điều \d)(?<!Điều \d\d)\. (?=[^a-z])|\n"
+)
 _MARKER = re.compile(r"(?:\(?(?:\d+(?:\.\d+)*|[a-zđ])[.)/]|[-–—+•*]) ?")
 _HEADING = re.compile(r"(?i)về việc|v/v|kính gửi")
 _CITATION = re.compile(r"(?i)căn cứ|theo đề nghị|xét ")
@@ -47,15 +53,17 @@ _ATTENDANCE = re.compile(r"/\d+ thành viên")
 _ON_POINTS = re.compile(r"\b(?:điểm|kiến nghị)\b")
 _TURNS = re.compile(r"(?i)\b(?:không|chưa|nếu|sẽ|đã|từng|trừ|ngoài|thay|tự|trước|ông|bà)\b")
 _RECEIVES = re.compile(r":| (?:được|bị|đạt) ")
-_PROPER_NAME = re.compile(r"(?<=[^\W\d_]|[,:]) \p{Lu}\p{Ll}* (?:\p{Lu}\p{Ll}|\d)")
+_PROPER_NAME = re.compile(rf"(?<=[^\W\d_]|[,:]) {_UPPER}{_LOWER}* (?:{_UPPER}{_LOWER}|\d)")
 _WITHIN_LIST = re.compile(
     r"(?i)\W*(?:\w{1,3}[.)] )?(?:(?:các |đơn vị )*(?:tập thể|thành viên|cá nhân|khối|cụm)[^,]{0,25}"
-    r"(?<=thể|viên|nhân|trưởng|phó|gồm)\W*$|(?:đã )?có thành tích)|\("
+    r"(?:(?<=thể|phó|gồm)|(?<=viên|nhân)|(?<=trưởng))\W*$|(?:đã )?có thành tích)|\("
 )
 """Labels and remarks after which a list goes on."""
 _ASIDE = re.compile(r"\([^()]*\)")
 _BETWEEN = re.compile(r" ?(?:[,;]|[,;]? và) (?:tập thể |đơn vị )?")
-_GOES_ON = re.compile(r",? (?:và|cùng|hoặc)\b|, (?:các|những) |[^;]*?(?:,| và) (?:\p{Ll}+ )?\p{Lu}")
+_GOES_ON = re.compile(
+    rf",? (?:và|cùng|hoặc)\b|, (?:các|những) |[^;]*?(?:,| và) (?:{_LOWER}+ )?{_UPPER}"
+)
 _OF_ALL = re.compile(r"$| ?[^\w ]| (?:do|vì|về|đã có|có thành|đạt|được|bị|năm|xếp loại)\b")
 _BEFORE_NAME = frozenset({",", ";", ":", ".", ")", "-", "và", "là", "gồm", "có"})
 _TRIED = 50

@@ -50,7 +50,7 @@ from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands
-from ledger.rulebook.line_words import ITEMISES
+from ledger.rulebook.unitemised import ITEMISES
 
 router = page_router()
 

@@ -13,7 +13,6 @@ from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received
 from api.downloads import download
-from ledger.aggregates.unit import Unit
 from ledger.exports.workbooks.sheet import XLSX
 from ledger.journal.document_files import storing
 from ledger.kernel.refusals import Conflict
@@ -28,6 +27,7 @@ from ledger.office.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_li
 from ledger.office.filling.recognising import UNITS
 from ledger.office.filling.table_papers import as_paper, keeping_offer
 from ledger.questions.inspecting.signatures import signatures_of
+from ledger.questions.organising.directory import unit_names
 from ledger.tables.answers import Answers
 from ledger.tables.cells import BadCell, a_text, typed_day
 from ledger.tables.faults import FileFault
@@ -90,8 +90,7 @@ class _UnitList(FileFlow):
 
     def read(self, answers: Answers) -> None:
         ledger, file, said = self.ledger, self.file, self.file.answers
-        units = {unit.code(1): unit.names.last for unit in ledger.states(Unit).values()}
-        table = read_unit_list(file.name, file.content, answers, units)
+        table = read_unit_list(file.name, file.content, answers, unit_names(ledger))
         day = typed_day(said.get("from_day", ""))
         if said.get("from_day") and day is None:
             fault = FileFault(

@@ -33,7 +33,7 @@ from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.office.desk.line_names import LineNames
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.cluster_review import Awaited, ClusterReview, cluster_review
-from ledger.rulebook.line_words import ITEMISES
+from ledger.rulebook.unitemised import ITEMISES
 
 router = page_router("/desk/{hat}")
 

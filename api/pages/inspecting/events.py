@@ -30,8 +30,8 @@ from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.persons import Seer
 from ledger.questions.scoring.explanation import restated
-from ledger.rulebook.line_words import rest_name
 from ledger.rulebook.regulation import DEFAULT, Coverage, coverage, readings_of
+from ledger.rulebook.unitemised import rest_name
 
 router = page_router()
 

@@ -13,14 +13,13 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
-from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.refusals import Invalid, Refused
 from ledger.kernel.values import Code, Points, points, viet
 from ledger.ledger import Ledger
 from ledger.office.desk.adoptions import regulations_named
 from ledger.questions.answer import unknown_season
 from ledger.questions.disagreements.dispute import dispute as dispute_of
-from ledger.questions.disagreements.hearing_sheet import line_or_group
+from ledger.questions.disagreements.hearing_sheet import scored_line
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import directory, names_in_season
 from ledger.questions.plain_words import plainly
@@ -33,7 +32,6 @@ from ledger.questions.supposing.scenario import (
     Supposed,
     UpholdDisagreement,
 )
-from ledger.questions.supposing.supposed_cards import with_group
 from ledger.questions.supposing.supposed_words import changed_units, supposition_said
 from ledger.questions.supposing.what_if import Supposition, what_if
 
@@ -172,10 +170,8 @@ def _question(
     ledger: Ledger, season: str, unit: str, criterion: str, cut: PageCut, typed: str
 ) -> SupposedPoints:
     """Return the criterion asked about with its present points."""
-    read = ledger.reckoning(ledger.cut(*cut)[0])
-    card = with_group(read, read.state(Scorecard, season, unit), criterion)
-    line = line_or_group(ledger, card, criterion, read.cut)
-    if line is None or not card.has(criterion):
+    line = scored_line(ledger, season, unit, criterion, ledger.cut(*cut)[0])
+    if line is None:
         raise Refused(f"phiếu của đơn vị không có tiêu chí {criterion}", field="criterion")
     layers = (line.council, line.agreed, line.review, line.own)
     now = next((figure for figure in layers if figure is not None), None)

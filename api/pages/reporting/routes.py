@@ -23,7 +23,7 @@ from ledger.exports.workbooks.sheet import XLSX, workbook
 from ledger.kernel.values import Code, viet_whole
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import season_in_words
-from ledger.rulebook.line_words import group_of_rest, rest_name
+from ledger.rulebook.unitemised import group_of_rest, rest_name
 
 router = page_router()
 

@@ -89,7 +89,7 @@ from ledger.aggregates.dispute.terms import (
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
-from ledger.aggregates.scorecard.terms import ForOther, Itemises
+from ledger.aggregates.scorecard.terms import ForOther
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
@@ -105,6 +105,7 @@ from ledger.kernel.terms import (
     CriterionPoints,
     Document,
     Documents,
+    Itemises,
     MeetingCode,
     NewCode,
     ReasonText,
@@ -114,6 +115,7 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Value, viet, viet_day
+from ledger.projections.criteria import with_group
 from ledger.projections.history import units_of
 from ledger.questions.disagreements.dispute_list import arose_on
 from ledger.questions.disagreements.disputed import only_fact, outside_fact
@@ -130,7 +132,6 @@ from ledger.questions.disagreements.ties import outcome_by_order
 from ledger.questions.organising.coming_season import coming_season, opened_after
 from ledger.questions.organising.season_streams import season_of
 from ledger.questions.scoring.reprimands import reprimands_in
-from ledger.questions.supposing.supposed_cards import with_group
 from ledger.questions.working_year.dossier import Upto
 from ledger.rulebook.leadership import LeadingRole
 from ledger.rulebook.regulation import NominatedLevel

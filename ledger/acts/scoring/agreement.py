@@ -15,7 +15,7 @@ from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determinin
 from ledger.acts.scoring.scorecards import CARD, OF_UNIT
 from ledger.aggregates.scorecard import CardStage, Scorecard, ScoresAgreed
 from ledger.aggregates.scorecard.stages import LOCKED, TAKES, before_agreement, before_council
-from ledger.aggregates.scorecard.terms import ForOther, Itemises, Unsettled
+from ledger.aggregates.scorecard.terms import ForOther, Unsettled
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
@@ -23,6 +23,7 @@ from ledger.kernel.terms import (
     CriterionCode,
     CriterionPoints,
     Document,
+    Itemises,
     MeetingCode,
     SeasonCode,
     UnitCode,

@@ -21,11 +21,18 @@ from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScored
 from ledger.aggregates.scorecard.stages import Layer
-from ledger.aggregates.scorecard.terms import Included, Itemises, PointsLeft, Unsettled
+from ledger.aggregates.scorecard.terms import Included, PointsLeft, Unsettled
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called
-from ledger.kernel.terms import CriterionCode, CriterionPoints, NewCode, ReasonText, UnitCode
+from ledger.kernel.terms import (
+    CriterionCode,
+    CriterionPoints,
+    Itemises,
+    NewCode,
+    ReasonText,
+    UnitCode,
+)
 from ledger.kernel.values import DocumentRef, PastDay, Points, Value
 from ledger.rulebook.regulation import NominatedLevel
 from ledger.rulebook.steps import agrees_at_conference, has_meeting, scoring_meeting

@@ -21,7 +21,7 @@ from ledger.acts.scoring.review import OF_CLUSTER
 from ledger.acts.scoring.whole_cluster import Units, none_waits
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, StatedFigure
 from ledger.aggregates.scorecard.stages import before_council
-from ledger.aggregates.scorecard.terms import ForOther, Itemises
+from ledger.aggregates.scorecard.terms import ForOther
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
@@ -29,6 +29,7 @@ from ledger.kernel.terms import (
     CriterionCode,
     CriterionPoints,
     Document,
+    Itemises,
     SeasonCode,
     UnitCode,
 )

@@ -32,7 +32,6 @@ from ledger.aggregates.dispute.terms import (
     Settlement,
     Statement,
 )
-from ledger.aggregates.scorecard.terms import Itemises
 from ledger.kernel.dependence import AT_ITS_MEETING, cites, needs, steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
 from ledger.kernel.fields import BLANK_IS_NULL, STATED, Called, CodeOf, Link
@@ -44,6 +43,7 @@ from ledger.kernel.terms import (
     DecidedAt,
     Document,
     Documents,
+    Itemises,
     MeetingNamed,
     NotifiedOf,
     PointsAfter,

@@ -76,14 +76,6 @@ PointsLeft = Annotated[
     Points | None,
     Called("Điểm của tiêu chí sau đó", "Bỏ trống nếu đã ghi số điểm trừ hoặc trả lại.", "12.50"),
 ]
-Itemises = Annotated[
-    bool | None,
-    Called(
-        "Đã nằm trong điểm chưa chia theo tiêu chí",
-        "Chỉ cần khi mục hoặc tổng điểm có điểm chưa chia theo tiêu chí. Có: điểm của mục giữ "
-        "nguyên. Không: đây là thay đổi mới.",
-    ),
-]
 ForOther = Annotated[
     bool,
     Called(

@@ -39,8 +39,8 @@ from ledger.questions.scoring.explanation import Explanation, FigureStep, LineEx
 from ledger.questions.scoring.reprimand_states import STATES
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.scoring.standings import Standings
-from ledger.rulebook.line_words import UNITEMISED
 from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import UNITEMISED
 
 _RULED = {
     "ACCEPTED": "The council accepted the claim",

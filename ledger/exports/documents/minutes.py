@@ -32,7 +32,7 @@ from ledger.kernel.values import DocumentRef, viet
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.scoring.standings import Standing
 from ledger.questions.working_year.year import MeetingView
-from ledger.rulebook.line_words import UNITEMISED, line_called
+from ledger.rulebook.unitemised import UNITEMISED, line_called
 
 _ROOM_TO_SIGN = "\u00a0\n\u00a0"
 _ON_ONE_PAGE = 20

@@ -10,7 +10,7 @@ from ledger.exports.season_reports.rows import ReportRow
 from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
-from ledger.rulebook.line_words import code_shown
+from ledger.rulebook.unitemised import code_shown
 
 
 def _columns(name: str) -> dict[str, tuple[type, str]]:

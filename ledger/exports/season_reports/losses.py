@@ -14,8 +14,8 @@ from ledger.kernel.events import standing
 from ledger.projections.projection import drafted
 from ledger.projections.scores import CardDraft
 from ledger.rulebook.leaf import NOTHING
-from ledger.rulebook.line_words import group_of_rest, rest_name
 from ledger.rulebook.scale import SHIPPED_SCALE
+from ledger.rulebook.unitemised import group_of_rest, rest_name
 
 
 def lost_on(kind: str, most: Decimal, points: Decimal) -> Decimal | None:

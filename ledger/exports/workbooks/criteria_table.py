@@ -27,11 +27,10 @@ from ledger.exports.workbooks.rule_formulas import total_formula
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.scoring.card_results import CardResult
 from ledger.questions.scoring.scorecard import LineView
-from ledger.rulebook.line_words import code_shown
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names
 from ledger.rulebook.total_line import TOTAL_LINE
-from ledger.rulebook.unitemised import rest_of
+from ledger.rulebook.unitemised import code_shown, rest_of
 
 KEPT = (("Mục", 7.0), ("Tiêu chí", 40.0), ("Điểm tối đa", 8.0))
 _FIGURE = 8.0

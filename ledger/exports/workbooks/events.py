@@ -10,7 +10,7 @@ from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.questions.inspecting.event_list import EventList
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.plain_words import as_nominated
-from ledger.rulebook.line_words import code_shown
+from ledger.rulebook.unitemised import code_shown
 
 COLUMNS = (
     TabColumn("Số sự kiện", 10), TabColumn("Ngày của việc", 12), TabColumn("Việc đã ghi", 60),

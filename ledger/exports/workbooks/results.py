@@ -38,10 +38,10 @@ from ledger.questions.organising.directory import (
 from ledger.questions.scoring.card_results import CardResult, PointsChange, card_results
 from ledger.questions.scoring.scorecard import names_of_lines
 from ledger.questions.scoring.standings import Standing, Standings, standings
-from ledger.rulebook.line_words import code_shown
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layer_names, layers_under, stages_under
 from ledger.rulebook.total_line import is_total_only
+from ledger.rulebook.unitemised import code_shown
 
 CLUSTER = TabColumn("Cụm, khối", 22)
 STANDINGS = (

@@ -77,11 +77,10 @@ from ledger.questions.working_year.calendar import calendar
 from ledger.questions.working_year.duties import UNDATED
 from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
 from ledger.rulebook.leadership import leaders_called
-from ledger.rulebook.line_words import itemises_question
 from ledger.rulebook.regulation import SHIPPED, regulation
 from ledger.rulebook.steps import agrees_at_conference
 from ledger.rulebook.total_line import before_name, is_total_only
-from ledger.rulebook.unitemised import rest_of
+from ledger.rulebook.unitemised import itemises_question, rest_of
 
 LATEST = 200
 """How many events a list offers at most, the latest first."""

@@ -40,8 +40,8 @@ from ledger.office.desk.matter_fields import as_objection, by_kind
 from ledger.office.desk.reprimand_fields import with_reprimands
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leadership import leaders_called
-from ledger.rulebook.line_words import ITEMISES
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
+from ledger.rulebook.unitemised import ITEMISES
 
 _LONG = frozenset(
     {"reason", "reasons", "content", "explanation", "statement", "conclusion", "note", "dissent",

@@ -21,7 +21,7 @@ from ledger.questions.organising.directory import NamesView, names_in_season, na
 from ledger.questions.organising.present_roles import PresentRole, at_work, seasons_of
 from ledger.questions.scoring.changed_figures import ChangedCard, ChangedFigure, changed_cards
 from ledger.questions.working_year.board import WorkView, boards
-from ledger.rulebook.line_words import UNITEMISED, line_called
+from ledger.rulebook.unitemised import UNITEMISED, line_called
 
 FROM_HOUR = time(7)
 """From when on letters of a day are written, in Vietnam."""

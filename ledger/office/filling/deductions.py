@@ -19,9 +19,9 @@ from ledger.office.filling.reprimands import kinds_named
 from ledger.office.filling.totals import criteria_named
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.rulebook.leaf import NOTHING, Leaf
-from ledger.rulebook.line_words import line_called
 from ledger.rulebook.tariffs import TARIFF_LINE, reprimand_price
 from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import line_called
 from ledger.tables.candidates import NO
 from ledger.tables.cells import BadCell, points
 from ledger.tables.cited_papers import Mention, read_note

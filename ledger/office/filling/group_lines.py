@@ -12,8 +12,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel.values import signed
 from ledger.office.filling.cards import ReadCard, ReadLine, line_of
 from ledger.rulebook.leaf import Leaf
-from ledger.rulebook.line_words import ITEMISES, itemises_question
-from ledger.rulebook.unitemised import inner_first, rest_of
+from ledger.rulebook.unitemised import ITEMISES, inner_first, itemises_question, rest_of
 
 
 class PaperLines(NamedTuple):

@@ -8,8 +8,8 @@ from ledger.kernel.values import viet
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.cards import ReadCard, line_of
 from ledger.rulebook.leaf import Leaf
-from ledger.rulebook.line_words import group_of_rest
 from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import group_of_rest
 from ledger.tables.cells import BadCell, points
 from ledger.tables.meant_points import meant
 

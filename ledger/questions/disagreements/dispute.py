@@ -49,8 +49,8 @@ from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.owed.terms import OwedBy
 from ledger.questions.working_year.dossier import Upto
 from ledger.questions.working_year.findings import READING
-from ledger.rulebook.line_words import group_of_rest, rest_name
 from ledger.rulebook.quorum import too_few
+from ledger.rulebook.unitemised import group_of_rest, rest_name
 
 NOT_REPORTED = "Ý kiến chưa được báo cáo Hội đồng nên chưa có hồ sơ giải quyết."
 NOT_FROZEN = (

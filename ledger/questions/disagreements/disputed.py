@@ -29,11 +29,11 @@ from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import Histories
+from ledger.projections.criteria import line_of, with_group
 from ledger.projections.history import units_of
 from ledger.projections.versions import as_corrected, carried_from
 from ledger.questions.scoring.reprimand_states import ReprimandView
 from ledger.questions.scoring.reprimands import reprimands_in
-from ledger.questions.supposing.supposed_cards import line_of, with_group
 from ledger.rulebook.unitemised import codes_below
 
 RATED = ("level", "after")

@@ -17,7 +17,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.journal.reckoning import Reckoning
-from ledger.questions.supposing.supposed_cards import with_group
+from ledger.projections.criteria import with_group
 
 COURSE = (
     DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, DisagreementSentBack,

@@ -38,6 +38,7 @@ from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points
 from ledger.ledger import AsOf, Ledger
+from ledger.projections.criteria import with_group
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
@@ -63,7 +64,6 @@ from ledger.questions.owed.debts import debts_around
 from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.scorecard import LineView, scorecard
 from ledger.questions.scoring.standings import in_order
-from ledger.questions.supposing.supposed_cards import with_group
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_report
 from ledger.rulebook.unitemised import codes_below
@@ -344,6 +344,14 @@ def sheet_in(
             if points is not None
         ),
     )
+
+
+def scored_line(ledger: Ledger, season: str, unit: str, code: str, cut: Cut) -> LineView | None:
+    """Return a unit's criterion, group or total; None if its scorecard has no such code."""
+    read = ledger.reckoning(cut)
+    card = with_group(read, read.state(Scorecard, season, unit), code)
+    line = line_or_group(ledger, card, code, read.cut)
+    return line if card.has(code) else None
 
 
 def line_or_group(ledger: Ledger, card: Scorecard, code: str, cut: Cut) -> LineView | None:

@@ -30,6 +30,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.values import DocumentRef
 from ledger.projections.cluster_result import ClusterResult, cluster_result, result_around
+from ledger.projections.criteria import with_group
 from ledger.projections.reprimand_account import LineCost
 from ledger.questions.disagreements.disputed import (
     RATED,
@@ -41,10 +42,8 @@ from ledger.questions.disagreements.disputed import (
 )
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.ties import open_levels, orders_by_award, tied_units
-from ledger.questions.organising.coming_season import days_after
 from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
-from ledger.questions.supposing.supposed_cards import with_group
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.rulebook.unitemised import codes_below
 
@@ -727,6 +726,9 @@ class LeaderRemedy(ChoiceRemedy):
 
     def parts(self, ruling: Ruling) -> Parts:
         """Return the assignment, after the end of any term in its way."""
+        # Imported here because «thidua explain» loads this module, and must start quickly.
+        from ledger.questions.organising.coming_season import days_after  # noqa: PLC0415
+
         unit, role, season = _wanted(self.matter, ruling), self.matter.role, self.matter.for_season
         if not (unit and role and season and self.cluster):
             return []

@@ -15,8 +15,9 @@ from ledger.projections.cluster_result import (
     result_among,
     result_around,
 )
+from ledger.projections.criteria import with_group
 from ledger.projections.rosters import MemberPlace
-from ledger.questions.supposing.supposed_cards import imagined, supposed_decision, with_group
+from ledger.questions.supposing.supposed_cards import imagined, supposed_decision
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.unitemised import inner_first
 

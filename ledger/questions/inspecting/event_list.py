@@ -38,8 +38,8 @@ from ledger.questions.inspecting.corrected import is_reasoned, mended_streams, r
 from ledger.questions.inspecting.history import corrected_step
 from ledger.questions.inspecting.proof import clock_steps, doubted_by
 from ledger.questions.scoring.notified import changed_after_notice
-from ledger.rulebook.line_words import stated_name
 from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import stated_name
 
 PAGE_SIZE = 50
 ALL_AT_ONCE = 20_000

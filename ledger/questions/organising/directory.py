@@ -392,6 +392,11 @@ def _clusters(ledger: Ledger, codes: set[str]) -> dict[str, Cluster]:
     return {cluster.code(1): cluster for cluster in ledger.states_of(Cluster, streams)}
 
 
+def unit_names(ledger: Ledger) -> dict[str, str]:
+    """Return the latest name of every unit, by its code."""
+    return {unit.code(1): unit.names.last for unit in ledger.states(Unit).values()}
+
+
 def bodies_of_kinds(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
     """Return the names of the bodies of some kinds, and of units that are such, by their codes."""
     with ledger.reading() as connection:

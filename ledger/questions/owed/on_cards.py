@@ -19,10 +19,10 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import viet_whole
+from ledger.projections.criteria import line_of
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
 from ledger.questions.scoring.reprimands import reprimands_in
-from ledger.questions.supposing.supposed_cards import line_of
 
 _UNSETTLING = {EnteredInError, RecomputationFlagged}
 

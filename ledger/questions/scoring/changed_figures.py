@@ -10,8 +10,7 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.ledger import Ledger
-from ledger.rulebook.line_words import UNITEMISED
-from ledger.rulebook.unitemised import rest_of
+from ledger.rulebook.unitemised import UNITEMISED, rest_of
 
 _CARDS = (
     "select distinct stream from reading.event where at_position > %s and at_position <= %s"

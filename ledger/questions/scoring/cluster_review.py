@@ -29,9 +29,8 @@ from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.calendar import duties_of_cluster
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.leaf import NOTHING
-from ledger.rulebook.line_words import itemises_question, rest_name
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
-from ledger.rulebook.unitemised import rest_of
+from ledger.rulebook.unitemised import itemises_question, rest_name, rest_of
 
 _NOT_SENT = frozenset({CardStage.EMPTY, CardStage.RETURNED})
 _Table = Mapping[str, Criterion]

@@ -75,9 +75,9 @@ from ledger.questions.scoring.scorecard import (
     with_scale,
 )
 from ledger.rulebook.formulas import Computed
-from ledger.rulebook.line_words import group_of_rest, stated_name
 from ledger.rulebook.scale import NOTHING, Scale
 from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import group_of_rest, stated_name
 
 MOVED_BY_OTHERS = (LineRecomputed, RecomputationFlagged)
 """The event types through which another unit's result changes a scorecard."""

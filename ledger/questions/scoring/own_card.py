@@ -33,8 +33,8 @@ from ledger.questions.inspecting.history import history
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.owed.debts import debts_around
 from ledger.questions.working_year.calendar import clusters_of
-from ledger.rulebook.line_words import stated_name
 from ledger.rulebook.steps import stages_under
+from ledger.rulebook.unitemised import stated_name
 
 _LATEST = 12
 """How many events of the unit's history the page has."""

@@ -14,7 +14,7 @@ from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import Answer, Moment
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explanation
 from ledger.rulebook.leaf import NOTHING
-from ledger.rulebook.line_words import group_of_rest
+from ledger.rulebook.unitemised import group_of_rest
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -20,12 +20,13 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.values import LAST_POSITION
 from ledger.projections.cluster_result import ClusterResult, cluster_result, result_of
+from ledger.projections.criteria import line_of
 from ledger.projections.history import units_of
 from ledger.projections.rosters import places
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.consequences import dependants, read_from
 from ledger.questions.supposing.shifts import Shift, shifts
-from ledger.questions.supposing.supposed_cards import line_of, points_without, settings
+from ledger.questions.supposing.supposed_cards import points_without, settings
 
 Amounts = tuple[tuple[str, str, Decimal], ...]
 """Points to add: the unit, a criterion or a stated group, and the points, negative if cut."""

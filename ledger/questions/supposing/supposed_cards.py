@@ -15,7 +15,6 @@ from decimal import Decimal
 from itertools import groupby
 from operator import attrgetter
 
-from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import (
     CardStage,
     CouncilScoreDetermined,
@@ -29,12 +28,10 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import moves_by_amount, with_restatements
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.scorecard.terms import AdjustedLayer
-from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.leaf import NOTHING
-from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import Groups, above, inner_first, rest_of, within
 
 SUPPOSED_PAPER = DocumentRef(printed="giả định")
@@ -45,21 +42,6 @@ def present_points(card: Scorecard) -> dict[str, Decimal]:
     sent = [event.facts for event in card.past if type(event.facts) is SelfScoreSubmitted]
     first = card.own or {line.criterion: line.points for e in sent[-1:] for line in e.lines}
     return {**first, **card.figures(Layer.COUNCIL)}
-
-
-def with_group(read: Reckoning, card: Scorecard, code: str | None) -> Scorecard:
-    """Return a scorecard that knows the criteria below `code`, if that is a group or the total."""
-    if not (code and card.leaves) or code in card.leaves or code in card.groups:
-        return card
-    [history] = read.histories([card.criteria], undated=True).values()
-    table = CriteriaSet.folded(card.criteria, history)
-    below = table.below(code, card.criteria_version) if card.criteria_version in table.sets else ()
-    return card.knowing(code, tuple(c for c in card.leaves if c in below or code == TOTAL_LINE))
-
-
-def line_of(card: Scorecard, code: str) -> str:
-    """Return the line that takes points for a code: the criterion, or a group's difference."""
-    return code if code in card.leaves else rest_of(code)
 
 
 def points_without(history: Sequence[AnyRecorded], gone: Collection[int]) -> dict[str, Decimal]:

@@ -29,6 +29,7 @@ from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Points, Value
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import MemberResult, own_results, result_among
+from ledger.projections.criteria import line_of, with_group
 from ledger.projections.directory import Membership, belongs_to
 from ledger.projections.reprimand_account import LineCost
 from ledger.projections.rosters import MemberPlace, places
@@ -60,11 +61,9 @@ from ledger.questions.supposing.shifts import Allotment, Shift, allotment, shift
 from ledger.questions.supposing.supposed_cards import (
     SUPPOSED_PAPER,
     imagined,
-    line_of,
     points_without,
     settings,
     supposed_decision,
-    with_group,
 )
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import assess_each, grade_of

@@ -251,6 +251,7 @@ def _verification(draft, table):
             stage=CardStage.AGREED, leaves=season.leaves_of(unit), counting=draft.agreed[unit]
         ),
     )
+    season.card_with_groups = season.card_of
     form = verifications.fill(table, season, [])
     filled = Filled(form.typed)
     figures = {(unit, None): True for unit in filled.typed.get("units", ())}

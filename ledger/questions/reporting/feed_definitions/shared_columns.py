@@ -5,10 +5,9 @@ from typing import Any
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.questions.reporting.feed_definitions.declaration import FeedColumn, Naming, number, text
-from ledger.rulebook.line_words import rest_name
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
-from ledger.rulebook.unitemised import REST_SUFFIX, rest_of
+from ledger.rulebook.unitemised import REST_SUFFIX, rest_name, rest_of
 
 _NUMBER = re.compile(r"\b\d+[a-z]?(?:/\d{4})?(?:-\w+)?/[^\W\d][\w&]*(?:[-/.][\w&]+)*")
 _SCORERS = {

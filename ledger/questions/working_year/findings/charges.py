@@ -24,6 +24,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import is_early
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Points, counted, viet, viet_day
+from ledger.projections.criteria import line_of
 from ledger.projections.reprimand_account import LineCost, accounts
 from ledger.projections.reprimand_citations import ScoreGround
 from ledger.questions.scoring.reprimand_states import (
@@ -32,7 +33,6 @@ from ledger.questions.scoring.reprimand_states import (
     application_of,
     cost_said,
 )
-from ledger.questions.supposing.supposed_cards import line_of
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import duties
 from ledger.questions.working_year.findings.finding import Finding
