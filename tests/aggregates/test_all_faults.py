@@ -563,6 +563,7 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
 ALONE = {
     "nothing can be wrong with it": """
         Accounts.link Award.end_nomination Inquiries.volunteer Scorecard.flag_recomputation Scorecard.recompute
+        Scorecard.following
     """,
     "one rule at most": """
         Accounts.unlink CalendarFeed.issue CalendarFeed.revoke Cluster.end_delegation
@@ -588,6 +589,7 @@ ALONE = {
     "each rule is asked only where the one before it is kept": """
         Body.bind ClusterYear.introduce ClusterYear.remind
         Council.keep_ledger_from Council.name_standing_body Meeting.arrange Scorecard.score Season.adopt
+        Scorecard.reconciled
     """,
     "the same decision as a unit's": "Body.dissolve Body.divide Body.inherit",
 }

@@ -112,7 +112,8 @@ def _reads_a_file(route):
         route.endpoint,
         *(d.call for d in route.dependant.dependencies if inspect.isfunction(d.call)),
     }
-    reached = {uploads._word_line, inbox.paragraphs, outdated_preview}  # each takes its own turn
+    # Each of these takes its own turn.
+    reached = {uploads._word_line, inbox.paragraphs, inbox.needs_confirming, outdated_preview}
     while new := new - reached:
         reached |= new
         new = {used for one in new for used in _used_by(one)}
