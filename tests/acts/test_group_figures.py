@@ -291,3 +291,14 @@ def test_kept_verifiers_refuse_only_a_bundle_with_such_a_figure(office, tmp_path
         is_sound, says = checked(stated, verifier)
         assert (is_sound, "không phải thidua-evidence-bundle/v1" in says) == (False, True), says
         assert (ran := checked(other, verifier))[0], ran[1]
+
+
+def test_a_total_that_the_cut_of_the_lines_gives_leaves_the_ranking_sum(office):
+    criteria = [row | {"max": "200"} if row["code"] == "III.1" else row for row in CRITERIA]
+    given = {"criteria": criteria, "group": "CHUNG", "reason": "sửa", "bonus_inside": False}
+    office.put("criteria.issue", HEAD, **given, **CLUSTER)
+    office.reviewing(A, III_1="200")
+    assert office.score(A)["whole_sum"] == 1005
+    for points, seen, ranked in (("1000", "1000", 1005), ("998", "1000", 998)):
+        adjust(office, TOTAL, points, seen)
+        assert (total(office), office.score(A)["whole_sum"]) == (Decimal(points), ranked)

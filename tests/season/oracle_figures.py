@@ -141,7 +141,8 @@ def put_points(c: Any, layer: str, code: str, points: Decimal) -> None:
     own = {"REVIEW": c.review, "AGREED": c.meeting, "COUNCIL": c.council}[layer]
     if code in c.groups:
         own[f"{code}._"] = ZERO
-        own[f"{code}._"] = points - _raw(c, code, layer)
+        if code != TOTAL or points != min(max(_raw(c, code, layer), ZERO), 1000):
+            own[f"{code}._"] = points - _raw(c, code, layer)
     else:
         own[code] = points
 
