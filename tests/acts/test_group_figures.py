@@ -302,3 +302,30 @@ def test_a_total_that_the_cut_of_the_lines_gives_leaves_the_ranking_sum(office):
     for points, seen, ranked in (("1000", "1000", 1005), ("998", "1000", 998)):
         adjust(office, TOTAL, points, seen)
         assert (total(office), office.score(A)["whole_sum"]) == (Decimal(points), ranked)
+
+
+def test_a_correction_takes_no_group_out_of_its_range(office):
+    own = {"on_behalf_of": A, "represented": "MEMBER", "source": PAPER, **CARD}
+    sent = office.put("scorecard.submit", STANDING, lines=lines(), **own).position
+    office.put("scorecard.open-review", STANDING, **FOR_HEAD, **CARD)
+    adjust(office, "II", "199", "190")
+    change = adjust(office, "II.1", "171", "170", itemises=False).position
+    corrects = {"position": sent, "reason": "nhầm"}
+    with pytest.raises(Refused, match="sẽ thành 210,00 điểm"):
+        office.put("scorecard.submit", STANDING, lines=lines(II_1="160"), corrects=corrects, **own)
+    corrects = {"position": change, "reason": "nhầm"}
+    with pytest.raises(Refused, match="sẽ thành 204,00 điểm"):
+        adjust(office, "II.1", "175", "170", itemises=False, corrects=corrects)
+    assert total(office) == 957.5
+
+
+def test_a_voiding_takes_no_group_out_of_its_range(office):
+    office.reviewing(A)
+    raised = adjust(office, "II.1", "180", "170").position
+    adjust(office, "II", "199", "200")
+    cut = adjust(office, "II.1", "179", "180", itemises=False).position
+    with pytest.raises(Refused, match="sẽ thành 208,00 điểm"):
+        office.put("event.declare-error", STANDING, position=raised, reason="nhầm")
+    for position in (cut, raised):
+        office.put("event.declare-error", STANDING, position=position, reason="nhầm")
+    assert total(office) == 956.5

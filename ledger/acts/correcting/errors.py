@@ -134,6 +134,11 @@ def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Rec
         acts[:1] = [replace(acts[0], decision=_declaring([first], reason)), own]
     for recorded in declared:
         relies_on |= _guarded(desk, recorded, positions)
+    for stream, history in desk.ledger.journal.histories(
+        [*filter(Scorecard.owns, positions)]
+    ).items():
+        if (card := Scorecard.folded(stream, history, positions[stream])).groups:
+            card.require_groups_in_range(Scorecard.folded(stream, history))
     undone = {r.stream for r in declared if isinstance(r.facts, AwardDecided)}
     relies_on |= again.relies_on | read | ({} if alone else _restorable(desk, of, positions))
     acts += again.acts

@@ -482,6 +482,9 @@ class Rewriting:
     def acts(self, reason: str | None) -> list[Act[Any]]:
         """Return the declarations, then the new events. The first declaration causes the others."""
         desk, acts = self._desk, list[Act[Any]]()
+        for stream in filter(Scorecard.owns, self._past.rewritten):
+            if (card := Scorecard.folded(stream, self._past.rewritten[stream])).groups:
+                card.require_groups_in_range(desk.state(Scorecard, stream))
 
         def declaring(old: AnyRecorded, chronicle: Chronicle) -> Event:
             if chronicle.version != len(self._past.read.get(old.stream, chronicle.history)):

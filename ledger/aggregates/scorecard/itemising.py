@@ -8,12 +8,13 @@ the command must say so, in `itemises`. If it does itemise, the group is restate
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
+from itertools import product
 from typing import NamedTuple
 
 from ledger.aggregates.scorecard.computing import Computing
 from ledger.aggregates.scorecard.figures import REVIEW, SCALE, Lines
 from ledger.aggregates.scorecard.stages import Layer
-from ledger.kernel.refusals import Faults
+from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.values import viet
 from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -121,6 +122,18 @@ class Itemising(Computing):
                 )
         faults.refuse()
         return plan
+
+    def require_groups_in_range(self, before: "Itemising") -> None:
+        """Refuse a rewritten history that has taken a group out of its range."""
+        for group, layer in product(self.groups, Layer):
+            (low, high), after = self.span_of(group), self.figure(group, layer)
+            if not (after is None or low <= after <= high or after == before.figure(group, layer)):
+                raise Refused(
+                    f"mục {group} của đơn vị {self.code(2)} có điểm chưa chia theo tiêu chí nên sẽ "
+                    f"thành {viet(after)} điểm, ngoài khoảng từ {viet(low)} đến {viet(high)}; hãy "
+                    "sửa hoặc bỏ trước việc đổi điểm sau cùng của mục",
+                    under=SCALE,
+                )
 
     def _given_in_full(
         self, stated: Sequence[StatedFigure], named: Collection[str], layer: Layer
