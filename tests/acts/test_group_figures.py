@@ -329,3 +329,16 @@ def test_a_voiding_takes_no_group_out_of_its_range(office):
     for position in (cut, raised):
         office.put("event.declare-error", STANDING, position=position, reason="nhầm")
     assert total(office) == 956.5
+
+
+def test_a_late_group_below_an_agreed_total_is_not_undone_in_the_meetings_name(office):
+    own = {"on_behalf_of": A, "represented": "MEMBER", "source": PAPER, **CARD}
+    office.put("scorecard.submit", STANDING, date(2024, 12, 1), lines=lines(), **own)
+    office.put("scorecard.open-review", STANDING, date(2024, 12, 2), **FOR_HEAD, **CARD)
+    table = [{"unit": A, "completed": True, "agreed": True}]
+    given = {"lines": rows((TOTAL, "940", "947.5")), "table": table, "meeting": office.prepared()}
+    office.put(
+        "cluster.adjust", STANDING, date(2024, 12, 21), **given, **FOR_HEAD, **WHY, **CLUSTER
+    )
+    adjust(office, "II", "187", "190", date(2024, 12, 5))
+    assert (office.card(A).figure("II", Layer.AGREED), total(office)) == (187, 940)
