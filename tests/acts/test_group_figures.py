@@ -16,6 +16,8 @@ from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.zip import unpacked
 from ledger.audit.verification.replaying import replay
 from ledger.kernel.refusals import Conflict, Refused
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.what_if import what_if
 from tests.acts.conftest import (
     COUNCIL,
     CRITERIA,
@@ -299,6 +301,9 @@ def test_a_total_that_the_cut_of_the_lines_gives_leaves_the_ranking_sum(office):
     office.put("criteria.issue", HEAD, **given, **CLUSTER)
     office.reviewing(A, III_1="200")
     assert office.score(A)["whole_sum"] == 1005
+    cut = {"kind": "DEDUCT_REPRIMAND", "unit": A, "criterion": TOTAL, "points": 2}
+    supposed = what_if(office.stand.ledger, Scenario(season="2024", decisions=[cut]))
+    assert [u.after.figure for u in supposed.units if u.unit == A] == [998]
     for points, seen, ranked in (("1000", "1000", 1005), ("998", "1000", 998)):
         adjust(office, TOTAL, points, seen)
         assert (total(office), office.score(A)["whole_sum"]) == (Decimal(points), ranked)

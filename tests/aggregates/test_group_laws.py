@@ -20,6 +20,7 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import SCORE, SCORE_LINE, CardDraft
+from ledger.questions.supposing.supposed_cards import points_without, settings
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import GroupCap, Rescaling, Scale
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -72,12 +73,13 @@ class Drawn:
         return (high - (high - low) * self.rng.randrange(8) / 20).quantize(Decimal("0.01"))
 
     def record(self, *events):
+        now = datetime(2024, 12, 1, 0, 0, 0, len(self.history), tzinfo=UTC)
         for facts in events:
             at = len(self.history) + 1
             self.history.append(
                 AnyRecorded(
                     stream=STREAM, version=at, position=at, topic=facts.topic, facts=facts, by=BY,
-                    on=date(2024, 12, 1), recorded_at=datetime(2024, 12, 1, tzinfo=UTC),
+                    on=date(2024, 12, 1), recorded_at=now,
                 )
             )  # fmt: skip
 
@@ -197,6 +199,22 @@ def test_the_fold_and_both_verifiers_agree(seed):
     assert not [*figures_recorded(drawn.shown())]
     assert not [*replay(STREAM, drawn.history)]
     assert format_of((e.topic, e.facts) for e in drawn.shown()) == WITH_GROUPS
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_supposing_the_last_command_away_gives_the_total_before_it(seed):
+    drawn, compared = Drawn(seed), 0
+    for before, figures, _ in drawn.steps():
+        if type(drawn.history[-1].facts) is EnteredInError:
+            del drawn.history[-1]  # what-if treats the remainders of voidings by its own rule
+        elif figures and (total := before.sum(Layer.COUNCIL)[0]) is not None:
+            history = drawn.history
+            gone = {r.position for r in drawn.card.past} - {r.position for r in before.past}
+            supposed = settings(history, gone, points_without(history, gone), len(history))
+            card = Scorecard.folded(STREAM, [*history, *supposed], gone)
+            assert card.sum(Layer.COUNCIL)[0] == total
+            compared += 1
+    assert compared
 
 
 @pytest.mark.parametrize("seed", range(6))

@@ -321,12 +321,10 @@ def _points(
         if not points.keys() >= {*card.groups.get(code, [code])} or not card.has(code):
             raise _no_criterion(deduction.unit, code)
         known = groups[card.stream] = {**groups.get(card.stream, {}), **card.groups}
-        line = line_of(card, code)
-        figure = (
-            card.but(groups=known).group_figure(code, points) if code in known else points[code]
-        )
-        card.check_points(code, (figure or NOTHING) - deduction.points)
-        points[line] = points.get(line, NOTHING) - deduction.points
+        card = card.but(groups=known)
+        figure = card.group_figure(code, points) if code in known else points[code]
+        card.check_points(code, left := (figure or NOTHING) - deduction.points)
+        points |= card.as_line(code, left, points)
     return supposed, groups
 
 
