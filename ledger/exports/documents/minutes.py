@@ -32,6 +32,7 @@ from ledger.kernel.values import DocumentRef, viet
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.scoring.standings import Standing
 from ledger.questions.working_year.year import MeetingView
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import UNITEMISED, line_called
 
 _ROOM_TO_SIGN = "\u00a0\n\u00a0"
@@ -169,14 +170,19 @@ def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph
     """Return a paragraph for each criterion whose figure the cluster changed."""
     found, own = [], meeting.signed
     for row in scores.in_order():
+        left_open = set[str | None]()
         for line in scores.cards[row.unit].lines if row.unit in scores.cards else ():
+            about_it = (meeting.left_open(row.unit, c) for c in (line.stated_as, TOTAL_LINE))
+            # A heading precedes its rows, and they are not agreed while its figure is disputed.
+            if any(about_it) or not left_open.isdisjoint((line.parent, line.rest_of)):
+                left_open.add(line.criterion)
             steps = changes(line, ["REVIEW", "AGREED"])
             if not steps:
                 continue
             agreed = line.agreed if line.agreed is not None else line.review
             ends = (
                 f"chưa thống nhất, tạm tính {viet(agreed)}"
-                if meeting.left_open(row.unit, line.stated_as)
+                if line.criterion in left_open
                 else f"thống nhất {viet(line.agreed)}"
                 if line.agreed is not None
                 else f"thống nhất {BLANK}"
