@@ -76,7 +76,6 @@ from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.paper_head import is_signing
 from ledger.tables.printed_sums import LOOK_AGAIN, figure
-from ledger.tables.prose_confirming import confirmed
 from ledger.tables.questions import QUESTIONS, FileQuestion, Key
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile
 from ledger.tables.shorthand import is_ditto, is_none
@@ -218,12 +217,10 @@ def read_table(
     """Return the table with these columns in a file; its errors are in `faults`."""
     file = file or layout.file
     try:
-        sheets, unconfirmed = confirmed(open_sheets(file, raw), answers, {})
+        sheets = overruled(open_sheets(file, raw), answers)
     except UnreadableFile as unreadable:
         return unreadable_table(layout, file, unreadable)
-    table = find_table(layout, overruled(sheets, answers), answers, years=years)
-    table.faults.extend(unconfirmed if table.rows else ())
-    return table
+    return find_table(layout, sheets, answers, years=years)
 
 
 def find_table(
