@@ -519,16 +519,16 @@ def _verified(laid_out, draft):
 
 
 def _verified_totals(draft):
-    """Return one row for each unit. Asked where a total lost points, its author names one line."""
+    """Return one row for each unit. A total that lost points is recorded as stated."""
     _invent_criteria(draft)
     habits, rows = draft.habits, []
     called = _layers(draft, several=habits.has("both layers", 0.7))
     cut = max(draft.leaves, key=lambda leaf: leaf.max * (leaf.type == "graded"))
-    draft.answer = f"{cut.code}. {cut.name}: từ"
     for n, unit in enumerate(draft.units, 1):
         draft.agreed[unit] = {i.code: i.max * (i.type == "graded") for i in draft.leaves}
         lost = Decimal(habits.choice(("0", "0.5", "2")))
-        draft.truth |= {(unit, None): True} | ({(unit, cut.code): cut.max - lost} if lost else {})
+        stated = {(unit, "TONG-DIEM"): draft.scale - lost} if lost else {}
+        draft.truth |= {(unit, None): True} | stated
         row = {"count": str(n), "rank": str(n), "item": cut, "note": "Nộp chậm" * bool(lost)}
         row |= dict.fromkeys(("unit", "label"), unit_written(draft, unit))
         rows.append(row | {"points": draft.scale, "review": draft.scale - lost})

@@ -11,11 +11,13 @@ from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.kernel.actors import Role
 from ledger.office import filling
 from ledger.office.desk.form_fields import Filled
+from ledger.office.desk.known_place import CriteriaGroup, KnownPlace
 from ledger.office.enrolment.unit_list import read_unit_list
 from ledger.office.filling import cards, verifications
 from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import regulation
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables import Answers, UnreadableFile, open_sheets
 from ledger.tables.answers import Preview
 from ledger.tables.arithmetic import AS_WRITTEN
@@ -251,7 +253,8 @@ def _verification(draft, table):
             stage=CardStage.AGREED, leaves=season.leaves_of(unit), counting=draft.agreed[unit]
         ),
     )
-    season.card_with_groups = season.card_of
+    season.groups_of = lambda unit: {TOTAL_LINE: CriteriaGroup("", (*season.leaves_of(unit),))}
+    season.card_with_groups = lambda unit: KnownPlace.card_with_groups(season, unit)
     form = verifications.fill(table, season, [])
     filled = Filled(form.typed)
     figures = {(unit, None): True for unit in filled.typed.get("units", ())}
