@@ -21,6 +21,7 @@ _SIGNED = re.compile(
     r"nguoi lap|ky ten|ky ghi ro|thu truong|chu tich$|chanh van phong$"
     r"|chu tich hoi dong|noi nhan|ngay \d* ?thang"
 )
+_CLOSING = re.compile(r"(?i)\W{0,3}(?:nơi nhận|lưu) ?(?::|$)")
 _STATIONERY = re.compile(
     r"(?i:cộng h(?:òa|oà) xã hội|đảng cộng sản việt nam|độc lập ?[-–] ?tự do|nơi nhận ?(?::|\n))"
     r"|S[ốỐ] ?:|(?:TM|KT|TL)\.|T/M |K/T |T/L "
@@ -98,6 +99,15 @@ def is_stationery(cells: Sequence[Cell]) -> bool:
     (True, False)
     """
     return any(_STATIONERY.match(unicodedata.normalize("NFC", words(cell))) for cell in cells)
+
+
+def without_closing(lines: Sequence[str]) -> Sequence[str]:
+    """Return a document's paragraphs up to its list of recipients.
+
+    >>> without_closing(["Lưu ý: nộp sớm.", "Nơi nhận:", "- Như trên.", "- Lưu: VT."])
+    ['Lưu ý: nộp sớm.']
+    """
+    return lines[: next((n for n, line in enumerate(lines) if _CLOSING.match(line)), len(lines))]
 
 
 def is_figure(cell: Cell) -> bool:

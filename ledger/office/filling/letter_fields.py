@@ -14,7 +14,7 @@ from ledger.office.filling.recognising import DISAGREEMENT, POSITION
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
 from ledger.rulebook.total_line import TOTAL_LINE
-from ledger.tables.headings import plain
+from ledger.tables.headings import plain, without_closing
 from ledger.tables.names import units_mentioned
 
 _NUMBERED = re.compile(
@@ -70,7 +70,7 @@ def quoted(lines: Sequence[str]) -> str:
 def _request(lines: Sequence[str]) -> str:
     """Return the body of a letter; of a long one, the paragraphs in which it asks for something."""
     is_head = re.compile(r"(?:kinh gui|noi nhan|v v|can cu)\b").match
-    body = [one for one in lines if one.endswith(".") and not is_head(plain(one))]
+    body = [one for one in without_closing(lines) if one.endswith(".") and not is_head(plain(one))]
     asking = [one for one in body if _ASKS.search(plain(one))]
     return quoted(asking if asking and len(" ".join(body)) > _QUOTED else body)
 

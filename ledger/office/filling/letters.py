@@ -31,7 +31,7 @@ from ledger.tables.headings import plain
 
 _ALSO_TYPED_AS = {
     reviews.ACT: ("cluster.complete-reviews", "cluster.agree-scores", "cluster.hold-preparatory"),
-    ratings.OF_UNITS: (ratings.ACT,),
+    ratings.OF_UNITS: (ratings.ACT, "grade.decide-all"),  # grades look like ratings
 }
 """The further acts that record all of a kind of table."""
 

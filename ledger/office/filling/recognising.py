@@ -23,7 +23,7 @@ from ledger.office.filling.self_scores import MANY, ONE
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.tables.cells import words
 from ledger.tables.file_table import whole_header
-from ledger.tables.headings import Header, header_of, is_figure, plain
+from ledger.tables.headings import Header, header_of, is_figure, plain, without_closing
 from ledger.tables.paper_head import TableHead, paper_head
 from ledger.tables.proposals import HEADINGS
 from ledger.tables.sheets import Listed, Sheet, Sheets
@@ -84,6 +84,7 @@ _OF_PROSE: dict[Listed, str] = {
 """The kind of a table that was made from prose, by its subject."""
 _OF_SCORES = criteria.ACT, ONE, MANY, reviews.ACT
 _POINTS = re.compile(r"(?i)\d ?điểm\b")
+_OF_PARTY = re.compile(r"\b(?:chi bo|dang bo|dang uy|co so dang|to chuc dang)\b")
 _LETTERHEAD_CELLS = 2
 _TEXTS, _LETTERS = 60, 300
 """How much of a file is kept to find names in."""
@@ -161,6 +162,8 @@ def glance_at(sheets: Sheets, drop: str) -> FileGlance:
             kind = "" if is_letter else _OF_PROSE[listed]
         else:
             kind = _guessed(sheet, head, sheets.file)
+        if kind == ratings.OF_UNITS and _is_of_grades(sheet):
+            kind = ""
         head = head._replace(lines=[line[:_LETTERS] for line in head.lines[:_TEXTS]])
         unread.append(FileGlance(head=head, has_rulings=proposals.has_rulings(sheet)))
         if kind and (listed or not (kind == UNITS and unread[-1].by_hand)):
@@ -195,6 +198,19 @@ def _guessed(sheet: Sheet, head: TableHead, file: str) -> str:
     elif kind in {"", MANY} and _is_of_cluster_meeting(head):
         kind = reviews.ACT
     return (_step_to_award(sheet, head) if kind in {"", UNITS, proposals.ACT} else "") or kind
+
+
+def _is_of_grades(sheet: Sheet) -> bool:
+    """Tell whether a sheet grades units in emulation, whose levels are named as the party's are.
+
+    The citations and the recipients of such a decision may name the party's committee.
+    """
+    rows = (" ".join(map(words, row.cells or ())).strip() for row in sheet.rows[:_TEXTS])
+    texts = map(plain, without_closing([*rows]))
+    says = " ".join(text for text in texts if not text.startswith(("can cu ", "xet ", "theo ")))
+    # The table that is made from prose has our own heading, which proves nothing.
+    says = says.replace("to chuc dang xep loai", "") if sheet.marks.listed else says
+    return bool(re.search(r"\b(?:thi dua|xep hang)\b", says)) and not _OF_PARTY.search(says)
 
 
 def _may_have_scores(sheet: Sheet, head: TableHead) -> bool:
@@ -254,9 +270,7 @@ def _kind(sheet: Sheet, above: str) -> str:
         return ""  # a summary of scores; its awards may be only the cluster's wish
     rated = _header(sheet, ratings.ACT)
     is_grouped = any(ratings.level_heading(row.cells or ()) for row in sheet.rows[:_TEXTS])
-    is_grouped &= bool(
-        re.search(r"\b(?:chi bo|dang bo|dang uy|co so dang|to chuc dang)\b", " ".join(top))
-    )
+    is_grouped &= bool(_OF_PARTY.search(" ".join(top)))
     columns = plain(" ".join(listed.headings)) if listed else ""
     is_other = re.search(r"(?<!du )\blich (?:truc|hop|cong tac|lam viec)|bien ban", above)
     fits = {
