@@ -3,6 +3,7 @@
 Each calls the same queries as its address under /v1, all for one point in time.
 """
 
+from collections import defaultdict
 from collections.abc import Callable, Container, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -48,7 +49,8 @@ from ledger.questions.scoring.own_card import AskedToExplain, OwnLine, asked_to_
 from ledger.questions.scoring.scorecard import LayerPoints
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names, layers_under
-from ledger.rulebook.total_line import before_name
+from ledger.rulebook.total_line import TOTAL_LINE, before_name
+from ledger.rulebook.unitemised import UNITEMISED
 
 router = page_router()
 
@@ -163,6 +165,7 @@ def scorecard_page(
     scoring = rules_at_hand(ledger, season, cut.valid_on).scoring
     layers = _layers(explained, scoring)
     drawn = {line.criterion: shown(line, layers) for line in explained.lines if not line.heading}
+    drawn |= as_stated(explained.lines, drawn, [*layers])
     page = _page_of("Phiếu chấm điểm", explained, names, cut, "scorecard")
     given = {at for line in drawn.values() for _, at, _ in line.cells if at}
     forms = own and (own.disagreeing, own.explaining, own.replies)
@@ -346,19 +349,60 @@ def shown(line: LineExplained, layers: Container[str] = LAYER_FIELDS) -> LineSho
     return LineShown(tuple(cells), changed, reasons[-1] if reasons else voided, surplus)
 
 
+def as_stated(
+    lines: Sequence[LineExplained], drawn: Mapping[str, LineShown], layers: Sequence[str]
+) -> dict[str, LineShown]:
+    """Return the rows that differ on a card with figures for whole groups or for the total.
+
+    Groups get their figures. From the first layer that states one, a criterion that is merely
+    carried over shows no figure, as nobody gave it there; nor does a group under a bare total.
+    """
+    given = {n.criterion: {s.layer for s in n.steps if s.voided_by is None} for n in lines}
+    rests = [line for line in lines if line.rest_of and given[line.criterion]]
+    if not rests:
+        return {}
+    of_groups = {layer for line in rests if line.parent for layer in given[line.criterion]}
+    of_any = {layer for line in rests for layer in given[line.criterion]}
+    parents, below = {n.criterion: n.parent for n in lines}, defaultdict[str, list[str]](list)
+    for code in drawn:
+        group = parents[code]
+        while group:
+            below[group].append(code)
+            group = parents.get(group)
+    rows = {}
+    for line in (line for line in lines if not line.rest_of):
+        codes, cells = below[line.criterion] if line.heading else [line.criterion], list[Cell]()
+        for n, layer in enumerate(layers):
+            parts, so_far = [drawn[code].cells[n] for code in codes], layers[: n + 1]
+            figures = [points for points, _, _ in parts if points is not None]
+            is_stated = of_groups.intersection(so_far) and (line.heading or not line.parent)
+            is_carried = of_any.intersection(so_far) and not any(layer in given[c] for c in codes)
+            if not parts or len(figures) < len(parts) or (is_carried and not is_stated):
+                cells.append((None, None, False))
+            elif line.heading:
+                cells.append((sum(figures, Decimal(0)), None, any(moved for *_, moved in parts)))
+            else:
+                cells.append(parts[0])
+        row = drawn.get(line.criterion, LineShown((), changed=False, comment=""))
+        rows[line.criterion] = row._replace(cells=tuple(cells))
+    return rows
+
+
 def line_begun(line: LineExplained, drawn: LineShown, links: Mapping[int, Markup]) -> Markup:
     """Return a line's table row up to its last figure, each figure with the link to its event.
 
     A card has hundreds of cells, which a template draws slowly.
     """
     called = before_name(line.criterion, ". ") + line.name if line.name else line.criterion
+    if line.rest_of == TOTAL_LINE:
+        called = f"Phần chênh của tổng điểm, {UNITEMISED}"
     most = "" if line.rest_of else viet(line.max)
     parts: list[str] = [_row_head(line.stated_as, called, most, drawn.changed)]
     for points, position, moved in drawn.cells:
         if points is None and not moved:
             parts.append(_NO_FIGURE)
             continue
-        text = viet(points)
+        text = ("+" if line.rest_of and points and points > 0 else "") + viet(points)
         if position:
             text = f'<a class="event" href="{links[position]}">{text}</a>'
         parts.append(f'<td class="{"figure moved" if moved else "figure"}">{text}</td>')

@@ -166,17 +166,17 @@ def _notes(scores: ClusterScores, columns: Sequence[SummaryColumn], layer: str) 
         remarks = [*(card.parts.limits if card.parts else ())]
         if card.reach and card.card_scale:
             remarks.append(f"quy đổi từ {viet(card.reach)} về {viet(card.card_scale.total)} điểm")
-        # Only the derived line of a figure that was stated for a whole group has no maximum.
-        differences = [
-            f"nhóm {line.parent} ({'+' * (points > 0)}{viet(points)})"
-            for line in card.lines
-            if line.parent and not (line.heading or line.max)
-            if (points := getattr(line, _field(scores, card, layer)))
-        ]
-        if differences:
-            remarks.append(f"{_UNITEMISED.lower()}, đã tính trong {', '.join(differences)}")
         if remarks:
             yield f"{scores.unit(unit)}: {'; '.join(remarks)}"
+    groups = {
+        line.parent
+        for card in scores.cards.values()
+        for line in card.lines
+        if line.rest_of and line.parent and getattr(line, _field(scores, card, layer))
+    }
+    if groups:
+        codes = ", ".join(sorted(groups))
+        yield f"Phần {_UNITEMISED.lower()} của nhóm {codes} đã tính trong điểm nhóm"
     if scores.standings.scale:
         yield scores.standings.scale.says
 
