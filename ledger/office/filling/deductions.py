@@ -40,6 +40,11 @@ class PaperShare(NamedTuple):
     included: bool = False
 
     @property
+    def reason(self) -> str:
+        """The reason of the deduction, where the table gives none."""
+        return f"Trừ điểm theo {self.paper.document.printed}"
+
+    @property
     def fields(self) -> dict[str, str]:
         """Return it as a row of a form."""
         place = {"batch": self.paper.batch, "document": self.paper.code}
@@ -213,6 +218,9 @@ class Deductions:
                 fits[cell.code] = is_named, is_exact, is_penalty and bears, is_enough, cell.cut
         if not citing and (meant := self._by_kind(paper, cells)):
             fits[meant] = (True,)
+        is_guessed = not (citing or fits) and self._is_unexplained(cells)
+        if is_guessed:
+            fits[TARIFF_LINE] = (True,)
         options = {cell.code: cell.says for cell in cells if cell.cut > 0 or cell.code in fits}
         printed, code = paper.document.printed, NO
         if options:
@@ -223,11 +231,24 @@ class Deductions:
         if citing and not fits and code == NO:
             says = f"ghi chú của {self._name} nêu «{printed}», mà điểm trong bảng chưa trừ đủ"
             self._form.doubts.append(f"{says}; văn bản đó vẫn chưa áp dụng")
+        elif is_guessed and code == TARIFF_LINE:
+            says = f"bảng không ghi vì sao {self._name} có điểm trừ"
+            self._form.doubts.append(f"{says}; sổ tính cho «{printed}», hãy đối chiếu")
         elif code != NO and len({cell.note for cell, _ in citing if cell.cut > 0}) > 1:
             says = f"{self._name} bị trừ theo «{printed}» ở nhiều tiêu chí"
             where = next(cell.name for cell in cells if cell.code == code)
             self._form.doubts.append(f"{says}; sổ chỉ tính cho văn bản đó phần ở {where}")
         return code
+
+    def _is_unexplained(self, cells: Sequence[NotedCell]) -> bool:
+        """Tell whether the deduction line is cut without a note, and the waiting papers fit it.
+
+        If that cut were recorded apart from them, they would later be deducted a second time.
+        """
+        due = [paper for paper in self._papers if paper.state == "UNAPPLIED"]
+        prices = sum(reprimand_price(self._choices.rules, paper.kind) for paper in due)
+        cuts = (c.cut for c in cells if c.code == TARIFF_LINE and c.cut > 0 and not c.note)
+        return any(len(due) == 1 or cut == prices for cut in cuts)
 
     def _by_kind(self, paper: ReprimandView, cells: Sequence[NotedCell]) -> str:
         """Return the only cut that says «bị nhắc nhở» without a number, if only this paper fits."""

@@ -279,6 +279,8 @@ class _Verification:
             if line.note:
                 asked = f"ly-do-{unit}-{code}", f"Lý do ({what})"
                 given["reason"] = self._ask(*asked, kind="line", first=line.note)
+            elif cell and cell.shares and cell.rest == cell.was:
+                given["reason"] = "; ".join(share.reason for share in cell.shares)
             if not given.get("reason"):
                 self.form.reason_in = (*self.form.reason_in, f"{row}reason")
             self.fields += [(row + part, value) for part, value in given.items()]
