@@ -65,8 +65,12 @@ def plainly(text: str) -> str:
     'đợt văn bản phê bình, nhắc nhở tháng 11/2024'
     >>> plainly("tặng Giấy khen (930,00 điểm, đủ điều kiện, được xét Bằng khen)")
     'tặng Giấy khen (930,00 điểm, đủ điều kiện)'
+    >>> plainly("đề nghị Cờ thi đua (94,50 điểm, đủ điều kiện, được xét Cờ thi đua)")
+    'đề nghị Cờ thi đua (94,50 điểm, đủ điều kiện xét Cờ thi đua)'
     """
     text = _AS_IF_MORE_WERE_DUE.sub(r"\1", text).replace(TARIFF_LINE, f"«{TARIFF_NAME}»")
+    # An event's verdict knows no ranks, and «được xét» says on pages that a unit has a place.
+    text = text.replace("điểm, đủ điều kiện, được xét ", "điểm, đủ điều kiện xét ")
     return _REWORDED.sub(_reworded, text).replace("tiêu chí nhóm CHUNG", "tiêu chí chung")
 
 

@@ -20,6 +20,7 @@ from ledger.questions.inspecting.inquiries import unanswered
 from ledger.questions.organising.directory import season_in_words
 from ledger.questions.organising.present_roles import STALE
 from ledger.questions.owed.terms import Debt
+from ledger.questions.plain_words import plainly
 from ledger.questions.working_year.board import WorkView
 from ledger.questions.working_year.turns import Turn
 
@@ -130,7 +131,8 @@ def of_turns(turns: Iterable[tuple[Turn, str]], season: str, today: date) -> lis
     drafts = f"/seasons/{season}/papers/dispute-decision"
     return [
         Task(
-            t.says, path, season, t.cluster, t.units, t.act, t.due, days_late(t.due, today),
+            plainly(t.says), path, season, t.cluster, t.units, t.act, t.due,
+            days_late(t.due, today),
             lasting=bool(t.dispute or "complaint" in t.asked or (t.debt and t.debt.complaint)),
             grounds=page_of_debt(t.debt, season) if t.debt and t.act else None,
             draft=address(f"{drafts}/{t.dispute}") + "?format=docx" if t.voted else None,

@@ -207,7 +207,7 @@ def _in_place_of_proposed(
         if added and left:
             yield (
                 f"{award}: tệp tặng cho {', '.join(added)}, mà sổ không có đề nghị; "
-                f"tệp không có {', '.join(names.get(u, u) for u in left)}, đã được đề nghị"
+                f"lần này không ghi cho {', '.join(names.get(u, u) for u in left)}, đã được đề nghị"
             )
 
 

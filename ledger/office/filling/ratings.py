@@ -138,7 +138,7 @@ def fill(
         form.read.append(f"{same} tổ chức đảng sổ đã có đúng mức này, không ghi lại")
     if left := [known[code] for code in rows if code and code not in {*listed, *new_names}]:
         more = f" và {len(left) - _NAMED} tổ chức đảng khác" if len(left) > _NAMED else ""
-        form.read.append(f"tệp không có {', '.join(left[:_NAMED])}{more}")
+        form.read.append(f"lần này không ghi xếp loại của {', '.join(left[:_NAMED])}{more}")
     form.is_empty = not new
     form.is_known = bool(listed) and not new and not table.faults
     return form

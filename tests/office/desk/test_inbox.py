@@ -2,7 +2,9 @@
 
 import re
 from datetime import date
+from functools import partial
 from io import BytesIO
+from unittest.mock import patch
 
 import openpyxl
 import pytest
@@ -20,12 +22,15 @@ from ledger.tables import open_sheets
 from ledger.tables.questions import CHOICE
 from tests.acts.conftest import COUNCIL, HEAD, OFFICE, PAPER, STANDING, member
 from tests.office.desk.test_office_files import A, load, workbook
-from tests.office.desk.test_preview import PLACE, SOUND, Previewing
+from tests.office.desk.test_preview import LINES, PLACE, SOUND, Previewing
 from tests.regulations.test_small_office_pages import PRIZES
-from tests.regulations.ward import WARD, under
+from tests.regulations.test_small_seasons import C1, HUNDRED, send
+from tests.regulations.ward import PROVINCE, WARD, under
+from tests.tables.papers_in_prose import paper
 
 CRITERIA = "TT;Nội dung;Điểm chuẩn"
 RATED = "TT;Tên chi bộ;Xếp loại\n1;Chi bộ Phường PX01;Hoàn thành tốt nhiệm vụ"
+GRADED = "Kết quả xếp loại thi đua;;\nTT;Đơn vị;Xếp loại\n1;Sen;Hoàn thành tốt nhiệm vụ"
 
 
 def dropped(browser, **files):
@@ -56,6 +61,9 @@ def form_of(unit, day):
         ("Số, ký hiệu;Ngày;Đơn vị\n45/VP;21/05/2024;Sen", "reprimand.forward"),
         ("Đơn vị;Điểm tự chấm;Xếp hạng;Đề nghị khen thưởng\nSen;95;1;Giấy khen", ""),
         ("BIÊN BẢN;;\nĐơn vị;Tiêu chí 1;Tiêu chí 2\nSen;30;28", "cluster.adjust"),
+        (f"{GRADED}\nNơi nhận:;;\n- Thường trực Đảng ủy;;", ""),
+        (f"Căn cứ ý kiến của Đảng ủy;;\n{GRADED}", ""),
+        (f"ĐẢNG ỦY PHƯỜNG;;\n{GRADED}", "party-rating.record-units"),
         ("LỊCH TRỰC TẾT;;\nSTT;Đơn vị;Số người\n1;Sen;2", ""),
         ("Món;Giá\nPhở;40", ""),
     ],
@@ -271,6 +279,59 @@ def test_a_table_that_is_typed_by_hand_leaves_the_list_and_another_stays(office,
     clerk.press("Ghi vào sổ")
     (left,) = waiting(clerk)
     assert "nhắc nhở: b" in left
+
+
+@pytest.mark.parametrize("title", ["Kết quả xếp loại thi đua", "Kết quả xếp loại"])
+def test_grades_that_are_typed_by_hand_leave_the_list(stand, office, at_desk, title):
+    """Under the second title, nothing tells the table from one of party ratings."""
+    ward = under(stand, PROVINCE, HUNDRED)
+    send(ward, A, "58", "37")
+    ward.put("cluster.open-reviews", HEAD, **C1)
+    ward.put("cluster.complete-reviews", HEAD, **C1)
+    ward.put("scorecard.verify", STANDING, **ward.of(A))
+    number = "Số: 801/QĐ-UBND;;\n"
+    rows = (number + GRADED.replace("Kết quả xếp loại thi đua", title)).split("\n")
+    table = workbook(*(row.split(";") for row in rows))
+    clerk = dropped(browser := at_desk(STANDING.person), **{"a.xlsx": table})
+    assert len(waiting(clerk)) == 1
+    clerk.open("/desk/PNV:STANDING_BODY/acts/grade.decide-all?season=2026&cluster=C1")
+    post = clerk.client.post
+    with patch.object(
+        clerk.client, "post", partial(post, files={"document.upload": ("a.xlsx", table)})
+    ):
+        typed = {"document.printed": "Quyết định số 801/QĐ-UBND", "on_behalf_of": "Hội đồng"}
+        said = clerk.press("Kiểm tra và ghi", typed)
+    assert (said if said.startswith("Đã ghi") else clerk.press("Ghi vào sổ")).startswith("Đã ghi")
+    assert "a.xlsx" not in browser.read("/").main.text
+
+
+def test_a_workbook_of_several_units_is_not_said_to_be_entered_for_the_first(office, at_desk):
+    table = workbook(
+        ["BẢNG TỔNG HỢP ĐIỂM TỰ CHẤM"], ["Mẫu, ngày 16 tháng 11 năm 2024"],
+        ("TT", "Nội dung", "Điểm chuẩn", "Phường PX01", "Phường PX04"),
+        *((code, f"Tiêu chí {code}", most, 0, 0) for code, most, *_ in LINES),
+    )  # fmt: skip
+    clerk = dropped(at_desk(STANDING.person), a=table)
+    clerk.click("Điểm tự chấm: a")
+    assert "ghi thay từng đơn vị" in clerk.press("Đưa vào phiếu")
+
+
+def test_units_that_are_not_ticked_are_not_said_to_be_missing_from_the_file(office, at_desk):
+    letter = paper(
+        "2-TB/ĐU", "THÔNG BÁO", "kết quả xếp loại các chi bộ",
+        "Xếp loại Hoàn thành tốt nhiệm vụ đối với Chi bộ Phường PX01.",
+        "Chi bộ Phường PX04 cũng như vậy.",
+    )  # fmt: skip
+    clerk = dropped(at_desk(STANDING.person), **{"a.docx": letter})
+    shown = clerk.click("Xếp loại tổ chức đảng: a")
+    assert re.search("Lần này không ghi xếp loại của [^.]*PX04", shown)
+    assert "Tệp không có" not in shown
+
+
+def test_the_closing_of_a_letter_is_no_part_of_its_reason(office):
+    choices = Choices(office.stand.ledger, STANDING, ACTIONS["dispute.raise"], {"season": "2024"})
+    lines = ["Đề nghị xem lại điểm.", "Nơi nhận:", "- Khối trưởng.", "- Lưu: VT.", "HIỆU TRƯỞNG"]
+    assert suggested_fields("dispute.raise", lines, choices)["reason"] == lines[0]
 
 
 COMPLAINT = "sep=;\nUBND PHƯỜNG PX01;\nSố: 61/CV-UBND;Mẫu, ngày 27 tháng 11 năm 2024\nV/v kiến nghị điểm thi đua"
@@ -548,5 +609,5 @@ def test_a_decision_that_names_another_unit_than_the_proposal_is_doubted(
     file = workbook(*head, ("Tên đơn vị", "Hình thức khen thưởng"), *rows)
     shown = dropped(at_desk(STANDING.person), a=file).click("Quyết định khen thưởng: a")
     assert f"{len(granted)} đơn vị được tặng" in shown
-    doubt = "tặng cho Phường PX04, mà sổ không có đề nghị; tệp không có Phường PX01"
+    doubt = "tặng cho Phường PX04, mà sổ không có đề nghị; lần này không ghi cho Phường PX01"
     assert (doubt in shown) is is_doubted

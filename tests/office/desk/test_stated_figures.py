@@ -366,3 +366,81 @@ def test_every_place_names_the_difference_in_words_and_adds_up(stand, office, at
     assert all(row["criterion_name"] for row in (*scores, *changes))
     assert sum(Decimal(row["points"]) for row in scores) == 89
     assert sum(Decimal(row["difference"]) for row in changes) == 89 - 90
+
+
+def card_rows(at_desk):
+    """Return the figures of each row in the table of Cầu Gạo's scorecard."""
+    table = (
+        at_desk(STANDING.person).read(f"{GAO}/scorecard").main.one("table", **{"class": "lines"})
+    )
+    return {
+        row.all("th")[0].text: [cell.text for cell in row.all("td")[1:4]] for row in table.all("tr")
+    }
+
+
+def test_the_card_shows_the_stated_figures_and_none_that_nobody_gave(stand, office, at_desk):
+    ward = block(stand, at_desk, RULES)
+    by_group(ward, 22, 27.5, 14.5, 14, 9, 2, 89)
+    ward.put(
+        "cluster.adjust", STANDING, date(2026, 11, 21), season=SEASON, cluster="K2", source=PAPER,
+        on_behalf_of="DONG", reason="Theo hồ sơ",
+        lines=[{"unit": "GAO", "criterion": "TONG-DIEM", "seen": "89", "points": "90.5"}],
+    )  # fmt: skip
+    rows = card_rows(at_desk)
+    by_code = {name.split()[0]: cells[:2] for name, cells in rows.items()}
+    assert (by_code["I."], by_code["II."]) == (["23,00", "22,00"], ["27,50", "27,50"])
+    assert by_code["I.1."][0] != "—" == by_code["I.1."][1] == by_code["II.1."][1]
+    assert rows["Phần chênh của tổng điểm, chưa chia theo tiêu chí"][1] == "+1,50"
+
+
+def test_the_summary_speaks_once_of_the_groups_differences(stand, office, at_desk):
+    record(block(stand, at_desk, RULES), 13)
+    summary = at_desk(STANDING.person).client.get(
+        f"/seasons/{SEASON}/papers/summary/K2", headers=HTML
+    )
+    assert text_of(summary).count("đã tính trong") == 1
+
+
+def test_a_deduction_without_a_note_is_preset_for_the_waiting_letter(stand, office, at_desk):
+    ward = block(stand, at_desk, RULES)
+    card = stand.ledger.state(Scorecard, SEASON, "MOI")
+    total = card.sum(Layer.SELF)[0] - 1
+    own = card.figures(Layer.SELF)
+    groups = [
+        sum(n for c, n in own.items() if c.split(".")[0] == g)
+        for g in ["I", "II", "III", "IV", "V", "VI"]
+    ]
+    columns = (*(f"Mục {n}" for n in ("I", "II", "III", "IV", "V")), "Điểm thưởng", "Điểm trừ")
+    book = workbook(
+        ["BÁO CÁO kết quả rà soát"], ("TT", "Đơn vị", *columns, "Khối chấm"),
+        (1, "Thôn Trại Mới", *map(float, groups), 1, float(total)),
+    )  # fmt: skip
+    answers = {
+        "kind": "cluster.adjust",
+        "cluster": "K2",
+        "source.printed": "Báo cáo số 5/BC ngày 20/11/2026",
+    }
+    with pytest.raises(Invalid):
+        (file := WholeFile("a.xlsx", book, answers)).record(stand.ledger, STANDING)
+    assert "sổ tính cho «Công văn số 377" in str(file.unanswered)
+    WholeFile("a.xlsx", book, answers | {"anyway": "co"}).record(stand.ledger, STANDING)
+    assert total_of(ward, "MOI") == total
+    assert {p.unit: p.points_most for p in reprimands(stand.ledger, SEASON).papers}["MOI"] == 1
+    past = stand.ledger.state(Scorecard, SEASON, "MOI").past
+    reasons = {getattr(stand.journal.at(r.position).facts, "reason", None) for r in past}
+    assert "Trừ điểm theo Công văn số 377/UBND-VHXH" in reasons
+
+
+def test_the_start_page_names_a_disputed_deduction_in_words(stand, office, at_desk):
+    ward = block(stand, at_desk, RULES)
+    record(ward, 13)
+    ward.put(
+        "dispute.raise", STANDING, date(2026, 11, 22), season=SEASON, cluster="K2", unit="SEN",
+        code="YK-1", kind="SCORE", criterion="TRU-QD", claimed="0", reason="Đã nộp đúng hạn", source=PAPER,
+        on_behalf_of="SEN",
+    )  # fmt: skip
+    work = f"/desk/{HAT}/seasons/{SEASON}/work"  # with one cluster, the start page has this list
+    for person, path in ((STANDING.person, work), (OFFICE.person, "/")):
+        text = at_desk(person).read(path).main.text
+        assert "tiêu chí «Điểm trừ theo quy định»: trình bày" in text
+        assert "TRU-QD" not in text
