@@ -806,7 +806,8 @@ class KnownPlace:
         groups = {}
         for one, n in self._issues(unit):
             leaves = one.leaves(unit or None, n)
-            for row in (row for row in one.sets[n].criteria if row.type is None):
+            rows = one.sets[n].criteria if n in one.sets else ()  # the issue may have been voided
+            for row in (row for row in rows if row.type is None):
                 below = tuple(code for code in one.below(row.code, n) if code in leaves)
                 groups[row.code] = CriteriaGroup(row.name, below)
             groups[TOTAL_LINE] = CriteriaGroup("Tổng điểm", (*leaves,))
