@@ -35,7 +35,9 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
         if unit.net <= nets[-1] or distance < unit.scaled(ABOVE_MEDIAN):
             continue
         stake = cluster.stakes.of_lasting(unit, unit.judged) if unit.net > 0 else NO_STAKE
-        fared = "giữ nguyên điểm"
+        # A reprimand or the council can change the total without an adjustment.
+        is_kept = unit.total == unit.self_score.facts.total
+        fared = "giữ nguyên điểm" if is_kept else "không bị cụm, khối tự điều chỉnh điểm"
         if unit.net:
             fared = f"{'được cộng' if unit.net > 0 else 'bị giảm'} {viet(abs(unit.net))} điểm"
         span = f"từ {signed(nets[0])} đến {signed(nets[-1])}"

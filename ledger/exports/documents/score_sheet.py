@@ -83,7 +83,12 @@ def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> P
         rows=(*rows, *_totals(card, layers)),
         size=11,
     )
-    notes = ("Số in đậm khác với cột đứng trước.",)
+    notes = ["Số in đậm khác với cột đứng trước."]
+    if any(line.rest_of for line in card.lines):
+        notes.append(
+            "Ở bước chỉ ghi điểm cả mục hoặc tổng điểm, điểm từng tiêu chí là số của bước trước, "
+            "không do bước đó chấm."
+        )
     leads = Signature((known.titles[Role.HEAD],), "(Ký, họ tên, đóng dấu)")
     council = Signature((known.standing_body,), "(Ký, họ tên, đóng dấu)")
     signs = (leads, council) if known.rules.scoring.review else (council,)
