@@ -18,7 +18,6 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import SHORTCOMINGS
 from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.season import Season
-from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.refusals import Unknown
@@ -34,6 +33,7 @@ from ledger.projections.eligibility import (
     streams_about,
     verdicts,
 )
+from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.awarding import award_words
 from ledger.questions.awarding.ground_conflicts import (
@@ -46,7 +46,6 @@ from ledger.questions.awarding.place_views import (
     GradeOfUnit,
     PlaceOfUnit,
     grade_of_unit,
-    has_grants,
     outside_places,
     places_of_units,
     why_outside,
@@ -284,17 +283,16 @@ def is_unverified(ledger: Ledger, answer: Eligibility) -> bool:
     """Return whether the verdicts are `provisional` although the cluster's awards were granted.
 
     They are then not called provisional; all that is said is that no verification is recorded.
-    This reads the whole cluster, so it is no field of the answer. `UnitResult` has it as a field.
+    This reads the cluster's awards, so it is no field of the answer. `UnitResult` has it as a field.
     """
     if not any(verdict.provisional for verdict in answer.verdicts):
         return False
     read = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
-    rules = ledger.regulations.by_id(answer.regulation)
-    try:
-        result = result_around(read, answer.season, answer.unit, rules)
-        return result is not None and has_grants(result.placing)
-    except (Damaged, Unknown):  # the unit's own verdicts can be shown all the same
-        return False
+    # Only the awards are read, so another unit's damaged scorecard does not change the answer.
+    clusters = rosters(read, answer.season, read.valid_on).values()
+    members = next((of for of in clusters if (answer.unit, None) in of), ())
+    awards = (read.state(Award, answer.season, unit) for unit, left_on in members if not left_on)
+    return any(award.granted(level) for award in awards for level in award.decisions)
 
 
 def _known(
