@@ -23,8 +23,8 @@ FIELDS = {
     "scorecard.review-opened.v1": ("", "submission implied"),
     "scorecard.criterion-adjusted.v1": (
         "criterion after reason documents relies_on with_deputy by_meeting for_other"
-        " measured meeting explanation",
-        "layer before total computed conflict",
+        " measured meeting explanation itemises",
+        "layer before total computed conflict covers restates",
     ),
     "scorecard.review-completed.v1": ("with_deputy", "total lacking implied conflict"),
     "meeting.held.v1": (

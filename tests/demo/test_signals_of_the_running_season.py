@@ -1,5 +1,6 @@
 """Ways to move an award in the demo's running season, and what the signals say of each."""
 
+from dataclasses import replace
 from decimal import Decimal
 
 import pytest
@@ -54,7 +55,10 @@ def test_a_cut_that_is_declared_an_error_after_the_notice_is_strong(ledger, by):
         assert not act(ledger, "event.declare-error", CLERK.actor(), str(agreed), reason="Chưa họp")
     warned = act(ledger, "event.declare-error", by, str(cut), reason="Ghi nhầm")
     signal = by_key(ledger)[f"CROSSED~{A}"]
-    assert (signal.strength, signal.points, warned) == ("STRONG", 8, (signal,))
+    assert (signal.strength, signal.points) == ("STRONG", 8)
+    # Only the season's list has an order, and there a strong override comes first.
+    assert [replace(warning, priority=signal.priority) for warning in warned] == [signal]
+    assert next(iter(by_key(ledger))) == signal.key
     assert ledger.journal.history(history[0].stream)[-1].position in signal.positions
     assert "do một việc bị tuyên bố ghi nhầm" in signal.says
     assert signal.says.endswith("từ 928,00 lên 936,00, đạt mốc 930.")

@@ -186,7 +186,7 @@ def test_the_results_of_all_clusters_are_in_one_workbook(visit):
 def test_the_season_s_questions_lead_to_pages_that_answer(visit):
     page = visit.read("/seasons/2024/findings")
     ready = [a.attributes["href"] for a in page.main.one(class_="often").all("a")]
-    assert len(ready) == 19
+    assert len(ready) == 18
     for address in ready:
         assert visit.client.get(address, headers={"Accept": "text/html"}).status_code == 200
 

@@ -211,7 +211,7 @@ def test_a_regulation_without_awards_shows_grades_and_compares_with_a_shipped_on
     other = f"{page}?regulation=ha-dong-2024"
     compared = f"/regulations/ha-dong-2024/compare?with={from_text(PROVINCE).id}"
     assert f'href="{other}"' in client.get(compared).text
-    assert "thành Quy định không có" in text_of(client, other)
+    assert "Theo giả định: Quy định không có" in text_of(client, other)
     assert "Không có gì thay đổi" in text_of(client, f"{page}?regulation={from_text(PROVINCE).id}")
     assert "Chưa đơn vị nào" in text_of(client, "/seasons/2024/what-if?regulation=sau-2025-07")
     for unknown in (f"{page}?regulation=x", "/seasons/1999/what-if"):

@@ -283,7 +283,7 @@ def is_unverified(ledger: Ledger, answer: Eligibility) -> bool:
     """Return whether the verdicts are `provisional` although the cluster's awards were granted.
 
     They are then not called provisional; all that is said is that no verification is recorded.
-    This reads the cluster's awards, so it is no field of the answer. `UnitResult` has it as a field.
+    This reads the cluster's awards, so it is no field of the answer. `UnitResult` has the field.
     """
     if not any(verdict.provisional for verdict in answer.verdicts):
         return False
