@@ -294,6 +294,9 @@ class Pass:
 
                 return self.work(snapshot, spans, done)
 
+            # A full collection would write to, and so copy, every page shared with the workers.
+            gc.disable()
+            stack.callback(gc.enable)
             working = [stack.enter_context(Worker(partial(share, count))) for count in counts]
             known = meanwhile()
             while working:
