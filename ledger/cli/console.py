@@ -4,12 +4,16 @@ import os
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, suppress
+from itertools import zip_longest
 from pathlib import Path
 from typing import TypeVar
 
 import typer
 from pydantic import BaseModel, ValidationError
 
+from ledger.cli.language import answers_in_english, is_english
+from ledger.english.faults import in_english
+from ledger.kernel.bilingual import english_of, prefer_english
 from ledger.kernel.json_input import WHOLE, FaultyInput, InputFault, judged
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.system_errors import account_name, why
@@ -89,13 +93,29 @@ def model_in_file(model: type[M], file: Path) -> M:
 
 
 def refusal_lines(answer: LedgerError) -> Iterator[str]:
-    """Yield every reason for a refusal, with its field unless that is obvious."""
+    """Yield every reason for a refusal, with its field unless that is obvious.
+
+    With `--lang en`, each reason comes in English, followed by its Vietnamese after «vi:».
+    """
     nested = len(answer.errors) > 1 or len(answer.errors[0].path) > 1
     for error in answer.errors:
         says = str(error) if nested or error.line else error.says
         if error.under:
             says += _clause(error.under, answer.rules or regulation(answer.regulation or DEFAULT))
-        yield says
+        if is_english():
+            field = ".".join(map(str, error.path)) if nested or error.line else ""
+            yield from side_by_side(f"{field and f'{field}: '}{in_english(error)}", says)
+        else:
+            yield says
+
+
+def side_by_side(english: str, vietnamese: str) -> Iterator[str]:
+    """Yield each line of an English message, with the Vietnamese line under it."""
+    for first, second in zip_longest(english.split("\n"), vietnamese.split("\n")):
+        if first:
+            yield first
+        if second:
+            yield f"  vi: {second}"
 
 
 def _clause(clause: str, rules: Regulation) -> str:
@@ -108,9 +128,14 @@ def _clause(clause: str, rules: Regulation) -> str:
     return f" ({clause}, quy định {rules.id}{' không có điều khoản này' if silent else ''})"
 
 
+def in_chosen_language(text: str) -> str:
+    """Return a message's English if it has one and the command answers in English."""
+    return prefer_english(text) if english_of(text) and answers_in_english() else text
+
+
 def say(text: str, *, err: bool = False, nl: bool = True) -> None:
-    """Print a line, with its control codes escaped; `err`: to standard error."""
-    typer.echo(escaped(text), err=err, nl=nl)
+    """Print a line in the chosen language, with control codes escaped; `err`: to standard error."""
+    typer.echo(escaped(in_chosen_language(text)), err=err, nl=nl)
 
 
 def say_file(text: str) -> None:
@@ -123,6 +148,7 @@ def complain(text: str) -> None:
 
     An error of the database may quote a part of its address.
     """
+    text = in_chosen_language(text)
     with suppress(ValidationError):  # the settings are invalid, which is the error being printed
         text = Settings().without_secrets(text)
     say(text, err=True)

@@ -8,6 +8,7 @@ are sheets and cells.
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from ledger.kernel.bilingual import both, english_of, joined, prefer_english
 from ledger.kernel.refusals import Invalid
 from ledger.tables.questions import QUESTIONS, FileQuestion
 
@@ -81,6 +82,36 @@ class FileFault(NamedTuple):
         """
         return f"{self.place}: {self.message}"
 
+    @property
+    def english_place(self) -> str:
+        """Return the place in English.
+
+        >>> FileFault("diem.xlsx", 11, "points", "để trống", sheet="A", cell="D11").english_place
+        'diem.xlsx, sheet «A», row 11, column points (cell D11)'
+        """
+        row, column = ("line", "key") if self.file.endswith(".toml") else ("row", "column")
+        parts = [
+            self.file,
+            self.sheet and f"sheet «{shown(self.sheet)}»",
+            f"{row} {self.line}" if self.line else "",
+            self.column and f"{column} {shown(self.heading or self.column)}",
+        ]
+        cell = f" (cell {self.cell})" if self.sheet and self.cell and self.column else ""
+        return ", ".join(filter(None, parts)) + cell
+
+    @property
+    def bilingual(self) -> str:
+        """Return `str(self)`, carrying its English. The English of `says` is a full sentence.
+
+        >>> says = both("không phải là số", "This is not a number.")
+        >>> english_of(FileFault("criteria.csv", 7, "max", says, "ten", "12.5").bilingual)
+        'criteria.csv, row 7, column max, «ten»: This is not a number. Accepted: 12.5.'
+        """
+        found = ", «{}»".format(shown(self.found.replace("\n", " "))) if self.found else ""
+        says = english_of(self.says) or "Not accepted; the reason exists only in Vietnamese."
+        accepts = f" Accepted: {prefer_english(self.accepts)}." if self.accepts else ""
+        return both(str(self), f"{self.english_place}{found}: {says}{accepts}")
+
 
 def questions_of(faults: Iterable[FileFault]) -> list[FileQuestion]:
     """Return what a person must decide, each question once, in the order of the errors."""
@@ -95,7 +126,7 @@ class FaultyFiles(Invalid):
 
         `unjudged` says what could not be checked because of them and may contain more errors.
         """
-        super().__init__("\n".join(map(str, (*faults, *unjudged))))
+        super().__init__(joined("\n", (fault.bilingual for fault in (*faults, *unjudged))))
         self.faults = faults
         self.unjudged = unjudged
 
