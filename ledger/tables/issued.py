@@ -5,6 +5,8 @@ from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
 from ledger.rulebook.scale import Summing
+from ledger.tables.file_table import Layout
+from ledger.tables.self_scores import SELF_SCORES
 from ledger.tables.unit_columns import OWN
 
 
@@ -23,6 +25,8 @@ class Issued(NamedTuple):
     summing: Callable[[str], Summing | None] = lambda _: None
     layer: str = OWN
     """Which points are wanted."""
+    lines: Layout = SELF_SCORES
+    """The columns of a table with one row for each unit and criterion."""
 
 
 def code_meant(written: str, codes: Collection[str]) -> str:

@@ -119,10 +119,10 @@ def _layout(sheets: Sheets, issued: Issued) -> Layout:
         if {"don vi", "ten don vi"} & {*map(plain, upper.cells or ())}
     }
     if not (below and any(c.code in below for unit in issued.units for c in issued.criteria(unit))):
-        return SELF_SCORES
-    unit, code, *others = SELF_SCORES.columns
+        return issued.lines
+    unit, code, *others = issued.lines.columns
     code = code._replace(headings=(*code.headings, "Tiêu chí"))
-    return replace(SELF_SCORES, columns=(unit, code, *others))
+    return replace(issued.lines, columns=(unit, code, *others))
 
 
 def _lines(sheets: Sheets, issued: Issued, answers: Answers) -> FileTable:

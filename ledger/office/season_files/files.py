@@ -8,13 +8,13 @@ the files with each other and with the ledger.
 import tomllib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime
 from decimal import Decimal
 from functools import cache, partial
 from hashlib import sha256
 from pathlib import Path, PurePath
-from typing import Any, NamedTuple, get_args
+from typing import Any, ClassVar, get_args
 
 from pydantic import ValidationError
 
@@ -93,7 +93,7 @@ SCORERS = frozenset(SCORERS_NAMED)
 """The roles that may score a criterion; a body is named by its code."""
 
 _UNREAD = f"không đọc tệp này, {LOOK_AGAIN}; bảng khác ghi bằng «Ghi từ tệp» hoặc thidua record"
-_MISSING = "không có tệp này trong thư mục"
+MISSING = "không có tệp này trong thư mục"
 _FROM = ("Từ ngày", "Ngày bắt đầu", "Từ")
 _TO = ("Đến ngày", "Đến hết ngày", "Ngày kết thúc", "Đến")
 _DECISION = ("Quyết định", "Số quyết định", "Văn bản")
@@ -236,15 +236,19 @@ class SeasonFiles:
     remarks: tuple[str, ...]
     """What was ignored in the tables, and what was read in which way."""
     answers: Answers = NOTHING_ANSWERED
+    assumed_days: Mapping[str, date] = field(default_factory=dict)
+    """By unit, the day of a self-score that no file dates; otherwise it is the day of the load."""
 
 
-class FoundFiles(NamedTuple):
+@dataclass(frozen=True)
+class FoundFiles:
     """The names and bytes of a season's files, not yet read; an error where one is missing."""
 
     names: tuple[str, ...]
     contents: tuple[bytes | FileFault, ...]
     left_out: tuple[str, ...] = ()
     """Remarks on the files that were looked at in vain for a missing table."""
+    score_lines: ClassVar[Layout] = SELF_SCORES
 
     def digest(self, *decided: object) -> str:
         """Return the hash of the bytes, and of what a person decided about them."""
@@ -259,6 +263,22 @@ class FoundFiles(NamedTuple):
         """Return `season.toml` with its errors."""
         return _season(self.contents[0])
 
+    def tables(
+        self, answers: Answers, years: Sequence[int], rules: Regulation | None
+    ) -> tuple[FileTable, FileTable, FileTable, FileTable]:
+        """Return the units, clusters, leaders and criteria."""
+        given = dict(
+            zip(LAYOUTS, zip(self.names[1:], self.contents[1:], strict=True), strict=False)
+        )
+        clusters = _table(CLUSTERS, *given[CLUSTERS], answers, years)
+        of_cluster = {"cluster": names_by_code(clusters, "cluster")}
+        units = _table(UNITS, *given[UNITS], answers, years, of_cluster)
+        by_name = {**of_cluster, "unit": names_by_code(units, "unit")}
+        leaders = _table(LEADERS, *given[LEADERS], answers, years, by_name)
+        scale = rules.scale.total if rules else None
+        criteria = criteria_table(*given[CRITERIA], answers, years, of_cluster["cluster"], scale)
+        return units, clusters, leaders, criteria
+
     @re.budget(share=True)
     def read(
         self, answers: Answers = NOTHING_ANSWERED, rules: Regulation | None = None
@@ -268,18 +288,10 @@ class FoundFiles(NamedTuple):
         With the season's regulation, a printed total may also be the one that its limits leave.
         """
         season, faults = self.season()
-        given = dict(
-            zip(LAYOUTS, zip(self.names[1:], self.contents[1:], strict=True), strict=False)
-        )
         years = years_of(season["starts_on"], season["ends_on"])
-        clusters = _table(CLUSTERS, *given[CLUSTERS], answers, years)
-        of_cluster = {"cluster": _names(clusters, "cluster")}
-        units = _table(UNITS, *given[UNITS], answers, years, of_cluster)
-        by_name = {**of_cluster, "unit": _names(units, "unit")}
-        leaders = _table(LEADERS, *given[LEADERS], answers, years, by_name)
-        scale = rules.scale.total if rules else None
-        criteria = _criteria(*given[CRITERIA], answers, years, of_cluster["cluster"], scale)
+        units, clusters, leaders, criteria = self.tables(answers, years, rules)
         issued = _issued(units, criteria)._replace(season=season["id"], years=years)
+        issued = issued._replace(lines=self.score_lines)
         if rules:
             inside = rules.scale.bonus_inside if season[_BOOLEAN] is None else season[_BOOLEAN]
             summing = partial(_summing, issued.criteria, rules, bonus_inside=inside)
@@ -309,7 +321,7 @@ def find_files(directory: Path) -> FoundFiles:
     if of_units := sorted(path.name for path in directory.glob(f"{stem}-*") if path.is_file()):
         if isinstance(found[-1][1], FileFault) and found[-1][0] == SELF_SCORES.file:
             found.pop()  # there need be no common file then
-        found += [_read(directory / name) for name in of_units]
+        found += [read_file(directory / name) for name in of_units]
     left_out = _find_by_content(directory, found)
     named, contents = zip(*found, strict=True)
     return FoundFiles(named, contents, left_out)
@@ -322,7 +334,7 @@ def _find_by_content(
     missing = {
         name: n
         for n, (name, content) in enumerate(found)
-        if isinstance(content, FileFault) and content.says == _MISSING
+        if isinstance(content, FileFault) and content.says == MISSING
     }
     taken = {name for name, _ in found}
     fitting: dict[str, list[tuple[str, bytes | FileFault]]] = {name: [] for name in missing}
@@ -333,7 +345,7 @@ def _find_by_content(
         if not missing:
             left_out.append(f"{path.name}: {_UNREAD}")
             continue
-        name, raw = _read(path)
+        name, raw = read_file(path)
         try:
             kind = _kind_of(name, raw) if isinstance(raw, bytes) else ""
             why_not = f"đã có tệp cho {kind}" if kind else "không nhận ra là bảng nào"
@@ -351,7 +363,7 @@ def _find_by_content(
             says = f"có nhiều tệp có thể là bảng này: {', '.join(name for name, _ in files)}"
             found[at] = kind, FileFault(kind, 0, "", says, accepts="một tệp")
         elif left_out:
-            found[at] = kind, FileFault(kind, 0, "", f"{_MISSING} ({'; '.join(left_out)})")
+            found[at] = kind, FileFault(kind, 0, "", f"{MISSING} ({'; '.join(left_out)})")
     return tuple(left_out)
 
 
@@ -390,14 +402,15 @@ def _bytes(directory: Path, name: str) -> tuple[str, bytes | FileFault]:
         paths += [directory / f"{stem}{suffix}" for suffix in (".xlsx", ".xls", ".ods", ".txt")]
     there = [path for path in paths if path.is_file()]
     if not there:
-        return name, FileFault(name, 0, "", _MISSING)
+        return name, FileFault(name, 0, "", MISSING)
     if len(there) > 1:
         both = ", ".join(path.name for path in there)
         return name, FileFault(name, 0, "", f"có nhiều tệp cùng tên: {both}", accepts="một tệp")
-    return _read(there[0])
+    return read_file(there[0])
 
 
-def _read(path: Path) -> tuple[str, bytes | FileFault]:
+def read_file(path: Path) -> tuple[str, bytes | FileFault]:
+    """Return a file's name, with its content or the error that it is too large or unreadable."""
     try:
         with path.open("rb") as file:
             check_size(raw := file.read(READ_BYTES))
@@ -422,7 +435,7 @@ def _table(
     return read_table(accepting_names(layout, by_name or {}), raw, file, answers, years=years)
 
 
-def _criteria(
+def criteria_table(
     file: str,
     raw: bytes | FileFault,
     answers: Answers,
@@ -503,7 +516,7 @@ def _as_row(one: ReadCriterion, cluster: str | None, group: str | None) -> FileR
     return FileRow(row.number, cells, part=row.part.placed)
 
 
-def _names(table: FileTable, column: str) -> dict[str, str]:
+def names_by_code(table: FileTable, column: str) -> dict[str, str]:
     """Return the names in a table by their codes."""
     return {row[column]: row["name"] for row in table.rows if row[column] and row["name"]}
 
@@ -544,7 +557,7 @@ def _issued(units: FileTable, criteria: FileTable) -> Issued:
         place = next(reversed(units.rows_by("unit").get(unit, ())), None)
         return table_of(place["cluster"], place["group"]) if place else []
 
-    return Issued(_names(units, "unit"), criteria_of)
+    return Issued(names_by_code(units, "unit"), criteria_of)
 
 
 def _summing(
@@ -565,7 +578,7 @@ def _summing(
 
 def _self_scores(file: str, raw: bytes | FileFault, issued: Issued, answers: Answers) -> FileTable:
     """Return the self-scores, compared with the units, criteria and season of the other files."""
-    if isinstance(raw, FileFault) and raw.says.startswith(_MISSING):
+    if isinstance(raw, FileFault) and raw.says.startswith(MISSING):
         return FileTable(SELF_SCORES, remarks=["không có tệp này, nên chưa ghi điểm tự chấm nào"])
     if isinstance(raw, FileFault):
         return FileTable(SELF_SCORES, readable=False, faults=[raw])

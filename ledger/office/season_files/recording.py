@@ -41,7 +41,7 @@ from ledger.ledger import Ledger
 from ledger.office.season_files.check import CODED, Check, KnownElsewhere
 from ledger.office.season_files.computing import cards_about, cards_compared
 from ledger.office.season_files.criteria import check_criteria
-from ledger.office.season_files.files import LAYOUTS, SEASON, SeasonFiles, find_files
+from ledger.office.season_files.files import LAYOUTS, SEASON, FoundFiles, SeasonFiles, find_files
 from ledger.office.season_files.leaders import check_leaders
 from ledger.office.season_files.members import check_clusters, check_units
 from ledger.office.season_files.plan import Plan
@@ -127,7 +127,7 @@ class Loaded(NamedTuple):
 
 def season_load(
     ledger: Ledger,
-    directory: Path,
+    directory: Path | FoundFiles,
     *,
     by: Actor,
     on: date | None = None,
@@ -148,7 +148,7 @@ def season_load(
     if says := damage_typed(correcting or ""):
         raise FaultyFiles((FileFault("lý do thay", 0, "", says, correcting),))
     day = on or ledger.today()
-    found = find_files(directory)
+    found = directory if isinstance(directory, FoundFiles) else find_files(directory)
     of_cells = (answers.decimal, answers.dates, answers.year, answers.unit)
     # Without choices, files loaded before keep their digest.
     digest = found.digest(*of_cells, correcting, *answers.chosen)

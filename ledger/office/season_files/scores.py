@@ -175,7 +175,7 @@ def _sent_on(check: Check, rows: Sequence[FileRow]) -> date:
             check.fault(At(check.files.self_scores, row, "on"), says)
     if dated and dated[0]["on"] < check.days[0]:
         check.fault(At(check.files.self_scores, dated[0], "on"), "trước ngày đầu năm thi đua")
-    return _stated_day(check, rows) or check.on
+    return _stated_day(check, rows) or check.files.assumed_days.get(rows[0]["unit"], check.on)
 
 
 def _home(check: Check, unit: str, on: date) -> Group | None:
