@@ -20,6 +20,7 @@ _LINE = (
     _DOCUMENT,
     Column("reason", a_text),
     spare("reprimand", a_text),
+    spare("itemises", a_choice("yes", "no")),
 )
 _KINDS = {"reprimand": "PHE_BINH", "reminder": "NHAC_NHO"}
 
