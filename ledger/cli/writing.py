@@ -28,6 +28,7 @@ from ledger.cli.console import (
 from ledger.cli.opening import As, Json, actor, day, opened, recording
 from ledger.demo import write_example
 from ledger.journal.journal import Receipt
+from ledger.kernel.bilingual import both
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
@@ -296,13 +297,21 @@ def season_sample_command(
             "--excel", help="Bảng tính Excel có tiêu đề tiếng Việt, danh sách, hướng dẫn."
         ),
     ] = False,
+    flat: Annotated[
+        bool, typer.Option("--flat", help="Mẫu tiếng Anh cho thidua load: mỗi việc một dòng CSV.")
+    ] = False,
 ) -> None:
     """Ghi ra một năm thi đua mẫu, tên đặt giả: sáu tệp để nạp, và các văn bản trong papers/."""
     expect_writable(directory / "x")
     if directory.exists() and any(directory.iterdir()):
         raise typer.BadParameter(f"«{directory}» đã có tệp; hãy chọn một thư mục trống")
-    write_example(directory, excel=excel)
-    say(f"đã ghi {', '.join(sorted(file.name for file in directory.iterdir()))}")
+    if flat and excel:
+        raise typer.BadParameter(
+            both("chỉ dùng một trong --flat và --excel", "Give --flat or --excel, not both.")
+        )
+    write_example(directory, excel=excel, flat=flat)
+    names = ", ".join(sorted(file.name for file in directory.iterdir()))
+    say(both(f"đã ghi {names}", f"Wrote {names}"))
 
 
 @role.command("grant")

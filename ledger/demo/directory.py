@@ -13,6 +13,7 @@ from ledger.office.season_files.files import read_files
 from ledger.office.season_files.sheets_to_fill import to_fill
 
 EXAMPLE = Path(__file__).with_name("example")
+FLAT_EXAMPLE = Path(__file__).with_name("flat_example")
 STARTS_ON, ENDS_ON = "2024-01-01", "2024-12-31"
 _SEASON_TOML = f"""\
 # Năm thi đua mẫu: mọi tên cụm, khối, đơn vị đều là tên đặt ra.
@@ -72,12 +73,16 @@ def write_workbooks(directory: Path) -> Path:
         return _as_workbooks(write(Path(plain)), directory)
 
 
-def write_example(directory: Path, *, excel: bool = False) -> None:
-    """Write the example season with its papers; `excel`: the season's tables as workbooks."""
+def write_example(directory: Path, *, excel: bool = False, flat: bool = False) -> None:
+    """Write the example season with its papers; `excel`: the season's tables as workbooks.
+
+    `flat` writes another example instead: the folder for `thidua load`.
+    """
+    source = FLAT_EXAMPLE if flat else EXAMPLE
     if excel:
         _as_workbooks(EXAMPLE, directory)
-    for file in EXAMPLE.glob("papers/**/*.*" if excel else "**/*.*"):
-        (copy := directory / file.relative_to(EXAMPLE)).parent.mkdir(parents=True, exist_ok=True)
+    for file in source.glob("papers/**/*.*" if excel else "**/*.*"):
+        (copy := directory / file.relative_to(source)).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(file, copy)
 
 
