@@ -28,8 +28,8 @@ from ledger.cli.console import (
 from ledger.cli.opening import As, Json, actor, day, opened, recording
 from ledger.demo import write_example
 from ledger.journal.journal import Receipt
-from ledger.kernel.bilingual import both
 from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
 from ledger.kernel.refusals import LedgerError

@@ -1,0 +1,431 @@
+"""Read a folder of flat tables, and complete a small one with defaults.
+
+`season load` needs six full files. Here a file or a column may be absent if only one value makes
+sense for it. Each default that is taken becomes a remark. What the ledger already holds comes
+before any default, so that a small folder never contradicts it.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ledger.aggregates.cluster import Cluster, ClusterEstablished
+from ledger.aggregates.council import Council
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.events import standing
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.office.flat_files import tables as fact_tables
+from ledger.office.flat_files.finding import NamedFiles, read_flat
+from ledger.office.flat_files.tables import a_criterion_among, an_option, with_readers
+from ledger.office.season_files import files as season_files
+from ledger.office.season_files.check import STAND_IN
+from ledger.office.season_files.files import (
+    SEASON,
+    FoundFiles,
+    SeasonFiles,
+    SeasonToml,
+    criteria_table,
+    names_by_code,
+    read_file,
+)
+from ledger.rulebook.regulation import Regulation, regulation
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
+from ledger.tables.faults import FileFault
+from ledger.tables.file_table import FileRow, FileTable, Layout, spare
+from ledger.tables.headings import plain
+from ledger.tables.named_codes import accepting_names
+from ledger.tables.self_scores import FORM
+from ledger.tables.self_scores import SELF_SCORES as OFFICE_SELF_SCORES
+
+COUNCIL, ONLY_CLUSTER = "HDTDKT", "ALL"
+"""The codes of the council and of the single cluster, if neither files nor ledger name one."""
+
+
+def _with_aliases(layout: Layout, **aliases: tuple[str, ...]) -> Layout:
+    columns = (c._replace(headings=c.headings + aliases.get(c.name, ())) for c in layout.columns)
+    return replace(layout, columns=tuple(columns))
+
+
+_ANY_CRITERION = a_criterion_among(())
+_UNITS = _with_aliases(season_files.UNITS, unit=("code", "id"))
+UNITS = replace(
+    _UNITS, columns=(*_UNITS.columns, spare("role", an_option("HEAD", "DEPUTY", "MEMBER")))
+)
+CLUSTERS = _with_aliases(season_files.CLUSTERS, cluster=("code", "id"))
+LEADERS = _with_aliases(season_files.LEADERS, unit=("head",))
+CRITERIA = _with_aliases(
+    with_readers(season_files.CRITERIA, code=_ANY_CRITERION, parent=_ANY_CRITERION),
+    code=("criterion", "id"),
+    max=("max_points", "maximum"),
+)
+SELF_SCORES = _with_aliases(
+    with_readers(OFFICE_SELF_SCORES, code=_ANY_CRITERION),
+    code=("criterion",),
+    points=("score", "self_score"),
+    on=("day", "date"),
+)
+LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES, *fact_tables.LAYOUTS)
+"""The ten tables; the eleventh file is `season.toml`."""
+
+_Default = tuple[Callable[[FileRow], object], str]
+"""How a row gets a value for a column, and how a remark describes that."""
+_CODE = both("mã", "the code")
+_FIRST_DAY = both("ngày đầu năm thi đua", "the season's first day")
+
+
+@dataclass(frozen=True, kw_only=True)
+class FlatFolder(FoundFiles):
+    """A folder as it was read: the season's files for `season_load`, and the tables of facts."""
+
+    score_lines: ClassVar[Layout] = SELF_SCORES
+    toml: SeasonToml
+    toml_faults: Sequence[FileFault]
+    season_tables: tuple[FileTable, FileTable, FileTable, FileTable]
+    facts: Sequence[FileTable]
+    faults: Sequence[FileFault]
+    """Faults in the names of files. Those of cells are in the tables."""
+    defaults: Sequence[str]
+    unread: Sequence[str]
+    """Remarks on the files that are not read."""
+
+    def season(self) -> tuple[SeasonToml, list[FileFault]]:
+        """Return the season with its defaults."""
+        return self.toml, [*self.toml_faults]
+
+    def tables(self, *_: object) -> tuple[FileTable, FileTable, FileTable, FileTable]:
+        """Return the units, clusters, leaders and criteria with their defaults."""
+        return self.season_tables
+
+    def read(
+        self, answers: Answers = NOTHING_ANSWERED, rules: Regulation | None = None
+    ) -> SeasonFiles:
+        """Return the season's files. An undated self-score gets the earliest possible day.
+
+        That day does not depend on the facts, so that any fact can follow in a later load.
+        """
+        files = super().read(answers, rules)
+        days = {}
+        for unit, (row, *_) in files.units.rows_by("unit").items():
+            cluster = files.clusters.rows_by("cluster").get(row["cluster"], ())
+            terms = files.leaders.rows_by("cluster").get(row["cluster"], ())
+            led = [term["from"] for term in terms if term["role"] == "HEAD" and term["from"]]
+            issued = next((c["criteria_on"] for c in cluster), None) or self.toml["criteria_on"]
+            bounds = (self.toml["starts_on"], row["from"], issued, min(led, default=None))
+            days[unit] = max(filter(None, bounds), default=date.min)
+        return replace(files, assumed_days=days)
+
+
+def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
+    """Return a folder's content. `answers.year` stands in for a missing `season.toml`."""
+    files = NamedFiles(folder, [SEASON, *(layout.file for layout in LAYOUTS)])
+    reading = _Reading(ledger, files, answers)
+    clusters = reading.listed_clusters()
+    units = reading.units(clusters)
+    clusters = reading.clusters(clusters, units)
+    leaders, criteria = reading.leaders(units, clusters), reading.criteria(clusters)
+    facts = fact_tables.read_tables(
+        files,
+        answers,
+        units=names_by_code(units, "unit"),
+        criteria={code for code in criteria.rows_by("code") if code},
+        levels=reading.levels(),
+    )
+    contents = [files.content(name) for name in (SEASON, *(table.file for table in LAYOUTS[:4]))]
+    if SELF_SCORES.file in files or not files.of_units:
+        contents.append(files.content(SELF_SCORES.file))
+    names, raw = zip(*contents, *map(read_file, files.of_units), strict=True)
+    return FlatFolder(
+        names,
+        raw,
+        toml=reading.season,
+        toml_faults=reading.season_faults,
+        season_tables=(units, clusters, leaders, criteria),
+        facts=facts,
+        faults=files.faults,
+        defaults=reading.remarks,
+        unread=files.remarks,
+    )
+
+
+class _Reading:
+    """Reads the season's files one after another, and collects the defaults that it takes."""
+
+    def __init__(self, ledger: Ledger, files: NamedFiles, answers: Answers) -> None:
+        self._ledger, self._files, self._answers = ledger, files, answers
+        self.remarks = list[str]()
+        self.season, self.season_faults = self._season()
+        self._first_day: date = self.season["starts_on"] or date(2000, 1, 1)
+        self._stored = ledger.state(Season, self.season["id"] or STAND_IN)
+        self._is_stored = self._stored.starts_on is not None
+        self._clusters = ledger.states(Cluster)
+        try:
+            self.rules = ledger.regulations.by_id(self.season["regulation"])
+        except Unknown:  # Reported when the season is checked.
+            self.rules = regulation()
+
+    def _season(self) -> tuple[SeasonToml, list[FileFault]]:
+        raw = self._files.content(SEASON)[1] if SEASON in self._files else b""
+        toml, faults = FoundFiles((SEASON,), (raw,)).season()
+        if not toml.readable:
+            return toml, faults
+        year, starts_on, ends_on = self._answers.year, toml["starts_on"], toml["ends_on"]
+        if year and starts_on and ends_on and not starts_on.year <= int(year) <= ends_on.year:
+            says = both(f"khác với --year {year}", f"This contradicts --year {year}.")
+            faults.append(FileFault(SEASON, toml.lines["starts_on"], "starts_on", says))
+        if not (absent := toml.broken - toml.lines.keys()):
+            return toml, faults
+        if SEASON not in self._files and not year:
+            says = both(
+                "không có tệp này trong thư mục; hãy thêm tệp, hoặc nêu năm như --year 2024",
+                "The folder lacks this file. Add it, or name the year, as in --year 2024.",
+            )
+            return SeasonToml({}, {}, season_files.EVERY_ENTRY), [FileFault(SEASON, 0, "", says)]
+        defaults = self._season_defaults(toml)
+        if not absent <= defaults.keys():
+            return toml, faults
+        taken = {key: value for key, value in defaults.items() if key in absent}
+        listed = ", ".join(f"{key} = {value}" for key, value in taken.items())
+        self.remarks.append(
+            both(f"{SEASON}: không ghi nên lấy {listed}", f"{SEASON}: Taken by default: {listed}.")
+        )
+        completed = SeasonToml({**toml.values, **taken}, toml.lines, toml.broken - absent)
+        return completed, [fault for fault in faults if fault.column]
+
+    def _season_defaults(self, toml: SeasonToml) -> dict[str, Any]:
+        """Return the entries that follow from the ledger's season of this id, or from the year."""
+        ledger, season = self._ledger, toml["id"] or self._answers.year
+        if season and (stored := ledger.state(Season, season)).starts_on:
+            keys = ("kind", "starts_on", "ends_on", "council")
+            rules = ledger.regulations.of(stored, stored.starts_on)
+            return {"id": season, **{k: getattr(stored, k) for k in keys}, "regulation": rules.id}
+        defaults: dict[str, Any] = {"id": season} if season else {}
+        year = self._answers.year or season
+        days = toml["starts_on"], toml["ends_on"]
+        if toml["kind"] != "SCHOOL" and re.fullmatch(r"20[0-9]{2}", year or ""):
+            first, last = date(int(year), 1, 1), date(int(year), 12, 31)
+            if days[0] in {None, first} and days[1] in {None, last}:
+                defaults |= {"kind": "CALENDAR", "starts_on": first, "ends_on": last}
+        if len(councils := [*ledger.states(Council)] or [COUNCIL]) == 1:
+            defaults["council"] = councils[0]
+        if day := days[0] or defaults.get("starts_on"):
+            council = toml["council"] or defaults.get("council")
+            defaults["regulation"] = ledger.regulations.nearest(council, day).id
+        return defaults
+
+    def _table(
+        self, layout: Layout, *may_lack: str, names: Mapping[str, Mapping[str, str]] | None = None
+    ) -> FileTable:
+        """Return a file's table. A season that the ledger has needs none of its files again."""
+        if layout.file not in self._files and self._is_stored:
+            return FileTable(layout)
+        content = self._files.content(layout.file)
+        return read_flat(accepting_names(layout, names or {}), content, self._answers, may_lack)
+
+    def _completed(self, table: FileTable, defaults: Mapping[str, _Default]) -> FileTable:
+        """Return a table in which each of these columns that the file lacks has its default."""
+        rows = table.rows
+        for column, (value_of, described) in defaults.items():
+            if column in table.columns:
+                continue
+            rows = tuple(replace(r, cells={**r.cells, column: value_of(r)}) for r in rows)
+            if described and any(row[column] for row in rows):
+                self._remark_on_column(table.file, column, described)
+        return replace(table, rows=rows, _found={})
+
+    def _remark_on_column(self, file: str, column: str, described: str) -> None:
+        self.remarks.append(
+            both(
+                f"{file}: không có cột {column} nên lấy {described}",
+                f"{file}: No column {column}; taken by default: {prefer_english(described)}.",
+            )
+        )
+
+    def levels(self) -> list[str]:
+        """Return the codes of the awards under the season's regulations."""
+        adopted = (self._ledger.regulations.by_id(a.regulation) for a in self._stored.regulations)
+        return [*dict.fromkeys(code for rules in (self.rules, *adopted) for code in rules.rank)]
+
+    def listed_clusters(self) -> FileTable | None:
+        """Return `clusters.csv`, if there is one."""
+        if CLUSTERS.file not in self._files:
+            return None
+        return self._table(CLUSTERS, "kind", "name", "decision")
+
+    def units(self, clusters: FileTable | None) -> FileTable:
+        """Return the units. Their cluster may go unnamed if there is only one."""
+        codes = [*(clusters.rows_by("cluster") if clusters else self._clusters or [ONLY_CLUSTER])]
+        may_lack = ("name", "from", "to", *(["cluster"] if len(codes) == 1 else []))
+        names = {"cluster": names_by_code(clusters, "cluster")} if clusters else {}
+        table = self._table(UNITS, *may_lack, names=names)
+        stored = self._ledger.states(Unit) if "name" not in table.columns else {}
+
+        def name(row: FileRow) -> object:
+            return None if row["unit"] in stored else row["unit"]
+
+        def joined_on(row: FileRow) -> date:
+            cluster = self._clusters.get(row["cluster"])
+            terms = (
+                term.from_day
+                for term in (cluster.members if cluster else ())
+                if term.what == row["unit"]
+                and term.overlaps(self._first_day, self.season["ends_on"])
+            )
+            return next(terms, self._first_day)
+
+        since = both(
+            "ngày đầu năm thi đua, nếu sổ chưa có ngày khác",
+            "the season's first day, unless the ledger has another",
+        )
+        only = codes[0] if codes else ""
+        return self._completed(
+            table,
+            {"cluster": (lambda _: only, only), "name": (name, _CODE), "from": (joined_on, since)},
+        )
+
+    def clusters(self, listed: FileTable | None, units: FileTable) -> FileTable:
+        """Return the clusters: as listed, or else those that the units name."""
+        table = listed or FileTable(
+            CLUSTERS,
+            tuple(
+                FileRow(row.line, {"cluster": code})
+                for code, (row, *_) in units.rows_by("cluster").items()
+                if code
+            ),
+            readable=units.knows_all("cluster"),
+            named=units.file,
+        )
+        streams = [Cluster.stream_id(code) for code in table.rows_by("cluster") if code]
+        stored = {
+            Cluster.part(stream, "cluster"): event.facts
+            for stream, history in self._ledger.journal.histories(streams).items()
+            for event in standing(history)
+            if isinstance(event.facts, ClusterEstablished)
+        }
+
+        def name(row: FileRow) -> object:
+            cluster = self._clusters.get(row["cluster"])
+            return (cluster and cluster.names.on(self._first_day)) or row["cluster"]
+
+        def decision(row: FileRow) -> str:
+            founded = stored.get(row["cluster"])
+            return founded.document.printed if founded else (CLUSTERS if listed else UNITS).file
+
+        defaults: dict[str, _Default] = {
+            "kind": (lambda row: None if row["cluster"] in stored else "CUM", "CUM"),
+            "name": (name, _CODE),
+            "decision": (decision, f"«{CLUSTERS.file}»"),
+        }
+        new = ", ".join(code for code in table.rows_by("cluster") if code and code not in stored)
+        if not listed and new:
+            self.remarks.append(
+                both(
+                    f"{CLUSTERS.file}: không có tệp này nên lấy các cụm {new} từ {units.file}; "
+                    f"tên là mã, loại là CUM, văn bản thành lập là «{UNITS.file}»",
+                    f"{CLUSTERS.file}: No such file; the clusters {new} are taken from "
+                    f"{units.file}, with the code as name, the kind CUM and the founding document "
+                    f"«{UNITS.file}».",
+                )
+            )
+        if not (listed and new):
+            defaults = {column: (value_of, "") for column, (value_of, _) in defaults.items()}
+        return self._completed(table, defaults)
+
+    def leaders(self, units: FileTable, clusters: FileTable) -> FileTable:
+        """Return the heads and deputies: as listed, or else from the units' column `role`."""
+        if "role" in units.columns and LEADERS.file not in self._files:
+            return self._leaders_among(units)
+        if "role" in units.columns:
+            says = both(
+                f"bỏ qua cột role, vì đã có {LEADERS.file}",
+                f"The column role is not read, because there is {LEADERS.file}.",
+            )
+            self.remarks.append(joined(": ", (units.file, says)))
+        if LEADERS.file not in self._files and not self._is_stored:
+            if not self.rules.scoring.review:
+                return FileTable(LEADERS)
+            says = both(
+                "không có tệp này trong thư mục; hãy nêu trưởng của mỗi cụm, khối ở tệp này (các "
+                "cột cluster, unit), hoặc ghi HEAD ở cột role của units.csv",
+                "The folder lacks this file. Each cluster needs a head: the unit that issues its "
+                "criteria and adjusts its scores. Name it in this file (columns cluster, unit), "
+                "or write HEAD in a column role of units.csv.",
+            )
+            return FileTable(LEADERS, readable=False, faults=[FileFault(LEADERS.file, 0, "", says)])
+        names = {
+            "cluster": names_by_code(clusters, "cluster"),
+            "unit": names_by_code(units, "unit"),
+        }
+        table = self._table(LEADERS, "cluster", "role", "from", "to", names=names)
+
+        def membership(row: FileRow) -> FileRow:
+            return next(iter(units.rows_by("unit").get(row["unit"], ())), FileRow(0, {}))
+
+        of_unit = both("cụm, khối của đơn vị", "the unit's cluster")
+        return self._completed(
+            table,
+            {
+                "cluster": (lambda row: membership(row)["cluster"], of_unit),
+                "role": (lambda _: "HEAD", "HEAD"),
+                "from": (lambda row: self._since(membership(row)), _FIRST_DAY),
+            },
+        )
+
+    def _since(self, membership: FileRow) -> date:
+        return max(self._first_day, membership["from"] or self._first_day)
+
+    def _leaders_among(self, units: FileTable) -> FileTable:
+        rows = tuple(
+            replace(row, cells={**row.cells, "from": self._since(row)})
+            for row in units.rows
+            if row["role"] in {"HEAD", "DEPUTY"}
+        )
+        self.remarks.append(
+            both(
+                f"{LEADERS.file}: không có tệp này nên lấy trưởng, phó từ cột role của "
+                f"{units.file}, kể từ {_FIRST_DAY}",
+                f"{LEADERS.file}: No such file; heads and deputies are taken from the column role "
+                f"of {units.file}, from the season's first day.",
+            )
+        )
+        return FileTable(LEADERS, rows, readable=units.reads("role"), named=units.file)
+
+    def criteria(self, clusters: FileTable) -> FileTable:
+        """Return the criteria. A table that names no cluster is that of every cluster."""
+        names = names_by_code(clusters, "cluster")
+        may_lack = ("cluster", "parent", "name", "type", "scored_by")
+        table = self._table(CRITERIA, *may_lack, names={"cluster": names})
+        numbered = plain(table.columns.get("code", "")) in map(plain, FORM["number"])
+        if numbered and "parent" not in table.columns:  # An office's table, as it was issued.
+            content = self._files.content(CRITERIA.file)
+            return criteria_table(*content, self._answers, (), names, self.rules.scale.total)
+        if table.rows and "cluster" not in table.columns:
+            self._remark_on_column(table.file, "cluster", both("mọi cụm, khối", "every cluster"))
+            rows = (replace(r, cells={**r.cells, "cluster": c}) for c in names for r in table.rows)
+            table = replace(table, rows=tuple(rows), readable=clusters.readable, _found={})
+        codes = {(row["cluster"], row["group"], row["code"]) for row in table.rows}
+
+        def parent(row: FileRow) -> str | None:
+            above = (row["code"] or "").rpartition(".")[0]
+            return above if (row["cluster"], row["group"], above) in codes else None
+
+        by_code = both("theo mã, như I.1 thuộc I", "by the code, so that I.1 belongs to I")
+        table = self._completed(table, {"parent": (parent, by_code)})
+        groups = {(row["cluster"], row["group"], row["parent"]) for row in table.rows}
+
+        def if_scored(value: str) -> Callable[[FileRow], str | None]:
+            return lambda r: None if (r["cluster"], r["group"], r["code"]) in groups else value
+
+        return self._completed(
+            table,
+            {
+                "name": (lambda row: row["code"], _CODE),
+                "type": (if_scored("graded"), "graded"),
+                "scored_by": (if_scored("SELF"), "SELF"),
+            },
+        )
