@@ -5,12 +5,14 @@ A key given twice, NaN, or a number in the place of text is refused. So is a for
 
 import json
 from collections.abc import AsyncIterator, Callable, Coroutine
+from difflib import get_close_matches
 from typing import Any
 
 from fastapi.exceptions import RequestValidationError
 from fastapi.params import Form
 from fastapi.routing import APIRoute
 from pydantic import BaseModel
+from pydantic_core import ErrorDetails
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.requests import Request
@@ -20,8 +22,11 @@ from starlette.types import Message
 from api.characters import must_be_text
 from api.heavy_work import LARGE_BODIES
 from api.problems import NotServed
+from ledger.acts.faults import part_of
 from ledger.kernel import patterns as re
-from ledger.kernel.json_input import JsonNumber, faults_of_form, shown, whole_number
+from ledger.kernel.bilingual import both
+from ledger.kernel.json_input import JsonNumber, fault_of, faults_of_form, shown, whole_number
+from ledger.kernel.refusals import Fault, Path
 from ledger.kernel.values import position_written
 
 BODY_BYTES = 2 * 1024 * 1024
@@ -160,8 +165,29 @@ def strict_json(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 —
             [{"type": "invalid", "loc": ("body", *error.path), "msg": error.says, "input": None}]
         ) from None
     if found := faults_of_form(model, value, body.decode()):
-        raise PartlyReadError([{**d, "loc": ("body", *d["loc"])} for d in found], body=value)
+        details = [{**d, "loc": ("body", *d["loc"]), "fault": _helpful(model, d)} for d in found]
+        raise PartlyReadError(details, body=value)
     return value
+
+
+def _helpful(model: type[BaseModel], detail: ErrorDetails) -> Fault | None:
+    """Return a fault that names the right fields, for an unknown field or a missing object."""
+    path = detail["loc"]
+    if detail["type"] == "extra_forbidden":
+        names = _field_names(model, path[:-1])
+        nearest = get_close_matches(str(path[-1])[:80], names, n=1)
+        return fault_of(detail)._replace(expected=tuple(nearest or names))
+    if detail["type"] == "model_type" and (names := _field_names(model, path)):
+        fault = fault_of(detail)
+        english = f"This must be a JSON object. Its fields: {', '.join(names)}."
+        return fault._replace(says=both(fault.says, english))
+    return None
+
+
+def _field_names(model: type[BaseModel], path: Path) -> list[str]:
+    """Return the fields of the object at a path in a request body."""
+    kinds = part_of(model, path) or ()
+    return [*dict.fromkeys(name for kind in kinds for name in getattr(kind, "model_fields", ()))]
 
 
 class PartlyReadError(RequestValidationError):

@@ -8,9 +8,10 @@ from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from api.problems import FieldProblem, NotServed, pointer, problem, respond
+from api.problems import NotServed, field_problem, pointer, problem, respond
 from ledger.kernel import patterns as re
 from ledger.kernel.json_input import shown
+from ledger.kernel.refusals import Fault
 
 UNSTORABLE = re.compile(r"[\x00\ud800-\udfff]")
 
@@ -21,7 +22,9 @@ def must_be_text(where: str, name: str, value: str | None) -> None:
         says = f"nội dung có ký tự điều khiển U+{ord(found[0]):04X}; hãy gõ lại"
         at = pointer((where, shown(name)) if name else (where,))
         place = f"trường {shown(name)}" if name else "địa chỉ"
-        raise NotServed(422, f"{place}: {says}", errors=[FieldProblem(pointer=at, says=says)])
+        raise NotServed(
+            422, f"{place}: {says}", errors=[field_problem(Fault(says, code="invalid"), at)]
+        )
 
 
 class TextOnly:

@@ -16,9 +16,9 @@ from starlette.datastructures import Headers, MutableHeaders, QueryParams
 from starlette.routing import BaseRoute
 from starlette.types import Message, Scope, Send
 
-from api.problems import FieldProblem, NotServed, pointer
+from api.problems import NotServed, field_problem, pointer
 from ledger.kernel.fields import plain
-from ledger.kernel.refusals import together
+from ledger.kernel.refusals import Fault, together
 
 IGNORED = "Ledger-Ignored-Parameters"
 _NAME_SHOWN, _NAMES_SHOWN = 40, 10
@@ -83,18 +83,14 @@ def not_taken(
 ) -> NotServed:
     """Return the refusal of parameters that `what` does not take, or takes only once (422)."""
     errors = [
-        FieldProblem(
-            pointer=pointer(("query", name)),
-            code="not-taken",
-            says=f"{what} không nhận tham số {name}",
-            expected=tuple(accepted),
+        field_problem(
+            Fault(f"{what} không nhận tham số {name}", code="not-taken", expected=tuple(accepted)),
+            pointer(("query", name)),
         )
         for name in dict.fromkeys(name[:_NAME_SHOWN] for name in unknown)
     ]
     errors += [
-        FieldProblem(
-            pointer=f"/query/{name}", code="duplicate", says=f"{name} chỉ nhận một giá trị"
-        )
+        field_problem(Fault(f"{name} chỉ nhận một giá trị", code="duplicate"), f"/query/{name}")
         for name in twice
     ]
     names = ", ".join(accepted) or "không có"

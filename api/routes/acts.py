@@ -31,6 +31,7 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.submitting import put
 from ledger.journal.journal import Receipt
+from ledger.kernel.bilingual import english_of
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.json_input import fault_of
 from ledger.kernel.refusals import Invalid
@@ -70,6 +71,8 @@ class ActAnswer(Value):
     again: bool
     notices: tuple[str, ...] = ()
     """Warnings for the author, such as that other events cite an event that was voided."""
+    notices_en: tuple[str | None, ...] = ()
+    """The notices in English, in the same order; null for one that exists only in Vietnamese."""
     proof: ProofView | None = None
     """The status of the proof that the events are in the log. Set only for requests with `wait`."""
     tlog_proof: str | None = None
@@ -241,6 +244,7 @@ def recorded(receipt: Receipt, head: int) -> ActAnswer:
         position=receipt.position if receipt.events else head,
         again=receipt.again,
         notices=receipt.notices,
+        notices_en=tuple(map(english_of, receipt.notices)),
     )
 
 

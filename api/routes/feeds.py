@@ -17,7 +17,7 @@ from starlette.responses import Response, StreamingResponse
 from api.asking import Asked, AsOf, api_router, link_next, marked
 from api.contract import NEXT, errors, headers
 from api.parameters import IGNORED, is_strict, listed, not_taken
-from api.problems import FieldProblem, NotServed
+from api.problems import NotServed, field_problem
 from ledger.exports.reporting.feed_descriptions import (
     FeedList,
     data_package,
@@ -33,6 +33,7 @@ from ledger.exports.reporting.feed_requests import (
     read_whole,
     resume_after,
 )
+from ledger.kernel.refusals import Fault
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
 from ledger.questions.cuts import IsoDay
@@ -255,7 +256,9 @@ def expect_csv(named: str | None) -> None:
     """Raise NotServed (422) if a request for decimal commas names a format other than CSV."""
     if named not in {None, Format.CSV}:
         says = "decimal=comma chỉ dùng với format=csv"
-        raise NotServed(422, says, errors=[FieldProblem(pointer="/query/decimal", says=says)])
+        raise NotServed(
+            422, says, errors=[field_problem(Fault(says, code="invalid"), "/query/decimal")]
+        )
 
 
 def _whole(ledger: Ledger, asked: FeedRequest, form: FeedFormat, media: str) -> Response:

@@ -19,6 +19,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.movements import starts_from
 from ledger.journal.journal import Decided, Mandate
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event, State, standing
 from ledger.kernel.refusals import LedgerError, Path, Refused
 from ledger.kernel.values import LAST_POSITION, DayMark, viet_day
@@ -159,7 +160,11 @@ def overruling_nothing(
             is_card = Scorecard.owns(state.stream)  # it takes a late paper at its own day
             if under.dated and not is_card and (later := _in_the_way(decision, state, under.on)):
                 *others, last = refused.errors
-                refused.tell([*others, last._replace(says=f"{last.says}. {_way_round(later)}")])
+                way = both(
+                    f". {_way_round(later)}",
+                    f"Event {later[-1].position}, of a later day, is in the way.",
+                )
+                refused.tell([*others, last._replace(says=extended(last.says, after=way))])
             raise
         for event in events_of(decided):
             if type(event) is EnteredInError:

@@ -24,17 +24,19 @@ from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import result_around
-from ledger.projections.eligibility import known_now
+from ledger.projections.eligibility import known_now, own_streams
 from ledger.projections.history import units_of
 from ledger.projections.inversions import days_of, inversions
 from ledger.projections.marks import MARKING
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import documents_of
+from ledger.questions.awarding.award_grounds import case_without, facts_after, verdict_for
 from ledger.questions.awarding.ground_conflicts import (
     GroundConflict,
     conflicts_in,
@@ -51,6 +53,13 @@ _MOST = 5
 _TOLD_ALL = {AwardNominated, AwardProposed, AwardDecided, GradeDecided, EnteredInError}
 """Their authors hear of all open conflicts of their units."""
 _OF_CLUSTER = {CriterionScored, CriterionAdjusted, ReprimandApplied, ReprimandReversed}
+_EFFECTS = {
+    "EXCLUDES": "excludes the unit",
+    "UNMET": "does not meet the condition",
+    "DEFERS": "defers the award",
+    "LOWERS": "lowers the award",
+}
+"""The effects by which a finding stands against an award, in English."""
 
 
 def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
@@ -96,7 +105,36 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     notices = [*dict.fromkeys(notices)]
     if not told_all and (more := notices[_MOST:]):
         notices[_MOST:] = [f"Còn {len(more)} điều tương tự; xem ở «Cần xem» sau khi ghi"]
+    grants = (r for r in events if type(r.facts) is AwardDecided and r.facts.contradicts)
+    notices += (_against_rules(read(), grant) for grant in grants)
     return [*notices, *_unstated(events), *_noted(events)]
+
+
+def _against_rules(read: Reckoning, grant: AnyRecorded) -> str:
+    """Return which rules a grant breaks. Its event stores the verdict, but not the reasons."""
+    season, unit = (Award.part(grant.stream, part) for part in ("season", "unit"))
+    level, verdict = grant.facts.level, grant.facts.verdict
+    ratings = read.streams(PartyRating.stream_prefix(season))
+    histories = read.histories([*own_streams(season, unit), *ratings])
+    later = facts_after(histories, unit, grant.on) if grant.dated else []
+    case = case_without(histories, Award(stream=grant.stream), grant.on, later)
+    rules = read.regulations.by_id(case.regulation)
+    _, judged = verdict_for(case, level, verdict.requested, rules)
+    vietnamese, english = [verdict.words(grant.facts.said)], []
+    for finding in (one for one in judged.findings if one.effect in _EFFECTS):
+        clause = rules.cite(finding.clause)
+        vietnamese.append(finding.says + (f" ({clause})" if clause else ""))
+        ground = finding.ground.lower().replace("_", " ")
+        english.append(
+            f"the {ground} {_EFFECTS[finding.effect]}" + (f" (clause {clause})" if clause else "")
+        )
+    most = f"at most {verdict.award}" if verdict.award else "no award"
+    return both(
+        f"Việc tặng {grant.facts.said.award(level)} cho {unit} trái với kết quả xét theo quy định: "
+        + "; ".join(vietnamese),
+        f"Granting {level} to {unit} breaks the rules, which allow {most}"
+        + (f": {'; '.join(dict.fromkeys(english))}." if english else "."),
+    )
 
 
 def _noted(events: Sequence[AnyRecorded]) -> Iterator[str]:

@@ -12,6 +12,8 @@ from datetime import date
 from decimal import Decimal
 from typing import Any, ClassVar, Literal, NamedTuple, TypedDict, TypeVar, Unpack, cast
 
+from ledger.kernel.bilingual import both, extended
+
 T = TypeVar("T")
 
 Path = tuple[str | int, ...]
@@ -203,6 +205,20 @@ class Unknown(LedgerError):
     """The season, unit, event or page does not exist (404)."""
 
     code = "unknown"
+
+
+class RecordedLater(Unknown):
+    """The subject exists, but was recorded after the point in time that a query asked for."""
+
+    def point_to(self, option: str) -> None:
+        """Add how to ask by effective date. `option` is the caller's name for `valid_on`."""
+        advice = both(
+            f"; muốn xem những việc đã diễn ra đến một ngày, dù ghi sau, thì chỉ dùng {option}",
+            f"For what had happened by a day, whenever it was recorded, use {option} instead.",
+        )
+        self.tell(
+            [fault._replace(says=extended(fault.says, after=advice)) for fault in self.errors]
+        )
 
 
 class Invalid(LedgerError):

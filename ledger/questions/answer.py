@@ -19,6 +19,7 @@ from ledger.aggregates.scorecard.movements import lowers_points
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import (
     TOPICS,
     AnyRecorded,
@@ -29,7 +30,7 @@ from ledger.kernel.events import (
     whose_act,
 )
 from ledger.kernel.fields import BASIS, STATED, fields_with
-from ledger.kernel.refusals import Unknown
+from ledger.kernel.refusals import RecordedLater, Unknown
 from ledger.kernel.values import Code, DocumentRef, Value, viet_day, viet_moment
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.versions import FactVersions
@@ -225,11 +226,22 @@ def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unk
         says = f"không có năm thi đua {season}: việc mở năm này đã được tuyên bố ghi nhầm"
         return Unknown(says, field=field)
     first = entered[0]
-    return Unknown(
+    says = (
         f"ở mốc được hỏi, sổ cái chưa biết gì về năm thi đua {season}; năm này được ghi vào sổ lúc "
-        f"{viet_moment(first.recorded_at)} (sự kiện số {first.position})",
-        field=field,
+        f"{viet_moment(first.recorded_at)} (sự kiện số {first.position})"
     )
+    return recorded_later(says, f"The season {season}", first, field)
+
+
+def recorded_later(
+    says: str, subject: str, first: AnyRecorded, field: str | None = None
+) -> RecordedLater:
+    """Build the error for a `subject` (in English) whose first event is after the point in time."""
+    english = (
+        f"{subject} was not in the ledger at the point asked for: it is dated {first.on}, and was "
+        f"recorded at {first.recorded_at.isoformat(timespec='seconds')} (event {first.position})."
+    )
+    return RecordedLater(both(says, english), field=field)
 
 
 def cut_view(cut: AsOf) -> CutView:

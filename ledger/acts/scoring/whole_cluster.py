@@ -41,6 +41,7 @@ from ledger.aggregates.scorecard import (
     SelfScored,
 )
 from ledger.journal.journal import Act, Receipt
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused, WrongStage
@@ -315,7 +316,9 @@ def _naming(unit: str) -> Iterator[None]:
     except Refused as refused:
         refused.tell(
             [
-                fault if len(fault.path) > 1 else fault._replace(says=f"{unit}: {fault.says}")
+                fault
+                if len(fault.path) > 1
+                else fault._replace(says=extended(fault.says, before=both(f"{unit}: ", f"{unit}:")))
                 for fault in refused.errors
             ]
         )
