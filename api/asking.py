@@ -18,6 +18,7 @@ from api.problems import NotServed
 from api.sign_in.identity import Caller, Identity
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import NotAllowed
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer
@@ -137,7 +138,12 @@ def acting(caller: Caller, acting_as: str) -> Actor:
     body, _, role = acting_as.partition(":")
     by = Actor(person=caller.person, body=body, role=Role(role))
     if caller.acting_pass and by != (own := caller.acting_pass.actor):
-        raise NotAllowed(f"khóa này chỉ dùng với «Acting-As: {own.body}:{own.role.value}»")
+        raise NotAllowed(
+            both(
+                f"khóa này chỉ dùng với «Acting-As: {own.body}:{own.role.value}»",
+                f"This pass works only with Acting-As: {own.body}:{own.role.value}.",
+            )
+        )
     return by
 
 
@@ -166,7 +172,10 @@ def _versions(given: object) -> object:
     try:
         return versions(given)
     except ValueError:
-        says = 'phải là phiên bản đã xem trong dấu nháy, như "7", một danh sách như vậy, hoặc *'
+        says = both(
+            'phải là phiên bản đã xem trong dấu nháy, như "7", một danh sách như vậy, hoặc *',
+            "Send the ETag that you saw, with its quotes, or *.",
+        )
         raise PydanticCustomError("invalid", "{says}", {"says": says}) from None
 
 

@@ -110,7 +110,10 @@ def expect_type(request: Request, accepted: set[str] | frozenset[str]) -> str:
     if given not in accepted or charset != "utf-8":
         raise NotServed(
             415,
-            f"Content-Type phải là {', '.join(sorted(accepted))}, mã hóa UTF-8",
+            both(
+                f"Content-Type phải là {', '.join(sorted(accepted))}, mã hóa UTF-8",
+                f"Content-Type must be {', '.join(sorted(accepted))}, in UTF-8.",
+            ),
             headers={"Accept": ", ".join(sorted(accepted))},
         )
     coding = request.headers.get("content-encoding", "").strip().lower()
@@ -221,14 +224,17 @@ def _parsed(body: bytes) -> Any:  # noqa: ANN401 — any JSON value
             parse_constant=JsonNumber,
         )
     except UnicodeDecodeError:
-        raise _Unreadable("không phải chữ mã hóa UTF-8") from None
+        raise _Unreadable(both("không phải chữ mã hóa UTF-8", "The body is not UTF-8.")) from None
     except json.JSONDecodeError as error:
-        says = f"không phải JSON hợp lệ (dòng {error.lineno}, cột {error.colno})"
+        says = both(
+            f"không phải JSON hợp lệ (dòng {error.lineno}, cột {error.colno})",
+            f"The body is not valid JSON (line {error.lineno}, column {error.colno}).",
+        )
         raise _Unreadable(says) from None
     except RecursionError:
         raise _Unreadable("lồng nhau quá sâu") from None
     if twice:
-        raise _Unreadable("ghi hai lần", twice[0][:40])
+        raise _Unreadable(both("ghi hai lần", "This key is given twice."), twice[0][:40])
     return value
 
 

@@ -30,6 +30,7 @@ from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder
 from ledger.journal.regulations import Regulations
 from ledger.journal.server.postgres import HOLD_TABLES
 from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, State, standing
 from ledger.kernel.refusals import Invalid, Refused, Unknown
 from ledger.kernel.values import VIETNAM, day, end_of_day
@@ -143,7 +144,12 @@ class Ledger:
         if as_of > at and as_of > (now := self._recorder.now([ANY])):
             if as_of == end_of_day(now.astimezone(VIETNAM).date()):
                 return Cut(head, valid_on), AsOf(head, at)  # today, up to now
-            raise Refused("mốc thời gian được hỏi còn ở tương lai", field="as_of")
+            raise Refused(
+                both(
+                    "mốc thời gian được hỏi còn ở tương lai", "This point in time is in the future."
+                ),
+                field="as_of",
+            )
         return self._cut_at(self.journal.position_at(as_of), valid_on)
 
     def day_asked(self, as_of: int | date | None, valid_on: date | None) -> date:
@@ -171,7 +177,13 @@ class Ledger:
         position = self.cut(as_of)[0].position if isinstance(as_of, date) else as_of
         head, at, found = self._recorder.select_at(streams, position, whole=whole)
         if position is not None and not 0 <= position <= head:
-            raise Refused(f"sổ cái mới có {head} sự kiện, không có mốc {position}", field="as_of")
+            raise Refused(
+                both(
+                    f"sổ cái mới có {head} sự kiện, không có mốc {position}",
+                    f"The ledger ends with event {head}.",
+                ),
+                field="as_of",
+            )
         cut = Cut(head if position is None else position, valid_on)
         histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
         for recorded in found:
@@ -241,7 +253,13 @@ class Ledger:
     def _cut_at(self, position: int, valid_on: date | None) -> tuple[Cut, AsOf]:
         head, known = self._recorder.moment(position)
         if not 0 <= position <= head:
-            raise Refused(f"sổ cái mới có {head} sự kiện, không có mốc {position}", field="as_of")
+            raise Refused(
+                both(
+                    f"sổ cái mới có {head} sự kiện, không có mốc {position}",
+                    f"The ledger ends with event {head}.",
+                ),
+                field="as_of",
+            )
         return Cut(position, valid_on), AsOf(position, known)
 
     def keep_file(
@@ -336,7 +354,13 @@ def _moment(as_of: int | date | None) -> int | datetime | None:
     """Return `as_of` with a day as its last instant. Invalid: a stray year, or no offset."""
     if isinstance(as_of, datetime):
         if as_of.utcoffset() is None:
-            raise Invalid("thời điểm phải có múi giờ", field="as_of")
+            raise Invalid(
+                both(
+                    "thời điểm phải có múi giờ",
+                    "A time needs its UTC offset, like 2024-12-20T10:00:00+07:00.",
+                ),
+                field="as_of",
+            )
         return as_of
     try:
         return end_of_day(day(as_of)) if isinstance(as_of, date) else as_of

@@ -35,6 +35,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import State, viet_stream
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Conflict, Faults, Moved, Refused, Stale, Unknown, WrongStage
@@ -265,18 +266,30 @@ class Action:
         enter the unit's initial points, or if it needs an open season and the season is closed.
         """
         if step := lacks(scope.rules, self.name):
-            return WrongStage(f"quy định đang áp dụng {step}, nên không có việc «{self.says}»")
+            return WrongStage(
+                both(
+                    f"quy định đang áp dụng {step}, nên không có việc «{self.says}»",
+                    f"The regulation in force has no step {self.name}.",
+                )
+            )
         needs_points = scope.unit and needs_first_points(scope, self.name)
         if needs_points and not ledger.journal.history(
             Scorecard.stream_id(scope.season, scope.unit)
         ):
             return WrongStage(
-                f"đơn vị {scope.unit} chưa được chấm điểm",
+                both(
+                    f"đơn vị {scope.unit} chưa được chấm điểm",
+                    f"The unit {scope.unit} is not scored yet.",
+                ),
                 under=self.clause,
                 first_act="scorecard.enter",
             )
         if self.ends_with_season and (season := scope.season_state) and season.closed:
-            return WrongStage(f"{season.name} đã kết thúc", under=self.clause, field="season")
+            return WrongStage(
+                both(f"{season.name} đã kết thúc", f"The season {scope.season} is closed."),
+                under=self.clause,
+                field="season",
+            )
         return None
 
     def located(self, path: Mapping[str, Any]) -> dict[str, Any]:

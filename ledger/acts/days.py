@@ -98,8 +98,11 @@ def _after(last: date, value: object, way: Path) -> Iterator[tuple[Path, date]]:
 def ahead(way: Path, day: date, today: date) -> Refused:
     """Return the refusal of a date in the future."""
     return Refused(
-        f"ngày {viet_day(day)} chưa đến (hôm nay là {viet_day(today)}), nên chưa thể ghi là đã "
-        "diễn ra",
+        both(
+            f"ngày {viet_day(day)} chưa đến (hôm nay là {viet_day(today)}), nên chưa thể ghi là đã "
+            "diễn ra",
+            f"{day} is in the future.",
+        ),
         path=way,
         code="wrong-day",
         maximum=today,
@@ -186,8 +189,12 @@ def overrules(inversion: Inversion) -> Refused:
     """Return the refusal of an inversion."""
     older, later, (day, its_day) = inversion.older, inversion.later, inversion.days
     return Refused(
-        f"việc ngày {viet_day(day)} không thay được việc đã ghi của ngày {viet_day(its_day)}: "
-        f"{quoted(later[-1])}. {_way_round(later)}",
+        both(
+            f"việc ngày {viet_day(day)} không thay được việc đã ghi của ngày {viet_day(its_day)}: "
+            f"{quoted(later[-1])}. {_way_round(later)}",
+            f"An act of {day} cannot replace event {later[-1].position}, of the later day "
+            f"{its_day}.",
+        ),
         under=later[-1].clause,
         field="on" if day == older.on else older.facts.happened,
         code="wrong-day",
@@ -241,8 +248,12 @@ def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
     before = stated_day(earlier)
     if before is not None and day < before:
         raise Refused(
-            f"ngày {viet_day(day)} đứng trước ngày {viet_day(before)} của việc phải có trước: "
-            f"{quoted(earlier)}",
+            both(
+                f"ngày {viet_day(day)} đứng trước ngày {viet_day(before)} của việc phải có trước: "
+                f"{quoted(earlier)}",
+                f"{day} is before event {earlier.position} ({earlier.topic}), which must come "
+                "first.",
+            ),
             under=earlier.clause,
             field=field,
             code="wrong-day",

@@ -8,6 +8,7 @@ from ledger.acts.scope import Scope, cluster_of
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.role_binding import Held, RoleBinding
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both
 from ledger.ledger import Ledger
 from ledger.rulebook.leadership import VIET_LEADS, Leads
 
@@ -21,7 +22,7 @@ def why_not(
     roles: RoleBinding,
     standing: Mapping[str, str],
 ) -> str:
-    """Return in Vietnamese why the person has none of these rights on that day."""
+    """Return why the person has none of these rights on that day."""
     granted = granted_role(by.role)
     if not roles.holds(by.body, granted, on):
         return _not_held(by, granted, roles)
@@ -30,7 +31,10 @@ def why_not(
         return missing
     own = [right for right in may if right.role in {by.role, None}]
     if not own:
-        return f"vai trò {by.role.called(scope.rules.names)} không làm việc này"
+        return both(
+            f"vai trò {by.role.called(scope.rules.names)} không làm việc này",
+            "This is not a task of that role.",
+        )
     return _of_another(own[0], by, scope, standing)
 
 
@@ -45,53 +49,83 @@ def giving_act(by: Actor, on: date, scope: Scope, roles: RoleBinding) -> str | N
 
 
 def _not_held(by: Actor, role: Role, roles: RoleBinding) -> str:
-    """Return in Vietnamese that a person does not hold a role that day, and when they did."""
+    """Return that a person does not hold a role that day, and when they did."""
     days = [b.days() for b in roles.bindings if b.what == Held(by.body, role)]
     held = f"vai trò {role.viet} của {by.body}"
     if days:
-        return f"người này giữ {held} {', '.join(days)}"
-    return f"người này không được giao {held}"
+        return both(
+            f"người này giữ {held} {', '.join(days)}",
+            f"This person holds the role {role.value} of {by.body} only on other days.",
+        )
+    return both(
+        f"người này không được giao {held}",
+        f"This person was never granted the role {role.value} of {by.body}.",
+    )
 
 
 def _leads_elsewhere(ledger: Ledger, lead: Leads, unit: str, on: date, scope: Scope) -> str | None:
-    """Return in Vietnamese why the unit does not lead the act's cluster; None if it does."""
+    """Return why the unit does not lead the act's cluster; None if it does."""
     cluster = scope.cluster_state
     if cluster is None:
-        return "việc này không thuộc riêng một cụm, khối nào"
+        return both(
+            "việc này không thuộc riêng một cụm, khối nào",
+            "The subject belongs to no cluster on that day.",
+        )
     if (holder := cluster.holder(lead, on, scope.season)) == unit:
         return None
     who, here = VIET_LEADS[lead], cluster.names.last
     said = f"{who} của {here} là {holder}" if holder else f"{here} không có {who} ngày đó"
+    english = (
+        f"The {lead.lower()} of the cluster {cluster.code(1)} on that day is {holder or 'nobody'}."
+    )
     other = cluster_of(ledger, unit, on, None)
     if other is None or other == cluster.code(1):
-        return said
+        return both(said, english)
     there = ledger.state(Cluster, other)
     leads = there.holder(lead, on) == unit
     whose = f"{who} của {there.names.last}" if leads else f"thành viên của {there.names.last}"
-    return f"{unit} là {whose}, còn việc này thuộc {here}; {said}"
+    return both(
+        f"{unit} là {whose}, còn việc này thuộc {here}; {said}",
+        f"{english} {unit} belongs to the cluster {other}.",
+    )
 
 
 def _of_another(  # noqa: PLR0911 — one return for each thing a role may be of
     right: Right, by: Actor, scope: Scope, standing: Mapping[str, str]
 ) -> str:
-    """Return in Vietnamese what the act concerns, when the role does not cover it."""
+    """Return what the act concerns, when the role does not cover it."""
     if right.of == "recorder":
         known = scope.recorded
         whom = f"{known.by.role.viet} {known.by.body}" if known else "người khác"
-        return f"sự kiện này do {whom} ghi"
+        return both(f"sự kiện này do {whom} ghi", "Somebody else recorded the event.")
     if right.of == "unit":
-        return f"việc này về đơn vị {scope.unit}, không phải {by.body}"
+        return both(
+            f"việc này về đơn vị {scope.unit}, không phải {by.body}",
+            f"It concerns the unit {scope.unit}, not {by.body}.",
+        )
     if right.of == "cluster":
         here = scope.cluster_state.names.last if scope.cluster_state else "cụm, khối nào"
         if right.delegated:
-            return f"cụm, khối trưởng của {here} chưa ủy quyền việc này trong ngày đó"
-        return f"{by.body} không phải là thành viên của {here} ngày đó"
+            return both(
+                f"cụm, khối trưởng của {here} chưa ủy quyền việc này trong ngày đó",
+                "The head has not delegated it for that day.",
+            )
+        return both(
+            f"{by.body} không phải là thành viên của {here} ngày đó",
+            f"{by.body} is not a member of the cluster on that day.",
+        )
     if right.of == "roles":
-        return "sự kiện này không phải là việc phân quyền"
+        return both("sự kiện này không phải là việc phân quyền", "The event is not about roles.")
     if right.role is Role.COUNCIL:
-        return f"việc này thuộc Hội đồng {scope.council}, không phải {by.body}"
+        return both(
+            f"việc này thuộc Hội đồng {scope.council}, không phải {by.body}",
+            f"It belongs to the council {scope.council}.",
+        )
     if scope.council is None:
-        return "việc này không thuộc Hội đồng nào"
+        return both("việc này không thuộc Hội đồng nào", "It belongs to no council.")
     if (body := standing.get(scope.council)) != by.body:
-        return f"Thường trực Hội đồng {scope.council} ngày đó là {body or 'chưa có cơ quan nào'}"
-    return "việc này chỉ dành cho quản trị hệ thống"
+        return both(
+            f"Thường trực Hội đồng {scope.council} ngày đó là {body or 'chưa có cơ quan nào'}",
+            f"The council's secretariat on that day is {body or 'nobody'}.",
+        )
+    return both("việc này chỉ dành cho quản trị hệ thống", "It is for administrators only.")

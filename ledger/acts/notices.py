@@ -104,7 +104,12 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
             notices += (c.says for c in conflicts if unit in told_all or new & {*c.positions})
     notices = [*dict.fromkeys(notices)]
     if not told_all and (more := notices[_MOST:]):
-        notices[_MOST:] = [f"Còn {len(more)} điều tương tự; xem ở «Cần xem» sau khi ghi"]
+        notices[_MOST:] = [
+            both(
+                f"Còn {len(more)} điều tương tự; xem ở «Cần xem» sau khi ghi",
+                f"Further notices of this kind: {len(more)}.",
+            )
+        ]
     grants = (r for r in events if type(r.facts) is AwardDecided and r.facts.contradicts)
     notices += (_against_rules(read(), grant) for grant in grants)
     return [*notices, *_unstated(events), *_noted(events)]
@@ -155,7 +160,10 @@ def _unstated(events: Sequence[AnyRecorded]) -> Iterator[str]:
     own = (r for r in events if not r.corrects and "on" not in r.facts.stand_ins)
     unstated = dict.fromkeys(what for r in own for what in r.facts.unstated)
     if unstated:
-        yield f"Văn bản không ghi {', '.join(unstated)}; sổ chỉ tạm lấy và ghi rõ như vậy"
+        yield both(
+            f"Văn bản không ghi {', '.join(unstated)}; sổ chỉ tạm lấy và ghi rõ như vậy",
+            "The document omits some details; the values that were assumed are marked as such.",
+        )
 
 
 def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:
@@ -195,17 +203,28 @@ def _against_council(read: Callable[[], Reckoning], events: Sequence[AnyRecorded
             for _, code, _, after, _ in lines_set(r.facts):
                 if early.get(code, after) != after:
                     yield (
-                        f"Hội đồng đã quyết định tiêu chí {code} của đơn vị {unit} là "
-                        f"{viet(early[code])} điểm; sổ ghi lại mức {viet(after)} điểm, nhưng vẫn "
-                        "tính theo điểm của Hội đồng"
+                        both(
+                            f"Hội đồng đã quyết định tiêu chí {code} của đơn vị {unit} là "
+                            f"{viet(early[code])} điểm; sổ ghi lại mức "
+                            f"{viet(after)} điểm, nhưng vẫn "
+                            "tính theo điểm của Hội đồng",
+                            f"The council set {code} of {unit} to {early[code]}. The {after} "
+                            "points are recorded, but do not count.",
+                        )
                     )
         for dispute in keeping_decisions(read(), season):
             is_its = dispute.matter and dispute.matter.unit == unit
             line = adjusted_after_keeping(read(), dispute) if is_its else None
             if line and any(r.position in line.positions for r in changes[stream]):
                 yield (
-                    f"Hội đồng đã giữ nguyên tiêu chí {line.criterion} của đơn vị {unit} (ý kiến "
-                    f"{dispute.code(2)}); hãy ghi lại {viet(line.kept)} điểm, hoặc mở lại ý kiến"
+                    both(
+                        f"Hội đồng đã giữ nguyên tiêu chí {line.criterion} của "
+                        f"đơn vị {unit} (ý kiến "
+                        f"{dispute.code(2)}); hãy ghi lại {viet(line.kept)} "
+                        "điểm, hoặc mở lại ý kiến",
+                        f"The council kept {line.criterion} of {unit} at {line.kept}. Restore "
+                        f"that, or reopen the disagreement {dispute.code(2)}.",
+                    )
                 )
 
 
@@ -274,11 +293,20 @@ def _in_stream(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:
         for was in (last[t][0] for t, value in values.items() if t in last and last[t][1] != value):
             if not days_of(was) and min(days_of(new), default=was.on) < was.on:
                 yield (
-                    f"Việc này thay cho {quoted(was)}, được ghi ngày {viet_day(was.on)} mà không "
-                    "nêu ngày làm. Hãy xem việc nào có sau"
+                    both(
+                        f"Việc này thay cho {quoted(was)}, được ghi ngày "
+                        f"{viet_day(was.on)} mà không "
+                        "nêu ngày làm. Hãy xem việc nào có sau",
+                        f"This replaces event {was.position}, which states no day. Check which "
+                        "is later.",
+                    )
                 )
         for was in (r for r in earlier if paper and r.topic == new.topic and r.facts.document):
             if was.facts.settings() == values and same_numbered(
                 new.facts.document, was.facts.document
             ):
-                yield f"Văn bản này đã được ghi: {quoted(was)}. Hãy xem có ghi trùng không"
+                yield both(
+                    f"Văn bản này đã được ghi: {quoted(was)}. Hãy xem có ghi trùng không",
+                    f"This document is already recorded (event {was.position}). Check for a "
+                    "duplicate.",
+                )

@@ -17,6 +17,7 @@ from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet_day
@@ -265,17 +266,25 @@ def require(
     )
     if _elsewhere(scope, serves) and held(may, by, on, scope, roles, standing):
         raise NotAllowed(
-            f"ngày {viet_day(on)} {by.body} phục vụ Hội đồng {', '.join(serves)}, không phải Hội "
-            f"đồng {scope.council}; «{says}» ở Hội đồng {scope.council} là việc của {who}, thuộc "
-            "Hội đồng đó hoặc không gắn với Hội đồng nào",
+            both(
+                f"ngày {viet_day(on)} {by.body} phục vụ Hội đồng "
+                f"{', '.join(serves)}, không phải Hội "
+                f"đồng {scope.council}; «{says}» ở Hội đồng {scope.council} là "
+                f"việc của {who}, thuộc "
+                "Hội đồng đó hoặc không gắn với Hội đồng nào",
+                f"{by.body} does not serve the council {scope.council} on {on}.",
+            ),
             under=clause,
         )
     expected = tuple(dict.fromkeys(right.role.value for right in asked if right.role))
     why = why_not(ledger, may, by, on, scope, roles, standing)
-    raise NotAllowed(
+    denied = both(
         f"«{says}» là việc của {who}; ngày {viet_day(on)} người này không có quyền đó với tư cách "
-        f"{by.role.called(scope.rules.names)} của {by.body}: {why}"
-        f"{_own_delegations(may, by, scope)}",
+        f"{by.role.called(scope.rules.names)} của {by.body}: ",
+        f"{by.body}:{by.role.value} may not do this on {on}.",
+    )
+    raise NotAllowed(
+        extended(denied, after=extended(why, after=_own_delegations(may, by, scope))),
         under=clause,
         expected=expected,
         first_act=giving_act(by, on, scope, roles) if by.role in expected else None,
@@ -330,14 +339,22 @@ def in_whose_stead(
     if right.behalf is None:
         if named is not None:
             raise Refused(
-                "việc này không ghi thay cơ quan khác được", field="on_behalf_of", code="not-taken"
+                both(
+                    "việc này không ghi thay cơ quan khác được",
+                    "This act cannot be entered on behalf of another body.",
+                ),
+                field="on_behalf_of",
+                code="not-taken",
             )
         return None
     whom = right.behalf.called(scope.rules.names)
     if named is None:
         if right.behalf.required:
             raise Refused(
-                f"phải nêu cơ quan, vì đây là việc {whom}{_to_name(ledger, right.behalf)}",
+                both(
+                    f"phải nêu cơ quan, vì đây là việc {whom}{_to_name(ledger, right.behalf)}",
+                    "Name the body for which this is entered.",
+                ),
                 field="on_behalf_of",
                 code="required-here",
             )
@@ -362,12 +379,19 @@ def _must_be_such(ledger: Ledger, named: str, behalf: Behalf, whom: str) -> None
         if named in units_as_offices(ledger, behalf.kinds or tuple(BodyKind)):
             return
         raise Refused(
-            f"không có cơ quan, Hội đồng mang mã {named}{_to_name(ledger, behalf)}",
+            both(
+                f"không có cơ quan, Hội đồng mang mã {named}{_to_name(ledger, behalf)}",
+                f"There is no body or council {named}.",
+            ),
             field="on_behalf_of",
         )
     if behalf.kinds and body.kind not in behalf.kinds:
         raise Refused(
-            f"{named} không thuộc diện được {whom}{_to_name(ledger, behalf)}", field="on_behalf_of"
+            both(
+                f"{named} không thuộc diện được {whom}{_to_name(ledger, behalf)}",
+                f"This act cannot be entered on behalf of {named}.",
+            ),
+            field="on_behalf_of",
         )
 
 
@@ -388,8 +412,13 @@ def must_work_there(ledger: Ledger, by: Actor) -> None:
     roles = ledger.state(RoleBinding, by.person)
     if not any(held.body == by.body for held in roles.held(ledger.today())):
         raise NotAllowed(
-            f"hôm nay người này không giữ vai trò nào của {by.body}, nên không ghi thay ngày trước "
-            "được; việc còn thiếu do người đang giữ vai trò ghi, với ngày của việc"
+            both(
+                f"hôm nay người này không giữ vai trò nào của {by.body}, nên "
+                "không ghi thay ngày trước "
+                "được; việc còn thiếu do người đang giữ vai trò ghi, với ngày của việc",
+                f"This person holds no role of {by.body} today, so cannot enter acts of earlier "
+                "days.",
+            )
         )
 
 

@@ -17,6 +17,7 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
@@ -84,7 +85,10 @@ def resolve(ledger: Ledger, named: Mapping[str, str], on: date, *, strict: bool 
     cluster = state.cluster(cluster_code)
     if strict and season and cluster and cluster.council != season.council:
         raise Unknown(
-            f"cụm, khối {cluster_code} không thuộc Hội đồng của năm thi đua {season.code(1)}",
+            both(
+                f"cụm, khối {cluster_code} không thuộc Hội đồng của năm thi đua {season.code(1)}",
+                f"The cluster {cluster_code} is not under this season's council.",
+            ),
             field="cluster",
         )
     council = (
@@ -253,7 +257,10 @@ class _Named:
 
     def _missing(self, name: str, code: str | None = None) -> None:
         if self._strict:
-            says = f"không có {_VIET[name]} {code or self._named[name]}"
+            says = both(
+                f"không có {_VIET[name]} {code or self._named[name]}",
+                f"There is no {_ENGLISH.get(name, name)} {code or self._named[name]}.",
+            )
             raise Unknown(says, field=name if name in self._named else None)
 
 
@@ -273,6 +280,7 @@ def stands(stream: str, history: Sequence[AnyRecorded]) -> bool:
     return bool(_STANDS[stream.partition("/")[0]](stream, history))
 
 
+_ENGLISH = {"dispute": "disagreement", "organisation": "party organisation"}
 _VIET = {
     "season": "năm thi đua",
     "unit": "đơn vị",

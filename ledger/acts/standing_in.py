@@ -26,6 +26,7 @@ from ledger.aggregates.role_binding import ALSO_OF_UNITS
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Mandate
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.ledger import Ledger
@@ -100,15 +101,24 @@ def authorised(
         if named and entered and all(right.role is not by.role for right in may):
             who = ", ".join(dict.fromkeys(right.called(scope.rules.names) for right in entered))
             raise NotAllowed(
-                f"«{row.says}» là việc của {who}; ngày {viet_day(on)} {named} không có quyền đó ở "
-                f"đây, nên không ghi thay {named} được",
+                both(
+                    f"«{row.says}» là việc của {who}; ngày {viet_day(on)} "
+                    f"{named} không có quyền đó ở "
+                    f"đây, nên không ghi thay {named} được",
+                    f"{named} may not do this on {on}, so nobody can enter it on its behalf.",
+                ),
                 under=row.clause,
                 field="on_behalf_of",
             ) from refusal
         is_theirs = entered and not named and all(right.role is not by.role for right in may)
         if is_theirs and Credentials.of(ledger, by, ledger.today()).right((REGISTRY,), scope):
             raise NotAllowed(
-                f"{refusal.says}; để ghi theo văn bản của nơi đã làm, hãy nêu nơi đó ở «Ghi thay»"
+                both(
+                    f"{refusal.says}; để ghi theo văn bản của nơi đã làm, hãy "
+                    "nêu nơi đó ở «Ghi thay»",
+                    "The secretariat can only enter this for the body that did it. Name that "
+                    "body in on_behalf_of, and its document in source.",
+                )
                 + _for_example(ledger, entered, mandate, scope),
                 under=refusal.under,
                 field="on_behalf_of",
@@ -118,7 +128,10 @@ def authorised(
     if named is None or by.role is not Role.STANDING_BODY:
         for name in ("represented", "source"):
             if getattr(mandate, name):
-                says = f"chỉ nêu khi {Role.STANDING_BODY.viet} ghi thay và nêu nơi được ghi thay"
+                says = both(
+                    f"chỉ nêu khi {Role.STANDING_BODY.viet} ghi thay và nêu nơi được ghi thay",
+                    "Only the secretariat sends this, together with on_behalf_of.",
+                )
                 raise Refused(says, field=name)
         return replace(mandate, on_behalf_of=stead)
     if not mandate.represented and len(theirs) != 1:
@@ -191,14 +204,25 @@ def check_paper(
     if mandate.clerk is None:
         return
     paper: DocumentRef | None = mandate.source
-    faults.basis(paper, "ghi thay thì phải dẫn văn bản của nơi đã làm việc này", field="source")
+    faults.basis(
+        paper,
+        both(
+            "ghi thay thì phải dẫn văn bản của nơi đã làm việc này",
+            "An act entered for another body must cite that body's document.",
+        ),
+        field="source",
+    )
     confirms = row.entering == "FILE" or fields.get("with_deputy")
     if paper and (confirms or mandate.by.role is Role.COUNCIL):
         name = next((name for name in OWN_PAPERS if fields.get(name) == paper), "source")
         whose = "xác nhận của cụm, khối phó" if confirms else "việc của Hội đồng"
         faults.check(
             paper.file,
-            f"ghi thay {whose} thì phải kèm bản đã ký",
+            both(
+                f"ghi thay {whose} thì phải kèm bản đã ký",
+                "Attach the signed copy: upload it to /v1/files, and cite its sha256 in the "
+                "document.",
+            ),
             path=(name, "file"),
             code="required-here",
         )

@@ -41,6 +41,7 @@ from ledger.acts.steps import holders
 from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import fields_with
 from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, NotAllowed, Refused, Stale
 from ledger.ledger import Ledger
@@ -273,7 +274,8 @@ def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed
             continue
         says = f"việc này đề {season.outside(mandate.on)}; hãy xem lại ngày của văn bản và của việc"
         ended = f". Nếu ngày đó đúng: {denial.says}" if mandate.on > nearest else ""
-        raise NotAllowed(says + ended, under=denial.under, field="on") from denial
+        english = f"{mandate.on} is outside the season, {season.starts_on} to {season.ends_on}."
+        raise NotAllowed(both(says + ended, english), under=denial.under, field="on") from denial
 
 
 def _add_field_paths(answer: LedgerError, request: _Request) -> None:

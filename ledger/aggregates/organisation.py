@@ -16,6 +16,7 @@ from datetime import date
 from typing import Annotated, ClassVar, Self
 
 from ledger.kernel.actors import must_not_be_the_citys
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
@@ -217,7 +218,10 @@ class Organisation(State):
         """
         if self.from_day is not None:
             raise Refused(
-                f"mã {self.code(1)} đã là của {self.names.last}, không dùng lại được",
+                both(
+                    f"mã {self.code(1)} đã là của {self.names.last}, không dùng lại được",
+                    f"The code {self.code(1)} is already taken.",
+                ),
                 under=self.clause,
                 field="code",
             )
@@ -244,7 +248,12 @@ class Organisation(State):
         """Return the organisation's first day. Raise Refused if it was never registered."""
         if self.from_day is None:
             raise Refused(
-                f"chưa có {self.noun} mang mã {self.code(1)}", under=self.clause, field="code"
+                both(
+                    f"chưa có {self.noun} mang mã {self.code(1)}",
+                    f"There is no {self.stream_kind} {self.code(1)}.",
+                ),
+                under=self.clause,
+                field="code",
             )
         return self.from_day
 

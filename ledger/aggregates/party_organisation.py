@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, Self
 
+from ledger.kernel.bilingual import both
 from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
 from ledger.kernel.fields import Called, CodeOf
@@ -163,7 +164,10 @@ class PartyOrganisation(
         """Register the party organisation. Raises Refused if its code has already been used."""
         if self.name:
             raise Refused(
-                f"mã {self.code(1)} đã là của {self.name}, không dùng lại được",
+                both(
+                    f"mã {self.code(1)} đã là của {self.name}, không dùng lại được",
+                    f"The code {self.code(1)} is already taken.",
+                ),
                 under=PARTY_RATING,
                 field="code",
             )
@@ -212,13 +216,19 @@ class PartyOrganisation(
     def _free(self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None) -> None:
         if elsewhere:
             raise Refused(
-                f"đơn vị {unit} đang thuộc tổ chức đảng {elsewhere} trong thời gian này",
+                both(
+                    f"đơn vị {unit} đang thuộc tổ chức đảng {elsewhere} trong thời gian này",
+                    f"Another party organisation covers {unit} in this period.",
+                ),
                 under=PARTY_RATING,
                 field="unit",
             )
         if clash := self.coverages.clash(unit, from_day, to_day):
             raise Refused(
-                f"tổ chức đảng đã bao gồm đơn vị {unit} {clash.days()}",
+                both(
+                    f"tổ chức đảng đã bao gồm đơn vị {unit} {clash.days()}",
+                    f"This party organisation already covers {unit}.",
+                ),
                 under=PARTY_RATING,
                 field="from_day",
             )
@@ -247,7 +257,12 @@ class PartyOrganisation(
     def _registered(self) -> None:
         if not self.name:
             raise Refused(
-                f"chưa có tổ chức đảng mang mã {self.code(1)}", under=PARTY_RATING, field="code"
+                both(
+                    f"chưa có tổ chức đảng mang mã {self.code(1)}",
+                    f"There is no party organisation {self.code(1)}.",
+                ),
+                under=PARTY_RATING,
+                field="code",
             )
 
     def after(self, recorded: AnyRecorded) -> Self:

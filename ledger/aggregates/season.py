@@ -16,6 +16,7 @@ from typing import Annotated, Literal, NamedTuple, Self
 
 from pydantic import Field
 
+from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
@@ -230,13 +231,21 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         """
         faults = Faults()
         faults.check(
-            self.starts_on is None, f"mã {self.code(1)} đã là của {self.name}", field="season"
+            self.starts_on is None,
+            both(
+                f"mã {self.code(1)} đã là của {self.name}",
+                f"The season {self.code(1)} is already open.",
+            ),
+            field="season",
         )
         with faults.at():
             in_order(starts_on, ends_on, under=None, field="ends_on")
         faults.check(
             ends_on < years_later(starts_on, LONGEST_YEARS),
-            f"năm thi đua {viet_days(starts_on, ends_on)} dài quá hai năm",
+            both(
+                f"năm thi đua {viet_days(starts_on, ends_on)} dài quá hai năm",
+                "A season cannot last longer than two years.",
+            ),
             field="ends_on",
         )
         faults.refuse()
@@ -337,9 +346,18 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
     def _open(self) -> date:
         """Check that the season is open, and return its last date. Raises Refused otherwise."""
         if self.ends_on is None:
-            raise Refused(f"chưa mở năm thi đua mang mã {self.code(1)}", field="season")
+            raise Refused(
+                both(
+                    f"chưa mở năm thi đua mang mã {self.code(1)}",
+                    f"There is no season {self.code(1)}.",
+                ),
+                field="season",
+            )
         if self.closed:
-            raise WrongStage(f"{self.name} đã kết thúc", field="season")
+            raise WrongStage(
+                both(f"{self.name} đã kết thúc", f"The season {self.code(1)} is closed."),
+                field="season",
+            )
         return self.ends_on
 
     def after(self, recorded: AnyRecorded) -> Self:

@@ -20,7 +20,7 @@ from ledger.cli.language import expect_known_language, is_english
 from ledger.cli.usage import usage_error
 from ledger.kernel.json_input import field_name, in_vietnamese
 from ledger.kernel.patterns import TooSlow
-from ledger.kernel.refusals import LedgerError
+from ledger.kernel.refusals import LedgerError, RecordedLater
 from ledger.kernel.system_errors import given_back, in_words
 from ledger.settings import Settings
 
@@ -64,6 +64,8 @@ def main() -> None:
     try:
         _run()
     except LedgerError as answer:
+        if isinstance(answer, RecordedLater) and any(w.startswith("--as-of") for w in sys.argv):
+            answer.point_to("--valid-on")
         for says in refusal_lines(answer):
             complain(says)
         sys.exit(1)

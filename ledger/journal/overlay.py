@@ -12,6 +12,7 @@ from operator import attrgetter
 
 from ledger.journal.inserting import PositionSpan
 from ledger.journal.journal import PAGE, Cut, Journal
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION
@@ -141,7 +142,9 @@ class Overlay(Journal):
         """Return the event at a position. Raises Unknown if there is none."""
         for event in self.chosen([position]):
             return event
-        raise Unknown(f"không có sự kiện số {position}", field=field)
+        raise Unknown(
+            both(f"không có sự kiện số {position}", f"There is no event {position}."), field=field
+        )
 
     def with_their_acts(self, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
         """Return all events of the same commands as `events`."""

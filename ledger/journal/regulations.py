@@ -15,6 +15,7 @@ from ledger.aggregates.issued_regulation import (
 from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.journal.history_marks import OfThisHistory
 from ledger.journal.journal import Cut, Journal
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
@@ -106,7 +107,12 @@ class Regulations:
         history = self._journal.histories([stream])[stream]
         if not history or not isinstance(issued := history[0].facts, RegulationIssued):
             ids = ", ".join(rules.id for rules in self.offered())
-            raise Unknown(f"không có quy định «{id[:40]}»; hiện có: {ids}")
+            raise Unknown(
+                both(
+                    f"không có quy định «{id[:40]}»; hiện có: {ids}",
+                    f"There is no regulation {id[:40]}. Known: {ids}.",
+                )
+            )
         return issued
 
     def to_adopt(self, id: str, council: str | None) -> Adoptable:  # noqa: A002 — likewise

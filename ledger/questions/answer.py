@@ -221,7 +221,9 @@ def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unk
     """
     entered = ledger.journal.history(Season.stream_id(season))
     if not entered:
-        return Unknown(f"không có năm thi đua {season}", field=field)
+        return Unknown(
+            both(f"không có năm thi đua {season}", f"There is no season {season}."), field=field
+        )
     if not any(isinstance(r.facts, SeasonOpened) for r in standing(entered)):
         says = f"không có năm thi đua {season}: việc mở năm này đã được tuyên bố ghi nhầm"
         return Unknown(says, field=field)

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import Generic, TypeVar
 
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.values import viet_day
 
@@ -140,7 +141,10 @@ def in_order(
     """Refuse days that end before they begin."""
     if to_day is not None and to_day < from_day:
         raise Refused(
-            f"ngày kết thúc {viet_day(to_day)} đứng trước ngày bắt đầu {viet_day(from_day)}",
+            both(
+                f"ngày kết thúc {viet_day(to_day)} đứng trước ngày bắt đầu {viet_day(from_day)}",
+                f"The last day, {to_day}, is before the first, {from_day}.",
+            ),
             under=under,
             field=field,
         )

@@ -12,6 +12,7 @@ from datetime import date
 from typing import Annotated, Literal, NamedTuple
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
@@ -96,16 +97,25 @@ class Leadership:
                 continue
             if term.what.role == leader.role:
                 raise Refused(
-                    f"đơn vị {term.what.unit} đang làm {VIET_LEADS[leader.role]} {term.days()}; "
-                    "phải kết thúc nhiệm kỳ đó trước, hoặc làm việc «Thay cụm trưởng, cụm phó giữa "
-                    "nhiệm kỳ»",
+                    both(
+                        f"đơn vị {term.what.unit} đang làm "
+                        f"{VIET_LEADS[leader.role]} {term.days()}; "
+                        "phải kết thúc nhiệm kỳ đó trước, hoặc làm việc «Thay "
+                        "cụm trưởng, cụm phó giữa "
+                        "nhiệm kỳ»",
+                        f"{term.what.unit} holds this office in that period. End its term first.",
+                    ),
                     under=LEADERSHIP,
                     field="from_day",
                 )
             if term.what.unit == leader.unit:
                 raise Refused(
-                    f"đơn vị {leader.unit} đang làm {VIET_LEADS[term.what.role]} {term.days()}, "
-                    "không kiêm cả trưởng và phó",
+                    both(
+                        f"đơn vị {leader.unit} đang làm "
+                        f"{VIET_LEADS[term.what.role]} {term.days()}, "
+                        "không kiêm cả trưởng và phó",
+                        f"{leader.unit} cannot be both head and deputy.",
+                    ),
                     under=LEADERSHIP,
                     field="unit",
                 )

@@ -400,7 +400,7 @@ def test_a_card_that_was_not_there_yet_is_told_apart_from_none(thidua, reviewed)
     assert status == 1
     assert "ở mốc được hỏi chưa có phiếu chấm điểm của đơn vị PX03" in complained
     assert "được ghi vào sổ lúc" in complained
-    assert "«Tính đến hết ngày»" in complained
+    assert "--valid-on" in complained
     assert "không có đơn vị PX99" in thidua(reviewed, "explain", "2024", "PX99", "I.1")[2]
     assert "không có năm thi đua 2031" in thidua(reviewed, "explain", "2031", "PX03", "I.1")[2]
 

@@ -50,6 +50,7 @@ from ledger.aggregates.meeting import Meeting, MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
 from ledger.kernel.terms import (
@@ -92,7 +93,10 @@ def must_be_award(desk: Desk, level: Level, among: Sequence[Level] | None = None
         says = f"quy định đang áp dụng không có mức khen thưởng «{level}»"
     listed = ", ".join(f"{code} ({rules.award_name(code)})" for code in accepted)
     hint = f"chỉ nhận: {listed}" if listed else "quy định này không nêu mức nào như vậy"
-    raise Refused(f"{says}; {hint}", under=clause_about("award.threshold"), field="level")
+    english = f"The award {level} is not accepted here. Accepted: {', '.join(accepted) or 'none'}."
+    raise Refused(
+        both(f"{says}; {hint}", english), under=clause_about("award.threshold"), field="level"
+    )
 
 
 def must_be_awards(desk: Desk, field: str, levels: Iterable[Level]) -> None:
@@ -150,7 +154,10 @@ def nominate(
     held = cluster_meeting(desk, season, meeting, "YEAREND")
     desk.faults.check(
         unit in (held.members if held else roster(desk)),
-        f"đơn vị {unit} không phải thành viên cụm, khối{' ngày hội nghị' if held else ''}",
+        both(
+            f"đơn vị {unit} không phải thành viên cụm, khối{' ngày hội nghị' if held else ''}",
+            f"{unit} is not a member of the cluster.",
+        ),
         under=clause_about("cluster.members"),
         field="unit",
     )
@@ -290,7 +297,10 @@ def return_proposal(
     who = _authority(desk, None, level, rules)
     if who == proposed_by:
         raise NotAllowed(
-            f"đề nghị của {body_name(proposed_by, rules)} do cấp trên trả lại",
+            both(
+                f"đề nghị của {body_name(proposed_by, rules)} do cấp trên trả lại",
+                "Only a higher authority can return this proposal.",
+            ),
             under=clause_about("award.propose"),
         )
     return desk.on(Award, season, unit).decide(
@@ -360,8 +370,11 @@ def decider(
     who = _authority(desk, named, level, rules)
     if outcome == "GRANTED" and who != rules.grantor(level):
         raise NotAllowed(
-            f"{rules.award_name(level)} do {body_name(rules.grantor(level), rules)} tặng, "
-            f"không do {body_name(who, rules)}",
+            both(
+                f"{rules.award_name(level)} do {body_name(rules.grantor(level), rules)} tặng, "
+                f"không do {body_name(who, rules)}",
+                f"{level} is granted by {rules.grantor(level)}, not by {who}.",
+            ),
             under=clause_about("award.propose"),
         )
     return who
@@ -429,7 +442,10 @@ def _authority(desk: Desk, named: Authority | None, level: Level, rules: Regulat
     who = named or mine or rules.grantor(level)
     if mine is not None and who != mine:
         raise NotAllowed(
-            f"quyết định của {body_name(who, rules)} không do {body_name(mine, rules)} đưa ra",
+            both(
+                f"quyết định của {body_name(who, rules)} không do {body_name(mine, rules)} đưa ra",
+                f"{mine} cannot make a decision of {who}.",
+            ),
             under=clause_about("award.propose"),
         )
     return who

@@ -36,6 +36,7 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Refused
@@ -248,7 +249,13 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     begins = min(desk.ledger.state(Season, season).starts_on or day, day)
     if covered_from and covered_from > day:
         desk.faults.add(
-            Refused(f"không được sau ngày xếp loại, {viet_day(day)}", field="covered_from")
+            Refused(
+                both(
+                    f"không được sau ngày xếp loại, {viet_day(day)}",
+                    f"This cannot be after the day of the rating, {day}.",
+                ),
+                field="covered_from",
+            )
         )
         covered_from = None  # so that the rows are checked too
     whole, codes, days = Combined(desk), NewCodes(desk.ledger), list[date]()
@@ -269,7 +276,12 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
             rated[n] = RatedOrganisation.of(organisation, row.level, (), row.seen)
         desk.faults.check(
             other.level == row.level,
-            f"đơn vị {row.unit} chung tổ chức đảng với đơn vị {other.unit}, nên phải cùng một mức",
+            both(
+                f"đơn vị {row.unit} chung tổ chức đảng với đơn vị {other.unit}, "
+                "nên phải cùng một mức",
+                f"{row.unit} and {other.unit} share a party organisation, so they need the same "
+                "rating.",
+            ),
             under=clause_about("party.rating"),
             path=("ratings", n, "level"),
         )
@@ -277,8 +289,11 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
         _all(part, season, rated, paper)
     receipt = whole.record()
     notices = (
-        f"{many} tổ chức đảng mới được tính cho đơn vị từ ngày {viet_day(first_day)}: "
-        "văn bản xếp loại không nêu ngày này"
+        both(
+            f"{many} tổ chức đảng mới được tính cho đơn vị từ ngày {viet_day(first_day)}: "
+            "văn bản xếp loại không nêu ngày này",
+            f"New party organisations are assumed to cover their units from {first_day}.",
+        )
         for first_day, many in Counter(days).items()
     )
     return receipt._replace(notices=(*receipt.notices, *notices))
@@ -295,7 +310,12 @@ def _own_organisation(
     registered_units(desk, [unit], "unit")
     desk.faults.check(
         mandate.by.role is not Role.PARTY_INSPECTION,
-        f"đơn vị {unit} chưa có tổ chức đảng trong sổ; hãy nhờ Thường trực Hội đồng đăng ký trước",
+        both(
+            f"đơn vị {unit} chưa có tổ chức đảng trong sổ; hãy nhờ Thường trực "
+            "Hội đồng đăng ký trước",
+            f"{unit} has no party organisation. Record party-organisation.register and "
+            "party-organisation.cover first.",
+        ),
         under=clause_about("party.condition"),
         field="unit",
     )
@@ -344,8 +364,12 @@ def _rated(
     strange = [unit for unit in rated.covers if unit not in covered]
     desk.faults.check(
         not strange,
-        f"ngày {viet_day(paper.as_of)} tổ chức đảng {organisation} không bao gồm "
-        f"đơn vị {', '.join(strange)}",
+        both(
+            f"ngày {viet_day(paper.as_of)} tổ chức đảng {organisation} không bao gồm "
+            f"đơn vị {', '.join(strange)}",
+            f"The party organisation {organisation} does not cover {', '.join(strange)} on "
+            f"{paper.as_of}.",
+        ),
         under=clause_about("party.condition"),
         path=(*way, "covers"),
         code="unknown",
@@ -519,7 +543,10 @@ def _evaluator(
     )
     desk.faults.check(
         not known.names or given in {None, "OTHER", found},
-        f"theo sổ đăng ký, {body} là {ANY_RATERS[found]}",
+        both(
+            f"theo sổ đăng ký, {body} là {ANY_RATERS[found]}",
+            f"The register gives {body} as a rater of the kind {found}.",
+        ),
         under=clause_about("party.condition"),
         field="evaluator",
     )

@@ -95,6 +95,7 @@ from ledger.journal.journal import Act, Receipt
 from ledger.journal.journal import Decided as Decision
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.fields import ORDERED, Called, blank_counts
 from ledger.kernel.refusals import Conflict, Moved, OutOfRange, Refused
@@ -226,7 +227,10 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     if criterion is not None and not (criterion == TOTAL_LINE and card.leaves):
         _must_be_scored(desk, season, card, unit, criterion, kind)
     if claimed is not None and abs(claimed) > card.scale.top:
-        says = f"điểm đề nghị {viet(claimed)} vượt quá {viet(card.scale.top)} điểm của cả phiếu"
+        says = both(
+            f"điểm đề nghị {viet(claimed)} vượt quá {viet(card.scale.top)} điểm của cả phiếu",
+            f"The claim of {claimed} exceeds the scorecard's maximum, {card.scale.top}.",
+        )
         desk.faults.add(OutOfRange(says, under=clause_about("criteria.scale"), field="claimed"))
     card, notices = with_groups(desk, card, [criterion] if criterion else []), []
     leaf = card.leaf_or_group(criterion) if criterion and card.has(criterion) else None
@@ -271,7 +275,10 @@ def _must_fit_kind(desk: Desk, kind: Kind, given: Mapping[str, object]) -> None:
     kin = first_four if kind in first_four else {kind}
     taken = {name for code, one in KINDS.items() if code in kin for name in one.takes}
     for name in sorted(given.keys() - taken - {"raised_by", "kind", "unit", "for_season"}):
-        says = f"ý kiến về {KINDS[kind].name} không có mục này; hãy để trống"
+        says = both(
+            f"ý kiến về {KINDS[kind].name} không có mục này; hãy để trống",
+            f"A disagreement of the kind {kind} does not take this field.",
+        )
         desk.faults.check(given[name] is None, says, under=COLLECTIVE, field=name, code="not-taken")
 
 
@@ -287,8 +294,11 @@ def _named(desk: Desk, season: str, card: Scorecard, disputed: int | None) -> li
     is_outside = spoken_of.topic.startswith(OUTSIDE_FACTS) and card.code(2) in units_of(spoken_of)
     fits = desk.faults.check(
         spoken_of.stream == card.stream or (is_outside and season_of(spoken_of.stream) == season),
-        f"sự kiện số {disputed} không thuộc phiếu của đơn vị, cũng không phải là xếp loại, "
-        "phê bình hay kỷ luật đối với đơn vị trong năm này",
+        both(
+            f"sự kiện số {disputed} không thuộc phiếu của đơn vị, cũng không phải là xếp loại, "
+            "phê bình hay kỷ luật đối với đơn vị trong năm này",
+            f"Event {disputed} is not about this unit in this season.",
+        ),
         under=COLLECTIVE,
         field="disputed",
     )
@@ -348,8 +358,11 @@ def _must_be_scored(
     }
     desk.faults.check(
         criterion in {*known, *card.leaves} or (kind == "CRITERION" and not issued),
-        f"không có tiêu chí {criterion} trong bảng tiêu chí của "
-        f"{f'đơn vị {unit}' if unit else 'cụm, khối'}",
+        both(
+            f"không có tiêu chí {criterion} trong bảng tiêu chí của "
+            f"{f'đơn vị {unit}' if unit else 'cụm, khối'}",
+            f"There is no criterion {criterion}.",
+        ),
         under=COLLECTIVE,
         field="criterion",
         code="unknown",
@@ -532,7 +545,12 @@ def settle(  # noqa: PLR0913 — each is a field of the body
     receipt = _at_meeting(desk, known, at, whole.record())
     notices = []
     if points is None and figure is not None and known.claimed not in {None, figure}:
-        notices.append(f"không ghi mức điểm đã thống nhất, nên phiếu vẫn giữ {viet(figure)} điểm")
+        notices.append(
+            both(
+                f"không ghi mức điểm đã thống nhất, nên phiếu vẫn giữ {viet(figure)} điểm",
+                f"No agreed points were given, so the scorecard keeps {figure}.",
+            )
+        )
     if outside_fact(known, desk.ledger.journal.below):
         notices.append(
             "việc do nơi khác ghi vẫn giữ nguyên; muốn nơi đó xem lại thì báo cáo Hội đồng"
@@ -731,7 +749,10 @@ def _compared(receipt: Receipt, before: Dispute) -> Receipt:
     decided = next((e for e in made if isinstance(e, CouncilDecisionIssued)), before.decision)
     if voted is None or decided is None or not voted.is_contradicted_by(decided):
         return receipt
-    says = f"quyết định khác với kết quả biểu quyết: {voted.motion_words()}"
+    says = both(
+        f"quyết định khác với kết quả biểu quyết: {voted.motion_words()}",
+        "The decision differs from the motion that was voted on.",
+    )
     return receipt._replace(notices=(*receipt.notices, says))
 
 
@@ -1000,7 +1021,10 @@ def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Itera
         elif matter.role and ruling.outcome not in {None, "STANDS"}:
             yield "sổ không phân công thêm: đơn vị đã được phân công, hoặc năm sau không còn ở đây"
     elif ruling.outcome not in {None, "STANDS"} and matter.kind != "OTHER":
-        yield "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi"
+        yield both(
+            "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi",
+            "The decision names no points and no recorded event, so nothing changed.",
+        )
 
 
 def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named: bool) -> str:
@@ -1010,7 +1034,10 @@ def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named
     """
     unit, is_score = decision.matter.raised_by, decision.matter.kind == "SCORE"
     if is_score and not (decision.effects or is_named):
-        return "chưa ghi mức điểm, nên sổ ghi là Hội đồng giữ nguyên điểm"
+        return both(
+            "chưa ghi mức điểm, nên sổ ghi là Hội đồng giữ nguyên điểm",
+            "No points were given, so the council is recorded as keeping the points.",
+        )
     if is_score and decision.referred_to:
         return (
             f"sổ ghi là Hội đồng đề nghị {decision.referred_to} xem xét lại văn bản của nơi đó; "
@@ -1019,7 +1046,10 @@ def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named
     if decision.outcome == "ACCEPTED" and unit in order[-1:]:
         return f"quyết định chấp nhận ý kiến của {unit}, mà xếp đơn vị đó sau cùng"
     if decision.outcome == "STANDS" and not (is_named or decision.effects):
-        return "chưa ghi kết quả, nên sổ ghi là Hội đồng không chấp nhận ý kiến"
+        return both(
+            "chưa ghi kết quả, nên sổ ghi là Hội đồng không chấp nhận ý kiến",
+            "No outcome was given, so the council is recorded as rejecting the disagreement.",
+        )
     return ""
 
 

@@ -22,6 +22,7 @@ from ledger.aggregates.cluster import Cluster, MemberAdmitted, MemberMove
 from ledger.aggregates.cluster.terms import KindOfCluster, MemberMoves
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Act, Decided, Receipt
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
@@ -294,7 +295,10 @@ def admission(
 
 def _must_exist(units: Sequence[Unit], day: date, field: str) -> None:
     if strange := [unit.code(1) for unit in units if not unit.exists(day)]:
-        says = f"ngày {viet_day(day)} không có đơn vị {', '.join(strange)}"
+        says = both(
+            f"ngày {viet_day(day)} không có đơn vị {', '.join(strange)}",
+            f"There is no unit {', '.join(strange)} on {day}.",
+        )
         raise Refused(says, under=clause_about("cluster.members"), field=field)
 
 

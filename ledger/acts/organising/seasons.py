@@ -20,6 +20,7 @@ from ledger.aggregates.season import (
 )
 from ledger.journal.journal import Receipt
 from ledger.journal.regulations import Adoptable
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import NEW_CODE, Called
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.terms import CouncilCode, Document, FromDay, Name, SeasonCode
@@ -68,7 +69,10 @@ def open_season(
     def open_and_adopt(season: Season) -> list[SeasonOpened | RegulationAdopted]:
         opened, first = opening(season), max(starts_on, chosen.rules.valid_from)
         if first > ends_on:
-            says = f"quy định {regulation} chỉ dùng từ ngày {viet_day(first)}, sau năm thi đua này"
+            says = both(
+                f"quy định {regulation} chỉ dùng từ ngày {viet_day(first)}, sau năm thi đua này",
+                f"The regulation {regulation} applies only from {first}, after this season.",
+            )
             raise Refused(says, field="regulation")
         season = replace(season, name=name, starts_on=starts_on, ends_on=ends_on)
         return [opened, chosen.adopted_by(season, first)]

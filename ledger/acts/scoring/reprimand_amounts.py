@@ -16,6 +16,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.journal import Receipt
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults, OutOfRange, Refused
 from ledger.kernel.values import viet, viet_day
 from ledger.projections.reprimand_account import (
@@ -41,7 +42,10 @@ def check_application(card: Scorecard, applied: ReprimandApplied, others: list[A
         raise Refused(says, under=REPRIMANDS, field="amount")
     left = max((applied.before or NOTHING) - amount, card.span_of(code)[0])
     if not applied.included and applied.after != left:
-        says = f"trừ {viet(amount)} điểm thì tiêu chí {code} còn {viet(left)} điểm"
+        says = both(
+            f"trừ {viet(amount)} điểm thì tiêu chí {code} còn {viet(left)} điểm",
+            f"Deducting {amount} leaves {code} with {left} points; amount and points disagree.",
+        )
         raise Refused(says, under=REPRIMANDS, field="points")
 
 
@@ -102,8 +106,11 @@ def application_notices(
             yield f"nơi được giao chưa chấm tiêu chí {code}; nay nó có {viet(e.after)} điểm"
         elif not size:
             yield (
-                f"{printed} không trừ điểm nào: tiêu chí {code} vẫn là {viet(e.after)} điểm. "
-                "Nếu phải trừ, hãy ghi số điểm trừ; nếu đã trừ rồi, hãy đánh dấu «Đã trừ rồi»"
+                both(
+                    f"{printed} không trừ điểm nào: tiêu chí {code} vẫn là {viet(e.after)} điểm. "
+                    "Nếu phải trừ, hãy ghi số điểm trừ; nếu đã trừ rồi, hãy đánh dấu «Đã trừ rồi»",
+                    f"{printed} deducts nothing: {code} stays at {e.after}.",
+                )
             )
         elif max(e.before - size, card.span_of(code)[0]) != e.after:
             yield (
@@ -111,12 +118,19 @@ def application_notices(
                 f"{viet(e.after)} điểm; muốn tính theo số điểm trừ, hãy xóa số điểm còn lại"
             )
         elif e.before - e.after < size:
-            yield f"tiêu chí {code} đã hết mức, chỉ trừ được {viet(e.before - e.after)} điểm"
+            yield both(
+                f"tiêu chí {code} đã hết mức, chỉ trừ được {viet(e.before - e.after)} điểm",
+                f"{code} is at its minimum; only {e.before - e.after} points were deducted.",
+            )
         standing = (d for d in account.deductions if d.unreturned)
         if size and size > account.unpaid and (first := next(standing, None)):
             yield (
-                f"{printed} đã được trừ điểm ở tiêu chí {first.criterion} "
-                f"ngày {viet_day(first.event.on)}; đây là lần trừ thứ hai"
+                both(
+                    f"{printed} đã được trừ điểm ở tiêu chí {first.criterion} "
+                    f"ngày {viet_day(first.event.on)}; đây là lần trừ thứ hai",
+                    f"{printed} was already deducted from {first.criterion}; this is a second "
+                    "deduction.",
+                )
             )
         for taken in _taken_for_no_document(card, code, account, books) if size else ():
             yield f"{taken}; nếu đó là điểm trừ theo văn bản này, hãy đánh dấu «Đã trừ rồi»"

@@ -18,6 +18,7 @@ from ledger.aggregates.reprimand import (
 from ledger.aggregates.scorecard import Paper, Scorecard, Withdrawal
 from ledger.aggregates.scorecard.reprimand_references import Applied
 from ledger.aggregates.season import Season
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
@@ -81,8 +82,11 @@ def paper_for(
     for other, its_code in places:
         if at := by_stream[other].withdrawal(its_code, unit):
             raise Refused(
-                f"văn bản {paper.document.printed} đã thu hồi (sự kiện số {at}, "
-                f"{viet_stream(other)})",
+                both(
+                    f"văn bản {paper.document.printed} đã thu hồi (sự kiện số {at}, "
+                    f"{viet_stream(other)})",
+                    f"The document {paper.document.printed} is withdrawn (event {at}).",
+                ),
                 under=REPRIMANDS,
                 field=field,
             )
@@ -196,7 +200,10 @@ def _of_season(desk: Desk, paper: DocumentRef, field: str) -> None:
         return
     if not season.starts_on <= paper.date <= season.ends_on:
         raise Refused(
-            f"văn bản {paper.printed} ngày {viet_day(paper.date)} không thuộc {season.name}",
+            both(
+                f"văn bản {paper.printed} ngày {viet_day(paper.date)} không thuộc {season.name}",
+                f"The document {paper.printed} is dated {paper.date}, outside this season.",
+            ),
             under=REPRIMANDS,
             field=field,
         )

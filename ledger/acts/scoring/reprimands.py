@@ -29,6 +29,7 @@ from ledger.aggregates.reprimand import (
 )
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
 from ledger.kernel.terms import Listing, SeasonCode, SentOn, UnitCode
 from ledger.kernel.values import Code
@@ -96,8 +97,12 @@ def forward(  # noqa: PLR0913 — each is a field of the body
             return receipt._replace(notices=twice)
     receipt = desk.on(ReprimandBatch, season, batch).decide(decision)
     elsewhere = (
-        f"{paper.document.printed} ban hành trong tháng {day:%m/%Y}, nhưng được ghi vào đợt của "
-        f"{batch_named(month)}; hãy xem lại ô «Tháng»"
+        both(
+            f"{paper.document.printed} ban hành trong tháng {day:%m/%Y}, nhưng "
+            "được ghi vào đợt của "
+            f"{batch_named(month)}; hãy xem lại ô «Tháng»",
+            f"{paper.document.printed} is dated {day:%Y-%m}, but is in the batch of {month}.",
+        )
         for paper in documents
         if (day := paper.document.date) and not in_batch_of(month, day, rules(desk))
     )
@@ -115,7 +120,10 @@ def _entered_twice(desk: Desk, documents: PapersForwarded) -> Iterator[str]:
         earlier = {at for mark in marks for at in places[mark]} if n >= len(stored) else ()
         for one, batch in (papers[at] for at in sorted(earlier)):
             if {*one.units} & {*new.units} and same_paper(one.document, new.document):
-                yield f"{new.document.printed} đã có trong đợt {batch}, chỉ trừ điểm một lần"
+                yield both(
+                    f"{new.document.printed} đã có trong đợt {batch}, chỉ trừ điểm một lần",
+                    f"{new.document.printed} was already forwarded; it costs points only once.",
+                )
                 break
         for mark in marks:
             places[mark].append(n)

@@ -35,6 +35,7 @@ from ledger.aggregates.cluster.events import (
 from ledger.aggregates.cluster.roster import Roster
 from ledger.aggregates.cluster.terms import ClusterKind, MemberMove
 from ledger.kernel.actors import must_not_be_the_citys
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults, Refused, Unjustified, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
@@ -70,7 +71,10 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         Raises Refused if its code was ever used or is reserved for the City, or without `document`.
         """
         faults = Faults(CITY_DECIDES)
-        says = f"mã {self.code(1)} đã là của {self.names.last}, không dùng lại được"
+        says = both(
+            f"mã {self.code(1)} đã là của {self.names.last}, không dùng lại được",
+            f"The code {self.code(1)} is already taken.",
+        )
         if faults.check(self.from_day is None, says, field="code"):
             with faults.at():
                 must_not_be_the_citys(self.code(1), under=CITY_DECIDES)
@@ -134,7 +138,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         """
         self._standing(to_day)
         if self.to_day is not None:
-            raise WrongStage("cụm, khối đã giải thể", under=CITY_DECIDES, field="to_day")
+            raise WrongStage(
+                both("cụm, khối đã giải thể", "The cluster is already dissolved."),
+                under=CITY_DECIDES,
+                field="to_day",
+            )
         members = self.roster(to_day)
         faults = Faults(CITY_DECIDES)
         for n, move in enumerate(moves):
@@ -193,7 +201,10 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         faults = Faults(CITY_DECIDES)
         faults.check(
             self.memberships.running(unit, to_day),
-            f"ngày {viet_day(to_day)} đơn vị {unit} không đang là thành viên để rời cụm, khối",
+            both(
+                f"ngày {viet_day(to_day)} đơn vị {unit} không đang là thành viên để rời cụm, khối",
+                f"{unit} is not a member on {to_day}.",
+            ),
             field="to_day",
         )
         paper = _decision(document, "cho thành viên rời cụm, khối", faults)
@@ -268,7 +279,10 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         """
         if to_day is None and term_years is None:
             raise Refused(
-                "quy định không đặt nhiệm kỳ; hãy ghi ngày cuối, hoặc năm thi đua",
+                both(
+                    "quy định không đặt nhiệm kỳ; hãy ghi ngày cuối, hoặc năm thi đua",
+                    "Give the last day of the term, or its season.",
+                ),
                 under=LEADERSHIP,
                 field="to_day",
                 code="required-here",
@@ -414,29 +428,48 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         """Raise WrongStage unless the cluster exists on the date `on`."""
         if self.from_day is None:
             raise WrongStage(
-                f"chưa có cụm, khối mang mã {self.code(1)}",
+                both(
+                    f"chưa có cụm, khối mang mã {self.code(1)}",
+                    f"There is no cluster {self.code(1)}.",
+                ),
                 under=CITY_DECIDES,
                 first_act="cluster.establish",
             )
         if on < self.from_day:
             says = f"cụm, khối thành lập từ ngày {viet_day(self.from_day)}"
-            raise WrongStage(f"{says}, ngày {viet_day(on)} chưa có", under=CITY_DECIDES)
+            raise WrongStage(
+                both(
+                    f"{says}, ngày {viet_day(on)} chưa có",
+                    f"The cluster exists only from {self.from_day}.",
+                ),
+                under=CITY_DECIDES,
+            )
         if self.to_day is not None and on > self.to_day:
-            says = f"cụm, khối đã giải thể sau ngày {viet_day(self.to_day)}"
+            says = both(
+                f"cụm, khối đã giải thể sau ngày {viet_day(self.to_day)}",
+                f"The cluster was dissolved after {self.to_day}.",
+            )
             raise WrongStage(says, under=CITY_DECIDES)
 
     def _free(self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None) -> None:
         """Raise Refused if the unit already belongs to this or another cluster in the period."""
         if clash := self.memberships.clash(unit, from_day, to_day):
             raise Refused(
-                f"đơn vị {unit} đã là thành viên {clash.days()}",
+                both(
+                    f"đơn vị {unit} đã là thành viên {clash.days()}",
+                    f"{unit} is already a member, since {clash.from_day}.",
+                ),
                 under=CITY_DECIDES,
                 field="from_day",
             )
         if elsewhere:
             raise Refused(
-                f"đơn vị {unit} đang là thành viên của {elsewhere}; "
-                "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm",
+                both(
+                    f"đơn vị {unit} đang là thành viên của {elsewhere}; "
+                    "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm",
+                    f"{unit} belongs to another cluster in this period; it must leave that one "
+                    "first.",
+                ),
                 under=CITY_DECIDES,
                 field="unit",
             )
@@ -445,7 +478,10 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         """Raise Refused unless the unit is a member of the cluster on the date `on`."""
         if unit not in self.roster(on):
             raise Refused(
-                f"ngày {viet_day(on)} đơn vị {unit} không phải là thành viên của cụm, khối",
+                both(
+                    f"ngày {viet_day(on)} đơn vị {unit} không phải là thành viên của cụm, khối",
+                    f"{unit} is not a member of the cluster on {on}.",
+                ),
                 under=LEADERSHIP,
                 field="unit",
             )

@@ -15,7 +15,7 @@ from ledger.cli.console import complain, say
 from ledger.cli.language import is_english
 from ledger.cli.opening import opened
 from ledger.cli.screen import is_brief, wrapped
-from ledger.kernel.refusals import Refused, Unknown
+from ledger.kernel.refusals import RecordedLater, Refused, Unknown
 from ledger.ledger import Ledger
 from ledger.questions.scoring.explanation import explanation
 
@@ -35,7 +35,7 @@ def opened_for(season: str, **asked: str | None) -> Iterator[Ledger]:
         try:
             yield ledger
         except (Unknown, Refused) as refusal:
-            if not is_english():
+            if not is_english() or isinstance(refusal, RecordedLater):
                 raise
             if refusal.field == "as_of":
                 last = ledger.journal.head()[0]

@@ -20,6 +20,7 @@ from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, Value, viet_day
 from ledger.ledger import AsOf, Ledger
@@ -239,7 +240,12 @@ def eligibility(
     known, around = _known(ledger, season, [unit], as_of, valid_on)
     if unit not in known:
         season_at(ledger, season, around.cut)
-        raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
+        raise Unknown(
+            both(
+                f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}",
+                f"Nothing is recorded about a unit {unit} in the season {season}.",
+            )
+        )
     return _judged(ledger, season, unit, known[unit], around)
 
 

@@ -15,6 +15,7 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.refusals import Unknown
@@ -303,7 +304,10 @@ class SeasonOutcomes:
         if year.ends_on is None:
             raise unknown_season(ledger, season)
         if cluster is not None and not self.read.state(Cluster, cluster, undated=True).version:
-            raise Unknown(f"không có cụm, khối {cluster}", field="cluster")
+            raise Unknown(
+                both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."),
+                field="cluster",
+            )
         every = self.read.streams(Cluster.stream_prefix())
         self.clusters = [cluster] if cluster else [Cluster.part(s, "cluster") for s in every]
         self.on = valid_on or year.ends_on  # as in the standings, which count a coming leaving

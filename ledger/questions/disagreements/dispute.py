@@ -28,6 +28,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import LOCKED
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, Value
@@ -141,7 +142,12 @@ def dispute(
     history = histories[stream]
     state = Dispute.folded(stream, history)
     if state.matter is None:
-        raise Unknown(f"không có ý kiến khác nhau {code} trong năm thi đua {season}")
+        raise Unknown(
+            both(
+                f"không có ý kiến khác nhau {code} trong năm thi đua {season}",
+                f"There is no disagreement {code} in the season {season}.",
+            )
+        )
     read = ledger.reckoning(cut)
     ending = ending_of(read, state)
     return DisputeView(

@@ -34,6 +34,7 @@ from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points
@@ -262,7 +263,12 @@ def sheet_in(
 ) -> HearingSheet:
     """Return the same from a reckoning; supposed events count for matter, ballot and decision."""
     if not (rows := dispute_rows(ledger, read, season, code)):
-        raise Unknown(f"không có ý kiến khác nhau {code} trong năm thi đua {season}")
+        raise Unknown(
+            both(
+                f"không có ý kiến khác nhau {code} trong năm thi đua {season}",
+                f"There is no disagreement {code} in the season {season}.",
+            )
+        )
     row, cut, valid_on = rows[0], read.cut, read.valid_on
     unit = row.unit or row.raised_by
     of_season = Season.stream_id(season)

@@ -15,6 +15,7 @@ from ledger.aggregates.year import ClusterYear
 from ledger.journal.checked_reads import Damaged
 from ledger.journal.event_rows import PLAIN
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.fields import EVENT, STREAM, fields_with
 from ledger.kernel.refusals import Unknown
@@ -77,7 +78,7 @@ def entry(
             ((recorded.corrects or recorded).by.person, recorded.command, position),
         ).fetchone()
     if row is None:
-        raise Unknown(f"không có sự kiện số {position}")
+        raise Unknown(both(f"không có sự kiện số {position}", f"There is no event {position}."))
     stored, first, last = row
     if first is None and recorded.act_from:  # an act without a key
         first, last = recorded.act_from, ledger.journal.with_its_act(recorded)[-1].position

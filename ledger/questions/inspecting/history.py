@@ -12,6 +12,7 @@ from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Points
@@ -158,7 +159,12 @@ def history_entries(
             (unit, season, cut.position),
         ).fetchall()
     if not rows:
-        raise Unknown(f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}")
+        raise Unknown(
+            both(
+                f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}",
+                f"Nothing is recorded about a unit {unit} in the season {season}.",
+            )
+        )
     figures = {row[0]: row[1:] for row in rows}
     known = {r.position: r for r in read}
     known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}

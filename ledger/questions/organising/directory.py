@@ -17,6 +17,7 @@ from ledger.journal.journal import Cut
 from ledger.journal.reads import all_under, note
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import CITY, PASS_IN_USE, Actor, Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value, viet_day
 from ledger.ledger import Ledger
@@ -117,7 +118,7 @@ def season_listed(ledger: Ledger, season: str) -> SeasonListed:
     """Return one season with its present clusters. Unknown: there is none of this code."""
     found = _listed(ledger, season)
     if not found:
-        raise Unknown(f"không có năm thi đua {season}")
+        raise Unknown(both(f"không có năm thi đua {season}", f"There is no season {season}."))
     return found[0]
 
 

@@ -6,6 +6,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.unit import Unit, UnitKind
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, Value
 from ledger.ledger import Ledger
@@ -147,7 +148,7 @@ def criteria_list(
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
     if ledger.state(Cluster, cluster, until=Cut(cut.position)).from_day is None:
-        raise Unknown(f"không có cụm, khối {cluster}")
+        raise Unknown(both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."))
     sets = tuple(
         CriteriaSetListed(
             group=group, version=issued.version, units=issued.units, criteria=issued.criteria,

@@ -22,6 +22,7 @@ from psycopg.sql import SQL, Identifier
 
 from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import AsOf, Ledger, head_of
@@ -169,7 +170,12 @@ def moved_rows(
 def shape_of(name: str) -> Feed:
     """Return the definition of the feed `name`. Raises `Unknown` if there is no such feed."""
     if name not in FEEDS:
-        raise Unknown(f"không có luồng {name}; có: {', '.join(FEEDS)}")
+        raise Unknown(
+            both(
+                f"không có luồng {name}; có: {', '.join(FEEDS)}",
+                f"There is no feed {name}. Known: {', '.join(FEEDS)}.",
+            )
+        )
     return FEEDS[name]
 
 

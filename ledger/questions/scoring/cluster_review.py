@@ -17,6 +17,7 @@ from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.evidence import Evidence, EvidenceProvided
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, SelfScoreSubmitted, head_alone
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, signed, viet, viet_whole
@@ -133,7 +134,7 @@ def cluster_review(
     cut, at = ledger.cut(None)
     year, state = season_at(ledger, season, cut), ledger.state(Cluster, cluster, until=cut)
     if not state.version:
-        raise Unknown(f"không có cụm, khối {cluster}")
+        raise Unknown(both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."))
     members = [m.unit for m in places(state, year) if m.left_on is None]
     cards = _cards(ledger, season, members, cut)
     table, on_cards = _tables(ledger, season, cluster, cards, cut)

@@ -45,6 +45,7 @@ from ledger.journal.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, DocumentRef, Points
@@ -303,7 +304,12 @@ def explained(
     )
     lines = lines[-1:] if criterion else lines  # a group's figures are on its derived line
     if criterion is not None and not lines:
-        raise Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
+        raise Unknown(
+            both(
+                f"phiếu của đơn vị {unit} không có tiêu chí {criterion}",
+                f"The scorecard of {unit} has no criterion {criterion}.",
+            )
+        )
     postings = [*statement([r for r in of.history if r.position not in versions.voiders])]
     names = {TOTAL_LINE: stated_name(TOTAL_LINE, {})} | names_of_lines(plain.lines)
     on_card = {line.stated_as for line in plain.lines if not line.heading}

@@ -17,6 +17,7 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
@@ -151,11 +152,16 @@ def _among(
     if cluster is not None:
         state = ledger.state(Cluster, cluster, until=known)
         if state.from_day is None:
-            raise Unknown(f"không có cụm, khối {cluster}", field="cluster")
+            raise Unknown(
+                both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."),
+                field="cluster",
+            )
         among = {p.unit for p in places(state, season, cut.valid_on)}
     if unit is not None:
         if not ledger.journal.histories([Unit.stream_id(unit)], known)[Unit.stream_id(unit)]:
-            raise Unknown(f"không có đơn vị {unit}", field="unit")
+            raise Unknown(
+                both(f"không có đơn vị {unit}", f"There is no unit {unit}."), field="unit"
+            )
         among = {unit} if among is None else among & {unit}
     return among
 

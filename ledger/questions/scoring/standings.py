@@ -22,6 +22,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import AsOf, Ledger
@@ -127,7 +128,7 @@ def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster
     if not year.version:
         raise unknown_season(ledger, season)
     if not state.version:
-        raise Unknown(f"không có cụm, khối {cluster}")
+        raise Unknown(both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."))
     members, day = places(state, year, valid_on), year.within(valid_on or date.max)
     rules, placing = read.regulations.of(year, day), None
     # Award slots come only from a regulation or a quota document; otherwise skip the verdicts.
