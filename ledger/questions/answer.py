@@ -235,6 +235,14 @@ def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unk
     return recorded_later(says, f"The season {season}", first, field)
 
 
+def not_found(ledger: Ledger, stream: str, cut: Cut, says: str, subject: str) -> Unknown:
+    """Build the error for a stream that is empty at `cut`. `subject` names it in English."""
+    events = standing(ledger.journal.history(stream))
+    if events and not cut.keeps(events[0]):
+        return recorded_later(says, f"The {subject}", events[0])
+    return Unknown(both(says, f"There is no {subject}."))
+
+
 def recorded_later(
     says: str, subject: str, first: AnyRecorded, field: str | None = None
 ) -> RecordedLater:

@@ -12,11 +12,13 @@ import pytest
 from api import problems
 from ledger.acts.act import ACTIONS
 from ledger.acts.series import ActSeries
+from ledger.aggregates.role_binding import RoleBinding
 from ledger.english.faults import BY_CODE, in_english
+from ledger.journal.journal import Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.bilingual import both, english_of
 from ledger.kernel.refusals import FaultCode, Faults, Refused
-from tests.api.office import ADJUSTED, CARD, HEAD, LINES, PAPER, UNIT, Web
+from tests.api.office import ADJUSTED, CARD, FIRST, HEAD, LINES, PAPER, UNIT, Web
 
 CLERK, COUNCIL, CITY = "p-thuongtruc:TT:STANDING_BODY", "p-hoidong:HD:COUNCIL", "p-tp:TP:CITY"
 OFFICE, PARTY = "p-vp:VP2:OFFICE", "p-btc:BTC:PARTY_ORG_COMMITTEE"
@@ -24,7 +26,7 @@ DOCUMENT = {"printed": PAPER.printed}
 SCORE = {"lines": LINES}
 APPLIED = {"batch": "B1", "document": "R1", "criterion": "I.2", "amount": "5", "reason": "late"}
 RATED = {
-    "level": "WEAK", "status": "OFFICIAL", "rated_by": "Quận ủy", "as_of": "2024-12-01",
+    "level": "NOT_COMPLETED", "status": "OFFICIAL", "rated_by": "Quận ủy", "as_of": "2024-12-01",
     "document": DOCUMENT,
 }  # fmt: skip
 RAISED = {"kind": "SCORE", "unit": "PX03", "criterion": "I.1", "claimed": "395", "reason": "proof"}
@@ -45,9 +47,16 @@ def send(web: Web, act: str, by: str, body: Any, where=None, **headers: str | No
     return web.post(f"/v1/{ACTIONS[act].path.format(**usual | (where or {}))}", body, by, **headers)
 
 
+def grant(web: Web, person: str, body: str, role: Role) -> None:
+    under = Mandate(by=Actor(person="p-quantri", body="TT", role=Role.ADMIN), on=FIRST)
+    web.ledger.journal.decide(
+        RoleBinding, f"role/{person}", lambda r: r.grant(body, role, from_day=FIRST), under=under
+    )
+
+
 @pytest.fixture(scope="module")
 def year(opening):
-    """PX03 is reviewed, reprimanded, rated weak, and granted a flag. PX02 has only submitted."""
+    """PX03 is reviewed, reprimanded, rated lowest, and granted a flag. PX02 has only submitted."""
     with opening() as web:
 
         def do(*request, **headers):
@@ -56,14 +65,14 @@ def year(opening):
         since = {"from_day": "2024-01-01"}
         for person, body, role in (who.split(":") for who in (CITY, OFFICE, PARTY)):
             do("body.register", CLERK, {"code": body, "name": body, "kind": role, **since})
-            do("role.grant", CLERK, {"body": body, "role": role, **since}, {"person": person})
+            grant(web, person, body, Role(role))
         do("body.register", CLERK, {"code": "QU", "name": "QU", "kind": "PARTY_COMMITTEE", **since})
         organisation = {"code": "DB3", "name": "DB3", "managed_by": "QU", **since}
         do("party-organisation.register", PARTY, organisation)
         do("party-organisation.cover", PARTY, {"unit": "PX03", **since})
         do("scorecard.submit", "p-pho:PX02:MEMBER", SCORE, {"unit": "PX02"})
-        do("scorecard.submit", UNIT, SCORE | {"on": "2024-12-01"}, idempotency_key="used")
-        do("scorecard.open-review", HEAD, {"on": "2024-12-01"})
+        do("scorecard.submit", UNIT, SCORE | {"on": "2024-12-01"})
+        do("scorecard.open-review", HEAD, {"on": "2024-12-01"}, idempotency_key="used")
         papers = [
             {"code": f"R{n}", "kind": "PHE_BINH", "units": [unit],
              "document": {"printed": f"Văn bản số {n}/UBND", "date": "2024-11-05"}}
@@ -139,7 +148,7 @@ MISTAKES = {
     "unknown disagreement": Mistake(("no disagreement D9",), "dispute.decide", COUNCIL, DECIDED, D9),
     "points as a number": adjusting("points", "string", points=385),
     "document as a text": adjusting("documents/0", "object", "printed", documents=["Note 4"]),
-    "future day": adjusting("future", "2024-12-20", on="2025-01-20"),
+    "wrong year": adjusting("outside the season", "2024-01-01", on="2023-12-20"),
     "season opened twice": Mistake(("2024",  "already"), "season.open", CLERK, SEASON),
     "unknown award": Mistake(("level", "CITY_FLAG"), "award.decide", CITY, GRANTED | {"level": "X"}),
     "rating in lower case": Mistake(
@@ -218,7 +227,7 @@ def test_every_question_about_a_year_that_was_typed_later_points_to_valid_on(yea
         for path, problem in missed.items()
         if not ("valid_on" in problem["detail"] and "valid_on" in problem["detail_en"])
     }
-    assert not silent
+    assert not silent, json.dumps(silent, ensure_ascii=False)
 
 
 def test_valid_on_is_not_advised_where_it_cannot_help(year):
@@ -230,7 +239,7 @@ def test_valid_on_is_not_advised_where_it_cannot_help(year):
 def test_the_english_survives_collecting_copying_and_pickling(protocol):
     faults = Faults()
     for field in "ab":
-        faults.check(False, both("sai", "It is wrong."), field=field)
+        faults.add(Refused(both("sai", "It is wrong.")), field)
     with pytest.raises(Refused) as raised:
         faults.refuse()
     refusal = copy.deepcopy(pickle.loads(pickle.dumps(raised.value, protocol)))  # noqa: S301

@@ -28,9 +28,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import LOCKED
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
-from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.versions import FactVersions
@@ -40,6 +38,7 @@ from ledger.questions.answer import (
     Moment,
     cut_view,
     event_view,
+    not_found,
     version_view,
     views_at,
 )
@@ -142,12 +141,8 @@ def dispute(
     history = histories[stream]
     state = Dispute.folded(stream, history)
     if state.matter is None:
-        raise Unknown(
-            both(
-                f"không có ý kiến khác nhau {code} trong năm thi đua {season}",
-                f"There is no disagreement {code} in the season {season}.",
-            )
-        )
+        says = f"không có ý kiến khác nhau {code} trong năm thi đua {season}"
+        raise not_found(ledger, stream, cut, says, f"disagreement {code} in the season {season}")
     read = ledger.reckoning(cut)
     ending = ending_of(read, state)
     return DisputeView(
@@ -230,7 +225,8 @@ def hearing_file(
     histories, cut, at = ledger.histories([stream], as_of, valid_on, whole=True)
     state = Dispute.folded(stream, histories[stream])
     if state.matter is None or (round is not None and not 1 <= round <= state.round):
-        raise Unknown(f"không có ý kiến khác nhau {code}, vòng {round or 1}, năm {season}")
+        says = f"không có ý kiến khác nhau {code}, vòng {round or 1}, năm {season}"
+        raise not_found(ledger, stream, cut, says, f"round {round or 1} of the disagreement {code}")
     counting = standing(histories[stream])
     of_round = [r for r in counting if round is None or _round_of(stream, counting, r) == round]
     report = next((r for r in reversed(of_round) if _is(r, DisagreementEscalated)), None)

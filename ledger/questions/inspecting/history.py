@@ -11,6 +11,7 @@ from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed,
 from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
@@ -159,6 +160,8 @@ def history_entries(
             (unit, season, cut.position),
         ).fetchall()
     if not rows:
+        if ledger.journal.history(Season.stream_id(season)):  # it may have been recorded later
+            season_at(ledger, season, Cut(cut.position))
         raise Unknown(
             both(
                 f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}",

@@ -21,10 +21,9 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, DocumentRef, Value, viet_day
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view
+from ledger.questions.answer import Answer, Moment, cut_view, not_found
 from ledger.rulebook.binding import Binding, Names
 from ledger.rulebook.leadership import Leader, Leads
 
@@ -110,7 +109,7 @@ def leadership(
     history = ledger.journal.history(stream, cut)
     state = Cluster.folded(stream, history)
     if state.from_day is None:
-        raise Unknown(f"không có cụm, khối {cluster}")
+        raise not_found(ledger, stream, cut, f"không có cụm, khối {cluster}", f"cluster {cluster}")
     counting = standing(history)
     names = _names(ledger, state, cut)
     last = valid_on or at.recorded_at.astimezone(VIETNAM).date()

@@ -14,10 +14,9 @@ from ledger.aggregates.organisation import Dissolved, Divided, Inherited, Organi
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.kernel.events import standing
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Value
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view
+from ledger.questions.answer import Answer, Moment, cut_view, not_found
 from ledger.questions.organising.still_open import StillOpen, standing_open
 
 ONE_DAY = timedelta(days=1)
@@ -112,7 +111,8 @@ def _lineage(
     cut, at = ledger.cut(as_of, valid_on)
     states, arrows = _folded(ledger, kind, cut)
     if code not in states:
-        raise Unknown(f"không có {'đơn vị' if kind is Unit else 'cơ quan'} {code}")
+        says = f"không có {'đơn vị' if kind is Unit else 'cơ quan'} {code}"
+        raise not_found(ledger, kind.stream_id(code), cut, says, f"{kind.stream_kind} {code}")
     before = tuple(_walk(states, arrows, code, back=True))
     after = tuple(_walk(states, arrows, code, back=False))
     steps = (*before, *after)

@@ -293,6 +293,8 @@ def findings_of_unit(
     read = ledger.reckoning(cut)
     known = dossiers_in(ledger, read, season, ledger.day_asked(as_of, valid_on), unit)
     if not known:
+        if ledger.journal.history(Season.stream_id(season)):  # it may have been recorded later
+            season_at(ledger, season, Cut(cut.position))
         raise Unknown(f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}")
     found = tuple(f for f in findings_in(ledger, read, known) if f.unit == unit)
     last = known[-1]
