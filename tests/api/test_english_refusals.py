@@ -148,7 +148,7 @@ MISTAKES = {
     "unknown disagreement": Mistake(("no disagreement D9",), "dispute.decide", COUNCIL, DECIDED, D9),
     "points as a number": adjusting("points", "string", points=385),
     "document as a text": adjusting("documents/0", "object", "printed", documents=["Note 4"]),
-    "wrong year": adjusting("outside the season", "2024-01-01", on="2023-12-20"),
+    "wrong year": adjusting("/on", "2000 to 2100", on="1924-12-20"),
     "season opened twice": Mistake(("2024",  "already"), "season.open", CLERK, SEASON),
     "unknown award": Mistake(("level", "CITY_FLAG"), "award.decide", CITY, GRANTED | {"level": "X"}),
     "rating in lower case": Mistake(
