@@ -29,14 +29,14 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import result_around
-from ledger.projections.eligibility import known_now, own_streams
+from ledger.projections.eligibility import known_now, own_streams, verdict_for
 from ledger.projections.history import units_of
 from ledger.projections.inversions import days_of, inversions
 from ledger.projections.marks import MARKING
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import documents_of
-from ledger.questions.awarding.award_grounds import case_without, facts_after, verdict_for
+from ledger.questions.awarding.award_grounds import case_without, facts_after
 from ledger.questions.awarding.ground_conflicts import (
     GroundConflict,
     conflicts_in,
