@@ -41,6 +41,8 @@ from api.workers import Reported, Workers, handed_over, taken_socket
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.journal.checked_reads import Damaged
 from ledger.journal.server.replication import waits_limited
+from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import in_chosen_language, marked
 from ledger.kernel.system_errors import why
 from ledger.ledger import Ledger
 from ledger.log.running import Running
@@ -140,11 +142,14 @@ def listening(host: str, port: int) -> socket.socket:
         made.bind((host, port))
     except OSError as error:
         made.close()
+        english = (
+            f"Cannot listen on {host}, port {port}: {error.strerror}. Set another HOST or PORT."
+        )
         says = {
             errno.EADDRINUSE: f"cổng {port} ở {host} đang có chương trình khác dùng",
             errno.EACCES: f"không được phép dùng cổng {port} ở {host}",
         }.get(error.errno or 0, f"không nghe được ở {host}, cổng {port}: {why(error)}")
-        raise CannotServe(f"{says}; hãy đặt HOST hoặc PORT khác") from error
+        raise CannotServe(both(f"{says}; hãy đặt HOST hoặc PORT khác", english)) from error
     return made
 
 
@@ -301,7 +306,7 @@ def _serve(
         bound = settings.model_copy(update={"port": made.getsockname()[1]})  # PORT may be 0
         greeting = ""
         with contextlib.suppress(Damaged):
-            greeting = greet(ledger).replace(settings.address, bound.address)
+            greeting = in_chosen_language(greet(ledger)).replace(settings.address, bound.address)
         mail = mail._replace(address=bound.address) if mail else None
         made.listen()
         reports = _reports(settings, where, ledger, health)
@@ -371,9 +376,10 @@ class _First(NamedTuple):
     def run(self, app: ASGIApp, greeting: str, stopped: Callable[[], bool]) -> None:
         """Answer requests until a signal comes."""
         settings, at = self.settings, address_of(self.made)
+        ready_word = in_chosen_language(both("Sẵn sàng", "Ready"))
 
         def ready() -> None:
-            _say(f"Sẵn sàng: {at}\n{greeting}")
+            _say(f"{ready_word}: {at}\n{greeting}")
             _notify(settings, f"READY=1\nSTATUS=Sẵn sàng: {at}")
 
         def stopping() -> None:
@@ -452,7 +458,7 @@ def _notify(settings: Settings, state: str) -> None:
 
 
 def _complain(line: str) -> None:
-    sys.stderr.write(f"{line}\n")
+    sys.stderr.write(f"{in_chosen_language(marked(line))}\n")
 
 
 class _Stopped(BaseException):

@@ -21,7 +21,9 @@ from ledger.audit.verification import Request
 from ledger.journal.checked_reads import Damaged
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.postgres import MendFirst, ServerUnavailable
-from ledger.journal.verdict import WHAT_TO_DO
+from ledger.journal.verdict import with_advice
+from ledger.kernel.bilingual import both, english_of, joined
+from ledger.kernel.chosen_language import marked, message_of
 from ledger.kernel.system_errors import given_back, in_words
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.guard import LastEntryDiffers
@@ -117,7 +119,7 @@ class ServedLedger:
         with suppress(Damaged):  # it is in the verdict now, and all else is served
             fill(where, ledger)
         findings = self._verify_last_events(where).result.findings
-        says = "\n".join(f"{f.check}: {f.where}: {f.says}" for f in findings[:_FINDINGS_SHOWN])
+        says = joined("\n", (marked(finding.line) for finding in findings[:_FINDINGS_SHOWN]))
         if ledger.journal.wants_entries() or any(f.stops and f.code != TAMPERED for f in findings):
             raise CannotServe(says)
         if says:
@@ -167,9 +169,11 @@ class ServedLedger:
 
 
 _FINDINGS_SHOWN = 20
-_NO_LOG = (
+_NO_LOG = both(
     "Nhật ký minh bạch không chạy tại đây: không có khóa của nhật ký (THIDUA_LOG_KEY, "
-    "«thidua keys new log») và không có THIDUA_SIGNER"
+    "«thidua keys new log») và không có THIDUA_SIGNER",
+    "The transparency log does not run here: it needs THIDUA_LOG_KEY («thidua keys new log») or "
+    "THIDUA_SIGNER.",
 )
 
 
@@ -197,15 +201,23 @@ def why_unsent(error: Exception) -> str:
 def why_not_opened(error: Exception, settings: Settings) -> tuple[int, str]:
     """Return the exit status for an error of opening, and its words without secrets."""
     if isinstance(error, _TO_MEND):
-        return MEND_FIRST, settings.without_secrets(str(error))
+        return MEND_FIRST, _masked(message_of(error), settings)
     if isinstance(error, Damaged):
-        return MEND_FIRST, f"{error}; {WHAT_TO_DO}"
+        return MEND_FIRST, with_advice(message_of(error))
     if isinstance(error, PermissionError):
-        return MEND_FIRST, f"chưa chạy được: {in_words(error)}{given_back(error, settings.data)}"
+        says = f"chưa chạy được: {in_words(error)}{given_back(error, settings.data)}"
+        return MEND_FIRST, both(says, f"Cannot start: {error}")
     if isinstance(error, (ServerUnavailable, *DATABASE_AWAY, OSError)):
         says = in_words(error) if isinstance(error, OSError) else str(error)
-        return TRY_AGAIN, settings.without_secrets(f"chưa chạy được: {says}")
+        english = None if isinstance(error, ServerUnavailable) else f"Cannot start: {error}"
+        return TRY_AGAIN, _masked(both(f"chưa chạy được: {says}", english), settings)
     return FAULT, f"lỗi của chương trình: {written(error)}"
+
+
+def _masked(says: str, settings: Settings) -> str:
+    """Return a message without secrets, in both of its languages."""
+    english = english_of(says)
+    return both(settings.without_secrets(says), english and settings.without_secrets(english))
 
 
 _TO_MEND = (MendFirst, CannotRun, KeyUnusable, TooPowerful, EditedMigration, MerkleError)

@@ -17,6 +17,8 @@ from api.sign_in.provider import Provider
 from api.sign_in.sessions import BrowserSessions
 from api.sign_in.tokens import Issuer, Keys, Unauthenticated, proven
 from ledger.kernel.actors import ActingPass
+from ledger.kernel.bilingual import both, joined
+from ledger.kernel.chosen_language import marked
 from ledger.ledger import Ledger
 from ledger.office.desk import person_choice
 from ledger.office.desk.local_accounts import LOCAL
@@ -25,11 +27,14 @@ from ledger.settings import Settings
 
 NO_DEMO = "chỉ bản trình diễn mới cho chọn người; hãy đăng nhập ở cơ quan mình"
 NOT_BEARER = "tiêu đề Authorization phải có dạng «Bearer …»"
-_ANYBODY_HERE = (
+_ANYBODY_HERE = both(
     "Chưa có tài khoản đăng nhập nào, cũng chưa đặt nơi cấp danh tính (THIDUA_ISSUER): ai dùng "
     "được trình duyệt trên máy này đều chọn được người để vào sổ. Hãy mời người quản trị đặt mật "
     "khẩu: "
-    "«thidua account invite NGƯỜI --as NGƯỜI:CƠ_QUAN:ADMIN»"
+    "«thidua account invite NGƯỜI --as NGƯỜI:CƠ_QUAN:ADMIN»",
+    "There is no account and no THIDUA_ISSUER yet, so anybody with a browser on this machine can "
+    "sign in as anybody. Invite the administrator to set a password: «thidua account invite "
+    "PERSON --as PERSON:BODY:ADMIN»",
 )
 _ISSUER_MISSING = (
     "sổ cái này có địa chỉ công khai (THIDUA_PUBLIC_URL) nên không cho chọn người; người quản trị "
@@ -133,7 +138,7 @@ class Identity:
         warnings = ["" if harmless else _ANYBODY_HERE, _BY_CODE if by_code else ""]
         if choosing.tokens == "ANYWHERE" and not choosing.demo_only(ledger):
             warnings.append(_FROM_AFAR)
-        return "\n".join(filter(None, warnings))
+        return joined("\n", map(marked, filter(None, warnings)))
 
     def person(
         self, ledger: Ledger, issuer: str, subject: str, *, in_browser: bool = False

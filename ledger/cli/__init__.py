@@ -7,7 +7,7 @@ error and the exit status is 1. Usage errors, and failures to run the command, e
 
 import os
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any, NoReturn
 
@@ -16,8 +16,10 @@ from pydantic import ValidationError
 
 from ledger.cli import program
 from ledger.cli.console import UNKNOWN, complain, refusal_lines
-from ledger.cli.language import expect_known_language, is_english
+from ledger.cli.language import answers_in_english, expect_known_language, is_english
 from ledger.cli.usage import usage_error
+from ledger.kernel.bilingual import both, english_of, prefer_english
+from ledger.kernel.chosen_language import message_of, speaking
 from ledger.kernel.json_input import field_name, in_vietnamese
 from ledger.kernel.patterns import TooSlow
 from ledger.kernel.refusals import LedgerError, RecordedLater
@@ -61,6 +63,11 @@ def _environment_kept() -> Iterator[None]:
 @_environment_kept()
 def main() -> None:
     """Run the command line, and turn expected errors into messages and an exit status."""
+    with speaking(english=answers_in_english()):
+        _run_and_report()
+
+
+def _run_and_report() -> None:
     try:
         _run()
     except LedgerError as answer:
@@ -82,15 +89,15 @@ def main() -> None:
 
 def _fail(*reasons: str) -> NoReturn:
     """Print why the command could not run to standard error, and exit with status 2."""
-    if is_english():
+    if is_english() and not all(map(english_of, reasons)):
         complain("The command could not run. The reason, in Vietnamese:")
     for reason in reasons:
-        complain(reason)
+        complain(prefer_english(reason) if is_english() else reason)
     sys.exit(2)
 
 
 def _why_not_run(error: Exception) -> str | None:
-    """Return a Vietnamese message for an operational failure, such as an unreachable database.
+    """Return a message for an operational failure, such as an unreachable database.
 
     Return None for any other exception, which indicates a bug.
     """
@@ -99,7 +106,7 @@ def _why_not_run(error: Exception) -> str | None:
     from ledger.journal.clock import ClockWrong  # noqa: PLC0415
     from ledger.journal.migrations import EditedMigration  # noqa: PLC0415
     from ledger.journal.server.embedded import ServerUnavailable  # noqa: PLC0415
-    from ledger.journal.verdict import WHAT_TO_DO  # noqa: PLC0415
+    from ledger.journal.verdict import with_advice  # noqa: PLC0415
     from ledger.ledger import DATABASE_AWAY  # noqa: PLC0415
     from ledger.operations.bootstrap import CannotRun, KeyUnusable  # noqa: PLC0415
     from ledger.proofs.merkle.reading import MerkleError  # noqa: PLC0415
@@ -110,11 +117,12 @@ def _why_not_run(error: Exception) -> str | None:
         PromisesBroken, TooSlow,
     )  # fmt: skip
     if isinstance(error, Damaged):
-        return f"{_with_notes(error)}; {WHAT_TO_DO}"
+        return with_advice(both(_with_notes(error), english_of(message_of(error))))
     if isinstance(error, worded):
-        return str(error)
+        return message_of(error)
     if isinstance(error, DATABASE_AWAY):
-        return f"không làm việc được với cơ sở dữ liệu: {_with_notes(error)}"
+        says = f"không làm việc được với cơ sở dữ liệu: {_with_notes(error)}"
+        return both(says, f"The database failed: {_with_notes(error, prefer_english)}")
     if isinstance(error, OSError):
         return f"hệ điều hành không cho: {_with_notes(error)}{_remedy(error)}"
     return None
@@ -127,7 +135,7 @@ def _remedy(error: OSError) -> str:
     return ""
 
 
-def _with_notes(error: BaseException) -> str:
+def _with_notes(error: BaseException, language: Callable[[str], str] = str) -> str:
     """Return an exception's message followed by its notes, which a writing command may add."""
     says = in_words(error) if isinstance(error, OSError) else str(error).strip()
-    return ". ".join([says, *getattr(error, "__notes__", ())])
+    return ". ".join([says, *map(language, getattr(error, "__notes__", ()))])

@@ -21,6 +21,8 @@ from ledger.cli.pasting import pasteable
 from ledger.cli.writing import name_and_value, role
 from ledger.demo.seeding import share_loaded
 from ledger.journal.erasure import reapply
+from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.office.desk.local_accounts import LOCAL
@@ -132,7 +134,12 @@ def init_command(  # noqa: PLR0913, PLR0917 — its options
     person, body = _person_of_body(who)
     bodies = dict(map(name_and_value, others or ()))
     if len(bodies.keys() & {*BodyKind}) != len(others or ()):
-        raise typer.BadParameter(f"--body nhận mỗi loại một lần: {', '.join(BodyKind)}")
+        raise typer.BadParameter(
+            both(
+                f"--body nhận mỗi loại một lần: {', '.join(BodyKind)}",
+                f"--body takes each kind once: {', '.join(BodyKind)}",
+            )
+        )
     with recording(as_owner=True) as ledger:
         receipt = init(
             ledger,
@@ -148,7 +155,9 @@ def init_command(  # noqa: PLR0913, PLR0917 — its options
             kept_from=day(kept_from),
         )
     done = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"
-    say(f"{done}: {len(receipt.events)} sự kiện; {person} là quản trị của {body}")
+    says = f"{done}: {len(receipt.events)} sự kiện; {person} là quản trị của {body}"
+    founded = "was founded before" if receipt.again else "is founded"
+    say(both(says, f"The ledger {founded}; {person} is the administrator of {body}."))
     _say_how_to_enter(person, body)
 
 
@@ -171,13 +180,20 @@ def appoint_command(
 def _person_of_body(who: str) -> tuple[str, str]:
     person, sign, body = who.partition(":")
     if not sign or not person or not body:
-        raise typer.BadParameter(f"«{who}» phải có dạng NGƯỜI:CƠ_QUAN")
+        raise typer.BadParameter(
+            both(f"«{who}» phải có dạng NGƯỜI:CƠ_QUAN", f"«{who}» must be PERSON:BODY.")
+        )
     return person, body
 
 
 def _say_how_to_enter(person: str, body: str) -> None:
     inviting = pasteable("account", "invite", person, "--as", f"{person}:{body}:ADMIN")
-    say(f"để người đó đăng nhập trên trang web: {inviting}")
+    say(
+        both(
+            f"để người đó đăng nhập trên trang web: {inviting}",
+            f"To let that person sign in to the web pages: {inviting}",
+        )
+    )
 
 
 def start_command() -> None:
@@ -234,8 +250,13 @@ def serve_command() -> None:
             return
         if ready == "EMPTY" and has_brought_keys(settings):
             say(
-                "Không nạp mùa mẫu vì ở đây có sẵn khóa ký, có thể là của cơ quan. Muốn xem mùa "
-                "mẫu, hãy dùng một thư mục dữ liệu mới (THIDUA_DATA), không kèm khóa.",
+                both(
+                    "Không nạp mùa mẫu vì ở đây có sẵn khóa ký, có thể là của cơ quan. Muốn xem "
+                    "mùa "
+                    "mẫu, hãy dùng một thư mục dữ liệu mới (THIDUA_DATA), không kèm khóa.",
+                    "The demo is not loaded, because this directory has signing keys. For the "
+                    "demo, set THIDUA_DATA to a new directory.",
+                ),
                 err=True,
             )
             return
@@ -253,8 +274,9 @@ def serve_command() -> None:
 def _show_loaded(share: float) -> None:
     """Draw the progress bar; a file or a pipe gets only the finished one."""
     if share == 1 or sys.stderr.isatty():
+        label = in_chosen_language(both("Đang nạp dữ liệu mẫu", "Loading the demo"))
         bar = "█" * round(share * _BAR)
-        sys.stderr.write(f"\rĐang nạp dữ liệu mẫu {bar:░<{_BAR}} {share:4.0%}")
+        sys.stderr.write(f"\r{label} {bar:░<{_BAR}} {share:4.0%}")
         sys.stderr.flush()
 
 
@@ -262,19 +284,25 @@ def _greeting(ledger: Ledger) -> str:
     """Return how to act in each role."""
     found = demo.seed_state(ledger)
     if found == "EMPTY":
-        return (
+        return both(
             "Sổ trống: chưa có sự kiện nào. Mở sổ mới bằng «thidua init»; phục hồi một sổ đã có "
-            "thì dừng dịch vụ rồi chạy «thidua restore»."
+            "thì dừng dịch vụ rồi chạy «thidua restore».",
+            "The ledger is empty. Fill it with «thidua load», or found it with «thidua init». To "
+            "restore a backup, stop the service and run «thidua restore».",
         )
     if found != "TOLD":
-        where = Settings().public_url or "địa chỉ trên"
-        return (
+        where = Settings().public_url or both("địa chỉ trên", "the address above")
+        return both(
             f"Mở {where} trong trình duyệt để đăng nhập. Chương trình gọi API với khóa ghi sổ "
-            "hoặc thẻ truy cập (Authorization: Bearer …) và Acting-As: ĐƠN_VỊ:VAI_TRÒ."
+            "hoặc thẻ truy cập (Authorization: Bearer …) và Acting-As: ĐƠN_VỊ:VAI_TRÒ.",
+            f"Open {prefer_english(where)} in a browser to sign in. Programs send an acting pass "
+            "or a token (Authorization: Bearer …), and Acting-As: BODY:ROLE.",
         )
-    return (
+    return both(
         "Mở địa chỉ trên trong trình duyệt để xem dữ liệu mẫu. Dừng bằng Ctrl+C.\n"
-        "Gọi API như một người mẫu: «thidua token p-pa», xem docs/programmer/api.md."
+        "Gọi API như một người mẫu: «thidua token p-pa», xem docs/programmer/api.md.",
+        "Open the address above in a browser to see the demo. Stop with Ctrl+C.\n"
+        "To call the API as a demo person: «thidua token p-pa»; see docs/programmer/api.md.",
     )
 
 

@@ -24,6 +24,7 @@ from ledger.cli.restore_dialogue import (
 )
 from ledger.journal.server.closing import close, reopen
 from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
+from ledger.kernel.bilingual import both
 from ledger.kernel.durable import Differs, write_once
 from ledger.kernel.system_errors import is_there, why
 from ledger.kernel.values import viet_moment
@@ -503,7 +504,9 @@ def open_backup(file: Path) -> Iterator[BinaryIO]:
     try:
         opened = file.open("rb")
     except OSError as error:
-        raise CannotRun(f"không đọc được {file}: {why(error)}") from None
+        raise CannotRun(
+            both(f"không đọc được {file}: {why(error)}", f"Cannot read {file}: {error.strerror}.")
+        ) from None
     with opened:
         yield opened
 

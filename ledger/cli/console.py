@@ -11,9 +11,10 @@ from typing import TypeVar
 import typer
 from pydantic import BaseModel, ValidationError
 
-from ledger.cli.language import answers_in_english, is_english
+from ledger.cli.language import is_english
 from ledger.english.faults import in_english
-from ledger.kernel.bilingual import english_of, prefer_english
+from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.json_input import WHOLE, FaultyInput, InputFault, judged
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.system_errors import account_name, why
@@ -23,9 +24,11 @@ from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 from ledger.settings import Settings
 
 M = TypeVar("M", bound=BaseModel)
-UNKNOWN = (
+UNKNOWN = both(
     "Lệnh ghi có thể đã ghi trọn, hoặc chưa ghi gì: chạy lại với cùng --key thì không ghi hai lần; "
-    "không có --key thì xem «thidua events» trước khi chạy lại"
+    "không có --key thì xem «thidua events» trước khi chạy lại",
+    "Either everything or nothing was recorded. Look at «thidua events» before you try again; "
+    "with the same --key, nothing is recorded twice.",
 )
 """Added to an error that occurs while a command records, and to no other error."""
 
@@ -126,11 +129,6 @@ def _clause(clause: str, rules: Regulation) -> str:
         return f" ({clause})"
     silent = all(c.id != clause for c in rules.clauses)
     return f" ({clause}, quy định {rules.id}{' không có điều khoản này' if silent else ''})"
-
-
-def in_chosen_language(text: str) -> str:
-    """Return a message's English if it has one and the command answers in English."""
-    return prefer_english(text) if english_of(text) and answers_in_english() else text
 
 
 def say(text: str, *, err: bool = False, nl: bool = True) -> None:

@@ -10,6 +10,7 @@ import typer
 from ledger.cli.console import UNKNOWN, say
 from ledger.cli.language import is_english
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.json_input import shown
 from ledger.kernel.refusals import Invalid, LedgerError
 from ledger.ledger import DATABASE_AWAY, Ledger
@@ -107,8 +108,10 @@ def actor(given: str, ledger: Ledger | None = None) -> Actor:
     parts = given.rsplit(":", 2)
     roles = [role.value for role in Role]
     if len(parts) != 3 or parts[2] not in roles:  # noqa: PLR2004 — person, body, role
-        raise typer.BadParameter(
-            f"«{given}» phải có dạng NGƯỜI:ĐƠN_VỊ:VAI_TRÒ, vai trò là một trong {', '.join(roles)}"
+        says = both(
+            f"«{given}» phải có dạng NGƯỜI:ĐƠN_VỊ:VAI_TRÒ, vai trò là một trong {', '.join(roles)}",
+            f"«{given}» must be PERSON:BODY:ROLE. The roles are {', '.join(roles)}.",
         )
+        raise typer.BadParameter(says)
     person = person_called(ledger, parts[0]) if ledger else parts[0]
     return Actor(person=person, body=parts[1], role=Role(parts[2]))

@@ -9,6 +9,8 @@ from ledger.cli.backups import open_backup
 from ledger.cli.console import say
 from ledger.cli.pasting import pasteable
 from ledger.journal.verdict import VerdictFile
+from ledger.kernel.bilingual import both, english_of, joined
+from ledger.kernel.chosen_language import in_chosen_language, marked, message_of
 from ledger.operations.backup.restoring import checked
 from ledger.operations.bootstrap import addresses
 from ledger.operations.repairing import accept_losses, repair
@@ -46,9 +48,17 @@ def repair_command(
     Mã thoát: 0 không còn chỗ hỏng; 1 còn chỗ hỏng; 2 không chạy được, hoặc bản sao lưu không đúng.
     """
     if (file is None) == (not accept_loss):
-        raise typer.BadParameter("cần một trong hai: tệp sao lưu, hoặc --accept-loss")
+        raise typer.BadParameter(
+            both(
+                "cần một trong hai: tệp sao lưu, hoặc --accept-loss",
+                "Give either a backup file or --accept-loss.",
+            )
+        )
     if accept_loss and not (reason and reason.strip()):
-        raise typer.BadParameter("--accept-loss cần có lý do", param_hint="--reason")
+        raise typer.BadParameter(
+            both("--accept-loss cần có lý do", "--accept-loss needs a reason."),
+            param_hint="--reason",
+        )
     settings = Settings()
     with addresses(settings, there=True, despite_damage=True) as where:
         if file is not None:
@@ -61,32 +71,77 @@ def _repair(settings: Settings, owner: str, file: Path) -> None:
     with open_backup(file) as opened:
         restored, evidence, withheld, remaining = repair(settings, owner, checked(opened))
     if restored:
-        say(f"Đã chép lại: {', '.join(f'{n} {_ROWS[table]}' for table, n in restored.items())}.")
-        say(f"Các dòng bị thay được giữ làm chứng cứ trong {evidence}")
+        rows = joined(", ", (both(f"{n} {_ROWS[t]}", f"{n} in {t}") for t, n in restored.items()))
+        say(both(f"Đã chép lại: {rows}.", f"Rows restored: {english_of(rows)}."))
+        say(
+            both(
+                f"Các dòng bị thay được giữ làm chứng cứ trong {evidence}",
+                f"The replaced rows are kept as evidence in {evidence}",
+            )
+        )
     else:
-        say("Bản sao lưu này không có gì để chép lại.")
+        say(both("Bản sao lưu này không có gì để chép lại.", "This backup has nothing to restore."))
     if withheld:
         say(
-            f"Chưa chép lại {withheld} phần lời, vì sự kiện còn hỏng hoặc thiếu có thể là lệnh xóa "
-            "chúng theo luật. Hãy giữ bản sao lưu này, và chạy lại khi các sự kiện đã đủ và đúng."
+            both(
+                f"Chưa chép lại {withheld} phần lời, vì sự kiện còn hỏng hoặc thiếu có thể là "
+                "lệnh xóa "
+                "chúng theo luật. Hãy giữ bản sao lưu này, và chạy lại khi các sự kiện đã đủ và "
+                "đúng.",
+                f"{withheld} texts are not restored, because a damaged or missing event may be an "
+                "order to erase them. Keep this backup, and run this again when the events are "
+                "sound.",
+            )
         )
     losses = VerdictFile(settings.log_home).read().losses
     for damage in remaining:
-        say(f"{'Đã chấp nhận mất' if damage.subject in losses else 'Còn hỏng'}: {damage}")
+        state = (
+            both("Đã chấp nhận mất", "Accepted as lost")
+            if damage.subject in losses
+            else both("Còn hỏng", "Still damaged")
+        )
+        say(joined(": ", [state, message_of(damage)]))
     if subjects := [damage.subject for damage in remaining if damage.subject not in losses]:
         options = [word for subject in subjects for word in ("--accept-loss", subject)]
-        say("Hãy thử bản sao lưu khác. Chỉ khi không còn bản nào đúng mới chạy:")
-        say(f"  {pasteable('repair', *options, '--reason', 'LÝ_DO')}")
+        say(
+            both(
+                "Hãy thử bản sao lưu khác. Chỉ khi không còn bản nào đúng mới chạy:",
+                "Try another backup. Only if no sound one is left, run:",
+            )
+        )
+        reason = in_chosen_language(both("LÝ_DO", "REASON"))
+        say(f"  {pasteable('repair', *options, '--reason', reason)}")
         raise typer.Exit(1)
-    say(f"Tiếp theo: {pasteable('rebuild')} && {pasteable('verify')}")
+    say(
+        joined(
+            ": ", [both("Tiếp theo", "Next"), f"{pasteable('rebuild')} && {pasteable('verify')}"]
+        )
+    )
 
 
 def _accept(settings: Settings, owner: str, subjects: list[str], reason: str) -> None:
     findings = accept_losses(settings, owner, subjects, reason)
-    say(f"Đã chấp nhận mất: {', '.join(subjects)}. «thidua verify» vẫn sẽ báo những điều sau:")
+    say(
+        both(
+            f"Đã chấp nhận mất: {', '.join(subjects)}. «thidua verify» vẫn sẽ báo những điều sau:",
+            f"Accepted as lost: {', '.join(subjects)}. «thidua verify» will still report:",
+        )
+    )
     for finding in findings:
-        say(f"· {finding}")
+        say(joined(" ", ["·", marked(finding)]))
     if failures := VerdictFile(settings.log_home).read().failures:
-        say(f"Sổ vẫn chưa qua kiểm chứng, vì: {'; '.join(failures)}")
+        say(
+            both(
+                f"Sổ vẫn chưa qua kiểm chứng, vì: {'; '.join(failures)}",
+                f"The ledger still fails verification: {'; '.join(failures)}",
+            )
+        )
         raise typer.Exit(1)
-    say("Luồng số liệu chạy lại, thiếu các dòng cần đến chỗ đã mất; sao lưu lại thay được bản cũ.")
+    say(
+        both(
+            "Luồng số liệu chạy lại, thiếu các dòng cần đến chỗ đã mất; sao lưu lại thay được "
+            "bản cũ.",
+            "Feeds work again, without the rows that need what was lost. A new backup can "
+            "replace an old one again.",
+        )
+    )

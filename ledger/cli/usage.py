@@ -11,6 +11,7 @@ from typer.core import TyperCommand
 
 from ledger.cli.language import is_english
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import english_of
 from ledger.kernel.json_input import in_vietnamese
 
 _CONTEXT: Any = typer.Context.__base__
@@ -103,6 +104,8 @@ def usage_error(error: Any) -> str:  # noqa: ANN401 — the library does not exp
     if getattr(error, "option_name", None) == "--lang" and error.ctx and error.ctx.parent:
         return "--lang đứng trước tên lệnh / --lang goes before the command: thidua --lang en …"
     if is_english():
+        if english := english_of(error.message):
+            says = says.replace(error.message, english)
         return f"{usage}Error: {says}"
     if isinstance(error.__cause__, ValidationError):
         (detail, *_) = error.__cause__.errors(include_url=False)

@@ -27,6 +27,8 @@ from ledger.cli.language import is_english
 from ledger.cli.screen import All, is_brief, show
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
+from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.chosen_language import marked
 from ledger.kernel.durable import replace
 from ledger.kernel.system_errors import in_words
 from ledger.kernel.values import counted
@@ -109,10 +111,8 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
                 found = _verify(settings, request, is_own=not (policy or pin), quiet=json)
     except (psycopg.Error, ServerUnavailable, OSError) as error:
         says = in_words(error) if isinstance(error, OSError) else error
-        failed = (
-            "Not verified; the reason, in Vietnamese" if is_english() else "không kiểm tra được"
-        )
-        complain(f"{failed}: {says}")
+        english = marked(str(error)) if isinstance(error, ServerUnavailable) else str(error)
+        complain(both(f"không kiểm tra được: {says}", f"Not verified: {prefer_english(english)}"))
         raise typer.Exit(2) from None
     if not (quick or since or no_signatures):
         note_verdict(settings, found)
@@ -185,7 +185,7 @@ def _say(found: VerificationResult, *, json: bool) -> None:
         if json:
             say(finding.as_json())
         else:
-            say(f"{finding.check}: {finding.where}: {finding.says}")
+            say(finding.line)
     for finding in found.noted:
         say(finding.as_json() if json else f"· {finding.where}: {finding.says}")
     if json:

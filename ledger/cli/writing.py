@@ -200,7 +200,9 @@ def name_and_value(given: str) -> tuple[str, str]:
     """Return both sides of an option such as `season=2024`."""
     name, sign, value = given.partition("=")
     if not sign:
-        raise typer.BadParameter(f"«{given}» phải có dạng tên=giá trị")
+        raise typer.BadParameter(
+            both(f"«{given}» phải có dạng tên=giá trị", f"«{given}» must be NAME=VALUE.")
+        )
     return name, value
 
 

@@ -21,6 +21,7 @@ from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.journal.event_rows import PLAIN, SALT_AND_ENTRY, WITH_ENTRIES, Row, stream_ids
 from ledger.journal.mapper import Stored, commitment, decode, with_erasable
 from ledger.journal.verdict import DELETED, VerdictFile
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, viet_stream
 from ledger.kernel.values import LAST_POSITION
 from ledger.proofs.merkle.tree import leaf_hash
@@ -66,7 +67,7 @@ _ERASURE_ORDERS = (
 
 
 class Damaged(Exception):
-    """Stored data is not what was signed, so it is not used. The message is in Vietnamese.
+    """Stored data is not what was signed, so it is not used. The message is for people.
 
     This is no `LedgerError`, because callers catch those and go on without the data.
     """
@@ -291,13 +292,24 @@ class CheckedReads:
         versions = {}
         for stream, count, version in _select(connection, _COUNTS, [*streams]):
             if count != version:
-                self.refuse(f"{_named(stream)} có sự kiện đã bị xóa khỏi sổ", stream)
+                self.refuse(
+                    both(
+                        f"{_named(stream)} có sự kiện đã bị xóa khỏi sổ",
+                        f"Events of {stream!a} were deleted.",
+                    ),
+                    stream,
+                )
             versions[stream] = version
         for damage in self._truncated(connection, versions):
             raise damage
 
     def _refuse_gaps(self, rows: Sequence[Row], on_damage: OnDamage | None = None) -> None:
-        gaps = [Damaged(f"sự kiện số {at} đã bị xóa khỏi sổ", str(at), at) for (at,) in rows]
+        gaps = [
+            Damaged(
+                both(f"sự kiện số {at} đã bị xóa khỏi sổ", f"Event {at} was deleted."), str(at), at
+            )
+            for (at,) in rows
+        ]
         if gaps:
             self.verdicts.note_failures((gap.subject, str(gap)) for gap in gaps)
         for gap in gaps:
@@ -333,7 +345,13 @@ class CheckedReads:
     def expect_file(self, address: str, content: bytes) -> None:
         """Check that a stored file has the SHA-256 by which events name it."""
         if sha256(content).hexdigest() != address:
-            self.refuse(f"tệp đính kèm {address[:12]}… không đúng như lúc được lưu", address)
+            self.refuse(
+                both(
+                    f"tệp đính kèm {address[:12]}… không đúng như lúc được lưu",
+                    f"The attached file {address[:12]}… was changed.",
+                ),
+                address,
+            )
 
     def add_written(self, row: Stored, entry: bytes) -> None:
         """Cache an event that this process has just signed, so that the next act needs no check."""
@@ -353,18 +371,34 @@ class CheckedReads:
 
     def _refuse_missing(self, stream: str, version: int) -> NoReturn:
         """Note and raise that a stream lacks the event with a version."""
-        self.refuse(f"sự kiện thứ {version} của {_named(stream)} đã bị xóa khỏi sổ", stream)
+        self.refuse(
+            both(
+                f"sự kiện thứ {version} của {_named(stream)} đã bị xóa khỏi sổ",
+                f"Version {version} of {stream!a} was deleted.",
+            ),
+            stream,
+        )
 
     def refuse_deleted(self, stream: str) -> NoReturn:
         """Note and raise that a stream has no event left."""
-        self.refuse(f"mọi sự kiện của {_named(stream)} đã bị xóa khỏi sổ", DELETED + stream)
+        self.refuse(
+            both(
+                f"mọi sự kiện của {_named(stream)} đã bị xóa khỏi sổ",
+                f"All events of {stream!a} were deleted.",
+            ),
+            DELETED + stream,
+        )
 
     def _refuse_event(self, stream: str, position: int) -> NoReturn:
-        says = f"sự kiện số {position} ({_named(stream)}) không đúng như đã ký"
+        says = both(
+            f"sự kiện số {position} ({_named(stream)}) không đúng như đã ký",
+            f"Event {position} ({stream!a}) is not what was signed.",
+        )
         self.refuse(says, stream, position)
 
     def _refuse_text(self, event: AnyRecorded, how: str) -> NoReturn:
         says = f"phần lời của sự kiện số {event.position} ({_named(event.stream)}) {how}"
+        says = both(says, f"The text of event {event.position} was changed or deleted.")
         self.refuse(says, f"text/{event.position}", event.position)
 
     def _accepts(

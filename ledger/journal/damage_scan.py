@@ -6,6 +6,8 @@ from psycopg import Connection
 
 from ledger.journal.checked_reads import BATCH_EVENTS, CheckedReads, Damaged
 from ledger.journal.event_rows import WHOLE, WITH_ENTRIES, stream_ids
+from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.chosen_language import marked, message_of
 
 _CHANGED_FILES = "select sha256, body from ledger.files where sha256 <> encode(sha256(body), 'hex')"
 _FOLDED_STREAMS = "select distinct stream from reading.event"
@@ -49,9 +51,10 @@ def all_damage(checked: CheckedReads, connection: Connection[Any]) -> list[Damag
 
 
 def in_one_message(damages: list[Damaged]) -> str:
-    """Return the first damages and the number of the others, in Vietnamese."""
-    more = [f"và {len(damages) - _LISTED} chỗ nữa"] if damages[_LISTED:] else []
-    return "; ".join([*map(str, damages[:_LISTED]), *more])
+    """Return the first damages and the number of the others."""
+    says, more = [marked(message_of(d)) for d in damages[:_LISTED]], len(damages) - _LISTED
+    says += [both(f"và {more} chỗ nữa", f"And {more} more.")] if more > 0 else []
+    return both("; ".join(says), " ".join(map(prefer_english, says)))
 
 
 def _deleted_streams(checked: CheckedReads, connection: Connection[Any]) -> list[str]:

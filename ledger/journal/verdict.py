@@ -16,12 +16,19 @@ from typing import Literal, NamedTuple
 
 from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.values import viet_moment
 
 FILE_NAME = "verdicts.jsonl"
 DELETED = "deleted/"
 """Begins the subject of a stream that has no event left."""
 WHAT_TO_DO = "xem docs/operator/incidents.md, mục «Khi sổ bị sửa»"
+
+
+def with_advice(says: str) -> str:
+    """Return a message about tampering, followed by where to read what to do."""
+    advice = both(f"; {WHAT_TO_DO}", "See «thidua repair --help» and docs/operator/incidents.md.")
+    return extended(says, after=advice)
 
 
 class VerdictLine(BaseModel, frozen=True):
@@ -69,9 +76,16 @@ class LedgerVerdict(NamedTuple):
     def warning(self) -> str | None:
         """Return the warning for people, which quotes nothing of the ledger; None if sound."""
         if first := next(iter(self.failures.values()), None):
-            return f"sổ không qua kiểm chứng từ {viet_moment(first.at)}: có dữ liệu đã bị sửa"
+            return both(
+                f"sổ không qua kiểm chứng từ {viet_moment(first.at)}: có dữ liệu đã bị sửa",
+                "Data was tampered with; verification has failed since "
+                f"{first.at:%Y-%m-%d %H:%M %Z}.",
+            )
         if self.losses:
-            return "sổ có dữ liệu đã bị sửa và không lấy lại được, nên số liệu có thể thiếu"
+            return both(
+                "sổ có dữ liệu đã bị sửa và không lấy lại được, nên số liệu có thể thiếu",
+                "Data was tampered with and lost, so figures may be incomplete.",
+            )
         return None
 
 

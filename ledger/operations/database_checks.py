@@ -11,6 +11,7 @@ import psycopg
 from ledger.journal.event_rows import last_position
 from ledger.journal.server.connecting import connect
 from ledger.journal.server.passwords import file_of, kept
+from ledger.kernel.bilingual import both
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
@@ -47,8 +48,13 @@ def refuse_second(settings: Settings, *, there: bool, logged: bool) -> None:
         raise CannotRun(f"thiếu DATABASE_URL, địa chỉ cơ sở dữ liệu của sổ: {says}")
     if there:
         raise CannotRun(
-            f"chưa có sổ nào trong {settings.data}: nếu sổ ở máy chủ PostgreSQL thì đặt "
-            "DATABASE_URL, nếu ở thư mục khác thì đặt THIDUA_DATA; sổ mới thì chạy «thidua init»"
+            both(
+                f"chưa có sổ nào trong {settings.data}: nếu sổ ở máy chủ PostgreSQL thì đặt "
+                "DATABASE_URL, nếu ở thư mục khác thì đặt THIDUA_DATA; sổ mới thì chạy «thidua "
+                "init»",
+                f"There is no ledger in {settings.data}. Set THIDUA_DATA or DATABASE_URL to an "
+                "existing one, or begin one with «thidua load» or «thidua init».",
+            )
         )
 
 
@@ -75,8 +81,13 @@ def refuse_missing(owner: str) -> None:
     """Refuse to read a configured database without a ledger; nothing is created. CannotRun."""
     if recorded(owner) is None:
         raise CannotRun(
-            "chưa có sổ nào trong cơ sở dữ liệu theo DATABASE_URL: xem lại địa chỉ đó; sổ mới thì "
-            "chạy «thidua init»"
+            both(
+                "chưa có sổ nào trong cơ sở dữ liệu theo DATABASE_URL: xem lại địa chỉ đó; sổ "
+                "mới thì "
+                "chạy «thidua init»",
+                "The database at DATABASE_URL has no ledger. Check the address, or begin one "
+                "with «thidua load» or «thidua init».",
+            )
         )
 
 
@@ -95,8 +106,12 @@ def refuse_another(settings: Settings, owner: str) -> None:
         ).fetchall()
     if there and all(bytes(leaf or b"") != first[position] for position, leaf in there):
         raise CannotRun(
-            "cơ sở dữ liệu theo DATABASE_URL là của một sổ khác với sổ của thư mục dữ liệu "
-            f"{settings.data}: hãy sửa DATABASE_URL hoặc THIDUA_DATA; chưa ghi gì"
+            both(
+                "cơ sở dữ liệu theo DATABASE_URL là của một sổ khác với sổ của thư mục dữ liệu "
+                f"{settings.data}: hãy sửa DATABASE_URL hoặc THIDUA_DATA; chưa ghi gì",
+                f"DATABASE_URL and the data directory {settings.data} belong to different "
+                "ledgers. Correct one of them; nothing was recorded.",
+            )
         )
 
 

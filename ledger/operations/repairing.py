@@ -20,6 +20,7 @@ from ledger.journal.event_rows import PLAIN, WHOLE, WITH_ENTRIES
 from ledger.journal.server.connecting import connect
 from ledger.journal.verdict import VerdictLine
 from ledger.kernel import durable
+from ledger.kernel.bilingual import both, english_of, prefer_english
 from ledger.log.alarm import CannotRun
 from ledger.operations.backup.restoring import Backup
 from ledger.operations.backup.tables import SPELLING, DumpedTable
@@ -107,8 +108,13 @@ def repair(settings: Settings, owner: str, backup: Backup) -> Repair:
         except (Damaged, IntegrityError, DataError) as fault:
             why = fault if isinstance(fault, Damaged) else "có dòng không khớp với sổ"
             raise CannotRun(
-                f"không dùng được bản sao lưu này: trong đó {why}. Có thể nó đã bị sửa, hoặc là "
-                "của một sổ khác. Chưa thay đổi gì; hãy thử bản khác"
+                both(
+                    f"không dùng được bản sao lưu này: trong đó {why}. Có thể nó đã bị sửa, hoặc "
+                    "là "
+                    "của một sổ khác. Chưa thay đổi gì; hãy thử bản khác",
+                    "This backup does not match what was signed: it was altered, or is of "
+                    "another ledger. Nothing was changed; try another.",
+                )
             ) from None
         restored = {
             table: count
@@ -138,8 +144,13 @@ def accept_losses(
         damaged = {damage.subject for damage in all_damage(checked, connection)}
     new = damaged - checked.verdicts.read().losses
     if not (damaged and new <= {*subjects} <= damaged):
-        names = ", ".join(sorted(new)) or "không có"
-        raise CannotRun(f"phải nêu đúng và đủ những chỗ đang hỏng: {names}. Chưa thay đổi gì")
+        names = ", ".join(sorted(new)) or both("không có", "none")
+        raise CannotRun(
+            both(
+                f"phải nêu đúng và đủ những chỗ đang hỏng: {names}. Chưa thay đổi gì",
+                f"Name exactly what is damaged: {prefer_english(names)}. Nothing was changed.",
+            )
+        )
     losses = tuple(sorted(damaged))
     checked.verdicts.note_failures([("read models", "chưa dựng lại sau khi chấp nhận mất")])
     # Written first, so that the rebuild and the verification leave these streams out.
@@ -155,7 +166,7 @@ def accept_losses(
     line = VerdictLine(kind="accepted", says=reason, losses=losses, findings=tuple(findings))
     checked.verdicts.append(line)
     verify_and_note(settings, request)  # clears the failures from before the rebuild
-    return [f"{subject}: {finding.says}" for subject, finding in findings.items()]
+    return [both(f"{subject}: {f.says}", english_of(f.line)) for subject, f in findings.items()]
 
 
 def _load(connection: Connection[Any], backup: Backup) -> None:

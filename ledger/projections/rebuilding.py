@@ -24,6 +24,7 @@ from ledger.journal.checked_reads import CheckedReads, Damaged
 from ledger.journal.damage_scan import damaged_events, in_one_message
 from ledger.journal.event_rows import WITH_ENTRIES, last_position
 from ledger.journal.server.connecting import connect
+from ledger.kernel.bilingual import both, extended
 from ledger.projections.folding import Spans, divided, estimated, fold_into_shadows
 from ledger.projections.projection import Projection, Table
 from ledger.projections.tables import (
@@ -106,8 +107,8 @@ class Rebuild:
                 damages = damaged_events(self.checked, owner)
             if not (damages := [*filter(self._stops, damages)]):
                 raise
-            says = f"chưa dựng lại được bảng đọc, vì {in_one_message(damages)}"
-            raise Damaged(says) from None
+            failed = both("chưa dựng lại được bảng đọc, vì ", "The read models were not rebuilt.")
+            raise Damaged(extended(in_one_message(damages), before=failed)) from None
 
     def _stops(self, damage: Damaged) -> bool:
         return not (self.without_damaged or damage.subject in self.checked.verdicts.read().losses)

@@ -7,9 +7,13 @@ So is a cell that shows an error in place of a value.
 import unicodedata
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.tables.syllables import is_syllable, marked_words
 
-SAVE_RIGHTLY = "lưu lại từ tệp gốc thành «CSV UTF-8» hoặc sổ tính .xlsx"
+SAVE_RIGHTLY = both(
+    "lưu lại từ tệp gốc thành «CSV UTF-8» hoặc sổ tính .xlsx",
+    "the original, saved as «CSV UTF-8» or .xlsx",
+)
 CONVERT = "chuyển bảng mã sang Unicode (trong Unikey: Ctrl+Shift+F6) rồi lưu lại"
 
 UNCOMPUTED = "=…"
@@ -48,9 +52,14 @@ def no_value(text: str) -> tuple[str, str] | None:
     ('là ô báo lỗi, không có giá trị', None)
     """
     if text == UNCOMPUTED:
-        return "là công thức chưa có kết quả", "mở tệp bằng Excel hoặc LibreOffice rồi lưu lại"
+        return both("là công thức chưa có kết quả", "This formula has no stored result."), both(
+            "mở tệp bằng Excel hoặc LibreOffice rồi lưu lại",
+            "the file, opened and saved in Excel or LibreOffice",
+        )
     if _ERROR.fullmatch(text):
-        return "là ô báo lỗi, không có giá trị", "sửa công thức, hoặc gõ thẳng giá trị vào ô"
+        return both(
+            "là ô báo lỗi, không có giá trị", "This cell shows an error, not a value."
+        ), both("sửa công thức, hoặc gõ thẳng giá trị vào ô", "a working formula, or a typed value")
     return None
 
 
@@ -76,7 +85,10 @@ def _letters(text: str) -> tuple[str, str] | None:
     if text.isascii() and "?" not in text:
         return None
     if "\ufffd" in text or ("?" in text and "://" not in text and _lost(text)):
-        return "mất chữ có dấu: dấu hỏi đứng ở chỗ của chữ", SAVE_RIGHTLY
+        return both(
+            "mất chữ có dấu: dấu hỏi đứng ở chỗ của chữ",
+            "Question marks stand in place of letters with accents.",
+        ), SAVE_RIGHTLY
     return _old_font(text) or _misread(text)
 
 
@@ -125,7 +137,10 @@ def _misread(text: str) -> tuple[str, str] | None:
         except UnicodeError:
             continue
         if marked_words(read)[0]:
-            return "là UTF-8 đã mở nhầm bảng mã", SAVE_RIGHTLY
+            return both(
+                "là UTF-8 đã mở nhầm bảng mã",
+                "This is UTF-8 that was opened with another encoding.",
+            ), SAVE_RIGHTLY
     return None
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from ledger.kernel.bilingual import both, english_of, joined, prefer_english
+from ledger.kernel.chosen_language import marked
 from ledger.kernel.refusals import Invalid
 from ledger.tables.questions import QUESTIONS, FileQuestion
 
@@ -111,6 +112,11 @@ class FileFault(NamedTuple):
         says = english_of(self.says) or "Not accepted; the reason exists only in Vietnamese."
         accepts = f" Accepted: {prefer_english(self.accepts)}." if self.accepts else ""
         return both(str(self), f"{self.english_place}{found}: {says}{accepts}")
+
+
+def remark_on(file: str, says: str) -> str:
+    """Return a remark with the name of its file, in both languages."""
+    return joined(": ", [file, marked(says)])
 
 
 def questions_of(faults: Iterable[FileFault]) -> list[FileQuestion]:

@@ -6,6 +6,7 @@ from string import ascii_lowercase
 from typing import Literal, NamedTuple
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both, joined
 from ledger.tables.cells import words
 from ledger.tables.grids import IGNORED
 from ledger.tables.sheets import Cell, Sheet, SheetRow, letters
@@ -29,7 +30,10 @@ _STATIONERY = re.compile(
     r"[^\n]*\n(?!\w+$)"
     r"|THƯ KÝ$"
 )
-MOVED = "là tiêu đề của một bảng có thứ tự cột khác, nên từ đây không đọc; hãy xếp cột như ở trên"
+MOVED = both(
+    "là tiêu đề của một bảng có thứ tự cột khác, nên từ đây không đọc; hãy xếp cột như ở trên",
+    "This header orders the columns differently, so the rest is not read.",
+)
 _HEADINGS = 2
 _NUMBERED = 4
 """The fewest cells by which a row of column numbers can be told from a row of data."""
@@ -248,7 +252,8 @@ class Header(NamedTuple):
 
     def label(self, at: int) -> str:
         """Return a column as a question names it: its letter and its heading."""
-        return f"cột {letters(at)} {self.named(at) if self.heading(at) else 'không có tiêu đề'}"
+        name = self.named(at) if self.heading(at) else both("không có tiêu đề", "(no heading)")
+        return joined(" ", [both("cột", "column"), letters(at), name])
 
     def again(self, cells: Sequence[Cell]) -> Literal["same", "moved"] | None:
         """Tell whether a row is the header once more, and whether its columns have moved."""

@@ -3,6 +3,8 @@
 from collections.abc import Iterable, Iterator, Sequence
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.chosen_language import marked
 from ledger.tables.candidates import NO, FileReading, at_header, choose, column_of, remark
 from ledger.tables.cells import words
 from ledger.tables.faults import shown
@@ -53,7 +55,8 @@ def with_unread_asked(reading: FileReading, sheet: Sheet, header: Header) -> Hea
         has_figures = any(map(is_figure, column_of(sheet, header, at)))
         says = f"{header.label(at)} có {'số liệu' if has_figures else 'kết quả'} chưa được đọc"
         if not reading.answers.preview:
-            remark(reading, f"{says}, {LOOK_AGAIN}")
+            english = f"The values in {prefer_english(header.label(at))} are not read; check that."
+            remark(reading, both(f"{says}, {LOOK_AGAIN}", english))
             continue
         candidates = {NO: "bỏ qua cột này"}
         for name in _OF_FIGURES if has_figures else _OF_RESULTS:
@@ -70,7 +73,7 @@ def with_unread_asked(reading: FileReading, sheet: Sheet, header: Header) -> Hea
 def sheets_left_out(names: Iterable[str]) -> Iterator[str]:
     """Yield the remark on sheets that were not read, if there are any."""
     if quoted := ", ".join(f"«{name}»" for name in names):
-        yield f"bỏ qua trang {quoted}"
+        yield both(f"bỏ qua trang {quoted}", f"Ignored sheets: {quoted}.")
 
 
 def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:
@@ -79,15 +82,20 @@ def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:
     width = width_of(sheet.rows[header.last + 1 :])
     headings = [*header.headings, *[""] * (width - len(header.headings))]
     names = [
-        header.named(at) if heading else f"{letters(at)} (không có tiêu đề)"
+        header.named(at) if heading else both(f"{letters(at)} (không có tiêu đề)", letters(at))
         for at, heading in enumerate(headings)
         if at not in header.places.values()
         and (plain(heading) or (heading != IGNORED and any(column_of(sheet, header, at))))
     ]
     if names:
-        yield f"bỏ qua cột {', '.join(names)}"
+        yield both(
+            f"bỏ qua cột {', '.join(names)}",
+            f"Ignored columns: {', '.join(map(prefer_english, names))}.",
+        )
     above = [row for row in sheet.rows[: header.first] if any(map(is_figure, row.cells or ()))]
-    yield from rows_left_out(sheet, above, "ở trên dòng tiêu đề")
+    yield from rows_left_out(
+        sheet, above, both("ở trên dòng tiêu đề", "They are above the header.")
+    )
 
 
 def rows_left_out(sheet: Sheet, rows: Sequence[SheetRow], why: str) -> Iterator[str]:
@@ -98,7 +106,9 @@ def rows_left_out(sheet: Sheet, rows: Sequence[SheetRow], why: str) -> Iterator[
         named = [f"{row.number} «{shown(row_words(row))}»" for row in rows[:_QUOTED]]
         named += [str(row.number) for row in rows[_QUOTED:]]
         where = f" của trang «{sheet.name}»" if sheet.name else ""
-        yield f"bỏ qua dòng {', '.join(named)}{where}: {why}"
+        sheet_name = f" of the sheet «{sheet.name}»" if sheet.name else ""
+        english = f"Ignored rows{sheet_name}: {', '.join(named)}. {prefer_english(marked(why))}"
+        yield both(f"bỏ qua dòng {', '.join(named)}{where}: {why}", english)
 
 
 def row_words(row: SheetRow) -> str:

@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 from ledger.kernel import patterns
+from ledger.kernel.bilingual import both
 from ledger.tables.sheets import UnreadableFile
 
 MEGABYTE = 2**20
@@ -46,7 +47,10 @@ class Counting:
 def check_rows(rows: int, most: int) -> None:
     """Raise UnreadableFile if there are too many rows."""
     if rows > most:
-        raise UnreadableFile(f"có hơn {_dotted(most)} dòng", f"tối đa {_dotted(most)}")
+        raise UnreadableFile(
+            both(f"có hơn {_dotted(most)} dòng", "The file has too many rows."),
+            both(f"tối đa {_dotted(most)}", f"at most {most}"),
+        )
 
 
 def check_cells(cells: int) -> None:
@@ -58,8 +62,11 @@ def check_cells(cells: int) -> None:
 def check_size(raw: bytes) -> None:
     """Raise UnreadableFile if a file is too large."""
     if len(raw) > MOST_BYTES:
-        says = f"lớn hơn {MOST_BYTES // MEGABYTE} MB"
-        raise UnreadableFile(says, f"tối đa {MOST_BYTES // MEGABYTE} MB")
+        says = both(f"lớn hơn {MOST_BYTES // MEGABYTE} MB", "The file is too large.")
+        raise UnreadableFile(
+            says,
+            both(f"tối đa {MOST_BYTES // MEGABYTE} MB", f"at most {MOST_BYTES // MEGABYTE} MB"),
+        )
 
 
 def check_sheets(sheets: int) -> None:

@@ -7,12 +7,18 @@ sign. `98/100` is 98 points if 100 is the criterion's maximum.
 from decimal import Decimal
 from typing import NamedTuple
 
+from ledger.kernel.bilingual import both
 from ledger.kernel.values import viet
 from ledger.rulebook.leaf import Leaf
 from ledger.tables.cells import PointsOutOf
 
-BLANK = "điểm thưởng, điểm trừ để trống được đọc là không có"
-POSITIVE = "điểm trừ ghi số dương được đọc là số âm"
+BLANK = both(
+    "điểm thưởng, điểm trừ để trống được đọc là không có",
+    "An empty bonus or penalty is read as zero.",
+)
+POSITIVE = both(
+    "điểm trừ ghi số dương được đọc là số âm", "A positive penalty is read as negative."
+)
 
 
 class Meant(NamedTuple):
@@ -27,7 +33,10 @@ def meant(written: Decimal | PointsOutOf | None, leaf: Leaf) -> Meant:
     """Return what the points of a line mean; None stands for a blank cell."""
     if isinstance(written, PointsOutOf):
         if written.most != leaf.max:
-            most = f"điểm tối đa của tiêu chí là {viet(leaf.max)}, không phải {viet(written.most)}"
+            most = both(
+                f"điểm tối đa của tiêu chí là {viet(leaf.max)}, không phải {viet(written.most)}",
+                f"The criterion's maximum is {leaf.max}, not {written.most}.",
+            )
             return Meant(None, fault=most)
         return meant(written.points, leaf)
     if leaf.rule is None and written is None and leaf.type in {"bonus", "penalty"}:

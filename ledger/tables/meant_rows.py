@@ -8,6 +8,7 @@ from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.tables.candidates import NO, YES, FileReading, at_header, choose, column_of, remark
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, shown
@@ -18,7 +19,9 @@ from ledger.tables.printed_sums import LOOK_AGAIN, on_line
 from ledger.tables.sheets import Cell, Sheet, SheetRow, letters
 from ledger.tables.shorthand import is_ditto
 
-NONE_OF_SEASON = "không có bảng nào của năm thi đua này"
+NONE_OF_SEASON = both(
+    "không có bảng nào của năm thi đua này", "The file has no table for this season."
+)
 AS_WRITTEN = ("note", "number", "measured")
 """Columns in which nothing means «as above»."""
 
@@ -59,7 +62,10 @@ def meant_rows(
             return None
         rows = [row for own in kept for row in own]
     marks = sheet.marks
-    for numbers, how in ((marks.struck_rows, "bị gạch ngang"), (marks.hidden_rows, "đang bị ẩn")):
+    for numbers, how in (
+        (marks.struck_rows, both("bị gạch ngang", "This row is struck out.")),
+        (marks.hidden_rows, both("đang bị ẩn", "This row is hidden.")),
+    ):
         marked = [row for row in rows if row.number in numbers and row.number not in ruled]
         if marked and not _are_read(reading, sheet, marked, how):
             reading.remarks.extend(rows_left_out(sheet, marked, how))
@@ -107,7 +113,12 @@ def _with_dittos(
             elif at in above and name not in AS_WRITTEN:
                 cells[at] = above[at]
                 sheet.grid.records(row.number, at, words(above[at]))
-                remark(reading, f"«{text}» được đọc như ô ở trên")
+                remark(
+                    reading,
+                    both(
+                        f"«{text}» được đọc như ô ở trên", f"«{text}» is read as the cell above it."
+                    ),
+                )
         yield row if cells == [*(row.cells or ())] else row._replace(cells=cells)
 
 
@@ -184,7 +195,15 @@ def _are_read(reading: FileReading, sheet: Sheet, rows: Sequence[SheetRow], how:
     numbers += f" và {len(rows) - _NAMED} dòng khác" if len(rows) > _NAMED else ""
     fault = FileFault(reading.file, first.number, "", how, row_words(first), sheet=sheet.name)
     asks = f"{_where(reading, sheet)} của tệp {reading.file}: dòng {numbers} {how}. Có đọc không?"
-    return choose(reading, fault, asks, {YES: "vẫn đọc", NO: "không đọc"}) != NO
+    return (
+        choose(
+            reading,
+            fault,
+            asks,
+            {YES: both("vẫn đọc", "read it"), NO: both("không đọc", "leave it out")},
+        )
+        != NO
+    )
 
 
 def _where(reading: FileReading, sheet: Sheet) -> str:

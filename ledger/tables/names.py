@@ -11,6 +11,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 
 _TONE = re.compile("[\u0300\u0301\u0303\u0309\u0323]")
 _MARK = re.compile("[\u0300-\u036f]")
@@ -240,8 +241,10 @@ def suggestion(name: str, units: Mapping[str, str]) -> str | None:
     >>> suggestion("Mẫu Thạnh", {"A": "UBND phường Mẫu Thành", "B": "UBND phường Mẫu Hưng"})
     '«UBND phường Mẫu Thành» (mã A), nếu đúng là đơn vị này'
     """
-    names = " hoặc ".join(f"«{called}» (mã {code})" for code, called in near_names(name, units))
-    return f"{names}, nếu đúng là đơn vị này" if names else None
+    near = [*near_names(name, units)]
+    names = " hoặc ".join(f"«{called}» (mã {code})" for code, called in near)
+    english = " or ".join(f"{code} («{called}»)" for code, called in near)
+    return both(f"{names}, nếu đúng là đơn vị này", f"perhaps {english}") if near else None
 
 
 def near_names(name: str, units: Mapping[str, str]) -> list[tuple[str, str]]:

@@ -1,6 +1,7 @@
 """Open a file by its content, because names often lie: a workbook may be named `.csv`."""
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.tables.limits import MOST_ROWS, check_size, reading_in_time
 from ledger.tables.note_marks import without_note_marks
 from ledger.tables.sheets import Sheets, UnreadableFile
@@ -39,8 +40,14 @@ def _read(file: str, raw: bytes, most_rows: int) -> Sheets:
         raise UnreadableFile("là tệp PDF, không phải bảng tính", accepts)
     for begins, says in _OTHERS.items():
         if raw.startswith(begins):
-            raise UnreadableFile(says, KINDS)
+            raise UnreadableFile(both(says, "This is not a table."), KINDS)
     if _WEB_PAGE.match(raw):
-        says = "là trang web hoặc XML, dù tên tệp có thể là .xls"
-        raise UnreadableFile(says, "mở bằng Excel rồi lưu lại thành .xlsx")
+        says = both(
+            "là trang web hoặc XML, dù tên tệp có thể là .xls",
+            "This is a web page or XML, whatever its name says.",
+        )
+        raise UnreadableFile(
+            says,
+            both("mở bằng Excel rồi lưu lại thành .xlsx", "the file, saved from Excel as .xlsx"),
+        )
     return read_text(file, raw, most_rows)

@@ -4,6 +4,7 @@ from decimal import Decimal
 from functools import lru_cache
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import viet
 from ledger.tables.answers import Answers
@@ -39,7 +40,8 @@ def on_line(sheet: str, line: int, says: str) -> str:
 
 def differs(sheet: str, line: int, what: str, printed: Decimal, summed: Decimal) -> str:
     """Return the remark on a printed sum that is not that of its lines."""
-    return on_line(sheet, line, f"{what} in {viet(printed)}, {DIFFERS} {viet(summed)}")
+    says = on_line(sheet, line, f"{what} in {viet(printed)}, {DIFFERS} {viet(summed)}")
+    return both(says, f"Row {line} has the sum {printed}, but its rows add up to {summed}.")
 
 
 def is_doubt(remark: str) -> bool:

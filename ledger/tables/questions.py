@@ -7,6 +7,8 @@ refuses the file and names the option that decides.
 from collections.abc import Sequence
 from typing import Literal, NamedTuple
 
+from ledger.kernel.bilingual import both
+
 Key = Literal["decimal", "dates", "year", "unit"]
 CHOICE = "chon-"
 """Begins the key of each question whose candidates come from the file (`candidates.py`)."""
@@ -56,15 +58,20 @@ QUESTIONS: dict[str, FileQuestion] = {
             "decimal",
             "Trong tệp này, dấu nào ngăn phần thập phân?",
             ((",", "dấu phẩy: 1.000 là một nghìn"), (".", "dấu chấm: 1.000 là một")),
-            "--decimal , hoặc --decimal .",
+            both("--decimal , hoặc --decimal .", "«--decimal ,» or «--decimal .»"),
         ),
         FileQuestion(
             "dates",
             "Ngày trong tệp này viết theo thứ tự nào?",
             (("day", "ngày/tháng/năm"), ("month", "tháng/ngày/năm")),
-            "--dates day hoặc --dates month",
+            both("--dates day hoặc --dates month", "--dates day or --dates month"),
         ),
         FileQuestion("year", "Các ngày không ghi năm là của năm nào?", (), "--year 2024"),
-        FileQuestion("unit", "Đây là phiếu tự chấm của đơn vị nào?", (), "--unit MÃ_ĐƠN_VỊ"),
+        FileQuestion(
+            "unit",
+            "Đây là phiếu tự chấm của đơn vị nào?",
+            (),
+            both("--unit MÃ_ĐƠN_VỊ", "--unit UNIT"),
+        ),
     )
 }

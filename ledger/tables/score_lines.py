@@ -10,6 +10,7 @@ from functools import cache
 
 from ledger.aggregates.criteria import Criterion
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Invalid
 from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import unit_answered, with_chosen_columns
@@ -75,7 +76,9 @@ def read_lines(
     while lines and rows[-1].number not in sheet.grid.ruled_rows and _is_prose(rows[-1], judged):
         foot.append(rows.pop())
     reading.read(replace(sheet, rows=rows), judged)
-    reading.remarks += rows_left_out(sheet, foot[::-1], "không ghi mã và số liệu")
+    reading.remarks += rows_left_out(
+        sheet, foot[::-1], both("không ghi mã và số liệu", "They have no code and no figures.")
+    )
     for kind in OUTSIDE:
         if kind in places:
             _check_beside(scores, kind, judged.places["points"])

@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 from unicodedata import normalize
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both, extended, joined
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (
     choose,
@@ -278,7 +279,10 @@ def _no_table(reading: "TableReading") -> FileTable:
     """Return a table without its headings: which ones are missing, or why they were not found."""
     layout, sheets, parts = reading.layout, reading.sheets, reading.parts
     sheet = parts[0].sheet if parts else (*sheets.visible, Sheet("", ()))[0]
-    header, accepts = parts[0].header if parts else None, f"các cột {layout.names}"
+    header, accepts = (
+        parts[0].header if parts else None,
+        both(f"các cột {layout.names}", f"the columns {layout.names}"),
+    )
     at = header.first if header else 0
     row = sheet.rows[at] if sheet.rows else SheetRow(1, ())
     part = TablePart(sheet.name)
@@ -290,8 +294,12 @@ def _no_table(reading: "TableReading") -> FileTable:
     ]
     if header is None:
         says = "không có dòng tiêu đề" if not sheet.rows else "không tìm thấy dòng tiêu đề"
+        says = both(says, "No header row was found.")
     else:
-        says = f"thiếu cột {', '.join(reading.missing)}"
+        says = both(
+            f"thiếu cột {', '.join(reading.missing)}",
+            f"Missing columns: {', '.join(reading.missing)}.",
+        )
     faults.append(fault_at(sheets.file, part, row.number, "", says, accepts=accepts))
     return FileTable(layout, readable=False, faults=faults, named=sheets.file)
 
@@ -430,14 +438,16 @@ class TableReading:
                 continue
             again = None if row.ruled else part.header.again(row.cells)
             if is_note and row.cells and is_note(row):
-                self.leave_out(row, "không ghi mã và số liệu")
+                self.leave_out(
+                    row, both("không ghi mã và số liệu", "They have no code and no figures.")
+                )
             elif says := line.fault or split_by_comma(part.sheet, part.header, line):
                 self._refuse(row, says)
             elif again == "moved":
                 self._refuse(row, MOVED)
                 return
             elif again and not outside_named(row.text("max")):
-                self.leave_out(row, "lặp lại tiêu đề")
+                self.leave_out(row, both("lặp lại tiêu đề", "They repeat the header."))
             else:
                 row.took(row.ruled or "line")
                 yield row
@@ -451,7 +461,15 @@ class TableReading:
         found = SheetLayout.of(sheet, header)
         part, line = found.placed, sheet.rows[header.first].number
         for name in header.twice:
-            self.add(fault_at(self.file, part, line, name, "cột ghi hai lần"))
+            self.add(
+                fault_at(
+                    self.file,
+                    part,
+                    line,
+                    name,
+                    both("cột ghi hai lần", "This column appears twice."),
+                )
+            )
         for unread in around_left_out(sheet, header):
             self.remark(unread)
         columns = [(c, header.places[c.name]) for c in self.columns if c.name in part.places]
@@ -547,21 +565,32 @@ class TableReading:
             return cell
         if (key := (*place, cell if place in self._has_true_days else None)) not in self._swaps:
             shown, other = words(cell), words(swapped(cell) or "")
-            says = "là ô ngày giữa các ngày gõ dạng chữ; bảng tính có thể đã đảo ngày với tháng"
+            says = both(
+                "là ô ngày giữa các ngày gõ dạng chữ; bảng tính có thể đã đảo ngày với tháng",
+                "The spreadsheet may have swapped day and month in this cell.",
+            )
             at = fault_at(self.file, part, line, column.name, says, shown)
             alike = "" if key[-1] else "; các ô như vậy trong cột cũng thế"
-            options = {_SWAPPED: f"{other}, bị đảo{alike}", "dung": f"{shown}, không bị đảo{alike}"}
+            options = {
+                _SWAPPED: both(f"{other}, bị đảo{alike}", f"it means {swapped(cell)}"),
+                "dung": both(f"{shown}, không bị đảo{alike}", f"it means {cell}"),
+            }
             self._swaps[key] = choose(self, at, f"Ô ghi {shown} là ngày nào?", options)
         return {_SWAPPED: swapped(cell), None: None}.get(self._swaps[key], cell)
 
     def _value(self, column: Column, cell: Cell) -> object:
         given = cell.strip() if isinstance(cell, str) else cell
         if is_ditto(given) and column.name not in {*AS_WRITTEN, *self._coded}:
-            raise BadCell("không rõ là như ô nào ở trên", "ghi đủ nội dung của ô")
+            raise BadCell(
+                both(
+                    "không rõ là như ô nào ở trên", "It is unclear which cell above this repeats."
+                ),
+                both("ghi đủ nội dung của ô", "the full value"),
+            )
         if given == "" and column.blank:
             return None
         if given == "":
-            raise BadCell("để trống")
+            raise BadCell(both("để trống", "This cell must not be empty."))
         try:
             return column.reader(given, self.answers)
         except BadCell:
@@ -605,7 +634,8 @@ class TableReading:
         """Add a question; it is asked once for the whole file."""
         self._asked[key] += 1
         if self._asked[key] == 1:
-            accepts = f"ghi rõ trong tệp, hoặc chọn {QUESTIONS[key].option}"
+            way = both("ghi rõ trong tệp, hoặc chọn", "a correction in the file, or")
+            accepts = joined(" ", [way, QUESTIONS[key].option])
             self.faults.append(fault_at(self.file, part, line, column, says, found, accepts, key))
 
     def remark(self, says: str) -> None:
@@ -644,11 +674,12 @@ class TableReading:
         """Return the table that was read."""
         if any(read is a_day and written_day_first(cell) for read, _, _, cell in self._values):
             order = "tháng/ngày/năm" if self.answers.dates == "month" else "ngày/tháng/năm"
-            self.remarks.append(f"ngày được đọc theo thứ tự {order}")
+            english = f"Days were read with the {self.answers.dates or 'day'} first."
+            self.remarks.append(both(f"ngày được đọc theo thứ tự {order}", english))
         for n, fault in enumerate(self.faults):
             if (more := self._asked[fault.question] - 1) > 0:
-                says = f"{fault.says} (và {more} ô khác như vậy)"
-                self.faults[n] = fault._replace(says=says)
+                alike = both(f" (và {more} ô khác như vậy)", f"Further such cells: {more}.")
+                self.faults[n] = fault._replace(says=extended(fault.says, after=alike))
         return FileTable(
             self.layout,
             tuple(self.taken),
@@ -718,9 +749,11 @@ def _misaligned(cells: Sequence[Cell], width: int, delimiter: str, *, uniform: b
     split = delimiter == "," and _has_a_split_cell([str(cell) for cell in cells])
     if not more and not split and (len(cells) < width or uniform):
         return None
-    return (
+    return both(
         f"có {len(cells)} ô, dòng tiêu đề có {width} cột; ô có chứa dấu ngăn cột, kể cả dấu phẩy "
-        "thập phân, phải đặt trong ngoặc kép"
+        "thập phân, phải đặt trong ngoặc kép",
+        f"The row has {len(cells)} cells, but the header has {width}. Put a cell in quotation "
+        "marks if it contains the separator or a decimal comma.",
     )
 
 

@@ -5,12 +5,15 @@ from collections import Counter
 from collections.abc import Iterator
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.tables.damage import CONVERT, from_tcvn3, from_vni
 from ledger.tables.limits import MOST_ROWS, Counting, check_cells
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, UnreadableFile
 from ledger.tables.syllables import marked_words
 
-UTF8 = "UTF-8 (trong Excel: «Lưu thành», kiểu «CSV UTF-8»)"
+UTF8 = both(
+    "UTF-8 (trong Excel: «Lưu thành», kiểu «CSV UTF-8»)", "UTF-8 (in Excel, save as «CSV UTF-8»)"
+)
 
 _BOMS = (
     (b"\xef\xbb\xbf", "utf-8"),
@@ -53,7 +56,14 @@ def decode(raw: bytes) -> tuple[str, str | None]:
 def _whole(text: str) -> str:
     if "\x00" in text:
         line = text[: text.index("\x00")].count("\n") + 1
-        raise UnreadableFile("có ký tự U+0000; tệp không phải văn bản", UTF8, line)
+        raise UnreadableFile(
+            both(
+                "có ký tự U+0000; tệp không phải văn bản",
+                "This is no text file: it has the character U+0000.",
+            ),
+            UTF8,
+            line,
+        )
     return text
 
 
@@ -79,7 +89,10 @@ def _line(raw: bytes, at: int) -> int:
 
 
 def _not_utf8(raw: bytes, at: int, more: str) -> UnreadableFile:
-    says = f"không phải UTF-8 (gặp byte 0x{raw[at]:02X}){more}"
+    says = both(
+        f"không phải UTF-8 (gặp byte 0x{raw[at]:02X}){more}",
+        f"This is not UTF-8 (byte 0x{raw[at]:02X}).",
+    )
     return UnreadableFile(says, UTF8, _line(raw, at))
 
 
@@ -129,7 +142,16 @@ def _rows(text: str, delimiter: str, first_line: int, counting: Counting) -> Ite
 def _broken(error: csv.Error) -> str:
     says = str(error)
     if "field larger" in says:
-        return f"có ô dài hơn {csv.field_size_limit()} ký tự"
+        return both(
+            f"có ô dài hơn {csv.field_size_limit()} ký tự",
+            f"A cell is longer than {csv.field_size_limit()} characters.",
+        )
     if "unexpected end" in says:
-        return "mở dấu ngoặc kép mà không đóng, nên phần còn lại của tệp không đọc được"
-    return "dấu ngoặc kép đặt sai; trong ô có ngoặc kép phải viết hai dấu liền nhau"
+        return both(
+            "mở dấu ngoặc kép mà không đóng, nên phần còn lại của tệp không đọc được",
+            "A quotation mark is never closed, so the rest of the file cannot be read.",
+        )
+    return both(
+        "dấu ngoặc kép đặt sai; trong ô có ngoặc kép phải viết hai dấu liền nhau",
+        "A quotation mark is misplaced. Within a quoted cell, write it twice.",
+    )

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import IO, Any
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.tables.limits import (
     MEGABYTE,
     MOST_BYTES,
@@ -30,7 +31,10 @@ from ledger.tables.note_marks import joined_runs
 from ledger.tables.sheets import Cell, Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile, letters
 from ledger.tables.word_tables import main_part, read_word
 
-KINDS = "sổ tính .xlsx, .xls, .ods, bảng trong Word .docx, hoặc văn bản .csv, .txt"
+KINDS = both(
+    "sổ tính .xlsx, .xls, .ods, bảng trong Word .docx, hoặc văn bản .csv, .txt",
+    ".csv, .txt, .xlsx, .xls, .ods, or a table in a .docx",
+)
 MEMORY, SECONDS = 1_500 * MEGABYTE, 60
 """The most address space and processor time for reading one workbook."""
 
@@ -38,9 +42,12 @@ ZIP = b"PK\x03\x04"
 """How a package begins. Its other signs are also found in an .xls with a theme or a drawing."""
 
 _NO_SHEETS = {
-    "password": ("có đặt mật khẩu", "bỏ mật khẩu rồi lưu lại"),
+    "password": (
+        both("có đặt mật khẩu", "The file has a password."),
+        both("bỏ mật khẩu rồi lưu lại", "the file, saved without it"),
+    ),
     "word": ("là văn bản Word kiểu cũ (.doc)", "mở bằng Word, chọn «Lưu thành» kiểu .docx"),
-    "other": ("không phải bảng tính", KINDS),
+    "other": (both("không phải bảng tính", "This is not a workbook."), KINDS),
 }
 _UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA)
 """No office program packs so, and `zipfile` unpacks such a part whole, however little is read."""
@@ -93,8 +100,17 @@ def _has_unread_merges(raw: bytes) -> bool:
 
 
 def _damaged() -> UnreadableFile:
-    says = "không đọc được: sổ tính bị hỏng, hoặc cần quá nhiều bộ nhớ"
-    return UnreadableFile(says, "mở bằng Excel hoặc LibreOffice rồi lưu lại thành .xlsx")
+    says = both(
+        "không đọc được: sổ tính bị hỏng, hoặc cần quá nhiều bộ nhớ",
+        "The workbook is damaged, or needs too much memory.",
+    )
+    return UnreadableFile(
+        says,
+        both(
+            "mở bằng Excel hoặc LibreOffice rồi lưu lại thành .xlsx",
+            "the file, saved again as .xlsx",
+        ),
+    )
 
 
 def _feed(pipe: IO[bytes], raw: bytes) -> None:
@@ -120,7 +136,10 @@ def _checked_package(raw: bytes, most_rows: int) -> str | None:
             is_workbook = any(name.startswith("xl/") or name == "content.xml" for name in names)
             document = None if is_workbook else main_part(package)
             if not (is_workbook or document):
-                raise UnreadableFile("là tệp nén, không phải bảng tính", KINDS)
+                raise UnreadableFile(
+                    both("là tệp nén, không phải bảng tính", "This is an archive, not a workbook."),
+                    KINDS,
+                )
             check_unpacked(sum(part.file_size for part in parts))
             _count_ahead(package, document, most_rows)
     except (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, OSError):

@@ -38,3 +38,9 @@ def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
 def in_english(ledger: Ledger, answer) -> str:
     """Return an answer as a pipe gets it."""
     return "\n".join(said(ledger, answer, whole=True, of_criterion=False))
+
+
+def vietnamese_lines(printed: str) -> list[str]:
+    """Return the lines with Vietnamese, except a refusal's original under its English."""
+    lines = (line for line in printed.splitlines() if not line.startswith("  vi: "))
+    return [line for line in lines if _LETTER.search(line) or "in Vietnamese" in line]

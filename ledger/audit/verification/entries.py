@@ -11,6 +11,8 @@ from typing import NamedTuple
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
+from ledger.audit.verification.finding import at_event
+from ledger.kernel.bilingual import both
 from ledger.log.announced import with_announced
 from ledger.log.entry_checks import Trust
 from ledger.proofs.merkle.keys import VerifierKey
@@ -79,7 +81,7 @@ def wrong_with(
     `keys` are the application's keys by id: the public key, and the origin of its log.
     """
     if row.entry is None:
-        yield "sự kiện không có mục ký"
+        yield both("sự kiện không có mục ký", "The event has no signed entry.")
         return
     if leaf_hash(row.entry) != row.leaf:
         yield "cột leaf không phải là giá trị băm của mục ký"
@@ -90,24 +92,35 @@ def wrong_with(
         return
     public, origin = keys.get(entry.k, (b"", ""))
     if not public:
-        yield f"mục ký bằng khóa {entry.k}, không phải khóa nào của ứng dụng được biết"
+        yield both(
+            f"mục ký bằng khóa {entry.k}, không phải khóa nào của ứng dụng được biết",
+            f"The entry is signed by the unknown key {entry.k}.",
+        )
     elif not verify_fn(public, Entry.message_of(origin, row.entry), entry.sig):
-        yield "chữ ký của ứng dụng trên mục ký sai"
+        yield both("chữ ký của ứng dụng trên mục ký sai", "The entry's signature is wrong.")
     if entry.p != previous:
-        yield "mục ký không nối về mục trước của chuỗi"
+        yield both(
+            "mục ký không nối về mục trước của chuỗi",
+            "The entry does not link to the stream's previous one.",
+        )
     yield from _unbound(row, entry)
 
 
 def _unbound(row: SignedRow, entry: Entry) -> Iterator[str]:
     """Yield in what an entry differs from its event."""
     if entry.c != committed(row.salt, row.state):
-        yield "bản ghi không khớp với cam kết trong mục ký"
+        yield both(
+            "bản ghi không khớp với cam kết trong mục ký", "The event is not what was signed."
+        )
     if row.key is None:
         yield f"chuỗi {row.stream} không có khóa tên"
     elif entry.oid != oid_of(row.key, row.stream):
         yield f"mục ký không phải của chuỗi {row.stream}"
     if entry.ov != row.version:
-        yield f"mục ký là phiên bản {entry.ov} của chuỗi, sự kiện là {row.version}"
+        yield both(
+            f"mục ký là phiên bản {entry.ov} của chuỗi, sự kiện là {row.version}",
+            f"The entry has version {entry.ov}, the event {row.version}.",
+        )
     if entry.at != row.recorded_at:
         yield f"mục ký ghi lúc {instant(entry.at)}, cột là {instant(row.recorded_at)}"
 
@@ -118,12 +131,15 @@ def strays(connection: Connection[TupleRow]) -> Iterator[Says]:
         "select position from ledger.entries s where not exists"
         " (select from ledger.events e where e.notification_id = s.position) order by 1"
     ):
-        yield f"vị trí {position}", "có mục ký mà không có sự kiện"
+        yield at_event(position), both("có mục ký mà không có sự kiện", "The entry has no event.")
     for (stream,) in connection.execute(
         "select stream from ledger.stream_keys k where not exists (select from ledger.events e"
         " where e.originator_id = k.stream and e.originator_version = 1) order by 1"
     ):
-        yield str(stream), "có khóa tên mà không có chuỗi"
+        yield (
+            str(stream),
+            both("có khóa tên mà không có chuỗi", "The stream has a key, but no events."),
+        )
     for (stream,) in connection.execute(
         "select stream from ledger.stream_keys group by 1 having count(*) > 1 order by 1"
     ):

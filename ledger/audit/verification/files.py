@@ -6,7 +6,8 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.aggregates.dispute import HearingFileFrozen
-from ledger.audit.verification.finding import REMARK, Discrepancy
+from ledger.audit.verification.finding import REMARK, Discrepancy, at_event
+from ledger.kernel.bilingual import both
 
 
 def check_files(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
@@ -14,13 +15,19 @@ def check_files(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
     for (address,) in connection.execute(
         "select sha256 from ledger.files where sha256 <> encode(sha256(body), 'hex') order by 1"
     ):
-        yield Discrepancy("files", f"tệp {address}", "nội dung không còn là nội dung đã lưu")
+        yield Discrepancy(
+            "files",
+            both(f"tệp {address}", f"file {address}"),
+            both("nội dung không còn là nội dung đã lưu", "Its content was changed."),
+        )
     for person, name, address in connection.execute(
         "select c.person, c.id, c.file from ledger.commands c where c.file is not null"
         " and not exists (select from ledger.files f where f.sha256 = c.file) order by 1, 2"
     ):
         yield Discrepancy(
-            "files", f"tệp {address}", f"không còn, mà lệnh {name} của {person} đã gửi"
+            "files",
+            both(f"tệp {address}", f"file {address}"),
+            f"không còn, mà lệnh {name} của {person} đã gửi",
         )
 
 
@@ -46,9 +53,9 @@ def check_named_files(connection: Connection[TupleRow], after: int = 0) -> Itera
     for position, address in missing:
         if address in older:
             says = f"dẫn tệp {address} chưa từng được gửi vào sổ; khi đó sổ chưa đòi phải gửi"
-            yield Discrepancy(REMARK, f"vị trí {position}", says)
+            yield Discrepancy(REMARK, at_event(position), says)
         else:
-            yield Discrepancy("files", f"vị trí {position}", f"dẫn tệp {address} mà sổ không lưu")
+            yield Discrepancy("files", at_event(position), f"dẫn tệp {address} mà sổ không lưu")
 
 
 _FILES_KEPT_AFTER = (

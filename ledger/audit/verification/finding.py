@@ -4,6 +4,7 @@ import json
 from typing import NamedTuple
 
 from ledger.audit.evidence import findings as codes
+from ledger.kernel.bilingual import both, english_of, prefer_english
 
 UNREADABLE = "unreadable"
 """An event or a stream cannot be read, so the checks that need it are left out."""
@@ -36,6 +37,15 @@ _CODES = {
 }
 
 
+WHOLE_LEDGER = both("sổ cái", "the ledger")
+"""The place of a finding that concerns no single event."""
+
+
+def at_event(position: int) -> str:
+    """Return the place of a finding at one event."""
+    return both(f"vị trí {position}", f"event {position}")
+
+
 class Discrepancy(NamedTuple):
     """The check that found something, the place, and in Vietnamese what is wrong there."""
 
@@ -55,6 +65,15 @@ class Discrepancy(NamedTuple):
         It may start if the ledger is sound and only the program ships another regulation.
         """
         return self.check != REGULATION
+
+    @property
+    def line(self) -> str:
+        """Return the finding as one line, which carries English if its message does."""
+        english = english_of(self.says)
+        return both(
+            f"{self.check}: {self.where}: {self.says}",
+            english and f"{self.check}: {prefer_english(self.where)}: {english}",
+        )
 
     def as_json(self) -> str:
         """Return the finding as one line of JSON."""

@@ -16,6 +16,7 @@ from ledger.audit.evidence.times import WRONG, ClockSteps
 from ledger.audit.verification.finding import FORK, TIMES, TRUST, Discrepancy
 from ledger.audit.verification.marks import SOUND, Marks
 from ledger.audit.verification.tree import KeptTree
+from ledger.kernel.bilingual import both
 from ledger.kernel.system_errors import is_there
 from ledger.log.beginning import witness_file
 from ledger.log.feeder import Feeder
@@ -73,7 +74,12 @@ def read_kept_checkpoints(
             says = "không có chính sách nhân chứng, nên không điểm kiểm nào đáng tin"
             known.findings.append(Discrepancy(TRUST, "nhật ký", says))
         else:
-            known.remarks.append("nhật ký minh bạch chưa chạy ở đây: chỉ kiểm tra được sổ")
+            known.remarks.append(
+                both(
+                    "nhật ký minh bạch chưa chạy ở đây: chỉ kiểm tra được sổ",
+                    "The transparency log has not run here yet, so only the ledger was checked.",
+                )
+            )
     elif published is None:
         _nothing_published(known, view)
     pinned = [(f"điểm kiểm {pin}", _note(known, pin, str(pin))) for pin in pins]
@@ -108,7 +114,12 @@ def _nothing_published(known: KeptCheckpoints, view: LogView) -> None:
         says = "chưa có điểm kiểm nào được công bố với đủ nhân chứng theo chính sách"
         known.findings.append(Discrepancy(TRUST, "nhật ký", says))
     else:
-        known.remarks.append("nhật ký chưa công bố điểm kiểm nào")
+        known.remarks.append(
+            both(
+                "nhật ký chưa công bố điểm kiểm nào",
+                "The transparency log has published no checkpoint yet.",
+            )
+        )
 
 
 def _note(known: KeptCheckpoints, file: Path, who: str) -> Note | None:

@@ -8,9 +8,10 @@ from psycopg.rows import TupleRow
 
 from ledger.aggregates.log import ClockConfirmed
 from ledger.audit.evidence.times import ClockSteps
-from ledger.audit.verification.finding import CLOCK, REMARK, Discrepancy
+from ledger.audit.verification.finding import CLOCK, REMARK, WHOLE_LEDGER, Discrepancy, at_event
 from ledger.journal.clock import Clocks
 from ledger.journal.log_history import log_history
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import viet_moment
 
@@ -31,7 +32,12 @@ def check_order(
     count, first, last = row or (0, 1, 0)
     if (count, first, last) != (head - after, after + 1, head):
         yield Discrepancy(
-            "order", "sổ cái", f"đầu sổ là {head} nhưng có {count} sự kiện, từ {first} đến {last}"
+            "order",
+            WHOLE_LEDGER,
+            both(
+                f"đầu sổ là {head} nhưng có {count} sự kiện, từ {first} đến {last}",
+                f"The head is at {head}, but there are {count} events.",
+            ),
         )
         missing = connection.execute(
             "select n from generate_series(%s::bigint, least(greatest(%s, %s), %s)::bigint) n"
@@ -46,7 +52,9 @@ def check_order(
             ),  # enough positions to find that many missing
         )
         for (position,) in missing:
-            yield Discrepancy("order", f"vị trí {position}", "thiếu sự kiện")
+            yield Discrepancy(
+                "order", at_event(position), both("thiếu sự kiện", "The event is missing.")
+            )
     for stream, events, top in connection.execute(
         "select originator_id, count(*), max(originator_version) from ledger.events"
         " where %(after)s = 0 or originator_id in"
@@ -55,7 +63,14 @@ def check_order(
         " having count(*) <> max(originator_version) or min(originator_version) <> 1",
         {"after": after},
     ):
-        yield Discrepancy("order", stream, f"có {events} sự kiện nhưng phiên bản cuối là {top}")
+        yield Discrepancy(
+            "order",
+            stream,
+            both(
+                f"có {events} sự kiện nhưng phiên bản cuối là {top}",
+                f"It has {events} events, but its last version is {top}.",
+            ),
+        )
     backwards = connection.execute(  # answered from an index alone
         "select from (select notification_id, lag(notification_id) over (order by recorded_at,"
         " notification_id) earlier from ledger.events where notification_id >= %s) e"
@@ -77,7 +92,7 @@ def check_order(
         ([n.start for n in doubtful], [n.stop for n in doubtful], after),
     ):
         yield Discrepancy(
-            "order", f"vị trí {position}", f"giờ ghi của {stream} sớm hơn sự kiện trước đó"
+            "order", at_event(position), f"giờ ghi của {stream} sớm hơn sự kiện trước đó"
         )
 
 
@@ -85,13 +100,13 @@ def check_clock(connection: Connection[TupleRow], head: int) -> Iterator[Discrep
     """Find a last event that lies in the future, and remark on the doubtful times on record."""
     for step in _confirmations(connection):
         for says in step.facts.consequences:
-            yield Discrepancy(REMARK, f"vị trí {step.position}", f"đã khai: {says}")
+            yield Discrepancy(REMARK, at_event(step.position), f"đã khai: {says}")
     if head and (clocks := Clocks.of(connection)).is_behind:
         says = (
             f"sổ đã ghi đến {viet_moment(clocks.last)}, mà bây giờ là {viet_moment(clocks.now)}; "
             "nếu đồng hồ đang đúng, hãy chạy «thidua log clock»"
         )
-        yield Discrepancy(CLOCK, f"vị trí {head}", says)
+        yield Discrepancy(CLOCK, at_event(head), says)
 
 
 def clock_steps(connection: Connection[TupleRow]) -> ClockSteps:

@@ -13,6 +13,7 @@ from ledger.audit.verification.finding import Discrepancy
 from ledger.journal.checked_reads import Histories
 from ledger.journal.mapper import decode
 from ledger.journal.server.connecting import only_reads
+from ledger.kernel.bilingual import both
 from ledger.projections.folding import EVERYTHING, Copies, fold_spans
 from ledger.projections.projection import Table
 from ledger.projections.shipped import PROJECTIONS
@@ -64,7 +65,10 @@ def compare_rows(
         Discrepancy(
             "read models",
             f"{table.name} {tuple(key)}",
-            f"{'thiếu so với' if missing else 'khác với'} dựng lại từ đầu",
+            both(
+                f"{'thiếu so với' if missing else 'khác với'} dựng lại từ đầu",
+                "This differs from what a rebuild gives.",
+            ),
         )
         for missing, _, *key in found
     ]
@@ -110,8 +114,19 @@ def check_read_models(
             " order by {keys} limit 10"
         )
         for says, a, b in (
-            ("khác với, hoặc thừa so với, dựng lại từ đầu", LIVE.of(table), FRESH.of(table)),
-            ("thiếu so với dựng lại từ đầu", FRESH.of(table), LIVE.of(table)),
+            (
+                both(
+                    "khác với, hoặc thừa so với, dựng lại từ đầu",
+                    "This differs from what a rebuild gives.",
+                ),
+                LIVE.of(table),
+                FRESH.of(table),
+            ),
+            (
+                both("thiếu so với dựng lại từ đầu", "This differs from what a rebuild gives."),
+                FRESH.of(table),
+                LIVE.of(table),
+            ),
         ):
             for key in connection.execute(difference.format(keys=keys, a=a, b=b)):
                 yield Discrepancy("read models", f"{table.name} {key}", says)

@@ -13,10 +13,11 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.aggregates.erasure_register import ErasureOrdered
-from ledger.audit.verification.finding import ERASED, UNREADABLE, Discrepancy
+from ledger.audit.verification.finding import ERASED, UNREADABLE, Discrepancy, at_event
 from ledger.journal.canonical import all_canonical, canonical, no_float, read_canonical
 from ledger.journal.mapper import UPCASTERS, commitment, decode
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.folding import EVERYTHING
 from ledger.proofs.signing.entry import instant
@@ -74,7 +75,11 @@ def read_row(
             wrong.append(f"cột topic là {topic}, bản ghi là {written}")
         return [
             *_at(position, wrong),
-            Discrepancy(UNREADABLE, f"vị trí {position}", f"bản ghi không đọc được: {error}"),
+            Discrepancy(
+                UNREADABLE,
+                at_event(position),
+                both(f"bản ghi không đọc được: {error}", "The event cannot be read."),
+            ),
         ], None
     return _at(position, wrong) if wrong else [], recorded
 
@@ -94,7 +99,7 @@ def check_part(
 
 
 def _at(position: int, wrong: Sequence[str]) -> list[Discrepancy]:
-    return [Discrepancy("entries", f"vị trí {position}", says) for says in wrong]
+    return [Discrepancy("entries", at_event(position), says) for says in wrong]
 
 
 _NUL = rb"\u0000"
@@ -142,7 +147,10 @@ def _part(
 ) -> Iterator[str]:
     if body is None or salt is None:
         if bound is not None and ordered is None:
-            yield "phần được xóa không còn, mà không có lệnh xóa theo luật"
+            yield both(
+                "phần được xóa không còn, mà không có lệnh xóa theo luật",
+                "Its text is gone, without an erasure order.",
+            )
     elif ordered is not None:
         yield (
             f"lệnh xóa theo luật ở sự kiện số {ordered} chưa được thi hành, phần phải xóa vẫn còn; "
@@ -151,7 +159,9 @@ def _part(
     elif bound is None:
         yield "có phần được xóa mà bản ghi không cam kết"
     elif commitment(salt, body) != bound:
-        yield "phần được xóa không khớp với cam kết trong bản ghi"
+        yield both(
+            "phần được xóa không khớp với cam kết trong bản ghi", "Its text is not what was signed."
+        )
     elif not signed and read_canonical(body) is None:
         yield "phần được xóa không ở dạng chuẩn"
 
@@ -209,11 +219,11 @@ def check_stray_parts(connection: Connection[TupleRow]) -> Iterator[Discrepancy]
         "select position from ledger.erasable x where not exists"
         " (select from ledger.events e where e.notification_id = x.position)"
     ):
-        yield Discrepancy("entries", f"vị trí {position}", "có phần được xóa mà không có sự kiện")
+        yield Discrepancy("entries", at_event(position), "có phần được xóa mà không có sự kiện")
     for (position,) in connection.execute(
         "select position from ledger.erasable group by 1 having count(*) > 1 order by 1"
     ):
-        yield Discrepancy("entries", f"vị trí {position}", "có hơn một phần được xóa")
+        yield Discrepancy("entries", at_event(position), "có hơn một phần được xóa")
 
 
 def what_is_erased(connection: Connection[TupleRow]) -> list[Discrepancy]:
@@ -225,7 +235,12 @@ def what_is_erased(connection: Connection[TupleRow]) -> list[Discrepancy]:
     still = {position for (position,) in rows}
     return [
         Discrepancy(
-            ERASED, f"vị trí {position}", f"đã xóa theo luật, theo lệnh ở sự kiện số {order}"
+            ERASED,
+            at_event(position),
+            both(
+                f"đã xóa theo luật, theo lệnh ở sự kiện số {order}",
+                f"Its text was erased by the order in event {order}.",
+            ),
         )
         for position, order in sorted(orders.items())
         if position not in still

@@ -23,13 +23,20 @@ from psycopg.sql import SQL
 
 from ledger.audit.verification.checksums import SUMMED, Checksums, live_checksums
 from ledger.audit.verification.entries import SignedRow, Verify, wrong_with
-from ledger.audit.verification.finding import SIGNED, UNREADABLE, Discrepancy
+from ledger.audit.verification.finding import (
+    SIGNED,
+    UNREADABLE,
+    WHOLE_LEDGER,
+    Discrepancy,
+    at_event,
+)
 from ledger.audit.verification.forked import Worker
 from ledger.audit.verification.marks import NO_COMMAND, Marks, command_mark
 from ledger.audit.verification.read_models import as_stored, can_compare, compare_rows
 from ledger.audit.verification.replaying import replay
 from ledger.audit.verification.rows import check_part, read_row, read_sound_rows
 from ledger.journal.server.connecting import connect
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.folding import EVERYTHING, Copies, Spans, StreamSpan, divided, fold_spans
 from ledger.projections.projection import RowBuilder, Rows, Table, in_memory, kind_of
@@ -273,8 +280,11 @@ class Pass:
                         found.add(differing)
                         found.rows[table.name] += rows
             except psycopg.DataError as error:  # such a value was never recorded
-                says = f"sự kiện không ghi được vào bảng đọc: {error}"
-                found.add([Discrepancy(UNREADABLE, "sổ cái", says)])
+                says = both(
+                    f"sự kiện không ghi được vào bảng đọc: {error}",
+                    "An event cannot be applied to the read models.",
+                )
+                found.add([Discrepancy(UNREADABLE, WHOLE_LEDGER, says)])
 
     def _together(
         self,
@@ -370,7 +380,18 @@ class Pass:
         try:
             rows = [(draft, in_memory(draft, stream, history)) for draft in drafts]
         except CONTENT_ERRORS as error:
-            found.add([Discrepancy(UNREADABLE, stream, f"chuỗi không dựng lại được: {error!r}")])
+            found.add(
+                [
+                    Discrepancy(
+                        UNREADABLE,
+                        stream,
+                        both(
+                            f"chuỗi không dựng lại được: {error!r}",
+                            "The stream cannot be replayed.",
+                        ),
+                    )
+                ]
+            )
             return
         for draft, folded in rows:
             for table in draft.tables:
@@ -480,7 +501,7 @@ class Pass:
         stream, position, version, _, state, at, _, salt, _, _, entry, leaf = row
         signed = SignedRow(position, stream, version, state, salt, at, entry, leaf, key)
         return [
-            Discrepancy(SIGNED, f"vị trí {position}", says)
+            Discrepancy(SIGNED, at_event(position), says)
             for says in wrong_with(signed, previous, self.keys, self._verify)
         ]
 
@@ -489,12 +510,27 @@ class Pass:
         try:
             found.add(
                 [
-                    Discrepancy("streams", f"{stream}, vị trí {position}", says)
+                    Discrepancy(
+                        "streams",
+                        both(f"{stream}, vị trí {position}", f"{stream}, event {position}"),
+                        says,
+                    )
                     for position, says in replay(stream, history)
                 ]
             )
         except CONTENT_ERRORS as error:
-            found.add([Discrepancy(UNREADABLE, stream, f"chuỗi không dựng lại được: {error!r}")])
+            found.add(
+                [
+                    Discrepancy(
+                        UNREADABLE,
+                        stream,
+                        both(
+                            f"chuỗi không dựng lại được: {error!r}",
+                            "The stream cannot be replayed.",
+                        ),
+                    )
+                ]
+            )
             return False
         return True
 

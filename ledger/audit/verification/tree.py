@@ -9,8 +9,9 @@ from collections.abc import Iterator, Sequence
 from hashlib import sha256
 from typing import NamedTuple
 
-from ledger.audit.verification.finding import FORK, GONE, Discrepancy
+from ledger.audit.verification.finding import FORK, GONE, WHOLE_LEDGER, Discrepancy, at_event
 from ledger.audit.verification.marks import MISSING, SOUND, Marks
+from ledger.kernel.bilingual import both
 from ledger.log.view import LogView
 from ledger.proofs.merkle.proofs import frontier_from_tiles
 from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError
@@ -148,7 +149,7 @@ def check_tree(
     for one in kept:
         if one.size > marks.upto:
             says = f"{one.who} có cây {one.size} sự kiện, sổ chỉ còn {marks.upto}: sổ đã bị lùi"
-            yield Discrepancy(FORK, "sổ cái", _shown(says, one))
+            yield Discrepancy(FORK, WHOLE_LEDGER, _shown(says, one))
     here = [one for one in kept if one.root and marks.after <= one.size <= marks.upto]
     here.sort(key=lambda one: one.size)
     compared = _Compared(marks, published) if published is not None else None
@@ -163,7 +164,7 @@ def check_tree(
     for one in differing:
         sound = all(marks.state(p) == SOUND for p in range(marks.after + 1, one.size + 1))
         says = f"cây {one.size} sự kiện của sổ có gốc khác với gốc mà {one.who} giữ"
-        yield Discrepancy(FORK if sound else "tree", "sổ cái", _shown(says, one))
+        yield Discrepancy(FORK if sound else "tree", WHOLE_LEDGER, _shown(says, one))
 
 
 def _roots(
@@ -189,11 +190,18 @@ def _wrong_entries(marks: Marks, compared: "_Compared", trusted: KeptTree) -> It
             f"từ vị trí {compared.first} sổ là một lịch sử khác với cây {trusted.size} sự kiện của "
             f"{trusted.who}: sổ đã bị đưa lùi rồi ghi tiếp"
         )
-        yield Discrepancy(FORK, "sổ cái", _shown(says, trusted))
+        yield Discrepancy(FORK, WHOLE_LEDGER, _shown(says, trusted))
         return
     for position in compared.positions:
         said = "thiếu, mà là" if marks.state(position) == MISSING else "mục không phải là"
-        yield Discrepancy("tree", f"vị trí {position}", f"{said} lá {position - 1} của cây đã ký")
+        yield Discrepancy(
+            "tree",
+            at_event(position),
+            both(
+                f"{said} lá {position - 1} của cây đã ký",
+                "The entry is missing, or is not the one in the signed log.",
+            ),
+        )
     if compared.many > SHOWN:
         says = f"và {compared.many - SHOWN} mục nữa không phải là lá của cây đã ký"
         yield Discrepancy("tree", f"đến vị trí {compared.last}", says)

@@ -67,7 +67,9 @@ from ledger.audit.verification.finding import (
     TIMES,
     TRUST,
     UNREADABLE,
+    WHOLE_LEDGER,
     Discrepancy,
+    at_event,
 )
 from ledger.audit.verification.kept_checkpoints import (
     KeptCheckpoints,
@@ -93,6 +95,7 @@ from ledger.journal.event_rows import last_position
 from ledger.journal.mapper import decode
 from ledger.journal.server.connecting import connect, only_reads
 from ledger.journal.server.postgres import HOLD_TABLES
+from ledger.kernel.bilingual import both
 from ledger.kernel.system_errors import is_there
 from ledger.log.announced import out_of_turn
 from ledger.log.view import LogView
@@ -107,13 +110,17 @@ from ledger.proofs.signing.signatures import verify
 QUICK_TAIL = 500
 """How many of the last events the quick form reads."""
 BEGAN = "việc bắt đầu ký mục"
-UNCOMPARED = (
+UNCOMPARED = both(
     "máy chủ PostgreSQL chỉ cho đọc nên bảng đọc chưa được so với sự kiện; muốn so thì chạy lệnh "
-    "này trên máy chủ chính"
+    "này trên máy chủ chính",
+    "This PostgreSQL is read-only, so the read models were not compared with the events. Run "
+    "this on the primary.",
 )
-NOT_REBUILT = (
+NOT_REBUILT = both(
     "bảng đọc do một phiên bản khác của chương trình lập nên chưa được so với sự kiện; hãy chạy "
-    "«thidua rebuild»"
+    "«thidua rebuild»",
+    "Another release built the read models, so they were not compared with the events. Run "
+    "«thidua rebuild».",
 )
 
 Report = Callable[[int, int], None]
@@ -343,7 +350,7 @@ class _Snapshot:
         except CONTENT_ERRORS as error:  # the findings so far stand
             self.connection.execute("rollback to savepoint checked_events")
             says = f"điều tựa trên các sự kiện không đọc được: {error!r}"
-            findings.append(Discrepancy(UNREADABLE, "sổ cái", says))
+            findings.append(Discrepancy(UNREADABLE, WHOLE_LEDGER, says))
         return VerificationResult(
             self.head,
             [finding for finding in findings if finding.check != REMARK],
@@ -366,7 +373,7 @@ class _Snapshot:
         signed = [
             *strays(connection),
             *(
-                (f"vị trí {position}", says)
+                (at_event(position), says)
                 for position, says in out_of_turn(connection, self.trust, marks.after)
                 if not lacks_keys
             ),
@@ -397,10 +404,10 @@ class _Snapshot:
         if self.without_entry and not self.reading.begun:
             # With a log this decides nothing: the events can still be signed (`thidua log begin`).
             check = GONE if self.request.view else SIGNED
-            yield Discrepancy(check, "sổ cái", NOT_BEGUN.format(self.without_entry[1]))
+            yield Discrepancy(check, WHOLE_LEDGER, NOT_BEGUN.format(self.without_entry[1]))
         yield from found.findings
         if found.more:
-            yield Discrepancy(SIGNED, "sổ cái", f"và {found.more} sai lệch nữa")
+            yield Discrepancy(SIGNED, WHOLE_LEDGER, f"và {found.more} sai lệch nữa")
         yield from others.strays
 
     def _check_log(self, published: Published | None) -> Iterator[Discrepancy]:
@@ -443,9 +450,12 @@ class _Snapshot:
         if not surplus or (known and self.marks.after):
             return
         if self.marks.after:
-            says = "thừa so với dựng lại từ đầu"
+            says = both("thừa so với dựng lại từ đầu", "A rebuild does not give these rows.")
             for name in surplus:
-                where = f"{name}, từ vị trí {self.marks.after + 1}"
+                where = both(
+                    f"{name}, từ vị trí {self.marks.after + 1}",
+                    f"{name}, from event {self.marks.after + 1}",
+                )
                 yield Discrepancy("read models", where, says)
             return
         for finding in check_read_models(self.connection, self.marks.upto, self.request.lost):

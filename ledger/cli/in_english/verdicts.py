@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 from ledger.audit.evidence import findings as codes
 from ledger.audit.verification import Request, VerificationResult
+from ledger.kernel.bilingual import english_of
 from ledger.proofs.merkle.reading import MerkleError
 
 VERDICTS = {
@@ -28,10 +29,12 @@ def verification_said(
     for finding in (*result.findings, *result.erased, *result.noted):
         counts[finding.check] += 1
         if whole or counts[finding.check] <= _EXAMPLES:
-            details.append(f"· {finding.check}: {finding.where}: {finding.says}")
-    if details or result.remarks:
-        yield from (DETAILS, *details, *(f"· {remark}" for remark in result.remarks), "")
-    if len(details) < counts.total():
+            details.append(finding.line)
+    details += result.remarks
+    if untranslated := [f"· {line}" for line in details if not english_of(line)]:
+        yield from (DETAILS, *untranslated, "")
+    yield from (f"· {english}" for english in map(english_of, details) if english)
+    if not whole and max(counts.values(), default=0) > _EXAMPLES:
         yield "For all details, add --all."
     yield from (f"Findings of the check «{check}»: {count}" for check, count in counts.items())
     yield f"Events in the ledger: {result.events}"

@@ -12,9 +12,11 @@ from datetime import date
 from typing import Any, NamedTuple, TypeVar
 
 from ledger.acts.policy import TABLE
+from ledger.english.faults import in_english
 from ledger.journal.journal import Decided
 from ledger.journal.regulations import Adoptable
 from ledger.kernel.actors import CITY
+from ledger.kernel.bilingual import both, english_of, extended
 from ledger.kernel.events import AnyRecorded, Event, State, named_at, standing
 from ledger.kernel.refusals import Refused
 from ledger.office.season_files.files import SEASON, SeasonFiles
@@ -22,7 +24,7 @@ from ledger.office.season_files.plan import Plan
 from ledger.projections.directory import Membership
 from ledger.rulebook.notation import is_rule, notation
 from ledger.rulebook.regulation import Regulation, regulation
-from ledger.tables.faults import FileFault, shown
+from ledger.tables.faults import FileFault, remark_on, shown
 from ledger.tables.file_table import FileRow, FileTable
 
 S = TypeVar("S", bound=State)
@@ -38,6 +40,9 @@ EARLIEST, LATEST = date(2000, 1, 1), date(2100, 12, 31)
 
 DAY_ASSUMED = ("on",)
 """The mark of an event whose day no file states."""
+
+IF_MISTYPED = both("", "If the ledger is wrong, load again with --correct REASON.")
+"""Ends the English advice on criteria and self-scores that differ from the ledger's."""
 
 _COLUMNS = {"from_day": "from", "to_day": "to", "document": "decision"}
 
@@ -172,14 +177,20 @@ class Check:
 
     def remark(self, file: str, says: str) -> None:
         """Record how something in a file was understood."""
-        self.remarks[f"{file}: {says}"] = None
+        self.remarks[remark_on(file, says)] = None
 
     def code_is_free(self, at: At, kind: str) -> None:
         """Add an error if the ledger uses a code for something else; all codes are one series."""
         code = at.row[at.column]
         for other, viet in CODED.items():
             if other != kind and self.plan.histories.get(f"{other}/{code}"):
-                self.fault(at, f"là mã của {viet} trong sổ cái; mỗi mã chỉ dùng một lần")
+                self.fault(
+                    at,
+                    both(
+                        f"là mã của {viet} trong sổ cái; mỗi mã chỉ dùng một lần",
+                        f"The ledger has a {other} with this code; a code is used only once.",
+                    ),
+                )
 
     def season_fault(self, key: str, says: str, accepts: str | None = None) -> None:
         """Add an error in `season.toml`."""
@@ -190,7 +201,9 @@ class Check:
 
     def waits(self, file: str, says: str, line: int = 0, column: str = "") -> None:
         """Record once what could not be checked, and why."""
-        note = FileFault(file, line, column, f"chưa xét được {says}")
+        what = english_of(says) or "what depends on this"
+        english = f"Not checked until the errors are corrected: {what}."
+        note = FileFault(file, line, column, both(f"chưa xét được {says}", english))
         if note not in self.unjudged:
             self.unjudged.append(note)
 
@@ -221,7 +234,11 @@ def otherwise(held: object, recorded: AnyRecorded | None, way: str) -> str:
     """Return the message that the ledger holds something other than the files."""
     where = f"sự kiện số {recorded.position}" if recorded else "sổ cái"
     held_text = "" if held is None else str(held).lower() if isinstance(held, bool) else str(held)
-    return f"khác với sổ cái: {where} ghi «{shown(held_text)}»; {way}"
+    event = f" (event {recorded.position})" if recorded else ""
+    english = f"This differs from the ledger, which has «{shown(held_text)}»{event}."
+    return extended(
+        both(f"khác với sổ cái: {where} ghi «{shown(held_text)}»; ", english), after=way
+    )
 
 
 def by_act(name: str, more: str = "") -> str:
@@ -230,34 +247,47 @@ def by_act(name: str, more: str = "") -> str:
     >>> by_act("unit.rename")
     'muốn đổi thì làm việc «Đổi tên đơn vị» (unit.rename)'
     """
-    return f"muốn đổi thì làm việc «{TABLE[name].says}» ({name}){more}"
+    return both(
+        f"muốn đổi thì làm việc «{TABLE[name].says}» ({name}){more}",
+        f"To change that, use «thidua act {name}».",
+    )
 
 
 def by_declaring(recorded: AnyRecorded | None) -> str:
     """Return how to correct an event that was never true: declare the error, then load again."""
     act = "event.declare-error"
     which = f" đối với sự kiện số {recorded.position}" if recorded else ""
-    return f"nếu sổ cái ghi sai thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại"
+    return both(
+        f"nếu sổ cái ghi sai thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại",
+        f"If the ledger is wrong, void the event with «thidua act {act}», and load again.",
+    )
 
 
 def by_correcting(recorded: AnyRecorded | None) -> str:
     """Return how to correct a name that an event misspelt."""
     act = "event.correct-name"
     which = f" đối với sự kiện số {recorded.position}" if recorded else ""
-    return f"nếu sổ cái viết sai tên thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại"
+    return both(
+        f"nếu sổ cái viết sai tên thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại",
+        f"If the ledger misspells it, use «thidua act {act}», and load again.",
+    )
 
 
 def by_renaming(recorded: AnyRecorded | None, name: str) -> str:
     """Return how to correct a name: one that was wrong from the start, or one that has changed."""
-    return (
+    return both(
         f"{by_correcting(recorded)}; nếu đổi tên từ một ngày sau đó thì làm việc "
-        f"«{TABLE[name].says}» ({name}), có văn bản"
+        f"«{TABLE[name].says}» ({name}), có văn bản",
+        f"{english_of(by_correcting(recorded))} If the name has changed, use «thidua act {name}».",
     )
 
 
 def with_clause(refused: Refused, rules: Regulation | None = None) -> str:
     """Return a refusal's message with its clause, if the regulation has one."""
-    return refused.says + in_brackets(refused.under, rules or regulation())
+    rules = rules or regulation()
+    faults = (fault._replace(under=rules.cite(fault.under)) for fault in refused.errors)
+    english = " ".join(in_english(fault) for fault in faults)
+    return both(refused.says + in_brackets(refused.under, rules), english)
 
 
 def in_brackets(clause: str | None, rules: Regulation) -> str:
@@ -265,7 +295,8 @@ def in_brackets(clause: str | None, rules: Regulation) -> str:
     own = rules.cite(clause)
     if own is None:
         return ""
-    return f" (điều khoản {own})" if rules.is_shipped else f" ({rules.cited(own)})"
+    cited = f"điều khoản {own}" if rules.is_shipped else rules.cited(own)
+    return both(f" ({cited})", f"(clause {own})")
 
 
 def some(codes: AbstractSet[Any], most: int = 12) -> str:

@@ -24,6 +24,7 @@ from ledger.aggregates.criteria.criteria import scale_of
 from ledger.aggregates.scorecard.stages import SCORERS as SCORERS_NAMED
 from ledger.aggregates.unit import UnitKind
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both, english_of, extended
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.system_errors import why
@@ -55,7 +56,7 @@ from ledger.tables.cells import (
     a_text,
     points,
 )
-from ledger.tables.faults import FaultyFiles, FileFault
+from ledger.tables.faults import FaultyFiles, FileFault, remark_on
 from ledger.tables.file_table import (
     Column,
     FileRow,
@@ -92,8 +93,11 @@ WHOLE_CLUSTER = "CHUNG"
 SCORERS = frozenset(SCORERS_NAMED)
 """The roles that may score a criterion; a body is named by its code."""
 
-_UNREAD = f"không đọc tệp này, {LOOK_AGAIN}; bảng khác ghi bằng «Ghi từ tệp» hoặc thidua record"
-MISSING = "không có tệp này trong thư mục"
+_UNREAD = both(
+    f"không đọc tệp này, {LOOK_AGAIN}; bảng khác ghi bằng «Ghi từ tệp» hoặc thidua record",
+    "This file is not read.",
+)
+MISSING = both("không có tệp này trong thư mục", "The folder has no such file.")
 _FROM = ("Từ ngày", "Ngày bắt đầu", "Từ")
 _TO = ("Đến ngày", "Đến hết ngày", "Ngày kết thúc", "Đến")
 _DECISION = ("Quyết định", "Số quyết định", "Văn bản")
@@ -302,7 +306,7 @@ class FoundFiles:
         ]
         tables = (units, clusters, leaders, criteria, *scores)
         found = (*faults, *(fault for table in tables for fault in table.faults))
-        remarks = tuple(f"{table.file}: {says}" for table in tables for says in table.remarks)
+        remarks = tuple(remark_on(table.file, says) for table in tables for says in table.remarks)
         remarks += self.left_out
         return SeasonFiles(
             season, units, clusters, leaders, criteria, together(scores), found, remarks, answers
@@ -314,7 +318,13 @@ def find_files(directory: Path) -> FoundFiles:
     names = (SEASON, *(layout.file for layout in LAYOUTS))
     if not directory.is_dir():
         accepts = ", ".join(names)
-        fault = FileFault(str(directory), 0, "", "không phải là thư mục", accepts=accepts)
+        fault = FileFault(
+            str(directory),
+            0,
+            "",
+            both("không phải là thư mục", "This is not a folder."),
+            accepts=accepts,
+        )
         raise FaultyFiles((fault,))
     found = [_bytes(directory, name) for name in names]
     stem = PurePath(SELF_SCORES.file).stem
@@ -343,7 +353,7 @@ def _find_by_content(
         if not path.is_file() or path.name in taken or path.name.startswith((".", "~$")):
             continue
         if not missing:
-            left_out.append(f"{path.name}: {_UNREAD}")
+            left_out.append(remark_on(path.name, _UNREAD))
             continue
         name, raw = read_file(path)
         try:
@@ -354,16 +364,21 @@ def _find_by_content(
         if kind in fitting:
             fitting[kind].append((name, raw))
         else:
-            left_out.append(f"{name}: bỏ qua tệp này, {LOOK_AGAIN}: {why_not}")
+            says = f"bỏ qua tệp này, {LOOK_AGAIN}: {why_not}"
+            left_out.append(remark_on(name, both(says, english_of(_UNREAD))))
     for kind, files in reversed(fitting.items()):
         at = missing[kind]
         if len(files) == 1 or (files and kind == SELF_SCORES.file):
             found[at : at + 1] = files
         elif files:
-            says = f"có nhiều tệp có thể là bảng này: {', '.join(name for name, _ in files)}"
-            found[at] = kind, FileFault(kind, 0, "", says, accepts="một tệp")
+            says = both(
+                f"có nhiều tệp có thể là bảng này: {', '.join(name for name, _ in files)}",
+                f"Several files can be this table: {', '.join(name for name, _ in files)}.",
+            )
+            found[at] = kind, FileFault(kind, 0, "", says, accepts=both("một tệp", "one file"))
         elif left_out:
-            found[at] = kind, FileFault(kind, 0, "", f"{MISSING} ({'; '.join(left_out)})")
+            says = extended(MISSING, after=f" ({'; '.join(left_out)})")
+            found[at] = kind, FileFault(kind, 0, "", says)
     return tuple(left_out)
 
 
@@ -404,8 +419,9 @@ def _bytes(directory: Path, name: str) -> tuple[str, bytes | FileFault]:
     if not there:
         return name, FileFault(name, 0, "", MISSING)
     if len(there) > 1:
-        both = ", ".join(path.name for path in there)
-        return name, FileFault(name, 0, "", f"có nhiều tệp cùng tên: {both}", accepts="một tệp")
+        names = ", ".join(path.name for path in there)
+        says = both(f"có nhiều tệp cùng tên: {names}", f"Several files have this name: {names}.")
+        return name, FileFault(name, 0, "", says, accepts=both("một tệp", "one file"))
     return read_file(there[0])
 
 
@@ -417,7 +433,14 @@ def read_file(path: Path) -> tuple[str, bytes | FileFault]:
     except UnreadableFile as large:
         return path.name, FileFault(path.name, 0, "", large.says, accepts=large.accepts)
     except OSError as error:
-        return path.name, FileFault(path.name, 0, "", f"không mở đọc được ({why(error)})")
+        return path.name, FileFault(
+            path.name,
+            0,
+            "",
+            both(
+                f"không mở đọc được ({why(error)})", f"The file cannot be read: {error.strerror}."
+            ),
+        )
     return path.name, raw
 
 
@@ -478,7 +501,11 @@ def _issued_table(table: TableReading, clusters: Mapping[str, str], scale: objec
         for column, (called, taken) in DEFAULTS.items():
             if codes := lacking(read, column):
                 way_out = f"muốn khác thì ghi ở cột «{called.capitalize()}»"
-                remark(table, f"{lack_said(codes, column)}, nên tạm lấy: {taken}; {way_out}")
+                says = f"{lack_said(codes, column)}, nên tạm lấy: {taken}; {way_out}"
+                english = (
+                    f"{len(codes)} criteria have no «{column}»; {english_of(taken)} is assumed."
+                )
+                remark(table, both(says, english))
         for code in [cluster] if cluster or not read else _clusters_meant(table, clusters):
             rows += (_as_row(one, code, group) for one in read.values())
     table.name_left_out()
@@ -497,9 +524,20 @@ def _clusters_meant(table: TableReading, clusters: Mapping[str, str]) -> list[st
     if len(clusters) <= 1:
         return [*clusters]
     part = table.parts[0]
-    fault = at_header(table, part.sheet, part.header, 0, "không ghi là của cụm, khối nào")
-    candidates = {"tat-ca": "mọi cụm, khối", **clusters}
-    chosen = choose(table, fault, "Bảng tiêu chí này dùng cho cụm, khối nào?", candidates)
+    fault = at_header(
+        table,
+        part.sheet,
+        part.header,
+        0,
+        both("không ghi là của cụm, khối nào", "The table does not name its cluster."),
+    )
+    candidates = {"tat-ca": both("mọi cụm, khối", "every cluster"), **clusters}
+    chosen = choose(
+        table,
+        fault,
+        both("Bảng tiêu chí này dùng cho cụm, khối nào?", "Which cluster has these criteria?"),
+        candidates,
+    )
     return [code for code in clusters if chosen in {code, "tat-ca"}]
 
 
@@ -579,7 +617,15 @@ def _summing(
 def _self_scores(file: str, raw: bytes | FileFault, issued: Issued, answers: Answers) -> FileTable:
     """Return the self-scores, compared with the units, criteria and season of the other files."""
     if isinstance(raw, FileFault) and raw.says.startswith(MISSING):
-        return FileTable(SELF_SCORES, remarks=["không có tệp này, nên chưa ghi điểm tự chấm nào"])
+        return FileTable(
+            SELF_SCORES,
+            remarks=[
+                both(
+                    "không có tệp này, nên chưa ghi điểm tự chấm nào",
+                    "The file is missing, so no self-score is recorded.",
+                )
+            ],
+        )
     if isinstance(raw, FileFault):
         return FileTable(SELF_SCORES, readable=False, faults=[raw])
     try:
@@ -630,7 +676,8 @@ def _season(raw: bytes | FileFault) -> tuple[SeasonToml, list[FileFault]]:
         says += f" (ký tự thứ {at[2]})" if at else ""
         if not isinstance(error, tomllib.TOMLDecodeError | RecursionError):
             says = "có một số nguyên quá dài, không đọc được"
-        accepts = 'mỗi dòng một mục như id = "2024"'
+        says = both(says, f"This is not valid TOML: {error}.")
+        accepts = both('mỗi dòng một mục như id = "2024"', 'one key a line, such as id = "2024"')
         return unreadable, [FileFault(SEASON, int(at[1]) if at else 0, "", says, accepts=accepts)]
     lines = _lines_of(text, given)
     faults: list[FileFault] = []
@@ -645,7 +692,15 @@ def _season(raw: bytes | FileFault) -> tuple[SeasonToml, list[FileFault]]:
             faults.append(FileFault(SEASON, lines.get(key, 0), key, bad.says, found, bad.accepts))
             broken.add(key)
     if missing:
-        faults.append(FileFault(SEASON, 0, "", f"thiếu mục {', '.join(missing)}", accepts=_KEYS))
+        faults.append(
+            FileFault(
+                SEASON,
+                0,
+                "",
+                both(f"thiếu mục {', '.join(missing)}", f"Missing keys: {', '.join(missing)}."),
+                accepts=_KEYS,
+            )
+        )
     return SeasonToml(values, lines, EVERY_ENTRY & broken), faults
 
 
@@ -664,6 +719,7 @@ def _wrong_days(text: str) -> list[FileFault]:
                 says = f"không có tháng {month}"
             else:
                 says = f"tháng {month} năm {year} không có ngày {day}"
+            says = both(says, "The calendar has no such day.")
             found = f"{written[2]}-{written[3]}-{written[4]}"
             faults.append(FileFault(SEASON, number, key, says, found, DAY))
     return faults
@@ -680,18 +736,23 @@ def _entry(key: str, value: object) -> object:
     if key == _BOOLEAN:
         if isinstance(value, bool):
             return value
-        raise BadCell("không phải là đúng hay sai", "true, false")
+        raise BadCell(
+            both("không phải là đúng hay sai", "This is neither true nor false."), "true, false"
+        )
     reader = _NEEDED.get(key) or _OPTIONAL.get(key)
     if reader is None:
-        raise BadCell("không phải là mục của tệp này", _KEYS)
+        raise BadCell(both("không phải là mục của tệp này", "This file has no such key."), _KEYS)
     if isinstance(value, date) and not isinstance(value, datetime):
         return reader(value, NOTHING_ANSWERED)
     if reader is a_day and not isinstance(value, str):
-        raise BadCell("không phải là ngày", DAY)
+        raise BadCell(both("không phải là ngày", "This is not a day."), DAY)
     if not isinstance(value, str):
-        raise BadCell("phải đặt trong ngoặc kép", f'như {key} = "…"')
+        raise BadCell(
+            both("phải đặt trong ngoặc kép", "This must be in quotation marks."),
+            both(f'như {key} = "…"', f'{key} = "…"'),
+        )
     if not value.strip():
-        raise BadCell("để trống")
+        raise BadCell(both("để trống", "This must not be empty."))
     return reader(value.strip(), NOTHING_ANSWERED)
 
 

@@ -20,6 +20,7 @@ from ledger.aggregates.role_binding import AdministratorAppointed, RoleBinding
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import Event
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
 from ledger.kernel.values import DocumentRef
@@ -27,9 +28,11 @@ from ledger.ledger import Ledger
 from ledger.office.season_files.plan import Plan
 from ledger.tables.damage import damage_typed
 
-ALREADY = (
+ALREADY = both(
     "sổ cái đã có dữ liệu nên không lập lại được; vai trò tiếp theo do quản trị cấp bằng lệnh "
-    "thidua role grant"
+    "thidua role grant",
+    "The ledger is already founded. Its administrator gives further roles with «thidua role "
+    "grant».",
 )
 
 
@@ -56,8 +59,11 @@ def init(  # noqa: PLR0913 — the options of its command
     """
     if not _is_owner(ledger):
         raise NotAllowed(
-            "lập sổ cái chỉ làm được qua kết nối của chủ cơ sở dữ liệu (DATABASE_URL), "
-            "không qua kết nối của dịch vụ"
+            both(
+                "lập sổ cái chỉ làm được qua kết nối của chủ cơ sở dữ liệu (DATABASE_URL), "
+                "không qua kết nối của dịch vụ",
+                "Founding needs the connection of the database's owner (DATABASE_URL).",
+            )
         )
     if says := damage_typed("\n".join([council_name, body_name, *bodies.values()])):
         raise Refused(f"tên {says}")

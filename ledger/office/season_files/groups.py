@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.kernel.bilingual import both
 from ledger.office.season_files.check import At, Check, some
 from ledger.office.season_files.files import WHOLE_CLUSTER
 from ledger.office.season_files.members import in_file
@@ -73,9 +74,12 @@ def check_groups(check: Check, tables: Tables) -> None:
         if not groups or group_of(row)[1] in groups:
             continue
         if row["group"] is None and len(groups) > 1:
-            says = "phải ghi nhóm, vì cụm, khối này có nhiều nhóm tiêu chí"
+            says = both(
+                "phải ghi nhóm, vì cụm, khối này có nhiều nhóm tiêu chí",
+                "Name the group: this cluster has several tables of criteria.",
+            )
         else:
-            says = "chưa có tiêu chí cho nhóm này"
+            says = both("chưa có tiêu chí cho nhóm này", "There are no criteria for this group.")
         check.fault(At(units, row, "group"), says, some(groups))
 
 
@@ -90,4 +94,5 @@ def _one_group_each(check: Check) -> None:
         if group_of(row) != group_of(first):
             says = f"khác với dòng {first.line}: «{first['group'] or ''}»"
             one = "trong một cụm, khối mỗi đơn vị thuộc một nhóm"
-            check.fault(At(units, row, "group"), f"{says}; {one}")
+            english = f"Row {first.line} puts this unit in another group of the same cluster."
+            check.fault(At(units, row, "group"), both(f"{says}; {one}", english))

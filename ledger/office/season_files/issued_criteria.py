@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 from ledger.aggregates.criteria import LeafType, RewardedFact
 from ledger.aggregates.scorecard.stages import SCORERS
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import MOST_POINTS, viet
 from ledger.office.season_files.numbering import Numbering
@@ -80,7 +81,10 @@ COLUMNS = (
         headings=("Đối chiếu với",),
     ),
 )
-DEFAULTS = {"type": ("cách chấm", "chấm theo mức"), "scored_by": ("người chấm", "đơn vị tự chấm")}
+DEFAULTS = {
+    "type": ("cách chấm", both("chấm theo mức", "graded")),
+    "scored_by": ("người chấm", both("đơn vị tự chấm", "SELF")),
+}
 """The columns that issued tables mostly lack: what each is called, and what is then taken."""
 _NAMED = 8
 """How many of the criteria that lack something are named."""
@@ -205,7 +209,11 @@ def read_criteria(
         ):
             table.leave_out(row, "không có số mục và điểm tối đa")
         elif not name:
-            table.fault(row, "max", "có điểm nhưng không ghi tên tiêu chí")
+            table.fault(
+                row,
+                "max",
+                both("có điểm nhưng không ghi tên tiêu chí", "This row has points, but no name."),
+            )
         elif not number and has_numbers and not (heads or row.ruled) and not _is_criterion(row):
             table.leave_out(row, "không có số mục")
         elif (
@@ -213,7 +221,14 @@ def read_criteria(
             if number
             else _free_code(numbering, row, heads, written, below)
         ) in rows:
-            table.fault(row, "code", f"mục {code} đã có ở dòng {rows[code].row.number}")
+            table.fault(
+                row,
+                "code",
+                both(
+                    f"mục {code} đã có ở dòng {rows[code].row.number}",
+                    f"The code {code} is already in row {rows[code].row.number}.",
+                ),
+            )
         else:
             parent = row.text("parent").rstrip(".-–—") or _parent(row, code, written, rows)
             rows[code], last = _read(row, code, parent, name, rows), code
@@ -535,7 +550,10 @@ def _compare(
                 blamed or terms,
                 None,
                 summed - scale,
-                f"các tiêu chí cộng lại {viet(summed)} điểm, thang điểm là {viet(scale)}",
+                both(
+                    f"các tiêu chí cộng lại {viet(summed)} điểm, thang điểm là {viet(scale)}",
+                    f"The maxima add up to {summed}; they must add up to {scale}.",
+                ),
             )
             for terms, summed in (([term(one.row) for one in counting], whole[0]), (base, whole[1]))
         ]

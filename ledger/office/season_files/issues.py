@@ -16,11 +16,13 @@ from ledger.aggregates.criteria import (
     Criterion,
     CriterionMarkedNotApplicable,
 )
+from ledger.kernel.bilingual import both, english_of, extended
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet_day
 from ledger.office.season_files.check import (
     DAY_ASSUMED,
+    IF_MISTYPED,
     At,
     Check,
     by_act,
@@ -34,7 +36,9 @@ from ledger.rulebook.notation import notation
 from ledger.tables.file_table import FileRow
 from ledger.tables.printed_sums import LOOK_AGAIN
 
-_AGAIN = by_act("criteria.issue", ", cụm, khối trưởng ban hành lần sau, có lý do")
+_AGAIN = extended(
+    by_act("criteria.issue", ", cụm, khối trưởng ban hành lần sau, có lý do"), after=IF_MISTYPED
+)
 
 
 def bonus_inside(check: Check) -> bool:
@@ -64,7 +68,10 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
                 return _replace(check, rows[0], draft, held)
             version = held.latest
         if not rows:
-            says = f"không có tiêu chí của {cluster}, nhóm {group[1]}; sổ vẫn giữ như đã ghi"
+            says = both(
+                f"không có tiêu chí của {cluster}, nhóm {group[1]}; sổ vẫn giữ như đã ghi",
+                f"The criteria of {cluster} are missing; the ledger keeps its own.",
+            )
             check.remark(check.files.criteria.file, says)
         return version and _joined(check, tables, group, draft.units, version)
     if check.sums is None or (named and not _has_units(check, tables, rows[0], draft)):
@@ -79,7 +86,10 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
         return None
     assumed = None if _issued_on(check, cluster)[0] else DAY_ASSUMED
     if assumed:
-        says = f"không tệp nào ghi ngày ban hành tiêu chí (criteria_on), nên tạm lấy {viet_day(on)}"
+        says = both(
+            f"không tệp nào ghi ngày ban hành tiêu chí (criteria_on), nên tạm lấy {viet_day(on)}",
+            f"No file has criteria_on, the day of the criteria; {on} is assumed.",
+        )
         check.remark(check.files.criteria.file, says)
     issued = check.put(
         at,
@@ -100,7 +110,10 @@ def _has_units(check: Check, tables: Tables, row: FileRow, draft: CriteriaDraft)
     of_cluster = units.rows_by("cluster").get(cluster, ())
     placed = all(group_of(u)[1] in tables.groups(cluster) for u in of_cluster)
     if placed and units.reads("unit", "cluster", "group"):
-        says = "chưa có đơn vị nào của nhóm này trong units.csv"
+        says = both(
+            "chưa có đơn vị nào của nhóm này trong units.csv",
+            "No unit in units.csv has this group.",
+        )
         check.fault(At(check.files.criteria, row, "group"), says)
     else:
         says = f"nhóm {group} của {cluster} có đơn vị nào hay không, vì còn dòng có lỗi"
@@ -148,10 +161,21 @@ def _no_head(check: Check, at: At) -> None:
     may_lead = not files.leaders.readable or any(r["role"] in {None, "HEAD"} for r in rows)
     if may_lead and check.faulty(files.clusters, files.units, files.leaders):
         says = f"đơn vị nào là cụm, khối trưởng của {cluster} ban hành tiêu chí"
-        check.waits(files.criteria.file, f"{says}, vì còn lỗi về thành viên, nhiệm kỳ")
+        check.waits(
+            files.criteria.file,
+            both(
+                f"{says}, vì còn lỗi về thành viên, nhiệm kỳ",
+                f"which unit heads {cluster}, and so issues its criteria",
+            ),
+        )
         return
-    says = "chưa có cụm, khối trưởng trong năm thi đua nên chưa ban hành được tiêu chí"
-    check.fault(at, says + in_brackets(clause_about("criteria.scale"), check.regulation))
+    says = both(
+        "chưa có cụm, khối trưởng trong năm thi đua nên chưa ban hành được tiêu chí",
+        "This cluster has no HEAD in leaders.csv, who would issue its criteria.",
+    )
+    check.fault(
+        at, extended(says, after=in_brackets(clause_about("criteria.scale"), check.regulation))
+    )
 
 
 # The current state of the ledger
@@ -183,12 +207,20 @@ def _same_table(
                 check.differs(At(table, row, column), value, by, _AGAIN)
     at = At(table, rows[0], "cluster")
     for code, was in recorded.items():
-        check.differs(at, f"{code}: {was.name}", by, f"tệp không ghi; {_AGAIN}")
+        check.differs(
+            at,
+            f"{code}: {was.name}",
+            by,
+            both(f"tệp không ghi; {_AGAIN}", f"The file lacks that. {english_of(_AGAIN)}"),
+        )
     for key in ("bonus_inside", "not_applicable"):
         if getattr(latest, key) != getattr(draft, key) and key not in check.files.season.broken:
             check.season_differs(key, getattr(latest, key), by, _AGAIN)
     if len(check.faults) == before:
-        way = f"tệp xếp theo thứ tự khác; {_AGAIN}"
+        way = both(
+            f"tệp xếp theo thứ tự khác; {_AGAIN}",
+            f"The file has another order. {english_of(_AGAIN)}",
+        )
         check.differs(at, ", ".join(_codes(latest)), by, way)
     return None
 

@@ -3,6 +3,7 @@
 from datetime import date, timedelta
 
 from ledger.aggregates.cluster import Cluster, LeadershipAssigned, LeadershipEnded
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.office.season_files.check import At, Check, by_act, by_declaring
 from ledger.office.season_files.members import (
@@ -36,14 +37,26 @@ def check_leaders(check: Check, doubtful: set[str]) -> None:
             continue
         if row["unit"] in doubtful or not cluster_stands(check, row["cluster"]):
             who = f"{row['unit']} có là thành viên của {row['cluster']}"
-            check.waits(table.file, f"{who} khi được phân công hay không")
+            check.waits(
+                table.file,
+                both(
+                    f"{who} khi được phân công hay không",
+                    f"whether {row['unit']} is a member of {row['cluster']}",
+                ),
+            )
         elif not _held(check, row):
             _assign(check, row)
 
 
 def _assign(check: Check, row: FileRow) -> None:
     if not check.regulation.scoring.review:
-        check.fault(At(check.files.leaders, row, "role"), "quy định không có cụm, khối trưởng, phó")
+        check.fault(
+            At(check.files.leaders, row, "role"),
+            both(
+                "quy định không có cụm, khối trưởng, phó",
+                "The regulation has no heads or deputies.",
+            ),
+        )
         return
     days = Days.of(row)
     check.put(

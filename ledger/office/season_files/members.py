@@ -20,6 +20,7 @@ from ledger.aggregates.cluster import (
 )
 from ledger.aggregates.paper import same_paper
 from ledger.aggregates.unit import Unit, UnitDissolved, UnitKind, UnitRegistered
+from ledger.kernel.bilingual import both, extended, joined
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
@@ -77,7 +78,11 @@ def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
             elif not answer:
                 others = ", ".join(f"«{called}» (mã {other})" for other, called in alike.items())
                 asking.remark(
-                    f"«{name}» (mã {code}) được ghi riêng, dù giống {others}; {LOOK_AGAIN}"
+                    both(
+                        f"«{name}» (mã {code}) được ghi riêng, dù giống {others}; {LOOK_AGAIN}",
+                        f"«{name}» ({code}) is recorded apart, though its name resembles that of "
+                        f"{', '.join(alike)}.",
+                    )
                 )
         known.add(code, name)
     for says in asking.remarks:
@@ -96,12 +101,20 @@ def check_clusters(check: Check) -> None:
         if code is None:
             continue
         if code in seen:
-            check.fault(At(table, row, "cluster"), f"đã ghi ở dòng {seen[code].line}")
+            check.fault(
+                At(table, row, "cluster"),
+                both(
+                    f"đã ghi ở dòng {seen[code].line}", f"This is already in row {seen[code].line}."
+                ),
+            )
             continue
         seen[code] = row
         check.code_is_free(At(table, row, "cluster"), "cluster")
         if (issued := row["criteria_on"]) and not check.days[0] <= issued <= check.days[1]:
-            check.fault(At(table, row, "criteria_on"), "nằm ngoài năm thi đua")
+            check.fault(
+                At(table, row, "criteria_on"),
+                both("nằm ngoài năm thi đua", "This is outside the season."),
+            )
         if check.held(Cluster, Cluster.stream_id(code)).from_day is None:
             _establish(check, row)
         else:
@@ -194,7 +207,10 @@ def _same_cluster(check: Check, row: FileRow) -> None:
             way = by_declaring(established)
             check.differs(At(table, row, column), value, established, way)
     if check.council and facts.council != check.council:
-        says = f"trong sổ cái thuộc Hội đồng {facts.council} (sự kiện số {established.position})"
+        says = both(
+            f"trong sổ cái thuộc Hội đồng {facts.council} (sự kiện số {established.position})",
+            f"In the ledger, this cluster belongs to the council {facts.council}.",
+        )
         check.fault(At(table, row, "cluster"), says)
 
 
@@ -275,10 +291,20 @@ def in_file(check: Check, at: At, other: FileTable, codes: AbstractSet[object]) 
     if code is None or code in codes:
         return code is not None
     if other.knows_all(at.column):
-        check.fault(at, f"không có trong {other.file}", some(codes))
+        check.fault(
+            at,
+            both(f"không có trong {other.file}", f"{other.file} has no such {at.column}."),
+            some(codes),
+        )
     else:
         says = f"các mã ở cột {at.column} có trong {other.file} hay không"
-        check.waits(at.table.file, f"{says}, vì {other.file} còn phần chưa đọc được")
+        check.waits(
+            at.table.file,
+            both(
+                f"{says}, vì {other.file} còn phần chưa đọc được",
+                f"whether {other.file} has each {at.column}",
+            ),
+        )
     return False
 
 
@@ -294,7 +320,10 @@ def each_once(check: Check, table: FileTable, columns: tuple[str, str, str]) -> 
         if None in key:
             continue
         if (first := seen.setdefault(key, row)) is not row:
-            check.fault(At(table, row, columns[-1]), f"đã ghi ở dòng {first.line}")
+            check.fault(
+                At(table, row, columns[-1]),
+                both(f"đã ghi ở dòng {first.line}", f"This repeats row {first.line}."),
+            )
             twice.add(row.line)
     return twice
 
@@ -306,11 +335,20 @@ def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
         given = [row for row in rows if row[column] is not None]
         for row in given[1:]:
             if row[column] != given[0][column]:
-                says = f"khác với dòng {given[0].line}: «{given[0][column]}»"
+                says = both(
+                    f"khác với dòng {given[0].line}: «{given[0][column]}»",
+                    f"Row {given[0].line} has «{given[0][column]}» for the same unit.",
+                )
                 check.fault(At(table, row, column), says)
     check.code_is_free(at, "unit")
     if code in check.files.clusters.rows_by("cluster"):
-        check.fault(at, "là mã của cụm, khối trong clusters.csv; mỗi mã chỉ dùng một lần")
+        check.fault(
+            at,
+            both(
+                "là mã của cụm, khối trong clusters.csv; mỗi mã chỉ dùng một lần",
+                "A cluster has this code; a code is used only once.",
+            ),
+        )
     held = check.held(Unit, Unit.stream_id(code))
     from_day = min((row["from"] for row in rows if row["from"]), default=None)
     name = next((row["name"] for row in rows if row["name"]), STAND_IN)
@@ -356,14 +394,20 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
     """
     table, unit = check.files.units, row["unit"]
     if not row.reads("cluster", "from", "to"):
-        says = f"{unit} thuộc cụm, khối nào vào ngày nào, vì dòng {row.line} còn ô chưa đọc được"
+        says = both(
+            f"{unit} thuộc cụm, khối nào vào ngày nào, vì dòng {row.line} còn ô chưa đọc được",
+            f"the membership of {unit} in row {row.line}",
+        )
         check.waits(table.file, says)
         return False
     days, stream = Days.of(row), Cluster.stream_id(row["cluster"])
     for other in earlier:
         if other.reads("from", "to") and days.meet(Days.of(other)):
-            says = f"trùng thời gian với dòng {other.line} ({other['cluster']}); {ELSEWHERE}"
-            says += in_brackets(_MEMBERS, check.regulation)
+            says = both(
+                f"trùng thời gian với dòng {other.line} ({other['cluster']}); {ELSEWHERE}",
+                f"These days overlap row {other.line}; a unit is in one cluster at a time.",
+            )
+            says = extended(says, after=in_brackets(_MEMBERS, check.regulation))
             check.fault(At(table, row, "from"), says)
             return False
     known = check.known.memberships.get(unit, ())
@@ -407,7 +451,8 @@ def _lives(check: Check, row: FileRow) -> bool:
     else:
         says = f"sổ cái có đơn vị này từ ngày {viet_day(held.from_day)}"
     where = f" (sự kiện số {by.position})" if by else ""
-    check.fault(At(table, row, "from"), f"{says}{where}; {by_declaring(by)}")
+    english = f"In the ledger, this unit exists from {held.from_day} to {held.to_day or 'now'}."
+    check.fault(At(table, row, "from"), both(f"{says}{where}; {by_declaring(by)}", english))
     return False
 
 
@@ -424,11 +469,12 @@ def _same_membership(check: Check, row: FileRow, last: date | None, held: Bindin
     first: date | None = admitted.facts.to_day if admitted else held.to_day
     if row["from"] != held.from_day:
         where = f" (sự kiện số {admitted.position})" if admitted else ""
-        says = (
-            f"{unit} đã là thành viên từ ngày {viet_day(held.from_day)}{where}; giữ nguyên ngày đó"
+        says = both(
+            f"{unit} đã là thành viên từ ngày {viet_day(held.from_day)}{where}; giữ nguyên ngày đó",
+            f"In the ledger, {unit} has been a member since {held.from_day}.",
         )
         if held.from_day >= check.days[0]:
-            says += f"; {by_declaring(admitted)}"
+            says = joined("", [says, both("; ", " "), by_declaring(admitted)])
         check.fault(At(table, row, "from"), says)
     if last not in {first, held.to_day, _goes_on_to(check, stream, held)}:
         if held.to_day is None:
@@ -484,7 +530,13 @@ def meets_season(check: Check, table: FileTable, row: FileRow) -> bool:
         return True
     column = "from" if row["from"] > ends_on else "to"
     season = f"{viet_day(starts_on)}–{viet_day(ends_on)}"
-    check.fault(At(table, row, column), f"nằm ngoài năm thi đua ({season})")
+    check.fault(
+        At(table, row, column),
+        both(
+            f"nằm ngoài năm thi đua ({season})",
+            f"This is outside the season, {starts_on} to {ends_on}.",
+        ),
+    )
     return False
 
 

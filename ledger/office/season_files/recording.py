@@ -34,6 +34,8 @@ from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import CITY, Actor
+from ledger.kernel.bilingual import both, english_of, joined
+from ledger.kernel.chosen_language import marked
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import viet
@@ -60,16 +62,20 @@ _ORDER = {
     PurePath(name).stem: n for n, name in enumerate((SEASON, *(layout.file for layout in LAYOUTS)))
 }
 _COUNTED = {
-    "season.opened.v1": "năm thi đua",
-    "cluster.established.v1": "cụm, khối",
-    "unit.registered.v1": "đơn vị",
-    "cluster.member-admitted.v1": "lần vào cụm, khối",
-    "cluster.leadership-assigned.v1": "nhiệm kỳ trưởng, phó",
-    "criteria.set-issued.v1": "bộ tiêu chí",
-    "scorecard.self-score-submitted.v1": "phiếu tự chấm",
-    "scorecard.line-recomputed.v1": "dòng điểm tính lại",
-    "scorecard.recomputation-flagged.v1": "dòng điểm đã khóa cần xem lại",
-    "award.review-flagged.v1": "khen thưởng đã tặng cần xem xét lại",
+    "season.opened.v1": both("năm thi đua", "seasons"),
+    "cluster.established.v1": both("cụm, khối", "clusters"),
+    "unit.registered.v1": both("đơn vị", "units"),
+    "cluster.member-admitted.v1": both("lần vào cụm, khối", "memberships"),
+    "cluster.leadership-assigned.v1": both("nhiệm kỳ trưởng, phó", "terms of heads and deputies"),
+    "criteria.set-issued.v1": both("bộ tiêu chí", "tables of criteria"),
+    "scorecard.self-score-submitted.v1": both("phiếu tự chấm", "self-scores"),
+    "scorecard.line-recomputed.v1": both("dòng điểm tính lại", "recomputed lines"),
+    "scorecard.recomputation-flagged.v1": both(
+        "dòng điểm đã khóa cần xem lại", "locked lines to review"
+    ),
+    "award.review-flagged.v1": both(
+        "khen thưởng đã tặng cần xem xét lại", "granted awards to review"
+    ),
 }
 
 Totals = tuple[tuple[str, Decimal | None], ...]
@@ -105,24 +111,39 @@ class Loaded(NamedTuple):
     def notices(self) -> tuple[str, ...]:
         """Return remarks for a person to check, such as a regulation that has ended."""
         adopted = (e.facts for e in self.events if isinstance(e.facts, RegulationAdopted))
-        return tuple(facts.words() for facts in adopted if facts.served_until)
+        return tuple(
+            both(e.words(), f"The regulation {e.regulation} applies only until {e.served_until}.")
+            for e in adopted
+            if e.served_until
+        )
 
     def words(self) -> str:
         """Return the summary that the command line prints."""
-        totals = (f"{name}: tự chấm {viet(total)} điểm" for name, total in self.totals)
+        totals = (
+            both(f"{name}: tự chấm {viet(total)} điểm", f"{name}: self-score {total}")
+            for name, total in self.totals
+        )
         remarks = sorted(self.remarks, key=is_doubt, reverse=True)
-        return "\n".join((self._summary(), *totals, *self.notices, *remarks))
+        return joined("\n", map(marked, (self._summary(), *totals, *self.notices, *remarks)))
 
     def _summary(self) -> str:
         if not self.events:
-            return f"Năm thi đua {self.season}: sổ cái đã có đủ, không ghi thêm gì."
+            return both(
+                f"Năm thi đua {self.season}: sổ cái đã có đủ, không ghi thêm gì.",
+                f"Season {self.season}: the ledger has all of this; nothing was recorded.",
+            )
         what = ", ".join(f"{many} {name}" for name, many in self.counts.items())
+        counts = ", ".join(f"{english_of(name)}: {many}" for name, many in self.counts.items())
         first, last = self.events[0].position, self.events[-1].position
         if self.again:
-            return (
-                f"Năm thi đua {self.season}: các tệp này đã nạp trước đó (sự kiện {first}–{last})."
+            return both(
+                f"Năm thi đua {self.season}: các tệp này đã nạp trước đó (sự kiện {first}–{last}).",
+                f"Season {self.season}: these files were loaded before (events {first}–{last}).",
             )
-        return f"Năm thi đua {self.season}: đã ghi {what} (sự kiện {first}–{last})."
+        return both(
+            f"Năm thi đua {self.season}: đã ghi {what} (sự kiện {first}–{last}).",
+            f"Season {self.season}: recorded events {first}–{last} ({counts}).",
+        )
 
 
 def season_load(

@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.rulebook.formulas import (
     Band,
     Counted,
@@ -44,7 +45,7 @@ def a_rule(cell: Cell, _: Answers = NOTHING_ANSWERED) -> Rule:
     word, *rest = words(cell).split()
     read = _READERS.get(word.casefold())
     if read is None:
-        raise BadCell("không phải là cách tính", ACCEPTED)
+        raise BadCell(both("không phải là cách tính", "This is not a scoring rule."), ACCEPTED)
     return read(rest)
 
 

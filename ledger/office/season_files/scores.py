@@ -22,12 +22,14 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
 )
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both, english_of, extended
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.office.season_files.check import (
     DAY_ASSUMED,
+    IF_MISTYPED,
     At,
     Check,
     by_act,
@@ -78,7 +80,10 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
         rows = of_unit[unit] = as_meant(check, rows, leaves)  # noqa: PLW2901 — read in full now
         if home is None:
             where = f"{unit} được chấm theo bảng tiêu chí nào"
-            check.waits(table.file, f"{where}, vì dòng của đơn vị này còn lỗi")
+            check.waits(
+                table.file,
+                both(f"{where}, vì dòng của đơn vị này còn lỗi", f"the points of {unit}"),
+            )
         elif (
             has_standing
             and not _goes_by_file(check)
@@ -87,7 +92,14 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
             says = (
                 f"{unit}: giống sự kiện số {taken_back.position} đã bỏ hoặc đã sửa, nên không ghi"
             )
-            check.remark(table.file, f"{says} lại; {LOOK_AGAIN}; muốn lấy lại thì {_BY_FILE}")
+            check.remark(
+                table.file,
+                both(
+                    f"{says} lại; {LOOK_AGAIN}; muốn lấy lại thì {_BY_FILE}",
+                    f"{unit} is skipped: it repeats event {taken_back.position}, which was voided "
+                    "or corrected.",
+                ),
+            )
             void.add(unit)
         elif tabled:
             _card(check, unit, rows, on, tabled)
@@ -145,9 +157,10 @@ def _gone(check: Check, loads: AbstractSet[str], listed: Container[str]) -> None
         if _goes_by_file(check) and _corrects(check, check.held(Scorecard, stream)):
             check.remark(table.file, f"{says}, nên đã bỏ khỏi sổ; {LOOK_AGAIN}")
             continue
+        english = f"The self-score of {unit} is missing; the ledger keeps event {sent.position}."
         is_open = check.held(Scorecard, stream).stage is CardStage.SUBMITTED
         way = f"muốn bỏ thì {_BY_FILE if is_open else 'dùng «Sửa sai»'}"
-        check.remark(table.file, says := f"{says}, sổ vẫn giữ; {LOOK_AGAIN}; {way}")
+        check.remark(table.file, says := both(f"{says}, sổ vẫn giữ; {LOOK_AGAIN}; {way}", english))
         check.unjudged.append(FileFault(table.file, 0, "", says))  # shown beside any errors
 
 
@@ -157,10 +170,16 @@ def _no_table(check: Check, at: At, home: Group, tables: Mapping[Group, Tabled])
     criteria, others = check.files.criteria, {g for of, g in tables if of == cluster}
     unsure = not criteria.reads("cluster", "group") or not cluster_stands(check, cluster)
     if unsure or (group == WHOLE_CLUSTER and others):
-        says = f"điểm của {at.row['unit']}, vì chưa rõ đơn vị được chấm theo bảng tiêu chí nào"
+        says = both(
+            f"điểm của {at.row['unit']}, vì chưa rõ đơn vị được chấm theo bảng tiêu chí nào",
+            f"the points of {at.row['unit']}",
+        )
         check.waits(at.table.file, says)
     else:
-        says = f"không có tiêu chí của {cluster}, nhóm {group} trong criteria.csv"
+        says = both(
+            f"không có tiêu chí của {cluster}, nhóm {group} trong criteria.csv",
+            f"criteria.csv has no criteria for this unit's cluster {cluster}, or for its group.",
+        )
         check.fault(at, says, some(others) or None)
 
 
@@ -169,12 +188,16 @@ def _sent_on(check: Check, rows: Sequence[FileRow]) -> date:
     dated = [row for row in rows if row["on"] is not None]
     for row in dated[1:]:
         if row["on"] != dated[0]["on"]:
-            says = (
-                f"khác với dòng {dated[0].line}: «{dated[0]['on']}»; một phiếu gửi trong một ngày"
+            says = both(
+                f"khác với dòng {dated[0].line}: «{dated[0]['on']}»; một phiếu gửi trong một ngày",
+                f"Row {dated[0].line} has {dated[0]['on']}; a unit's self-score has one day.",
             )
             check.fault(At(check.files.self_scores, row, "on"), says)
     if dated and dated[0]["on"] < check.days[0]:
-        check.fault(At(check.files.self_scores, dated[0], "on"), "trước ngày đầu năm thi đua")
+        check.fault(
+            At(check.files.self_scores, dated[0], "on"),
+            both("trước ngày đầu năm thi đua", "This is before the season."),
+        )
     return _stated_day(check, rows) or check.files.assumed_days.get(rows[0]["unit"], check.on)
 
 
@@ -212,7 +235,10 @@ def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Ta
         if (code := row["code"]) is None:
             continue
         if (first := seen.setdefault(code, row)) is not row:
-            says = f"đơn vị {unit} đã chấm tiêu chí này ở dòng {first.line}"
+            says = both(
+                f"đơn vị {unit} đã chấm tiêu chí này ở dòng {first.line}",
+                f"{unit} has this criterion already in row {first.line}.",
+            )
             check.fault(At(table, row, "code"), says)
         else:
             _line(check, row, leaves, tabled)
@@ -256,18 +282,27 @@ def _line(check: Check, row: FileRow, leaves: Mapping[str, Leaf | None], tabled:
     """Check that a line's criterion is in the unit's table, and its points in range (B.I)."""
     table, code, points = check.files.self_scores, row["code"], row["points"]
     if code not in leaves and not tabled.whole:
-        says = "các mã tiêu chí có trong bảng tiêu chí hay không, vì bảng còn dòng chưa đọc được"
+        says = both(
+            "các mã tiêu chí có trong bảng tiêu chí hay không, vì bảng còn dòng chưa đọc được",
+            "whether the criteria exist",
+        )
         check.waits(table.file, says)
     elif code not in leaves:
-        says = "không phải là tiêu chí chấm điểm của đơn vị này"
+        says = both(
+            "không phải là tiêu chí chấm điểm của đơn vị này",
+            "This unit is not scored on such a criterion.",
+        )
         check.fault(At(table, row, "code"), says, some(set(leaves)))
     elif (leaf := leaves[code]) is not None and leaf.rule is not None:
         _achieved(check, row, leaf)
     elif leaf is not None:
         if points is None and row.reads("points"):
-            check.fault(At(table, row, "points"), "để trống")
+            check.fault(At(table, row, "points"), both("để trống", "This cell must not be empty."))
         if row["measured"] is not None and not is_measure(row["measured"]):
-            says = "không phải là số; chỉ tiêu chí tra bảng hoặc đạt, không đạt mới ghi mức"
+            says = both(
+                "không phải là số; chỉ tiêu chí tra bảng hoặc đạt, không đạt mới ghi mức",
+                "This is not a number.",
+            )
             check.fault(At(table, row, "measured"), says, MEASURED)
         if points is not None:
             try:
@@ -294,9 +329,14 @@ def _missing(check: Check, at: At, codes: Sequence[str], *, whole: bool) -> None
     """Add errors for criteria that a unit did not score, if all its lines can be read (B.II.1)."""
     if whole:
         under = in_brackets(clause_about("score.self"), check.regulation)
-        check.fault(at, f"đơn vị chưa chấm tiêu chí {', '.join(codes)}{under}")
+        named = ", ".join(codes)
+        english = f"The unit {at.row['unit']} has no row for these criteria: {named}."
+        check.fault(at, extended(both(f"đơn vị chưa chấm tiêu chí {named}", english), after=under))
     else:
-        says = "các đơn vị đã chấm đủ tiêu chí hay chưa, vì còn dòng chưa đọc được"
+        says = both(
+            "các đơn vị đã chấm đủ tiêu chí hay chưa, vì còn dòng chưa đọc được",
+            "whether each unit has every criterion",
+        )
         check.waits(at.table.file, says)
 
 
@@ -314,7 +354,12 @@ def _submit(
 ) -> None:
     table, stream = check.files.self_scores, Scorecard.stream_id(check.season, unit)
     if not check.regulation.scoring.self:
-        check.fault(At(table, rows[0], "unit"), "quy định không có bước đơn vị tự chấm điểm")
+        check.fault(
+            At(table, rows[0], "unit"),
+            both(
+                "quy định không có bước đơn vị tự chấm điểm", "The regulation has no self-scoring."
+            ),
+        )
         return
     leaves = criteria.leaves(unit)
     lines = [_scored(row, leaves[row["code"]]) for row in rows]
@@ -342,7 +387,10 @@ def _submit(
         behalf=unit,
     )
     if sent and assumed:
-        says = f"không tệp nào ghi ngày tự chấm (self_scored_on), nên tạm lấy {viet_day(on)}"
+        says = both(
+            f"không tệp nào ghi ngày tự chấm (self_scored_on), nên tạm lấy {viet_day(on)}",
+            f"No file has self_scored_on, the day of the self-scores; {on} is assumed.",
+        )
         check.remark(table.file, says)
     if sent and is_compared:
         recompute(check, criteria.stream, unit, on)
@@ -378,7 +426,8 @@ def _computed_points(check: Check, unit: str, rows: Sequence[FileRow]) -> None:
         if points not in {first, card.own[code]}:
             says = f"theo cách tính của bộ tiêu chí là {viet(card.own[code])} điểm; ghi đúng số "
             says += f"này hoặc để trống{in_brackets(SCALE, check.regulation)}"
-            check.fault(At(check.files.self_scores, row, "points"), says)
+            english = f"The rule gives {card.own[code]}. Write that, or leave the cell empty."
+            check.fault(At(check.files.self_scores, row, "points"), both(says, english))
 
 
 def _papers(evidence: str | None) -> tuple[DocumentRef, ...]:
@@ -441,7 +490,9 @@ def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date)
         return
     lines = _lines(sent)
     way = by_act("scorecard.submit", " khi phiếu chưa mở rà soát; sau đó đơn vị giải trình")
-    way += "" if card.compares or sent.facts.entered_by else f"; sổ ghi nhầm thì {_WITH_REASON}"
+    if not (card.compares or sent.facts.entered_by):
+        correct = both(f"; sổ ghi nhầm thì {_WITH_REASON}", english_of(IF_MISTYPED))
+        way = extended(way, after=correct)
     for row in rows:
         for column, held in _other(row, lines.get(row["code"]), sent).items():
             check.differs(At(table, row, column), held, sent, way)
@@ -449,7 +500,10 @@ def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date)
     if sent.on != on and dated is not None:
         check.differs(At(table, dated, "on"), sent.on, sent, by_declaring(sent))
     elif sent.on != on and check.files.season["self_scored_on"] is not None:
-        way = f"{by_declaring(sent)}, hoặc ghi cột on của {card.code(2)} trong self_scores.csv"
+        way = both(
+            f"{by_declaring(sent)}, hoặc ghi cột on của {card.code(2)} trong self_scores.csv",
+            english_of(by_declaring(sent)),
+        )
         check.season_differs("self_scored_on", sent.on, sent, way)
 
 

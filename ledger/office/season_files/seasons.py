@@ -5,6 +5,7 @@ Checks that need an invalid entry are skipped, and the user is told which.
 
 from ledger.aggregates.council import Council
 from ledger.aggregates.season import RegulationAdopted, Season, SeasonKind, SeasonOpened
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.refusals import Refused
 from ledger.office.season_files.check import (
     STAND_IN,
@@ -51,14 +52,20 @@ def _council(check: Check) -> bool:
         return False
     if check.plan.state(Council, Council.stream_id(council)).name:
         return True
-    there = ", ".join(check.known.councils) or "chưa có; lập bằng lệnh thidua init"
-    check.season_fault("council", "không phải là Hội đồng có trong sổ cái", there)
+    there = ", ".join(check.known.councils) or both(
+        "chưa có; lập bằng lệnh thidua init", "none yet; run «thidua init»"
+    )
+    check.season_fault(
+        "council",
+        both("không phải là Hội đồng có trong sổ cái", "The ledger has no such council."),
+        there,
+    )
     return False
 
 
 def _regulation(check: Check) -> bool:
     if why := check.known.not_adoptable:
-        check.season_fault("regulation", f"không dùng được: {why}")
+        check.season_fault("regulation", extended(why, before="không dùng được: "))
     return check.adopted is not None
 
 
@@ -66,10 +73,16 @@ def _days_of_papers(check: Check) -> None:
     first, last = check.days
     issued, sent = check.files.season["criteria_on"], check.files.season["self_scored_on"]
     if issued is not None and not first <= issued <= last:
-        check.season_fault("criteria_on", "nằm ngoài năm thi đua")
+        check.season_fault(
+            "criteria_on", both("nằm ngoài năm thi đua", "This is outside the season.")
+        )
     if sent is not None and sent < (issued or first):
         check.season_fault(
-            "self_scored_on", "trước ngày đầu năm thi đua hoặc ngày ban hành tiêu chí"
+            "self_scored_on",
+            both(
+                "trước ngày đầu năm thi đua hoặc ngày ban hành tiêu chí",
+                "This is before starts_on or criteria_on.",
+            ),
         )
 
 
@@ -142,4 +155,4 @@ def _same_season(check: Check, held: Season) -> None:
         way = by_act("season.adopt-regulation")
         check.season_differs("regulation", adopted.regulation, by, way)
     if held.closed:
-        check.season_fault("id", "là năm thi đua đã kết thúc")
+        check.season_fault("id", both("là năm thi đua đã kết thúc", "This season is closed."))

@@ -18,6 +18,7 @@ from typing import BinaryIO, NamedTuple, Protocol
 
 from pydantic import BaseModel, ConfigDict, ValidationError
 
+from ledger.kernel.bilingual import both
 from ledger.log.alarm import CannotRun
 
 FORMAT = "thidua-backup"
@@ -326,12 +327,21 @@ def _known_version(readme: bytes) -> None:
 
 
 def _no_backup() -> BackupUnusable:
-    return BackupUnusable("tệp này không phải bản sao lưu do «thidua backup» lập. Chưa ghi gì")
+    return BackupUnusable(
+        both(
+            "tệp này không phải bản sao lưu do «thidua backup» lập. Chưa ghi gì",
+            "This file was not made by «thidua backup». Nothing was changed.",
+        )
+    )
 
 
 def _spoiled(how: str) -> BackupUnusable:
     return BackupUnusable(
-        f"bản sao lưu hỏng: {how}. Chưa ghi gì; hãy chép lại tệp từ nơi lưu, hoặc dùng bản khác"
+        both(
+            f"bản sao lưu hỏng: {how}. Chưa ghi gì; hãy chép lại tệp từ nơi lưu, hoặc dùng bản "
+            "khác",
+            "The backup is damaged. Nothing was changed; copy it again, or use another.",
+        )
     )
 
 

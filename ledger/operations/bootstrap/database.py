@@ -17,6 +17,7 @@ from ledger.journal.server.logins import PasswordUnknown, Service, renew_passwor
 from ledger.journal.server.postgres import ServerUnavailable, database, no_connection
 from ledger.journal.server.roles import elsewhere, role_of, serving
 from ledger.journal.verdict import WHAT_TO_DO
+from ledger.kernel.bilingual import both
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import appointed_at
 from ledger.operations.backup.interrupted import refuse_half_restored
@@ -59,8 +60,12 @@ def _name_office_ledger(settings: Settings) -> None:
     if settings.database_url is None and "data" not in settings.model_fields_set:
         for office in ledgers_in(office_data_directory().parent, office_data_directory().name):
             warn(
-                f"lệnh này dùng sổ trong {settings.data}, KHÔNG phải sổ của cơ quan trong "
-                f"{office}; lệnh cho sổ đó bắt đầu bằng «thidua --office»"
+                both(
+                    f"lệnh này dùng sổ trong {settings.data}, KHÔNG phải sổ của cơ quan trong "
+                    f"{office}; lệnh cho sổ đó bắt đầu bằng «thidua --office»",
+                    f"This command uses the ledger in {settings.data}, NOT the office's in "
+                    f"{office}. For that one, use «thidua --office».",
+                )
             )
 
 
@@ -222,7 +227,8 @@ def ensure_read_models(owner: str, checked: CheckedReads | None = None) -> None:
         missing = tables.ensure(connection, PROJECTIONS)
         events = last_position(connection)
     if missing and events:
-        warn(REBUILT.format(names=", ".join(missing), events=events))
+        english = f"Rebuilding missing or outdated read models from {events} events …"
+        warn(both(REBUILT.format(names=", ".join(missing), events=events), english))
         rebuild(owner, missing, checked=checked)
 
 

@@ -11,6 +11,7 @@ from pathlib import Path
 from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.kernel import durable
+from ledger.kernel.chosen_language import in_chosen_language, marked
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.terminal import escaped
 from ledger.log import guard
@@ -318,4 +319,4 @@ def speaking_of(name: str) -> Iterator[None]:
 
 def warn(says: str) -> None:
     """Write a line to standard error, for the person who starts the program."""
-    print(escaped(_SUBJECT.get() + says), file=sys.stderr)  # noqa: T201 — the purpose of this function
+    print(escaped(_SUBJECT.get() + in_chosen_language(marked(says))), file=sys.stderr)  # noqa: T201 — the purpose of this function

@@ -10,7 +10,8 @@ from shlex import quote
 
 from ledger.journal.entries import SignedEntries
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
-from ledger.journal.verdict import WHAT_TO_DO
+from ledger.journal.verdict import with_advice
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
@@ -84,7 +85,14 @@ def _name_other_ledgers(settings: Settings) -> None:
     begins = settings.database_url is None and not is_there(settings.data / "postgres")
     if begins and settings.ledgers is None and "data" not in settings.model_fields_set:
         for other in other_ledgers(settings.data):
-            warn(f"bắt đầu sổ mới trong {settings.data}; sổ đã có: THIDUA_DATA={quote(str(other))}")
+            warn(
+                both(
+                    f"bắt đầu sổ mới trong {settings.data}; sổ đã có: "
+                    f"THIDUA_DATA={quote(str(other))}",
+                    f"Starting a new ledger in {settings.data}. Another exists: "
+                    f"THIDUA_DATA={quote(str(other))}",
+                )
+            )
 
 
 def open_ledger(  # noqa: PLR0913 — each is optional and named
@@ -160,7 +168,7 @@ def configured(
         )
         with closing(ledger):
             if warning := ledger.checked.verdicts.read().warning:
-                warn(f"CHÚ Ý: {warning}; {WHAT_TO_DO}")
+                warn(with_advice(extended(warning, before=both("CHÚ Ý: ", "WARNING:"))))
             yield ledger
 
 
