@@ -33,7 +33,10 @@ GROUPS = {
 """The headings of the page, and the commands under each, in order."""
 _OPTIONS = {
     "--ledger TÊN": "Làm việc với một trong nhiều sổ (THIDUA_LEDGERS).",
-    "--lang en": "Help and the main answers in English (THIDUA_LANG).",
+    "--lang en": (
+        "Help, refusals and the main commands in English (THIDUA_LANG). "
+        "record, check, signals, findings and hearing-file stay Vietnamese."
+    ),
     "--version": "In phiên bản của chương trình.",
     "--help": "In trang này; sau tên lệnh: in cách dùng lệnh đó.",
 }
@@ -59,12 +62,17 @@ def _lines(say: Translate) -> Iterator[str]:
     yield ""
     yield say("Tùy chọn:")
     for option, says in _OPTIONS.items():
-        yield f"  {say(option):<{column - 2}}{say(says)}"
+        yield from _entry(say(option), say(says), column)
     for heading, names in GROUPS.items():
         yield ""
         yield f"{say(heading)}:"
         for name in names.split():
             says = (getattr(commands[name], "help", None) or "").partition("\n\n")[0]
-            first, *rest = wrap(say(" ".join(says.split())), WIDTH - column) or [""]
-            yield f"  {name:<{column - 2}}{first}"
-            yield from (" " * column + line for line in rest)
+            yield from _entry(name, say(" ".join(says.split())), column)
+
+
+def _entry(name: str, says: str, column: int) -> Iterator[str]:
+    """Yield an option or a command, with its description wrapped in the second column."""
+    first, *rest = wrap(says, WIDTH - column) or [""]
+    yield f"  {name:<{column - 2}}{first}"
+    yield from (" " * column + line for line in rest)

@@ -21,6 +21,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from nacl.bindings import crypto_sign, crypto_sign_BYTES, crypto_sign_seed_keypair
 
 from ledger.kernel import durable
+from ledger.kernel.bilingual import both
 from ledger.kernel.system_errors import account_name, is_there, why
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.keys import ED25519, SignerKey, VerifierKey, check_name
@@ -312,8 +313,14 @@ class Keyring:
             key = kind.parse(text.strip(), self._place(which))
         except FileNotFoundError:
             raise KeyMissing(
-                f"không có {_VIET[which]}: cần tệp {file} hoặc biến {_variable(which)}. Sổ mới thì "
-                "tạo bằng «thidua keys new»; sổ đã có sự kiện thì chép lại khóa từ nơi cất khóa"
+                both(
+                    f"không có {_VIET[which]}: cần tệp {file} hoặc biến {_variable(which)}. Sổ "
+                    "mới thì "
+                    "tạo bằng «thidua keys new»; sổ đã có sự kiện thì chép lại khóa từ nơi cất "
+                    "khóa",
+                    f"A signing key is missing: the file {file}, or {_variable(which)}. For a new "
+                    "ledger, run «thidua keys new»; otherwise restore the key.",
+                )
             ) from None
         except OSError as error:
             raise KeyUnusable(f"không đọc được {self._place(which)}: {why(error)}") from None
