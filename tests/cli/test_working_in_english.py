@@ -61,10 +61,10 @@ MISTAKES = [
     ("leaders.csv", "2024-12-31", "12/31/2024", "--dates month"),
     ("leaders.csv", "2024-12-31", "2024-02-30", "no such day"),
     ("leaders.csv", "2024-12-31", "Christmas", "2024-12-31"),
-    ("leaders.csv", "2024-01-01,2024-12-31", "2024-06-01,2024-05-01", "before the first day"),
+    ("leaders.csv", "2024-01-01,2024-12-31", "2024-06-01,2024-05-01", "is before the first"),
     ("leaders.csv", "HEAD", "CHIEF", "Accepted: HEAD, DEPUTY"),
     ("leaders.csv", "HEAD", "DEPUTY", "no HEAD"),
-    ("leaders.csv", "31\n", "31\nRIVER,OAK,HEAD,2024-06-01,\n", "must not overlap"),
+    ("leaders.csv", "31\n", "31\nRIVER,OAK,HEAD,2024-06-01,\n", "holds this office"),
     ("leaders.csv", FILES["leaders.csv"], "", "No header row"),
     ("units.csv", "ELM,Elm Ward,RIVER", "ELM,Elm Ward,HILL", "clusters.csv has no such cluster"),
     ("units.csv", "OAK,", "O A K,", "cannot be a code"),
@@ -78,9 +78,9 @@ MISTAKES = [
     ("season.toml", '"CALENDAR"', "CALENDAR", "not valid TOML"),
     ("season.toml", "kind", "type", "Missing keys: kind"),
     ("season.toml", "2024-12-31", "2024-13-31", "no such day"),
-    ("season.toml", "2024-12-31", "2023-12-31", "before the first day"),
+    ("season.toml", "2024-12-31", "2023-12-31", "is before the first"),
     ("season.toml", "HDTDKT", "BOARD", "no such council. Accepted: HDTDKT"),
-    ("season.toml", "ha-dong-2024", "mine", "no regulation «mine»"),
+    ("season.toml", "ha-dong-2024", "mine", "no regulation mine"),
 ]  # fmt: skip
 """The file, a text in it, what replaces that text, and what the English must tell."""
 
