@@ -258,8 +258,8 @@ class Comparison:
             return False
         if faulty.file == REPRIMANDS.file:
             return bool(row["reprimand"]) and faulty["document"] in {None, row["reprimand"]}
-        if faulty["unit"] is None and row["from_points"] is None and row.file != RATINGS.file:
-            return False
+        if faulty["unit"] is None and row["from_points"] is None:
+            return False  # Otherwise one misspelt unit would leave most rows unchecked.
         return faulty.day <= row.day and self._is_same_subject(row, faulty)
 
     def _is_same_subject(self, row: Row, other: Fact) -> bool:
