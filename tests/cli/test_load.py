@@ -11,7 +11,7 @@ import pytest
 
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CardStage, Scorecard
-FLAT_EXAMPLE="/work/shared/office-files/F30-flat-year"
+from ledger.demo.directory import FLAT_EXAMPLE
 from ledger.kernel.events import standing
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility
@@ -174,6 +174,27 @@ def test_all_faults_come_at_once_and_dependent_rows_are_only_counted(office):
     assert last.endswith("unchecked: 3. Nothing was recorded.")
 
 
+@pytest.mark.parametrize(
+    ("table", "row", "column", "words"),
+    [
+        ("adjustments", "FERN,A,111,400,2024-12-05,N 1,Why,", "from_points", "455.00"),
+        ("adjustments", "FERN,A,,400,2024-11-05,N 1,Why,", "day", "2024-12-01"),
+        ("adjustments", "ELDER,A,,400,2024-12-07,N 1,Why,11/UBND-VP", "reprimand", "already"),
+        ("adjustments", "BIRCH,A,,400,2024-12-07,N 1,Why,7/UBND-VP", "reprimand", "no such"),
+        ("party_ratings", "GORSE,GOOD,2024-12-10,N 1,Why", "party_rating", "already"),
+        ("party_ratings", "GORSE,COMPLETED,2023-12-31,N 1,", "day", "outside season 2024"),
+        ("reprimands", "CEDAR,reminder,2025-01-01,N 1,", "issued_on", "outside season 2024"),
+        ("awards", "ALDER,CITY_FLAG,GRANTED,2024-12-31,N 1,", "level", "already"),
+    ],
+)
+def test_an_ordinary_mistake_is_explained_in_english(office, table, row, column, words):
+    office.add(table, row)
+    fault, _ = office.refused().splitlines()
+    assert fault.startswith(f"{table}.csv, row ")
+    assert f"column {column}, " in fault
+    assert words in fault
+
+
 def test_a_faulty_season_file_leaves_every_row_unchecked(office):
     office.edit("self_scores", "ALDER,A,480", "ALDER,A,many")
     assert "unchecked: 24." in office.refused()
@@ -249,6 +270,11 @@ def test_several_corrections_of_one_line_and_a_new_row_go_in_one_load(loaded):
     assert "1 new, 2 corrected, 5 already recorded" in loaded.load(*CORRECT)
     assert [loaded.case("ALDER", day).points for day in (5, 9, 16, 17)] == [890, 895, 901, 891]
     loaded.records_nothing()
+
+
+def test_a_correction_does_not_change_the_points_that_the_council_saw(loaded):
+    loaded.edit("adjustments", "430,440", "430,435")
+    assert "would change the later event" in loaded.refused(*CORRECT)
 
 
 def test_a_document_of_two_units_is_corrected_only_for_both(loaded):

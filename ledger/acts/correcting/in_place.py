@@ -75,6 +75,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.figures import Move
 from ledger.journal.journal import Act, Cut, Mandate, Receipt
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import (
     STREAMS,
     AnyRecorded,
@@ -110,6 +111,7 @@ from ledger.questions.organising.directory import names_now
 
 Steps = Sequence[AnyRecorded]
 TO_THE_COUNCIL = "Hãy đưa việc này ra Hội đồng TĐKT quyết định"
+_ASK_THE_COUNCIL = "Only a new decision of the council can change that."
 _SEND_AGAIN = "sau đó hãy gửi lại tệp biên bản và sửa sai theo tệp ấy"
 _KEEP_AGREED = "hãy ghi với «Giữ điểm đã thống nhất»"
 _COMPUTED = (LineRecomputed, RecomputationFlagged)
@@ -221,7 +223,12 @@ def correct(
     scope = scope_of(ledger, first, today.on)
     for typed in {r.by: r for r in wrong}.values():
         if typed.by.body != by.body:
-            raise NotAllowed(f"việc này do {typed.by.body} ghi vào sổ, nên chỉ nơi đó sửa được")
+            raise NotAllowed(
+                both(
+                    f"việc này do {typed.by.body} ghi vào sổ, nên chỉ nơi đó sửa được",
+                    f"{typed.by.body} entered this event, so only that body may correct it.",
+                )
+            )
         require(ledger, "Sửa sai", None, (RECORDER,), by, today.on, replace(scope, recorded=typed))
     faults = Faults()
     if action not in acts_that_record(wrong):
@@ -533,14 +540,23 @@ class Rewriting:
         except LedgerError as refusal:
             way = TO_THE_COUNCIL if e.nature == "DECISION" else "Hãy sửa hoặc bỏ việc đó trước"
             says = f"sửa như vậy thì việc {said(step)} không còn ghi được: {refusal.says}. {way}"
-            raise Refused(says, under=refusal.under) from None
+            english = (
+                f"After this correction, the later event {step.position} of {step.on} could no "
+                "longer be recorded. "
+                + (_ASK_THE_COUNCIL if e.nature == "DECISION" else "Correct or void it first.")
+            )
+            raise Refused(both(says, english), under=refusal.under) from None
         names = differing(*map(_as_stated, (e, facts)))
         is_anothers = step.by.body != self._desk.mandate.by.body
         moves_points = _figures(e, names) != _figures(facts, names)
         if (e.nature == "DECISION" and names) or (is_anothers and moves_points):
             whose = "là quyết định" if e.nature == "DECISION" else f"do {step.by.body} tự ghi"
             raise Refused(
-                f"sửa như vậy sẽ làm đổi {said(step)}, mà việc đó {whose}. {TO_THE_COUNCIL}",
+                both(
+                    f"sửa như vậy sẽ làm đổi {said(step)}, mà việc đó {whose}. {TO_THE_COUNCIL}",
+                    f"This correction would change the later event {step.position} of {step.on}, "
+                    f"which is a decision or another body's entry. {_ASK_THE_COUNCIL}",
+                ),
                 under=clause_about("score.council"),
             )
         if moves_points:

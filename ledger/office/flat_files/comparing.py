@@ -116,6 +116,7 @@ class Comparison:
                 )
                 self.warnings.append(row.remark("", says))
                 return "voided"
+        self.acts.require_in_season(row)
         if wrong := same[-1] if same else self._twin(row):
             self._correct(row, wrong)
             return "corrected"
@@ -286,6 +287,8 @@ def _at_its_cell(row: Row, fault: Fault) -> FileFault:
     """Return an act's fault as a fault of the cell that caused it."""
     columns = {column.name for column in row.table.layout.columns}
     renamed = _COLUMNS | dict.fromkeys(("on", "date", "day"), row.day_column)
+    if fault.path == ("document",) and row.key.reprimand:  # as the act of a deduction calls it
+        fault = fault._replace(path=("reprimand",))
     named = (step if step in columns else renamed.get(str(step)) for step in reversed(fault.path))
     column = str(next((name for name in named if name in columns), ""))
     accepted = fault.expected if fault.code != "not-allowed" else ()

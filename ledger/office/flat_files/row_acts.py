@@ -23,6 +23,7 @@ from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Refused
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.flat_files.facts import Entry, Row
 from ledger.office.flat_files.tables import AWARDS, COUNCIL, RATINGS, REPRIMANDS
@@ -78,6 +79,19 @@ class RowActs:
         )
         others = tuple(code for code in self._ledger.states(Unit) if code != unit)
         raise Refused(says, field="unit", code="unknown", expected=others)
+
+    def require_in_season(self, row: Row) -> None:
+        """Refuse a day that belongs to another season. Only decisions may follow a season's end."""
+        first, last = self._season.starts_on, self._season.ends_on
+        if not (first and last):
+            return
+        last_allowed = last if row.file == REPRIMANDS.file else date.max
+        if not first <= row.day <= last_allowed:
+            says = both(
+                f"ngoài năm thi đua {self._code}, từ {viet_day(first)} đến {viet_day(last)}",
+                f"This day is outside season {self._code}, which lasts from {first} to {last}.",
+            )
+            raise Refused(says, field=row.day_column, code="wrong-day")
 
     def card(self, unit: str, criteria: Collection[str] = ()) -> Scorecard:
         """Return a unit's scorecard, which knows those of `criteria` that are groups."""
