@@ -98,7 +98,9 @@ def loaded(office):
 def test_the_sample_gives_the_results_of_its_readme(office):
     said = office.load()
     assert office.totals() == TOTALS
-    ranked = [row.unit for c in ("RIVER", "HILL") for row in standings(office.ledger, "2024", c).rows]
+    ranked = [
+        row.unit for c in ("RIVER", "HILL") for row in standings(office.ledger, "2024", c).rows
+    ]
     assert ranked == [*TOTALS]
     assert [office.case("ALDER", d).points for d in (1, 5, 6, 9, 16)] == [950, 900, 885, 895, 900]
     changes = office.steps("ALDER", "criterion-adjusted") + office.steps("ALDER", "determined")
@@ -111,7 +113,9 @@ def test_the_sample_gives_the_results_of_its_readme(office):
 
     def eligible(level, day=None):
         cases = {unit: office.case(unit, day).verdicts for unit in TOTALS}
-        return {u for u, of in cases.items() for v in of if v.requested == level and v.requested_met}
+        return {
+            u for u, of in cases.items() for v in of if v.requested == level and v.requested_met
+        }
 
     assert eligible("CITY_FLAG") == {"ALDER", "ELDER"}
     assert eligible("CITY_MERIT") == {"ALDER", "BIRCH", "ELDER", "FERN", "GORSE"}
@@ -146,7 +150,9 @@ def test_a_dry_run_lists_the_events_and_a_second_load_has_none(office):
     listed = [line.split() for line in office.records_nothing("--dry-run").splitlines()]
     office.load()
     events = office.ledger.journal.since(0)
-    assert listed[: len(events)] == [[str(e.position), str(e.on), e.stream, e.topic] for e in events]
+    assert listed[: len(events)] == [
+        [str(e.position), str(e.on), e.stream, e.topic] for e in events
+    ]
     header, *rows = (file := office.folder / "adjustments.csv").read_text().splitlines()
     file.write_text("\n".join([header, *reversed(rows)]))
     assert "adjustments.csv: 0 new, 7 already recorded" in office.records_nothing()
@@ -157,7 +163,9 @@ def test_all_faults_come_at_once_and_dependent_rows_are_only_counted(office):
     office.edit("adjustments", "480,430", "480,501")
     office.edit("adjustments", "BIRCH,B", "BIRCH,Z")
     office.edit("party_ratings", "FERN", "FREN")
-    office.add("party_ratings", "GORSE,GOOD,2024-12-08,Notice 88,", "BIRCH,EXCELLENT,2024-12-09,N 9,")
+    office.add(
+        "party_ratings", "GORSE,GOOD,2024-12-08,Notice 88,", "BIRCH,EXCELLENT,2024-12-09,N 9,"
+    )
     office.edit("awards", "GORSE,CITY_MERIT,REFUSED,2024", "GORSE,CITY_MERIT,REFUSED,2099")
     *faults, last = office.refused().splitlines()
     assert [fault.partition(", «")[0].partition(":")[0] for fault in faults] == [
@@ -272,6 +280,16 @@ def test_several_corrections_of_one_line_and_a_new_row_go_in_one_load(loaded):
     loaded.records_nothing()
 
 
+def test_a_reviewed_self_score_is_corrected_together_with_the_rows(loaded):
+    loaded.edit("self_scores", "BIRCH,A,470", "BIRCH,A,460")
+    loaded.edit("adjustments", "285.5", "280")
+    loaded.refused()
+    loaded.records_nothing("--dry-run", *CORRECT)
+    loaded.load(*CORRECT)
+    assert loaded.totals() == TOTALS | {"BIRCH": "920"}
+    loaded.records_nothing()
+
+
 def test_a_correction_does_not_change_the_points_that_the_council_saw(loaded):
     loaded.edit("adjustments", "430,440", "430,435")
     assert "would change the later event" in loaded.refused(*CORRECT)
@@ -310,7 +328,8 @@ def test_a_late_row_of_another_line_is_taken_with_a_word_on_the_award(loaded):
     assert "ALDER: CITY_FLAG is flagged for review" in said
 
 
-def test_one_row_of_a_load_can_be_voided_and_is_then_skipped(loaded):
+def test_a_load_is_one_act_but_one_row_can_be_voided_and_is_then_skipped(loaded):
+    assert len({event.act for event in loaded.ledger.journal.since(0)}) == 1
     (event,) = loaded.steps("GORSE", "criterion-adjusted")
     loaded.act("event.declare-error", {"reason": "Never happened"}, position=event.position)
     assert loaded.totals() == TOTALS | {"GORSE": "880"}
