@@ -12,7 +12,7 @@ app = program()
 """The program with all commands; the old name `ledger.cli.app` leads here."""
 WIDTH = 100
 GROUPS = {
-    "Bắt đầu": "start serve check",
+    "Bắt đầu": "start serve load check",
     "Thanh tra, Hội đồng: tra cứu": (
         "explain signals outcomes findings scorecard standings eligibility awards history what-if"
         " reprimands double-effect dispute hearing-file complaint year calendar compare-criteria"

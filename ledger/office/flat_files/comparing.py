@@ -74,7 +74,8 @@ class Comparison:
                 faults = [fault for fault in faults if fault.code in _OF_THE_ROW_ALONE]
                 outcome = "unchecked"
             self._outcomes[row] = "faulty" if faults else outcome
-            self.faults += (_at_its_cell(row, fault) for fault in faults)
+            # One cell can fill several fields of an act, and so be refused more than once.
+            self.faults += dict.fromkeys(_at_its_cell(row, fault) for fault in faults)
             if faults:
                 # The row may be meant for any unit or criterion, if its own is unknown.
                 unknown = {
