@@ -230,6 +230,9 @@ def render(
     if isinstance(event := getattr(answer, "event", None), EventView):
         about = _concerned(event)
     _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller, given, about))
+    rules = (
+        _DRAWN.get().rules if invented and season and menu and not is_refused_as_damaged else None
+    )
     body = ENVIRONMENT.get_template(template).render(
         page=page,
         shown_at=request.scope["path"] + (f"?{query}" if query else ""),
@@ -239,6 +242,7 @@ def render(
         proof=proof,
         offers=to_do,
         invented=invented,
+        example_rules=rules if rules and rules.paper and rules.paper.example else None,
         ledger_warning=caller
         and not is_refused_as_damaged
         and ledger.checked.verdicts.last.warning,

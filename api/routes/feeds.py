@@ -178,6 +178,9 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     `findings`, `overrides`, `results` and `quotas` are full snapshots, and so is any feed requested
     with `valid_on`.
     The rows of `scores` have the schema `ScoresFeedRow`, and so on; `x-rows` lists them.
+
+    In `eligibility`, the `headline` ELIGIBLE means eligible for some award, perhaps one below
+    `requested`. `requested_met` says whether the unit may get the requested award itself.
     """
     asked = FeedRequest(
         feed.value, season, cluster, as_of, valid_on, after or None, resume, cursor, limit, live,

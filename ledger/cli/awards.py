@@ -67,7 +67,7 @@ def _name(row: QuotaView | AwardProgress) -> str:
 def _quota(quota: QuotaView) -> str:
     room = "không nêu số lượng" if quota.quota is None else f"số lượng {quota.quota}"
     over = f", vượt {quota.over}" if quota.over else ""
-    tied = f"; {quota.tie_says}: {', '.join(quota.tied)}" if quota.tied else ""
+    tied = f"; {quota.tie_says}: {', '.join(quota.order or quota.tied)}" if quota.tied else ""
     return (
         f"{quota.cluster:<10}{_name(quota):<21} {room}: suy tôn {quota.nominated}, "
         f"đề nghị {quota.proposed}, đã tặng {quota.granted}{over}{tied}"

@@ -20,7 +20,7 @@ from ledger.kernel.values import viet
 from ledger.office.desk.corrected import corrections_of
 from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
-from ledger.questions.scoring.explanation import Explanation, explanation
+from ledger.questions.scoring.explanation import Explanation, FigureStep, explanation
 from ledger.rulebook.regulation import Regulation
 
 
@@ -84,7 +84,7 @@ def _say_explanation(
         )
         for step in line.steps:
             figures = f"{viet(step.before):>10} → {viet(step.after):>10}"
-            say(f"  {figures}  {step.says}{void_mark(step)}")
+            say(f"  {figures}  {step.says}{void_mark(step)}{_overruled_mark(step)}")
             say_source(step, clauses)
             say_corrections(mended.get(step.position, ()))
             if step.computed and Fraction(step.computed.unrounded) != step.after:
@@ -94,8 +94,15 @@ def _say_explanation(
     if len(answer.lines) > 1:
         say("\nĐường đi của tổng điểm")
         said = {step.position: step.says for step in answer.way}
+        steps = (step for line in answer.lines for step in line.steps)
+        marks = {(step.position, step.criterion): _overruled_mark(step) for step in steps}
         for row in answer.postings:
             says = row.kind_name if row.kind == "REMAINDER" else said[row.position]
+            says += marks.get((row.position, row.criterion or ""), "")
             say(f"  {viet(row.effect):>10}  {viet(row.total):>10}  {says} (số {row.position})")
             say_corrections(mended.get(row.position, ()) if row.criterion is None else ())
     say(f"\nChứng thực đến sự kiện số {answer.proof.position}: {answer.proof.says}")
+
+
+def _overruled_mark(step: FigureStep) -> str:
+    return f" [không được tính, theo sự kiện số {step.overruled_by}]" if step.overruled_by else ""

@@ -1,27 +1,44 @@
 """What a terminal shows of a score, worded as on its page. The ledger must still be open."""
 
-from collections.abc import Mapping, Sequence
-from functools import partial
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import assert_never
 
 from ledger.aggregates.award.terms import Authority
 from ledger.cli.event_lines import layer_said, why_erased
+from ledger.cli.explanation_rows import (
+    ChangeRow,
+    DisagreementRow,
+    DueRow,
+    FigureRow,
+    OpenReviewRow,
+    PartyRatingRow,
+    ResultRow,
+    Row,
+    StepRow,
+    TotalRow,
+    UnchangedRow,
+    explanation_rows,
+    step_notes,
+)
 from ledger.cli.screen import ShortAnswer
 from ledger.exports.documents.result_statement import result_sentences
 from ledger.journal.checked_reads import Damaged
 from ledger.kernel.code_names import names_of
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import signed, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import corrections_said
 from ledger.questions.answer import EventView, Moment, ObjectionView
-from ledger.questions.awarding.unit_result import result_on_card
+from ledger.questions.awarding.unit_result import UnitResult
 from ledger.questions.inspecting.attribution import attribution
-from ledger.questions.inspecting.proof import proof_line
+from ledger.questions.inspecting.proof import ProofView, proof_line
 from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials, role_at, with_titles
-from ledger.questions.scoring.explanation import Explanation, PostingView
-from ledger.questions.scoring.reprimands import reprimands
-from ledger.rulebook.regulation import Regulation
+from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, PostingView
+from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.scorecard import ScaleCut, TotalParts
+from ledger.rulebook.regulation import PartyLevel, Regulation
 from ledger.rulebook.unitemised import code_shown
 
 
@@ -36,68 +53,102 @@ def short_explanation(
 ) -> ShortAnswer:
     """Return a criterion's points with every step, or the total with what changed it."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
-    source = partial(source_said, ledger, names, objections=answer.contested)
+    words = _VietnameseRows(ledger, answer, names, clauses, rules)
+    # The long answer has the steps that `whole` would add.
+    rows = explanation_rows(ledger, answer, of_criterion=of_criterion, whole=False)
+    head, changes, foot = ([line for row in part for line in words.said(row)] for part in rows)
+    return ShortAnswer(head, changes, foot, noun=None if of_criterion else "lần đổi điểm")
 
-    whose = f"{names.get(answer.unit, answer.unit)}, {season_in_words(ledger, answer.season)}"
-    layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
-    total = "chưa có tổng điểm" if answer.figure is None else f"tổng {viet(answer.figure)} điểm"
-    head, foot = [f"{whose}: {total}{layer}"], [f"{proof_line(answer.proof)}."]
-    cut, valid = answer.as_of.position, answer.valid_on
-    try:
-        papers = reprimands(
-            ledger, answer.season, unit=answer.unit, as_of=cut, valid_on=valid
-        ).papers
-    except (Unknown, Damaged):  # a void opening or a damaged batch; the card can still be read
-        papers = ()
-    if of_criterion:
-        code = answer.lines[0].stated_as
-        papers = tuple(p for p in papers if any(line.criterion == code for line in p.lines))
-    if papers:
-        listed = (f"· {paper.document.printed}: {paper.standing}" for paper in papers)
-        foot[:0] = ["Văn bản phê bình, nhắc nhở:", *listed]
-    if not of_criterion:
-        head += [
-            *_result_said(ledger, answer, names),
-            answer.parts.says if answer.parts else "",
-            answer.scale.says if answer.scale else "",
-        ]
-        so_far = [last.total for last in answer.postings[-1:] if last.total != answer.figure]
-        head += [f"Tính cả phần đang chấm dở: {viet(points)} điểm" for points in so_far]
-        events = answer.events()
-        rows = [
-            _posting_said(row, source(events[row.position]) if row.position in events else "")
-            for row in answer.postings
-            if row.amount or row.kind == "FIRST"
-        ]
-        if quiet := len(answer.postings) - len(rows):
-            foot.insert(0, f"{quiet} lần chấm không làm đổi điểm được tính.")
-        return ShortAnswer(head, rows, foot, noun="lần đổi điểm")
-    line, rows = answer.lines[0], []
-    reached = [p for p in (line.own, line.review, line.agreed, line.council) if p is not None]
-    points = f"{viet(reached[-1])} điểm" if reached else "chưa có điểm"
-    points = "nhóm tiêu chí" if line.heading else points
-    left = [p for p in answer.postings if p.kind == "REMAINDER" and p.criterion == line.stated_as]
-    foot[:0] = (f"{row.kind_name}: {signed(row.amount)} điểm." for row in left)
-    for step in line.steps:
+
+@dataclass(frozen=True)
+class _VietnameseRows:
+    """Words the rows of an explanation in Vietnamese."""
+
+    ledger: Ledger
+    answer: Explanation
+    names: NamesView
+    clauses: Mapping[int, str]
+    rules: Regulation
+
+    def said(self, row: Row) -> Iterator[str]:  # noqa: C901, PLR0912 — one case for each row
+        """Yield the lines of a row."""
+        match row:
+            case LineExplained():
+                yield _criterion_said(row)
+            case TotalRow(figure, layer):
+                unit, season = self.answer.unit, season_in_words(self.ledger, self.answer.season)
+                total = "chưa có tổng điểm" if figure is None else f"tổng {viet(figure)} điểm"
+                total += f" ({layer_said(layer, self.rules)})" if layer else ""
+                yield f"{self.names.get(unit, unit)}, {season}: {total}"
+            case OpenReviewRow(own, is_in_review, lacking):
+                parts = (
+                    "Đang rà soát" if is_in_review else "Chưa chấm xong",
+                    own is not None and f"điểm ban đầu {viet(own)}",
+                    lacking and f"còn {lacking} tiêu chí chưa chấm",
+                )
+                yield "; ".join(str(part) for part in parts if part)
+            case FigureRow("RUNNING", points):
+                yield f"Tính cả phần đang chấm dở: {viet(points)} điểm"
+            case FigureRow(_, points):
+                yield f"Tổng điểm quy đổi từ {viet(points)} điểm áp dụng cho đơn vị"
+            case TotalParts() | ScaleCut():
+                yield row.says
+            case ResultRow(result):
+                yield from _result_said(self.ledger, result, self.names)
+            case PartyRatingRow(level):
+                yield f"Xếp loại tổ chức đảng: {names_of(PartyLevel)[level]}"
+            case DisagreementRow(code, matter, claimed):
+                claim = "" if claimed is None else f", đề nghị {viet(claimed)} điểm"
+                about = f"{for_officials(matter.words(), self.names)}{claim}"
+                yield f"Ý kiến khác nhau {code} chưa giải quyết xong: {about}"
+            case ChangeRow(posting, step):
+                yield _posting_said(posting, self._source(step, posting) if step else "")
+            case StepRow(step, is_apart):
+                yield from self._step(step, is_apart=is_apart)
+            case UnchangedRow(postings):
+                yield f"{postings} lần chấm không làm đổi điểm được tính."
+            case DueRow(criterion, points):
+                yield f"Tiêu chí {criterion} tính lại là {viet(points)}, chờ Hội đồng quyết định."
+            case ReprimandView():
+                yield f"Phê bình, nhắc nhở: {row.document.printed}: {row.standing}"
+            case ProofView():
+                yield f"{proof_line(row)}."
+            case _:
+                assert_never(row)
+
+    def _source(self, step: FigureStep, posting: PostingView | None = None) -> str:
+        notes = (note.vietnamese for note in step_notes(step, posting))
+        return "; ".join(
+            [source_said(self.ledger, self.names, step, self.answer.contested), *notes]
+        )
+
+    def _step(self, step: FigureStep, *, is_apart: bool) -> Iterator[str]:
         was = "" if step.before is None else f"{viet(step.before)} → "
         was = "giữ nguyên " if step.restates else was
-        rows.append(f"· {was}{viet(step.after)}: {source(step)}")
+        where = f"{code_shown(step.criterion)} " if is_apart else ""
+        yield f"· {where}{was}{viet(step.after)}: {self._source(step)}"
         if step.computed:
-            rows.append(f"  {for_officials(step.says, names, step.on)}")
+            yield f"  {for_officials(step.says, self.names, step.on)}"
         if step.reason or step.erased:
-            rows.append(f"  Lý do: {step.reason or why_erased(step)}")
-        grounds = [*(paper.printed for paper in step.documents), clauses.get(step.position)]
-        if any(grounds):
-            rows.append(f"  Căn cứ: {'; '.join(filter(None, grounds))}")
-    said = f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})"
-    return ShortAnswer([f"{line.name}: {points}" if line.rest_of else said, *head], rows, foot)
+            yield f"  Lý do: {step.reason or why_erased(step)}"
+        papers = (paper.printed for paper in step.documents)
+        if any(grounds := [*papers, *step.reprimands, self.clauses.get(step.position)]):
+            yield f"  Căn cứ: {'; '.join(filter(None, grounds))}"
 
 
-def _result_said(ledger: Ledger, answer: Explanation, names: NamesView) -> list[str]:
-    try:
-        result = result_on_card(ledger, answer)
-        said = result_sentences(ledger, result, names)
-    except Damaged:
+def _criterion_said(line: LineExplained) -> str:
+    points = "chưa có điểm" if line.latest is None else f"{viet(line.latest)} điểm"
+    points = "nhóm tiêu chí" if line.heading else points
+    if line.rest_of:
+        return f"{line.name}: {points}"
+    return f"{line.criterion} {line.name}: {points} (tối đa {viet(line.max)})"
+
+
+def _result_said(ledger: Ledger, result: UnitResult | None, names: NamesView) -> list[str]:
+    said = None
+    with suppress(Damaged):
+        said = result and result_sentences(ledger, result, names)
+    if not (result and said):
         return ["Chưa nêu được thứ hạng và kết quả, vì có dữ liệu liên quan đã bị sửa."]
     # The rows below have only the unit's own changes of points.
     causes = (

@@ -336,6 +336,8 @@ class AssessedFinding(Value):
 class AssessmentAnswer(Value):
     """The verdict; see `ledger.rulebook.eligibility.CaseVerdict`.
 
+    The `headline` ELIGIBLE means eligible for `award`, which may be lower than the requested one.
+    `requested_met` says whether the unit may get the requested award itself, quotas aside.
     `grade` is what the unit's own facts give, where the regulation has grades. If no award was
     requested, headline and findings are about that grade.
     """

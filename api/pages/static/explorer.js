@@ -28,7 +28,7 @@ const INTRODUCTION = `An act is a POST, a question a GET. Texts for officials ar
 On the demo, run \`.venv/bin/thidua token p-pa\` and paste the token under **Authorize**, as **bearer**.
 The questions under **Ask** and the act **A unit disagrees** are filled in for that person: press **Execute**.
 
-For other acts take the open season \`NAM-NAY\`, and a token and \`acting-as\` of: \`p-pc\` as \`PC:HEAD\`,
+For other acts take the open season \`NAM-NAY\`, whose regulation and thresholds are invented, and a token and \`acting-as\` of: \`p-pc\` as \`PC:HEAD\`,
 \`p-van-phong\` as \`VP:OFFICE\`, \`p-ban-to-chuc\` as \`BTC:PARTY_ORG_COMMITTEE\`, \`p-hoi-dong\` as \`HDTDKT:COUNCIL\`,
 or \`p-quan\` as \`UBNDQ:DISTRICT\`. Their sample bodies are numbered steps that work on a new ledger; on the demo, change the codes.`;
 

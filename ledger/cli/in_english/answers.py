@@ -2,10 +2,27 @@
 
 from collections.abc import Iterator
 from contextlib import suppress
+from typing import assert_never
 
 from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.dispute.terms import OUTCOMES, Kind
 from ledger.aggregates.scorecard.statement import POSTING_KINDS
+from ledger.cli.explanation_rows import (
+    ChangeRow,
+    DisagreementRow,
+    DueRow,
+    FigureRow,
+    OpenReviewRow,
+    PartyRatingRow,
+    ResultRow,
+    Row,
+    StepRow,
+    TotalRow,
+    UnchangedRow,
+    explanation_rows,
+    open_review,
+    step_notes,
+)
 from ledger.cli.in_english.awards import (
     awards_said,
     bar_said,
@@ -22,9 +39,9 @@ from ledger.cli.in_english.wording import (
     line_named,
     listed,
     named,
+    party_rating_said,
     points,
 )
-from ledger.journal.checked_reads import Damaged
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
@@ -35,9 +52,15 @@ from ledger.questions.disagreements.dispute import DisputeView
 from ledger.questions.disagreements.rulings import decided_ruling
 from ledger.questions.inspecting.history import History
 from ledger.questions.inspecting.proof import ProofView
-from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained
-from ledger.questions.scoring.reprimand_states import STATES
-from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.scoring.explanation import (
+    Explanation,
+    FigureStep,
+    LineExplained,
+    PostingView,
+    explanation,
+)
+from ledger.questions.scoring.reprimand_states import STATES, ReprimandView
+from ledger.questions.scoring.scorecard import ScaleCut, TotalParts
 from ledger.questions.scoring.standings import Standings
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import UNITEMISED
@@ -64,7 +87,8 @@ def said(ledger: Ledger, answer: Worded, *, whole: bool, of_criterion: bool) -> 
         case DisputeView():
             yield from _dispute(words, answer, whole=whole)
         case Eligibility():
-            yield from eligibility_said(words, answer)
+            total, *verdicts = eligibility_said(words, answer)
+            yield from (total, *_review_of(words, answer), *verdicts)
         case AwardRegister():
             yield from awards_said(words, answer, whole=whole)
     yield from words.foot()
@@ -74,59 +98,103 @@ def _explanation(
     words: EnglishWords, answer: Explanation, *, of_criterion: bool, whole: bool
 ) -> Iterator[str]:
     """Yield a criterion with every step, or the result and the total with what changed it."""
-    line = answer.lines[0] if of_criterion else None
-    if line:
-        layers = (line.council, line.agreed, line.review, line.own)
-        reached = points(next((figure for figure in layers if figure is not None), None))
-        has = "a group of criteria" if line.heading else f"{reached} points"
-        if line.rest_of:
-            yield f"The difference in {_stated(line.rest_of)}: {has}"
-        else:
-            yield f"{line.criterion} {line.name}: {has} (at most {points(line.max)})"
-    total, in_all = (
-        words.total(answer.figure, answer.layer),
-        "in all " * (answer.figure is not None),
+    rows = explanation_rows(words.ledger, answer, of_criterion=of_criterion, whole=whole)
+    for part in rows:
+        yield from [""] * (part is not rows.head)
+        for row in part:
+            yield from _row(words, answer, row)
+
+
+def _row(words: EnglishWords, answer: Explanation, row: Row) -> Iterator[str]:  # noqa: C901, PLR0912 — one case for each row
+    match row:
+        case LineExplained():
+            yield _criterion(row)
+        case TotalRow(figure, layer):
+            total = "no total yet" if figure is None else f"in all {words.total(figure, layer)}"
+            yield f"{words.name(answer.unit)}, season {answer.season}: {total}"
+        case OpenReviewRow():
+            yield _open_review(words, row)
+        case FigureRow("RUNNING", figure):
+            yield f"With the scoring still under way: {points(figure)} points"
+        case FigureRow(_, figure):
+            yield f"The total is rescaled from the {figure} points that apply to the unit."
+        case TotalParts():
+            rest = f", not itemised {row.unitemised:+}" if row.unitemised else ""
+            yield f"Of that: base {row.base}, bonus {row.bonus}, penalty {row.penalty}{rest}"
+            yield from ["A limit of the scale cut one of these parts."] * bool(row.limits)
+        case ScaleCut():
+            yield f"A limit of the scale cut the total{cited(row.clause)}."
+        case ResultRow(result):
+            yield from result_said(words, result)
+        case PartyRatingRow(level):
+            yield party_rating_said(level)
+        case DisagreementRow(code, matter, claimed):
+            yield f"Disagreement {code} is still open: " + listed(
+                f"matter: {named(matter.kind, names_of(Kind))}",
+                matter.criterion and f"criterion {line_named(matter.criterion)}",
+                matter.level and words.rung(matter.level),
+                claimed is not None and f"{points(claimed)} claimed",
+                between=", ",
+            )
+        case ChangeRow(posting, step):
+            yield from _posting(words, answer, posting, step)
+        case StepRow(step, is_apart):
+            was = "" if step.before is None else f"{points(step.before)} → "
+            was = "kept at " if step.restates else was
+            where = f"{line_named(step.criterion)} " * is_apart
+            is_whole_event = is_apart and step.voided_by  # it may have set many criteria
+            yield from _step(
+                words, step, "" if is_whole_event else where + was + points(step.after)
+            )
+        case UnchangedRow(postings):
+            yield f"Steps that changed no points: {postings}. To see them, add --all."
+        case DueRow(criterion, figure):
+            yield f"{criterion} now computes to {points(figure)}; the council has yet to decide."
+        case ReprimandView():
+            yield _reprimand(row)
+        case ProofView():
+            yield _proof(row)
+        case _:
+            assert_never(row)
+
+
+def _criterion(line: LineExplained) -> str:
+    has = "a group of criteria" if line.heading else f"{points(line.latest)} points"
+    if line.rest_of:
+        return f"The difference in {_stated(line.rest_of)}: {has}"
+    limit = "deducts at most" if line.type == "penalty" else "at most"
+    most = "" if line.max is None else f" ({limit} {points(line.max)})"
+    return f"{line.criterion} {line.name}: {has}{most}"
+
+
+def _open_review(words: EnglishWords, review: OpenReviewRow) -> str:
+    return listed(
+        "The review is open" if review.is_in_review else "The scoring is not finished",
+        review.own is not None and f"it began with {words.total(review.own, 'SELF')}",
+        review.lacking and f"criteria still unscored: {review.lacking}",
     )
-    yield f"{words.name(answer.unit)}, season {answer.season}: {in_all}{total}"
-    yield from _making_of_total(answer)
-    if not line:
-        try:
-            yield from result_said(words, answer)
-        except Damaged:
-            yield "Rank and result are unknown, because related data was tampered with."
-    yield ""
-    for step in line.steps if line else ():
-        was = "" if step.before is None else f"{points(step.before)} → "
-        yield from _step(words, step, f"{was}{points(step.after)}")
-    yield from _postings(words, answer, line, whole=whole)
-    yield ""
-    for due in (one for one in answer.lines if one.due is not None):
-        yield f"{due.criterion} now computes to {points(due.due)}; the council has yet to decide."
-    with suppress(Unknown, Damaged):  # a void opening or a damaged batch; the card can be read
-        at = answer.as_of.position
-        for paper in reprimands(
-            words.ledger, answer.season, unit=answer.unit, as_of=at, valid_on=answer.valid_on
-        ).papers:
-            if not line or any(cost.criterion == line.stated_as for cost in paper.lines):
-                cost = f"{named(paper.state, STATES)}; points lost: {points(paper.points_lost)}"
-                back = f", given back: {paper.points_returned}" if paper.points_returned else ""
-                yield f"Reprimand or reminder {paper.document.printed}: {cost}{back}"
-    yield _proof(answer.proof)
 
 
-def _making_of_total(answer: Explanation) -> Iterator[str]:
-    """Yield why the total is not the plain sum of the last points, where it is not."""
-    for last in answer.postings[-1:]:
-        if last.total != answer.figure:
-            yield f"With the scoring still under way: {points(last.total)} points"
-    if parts := answer.parts:
-        rest = f", not itemised {parts.unitemised:+}" if parts.unitemised else ""
-        yield f"Of that: base {parts.base}, bonus {parts.bonus}, penalty {parts.penalty}{rest}"
-    if answer.reach:
-        yield f"The total is rescaled from the {answer.reach} points that apply to the unit."
-    if answer.scale or (parts and parts.limits):
-        clause = answer.scale.clause if answer.scale else None
-        yield f"A limit of the scale cut the total{cited(clause)}."
+def _review_of(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
+    """Yield why a unit that has a scorecard has no total to be judged by."""
+    if answer.points is None:
+        at, day = answer.as_of.position, answer.valid_on
+        with suppress(Unknown):  # it has no scorecard
+            card = explanation(words.ledger, answer.season, answer.unit, as_of=at, valid_on=day)
+            if review := open_review(card):
+                yield _open_review(words, review)
+
+
+def _reprimand(paper: ReprimandView) -> str:
+    is_unsure = paper.points_least != paper.points_most
+    between = f"{points(paper.points_least)} to {points(paper.points_most)}; the ledger cannot tell"
+    return f"Reprimand or reminder {paper.document.printed}: " + listed(
+        named(paper.state, STATES),
+        f"points lost: {between if is_unsure else points(paper.points_lost)}",
+        paper.points_returned and f"given back: {points(paper.points_returned)}",
+        paper.unpaid and f"still to deduct: {points(paper.unpaid)}",
+        paper.self_deducted and f"the unit deducted {points(paper.self_deducted)}, perhaps for it",
+    )
 
 
 def _stated(group: str) -> str:
@@ -135,35 +203,30 @@ def _stated(group: str) -> str:
     return f"{whole} (not itemised, «{UNITEMISED}»)"
 
 
-def _postings(
-    words: EnglishWords, answer: Explanation, line: LineExplained | None, *, whole: bool
+def _posting(
+    words: EnglishWords, answer: Explanation, row: PostingView, step: FigureStep | None
 ) -> Iterator[str]:
-    """Yield what moved the total; of one line, only what none of its steps accounts for."""
-    events, groups = answer.events(), {one.rest_of for one in answer.lines}
-    for row in answer.postings:
-        what = listed(row.criterion, row.criterion_name, between=" ")
-        if row.criterion and row.criterion in groups:
-            kept = f", kept at {points(row.after)}" if row.restates else ""
-            what = _stated(row.criterion) + kept
-        size = points(row.amount) if row.kind == "FIRST" else f"{row.amount:+.2f}"
-        effect = row.effect != row.amount and f"{row.effect:+.2f} of it counts"
-        total = row.kind != "FIRST" and f"total {points(row.total)}"
-        figures = listed(listed(size, what, between=" on "), effect, total, between=", ")
-        if row.kind == "REMAINDER":
-            if not line or row.criterion == line.stated_as:
-                yield f"· {row.on}  {figures}: {named(row.kind, POSTING_KINDS)}"
-        elif not line and (whole or row.amount or row.kind == "FIRST"):
-            yield from _step(words, events[row.position], figures)
-            for later in (*row.withdrawals, *row.amendments):
-                yield f"    Later, on {later.on}: {called(later)}{cited(None, [later.position])}"
-    if whole and not line:
-        for event in answer.events().values():
-            if event.voided_by:
-                yield from words.event(event)
+    """Yield one change of the total, with its event unless it is a remainder."""
+    what = listed(row.criterion, row.criterion_name, between=" ")
+    if row.criterion and any(line.rest_of == row.criterion for line in answer.lines):
+        kept = f", kept at {points(row.after)}" if row.restates else ""
+        what = _stated(row.criterion) + kept
+    size = points(row.amount) if row.kind == "FIRST" else f"{row.amount:+.2f}"
+    effect = row.effect != row.amount and f"{row.effect:+.2f} of it counts"
+    total = row.kind != "FIRST" and f"total {points(row.total)}"
+    figures = listed(listed(size, what, between=" on "), effect, total, between=", ")
+    if step is None:
+        yield f"· {row.on}  {figures}: {named(row.kind, POSTING_KINDS)}"
+        return
+    yield from _step(words, step, figures, row)
+    for later in (*row.withdrawals, *row.amendments):
+        yield f"    Later, on {later.on}: {called(later)}{cited(None, [later.position])}"
 
 
-def _step(words: EnglishWords, step: FigureStep, figures: str) -> Iterator[str]:
-    yield from words.event(step, figures)
+def _step(
+    words: EnglishWords, step: FigureStep, figures: str, posting: PostingView | None = None
+) -> Iterator[str]:
+    yield from words.event(step, figures, [note.english for note in step_notes(step, posting)])
     papers = (paper for cause in step.causes for paper in cause.reprimands)
     if deducted := listed(*dict.fromkeys(papers)) or listed(*step.cited_numbers):
         yield f"    For the reprimand: {deducted}"
@@ -211,6 +274,7 @@ def _standings(words: EnglishWords, answer: Standings) -> Iterator[str]:
             f"{row.name} ({row.unit}): {words.total(row.figure, row.layer)}",
             row.uncut is not None and f"cut to the scale from {points(row.uncut)}",
             row.percent is not None and f"ranked by {row.percent} % of {points(row.out_of)}",
+            row.stage == "REVIEW" and "the review is open",
             row.lacking and f"criteria still unscored in the next step: {row.lacking}",
             row.left_on and f"left on {row.left_on}",
             row.grade and f"grade: {grade_said(words, row.grade)}",

@@ -6,8 +6,15 @@ from contextlib import suppress
 from decimal import Decimal
 
 from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.cli.in_english.wording import EnglishWords, cited, listed, named, points
-from ledger.kernel.code_names import names_of
+from ledger.cli.in_english.wording import (
+    EnglishWords,
+    cited,
+    listed,
+    named,
+    party_rating_said,
+    points,
+)
+from ledger.journal.checked_reads import Damaged
 from ledger.kernel.refusals import Unknown
 from ledger.questions.awarding.award_faults import open_ends
 from ledger.questions.awarding.award_register import (
@@ -33,20 +40,18 @@ from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.awarding.nominations import ENDINGS
 from ledger.questions.awarding.obstacles import CENT, Obstacle
 from ledger.questions.awarding.place_views import GradeOfUnit, PlacesOfAward
-from ledger.questions.awarding.unit_result import AwardStop, UnitResult, result_on_card
+from ledger.questions.awarding.unit_result import AwardStop, Rival, UnitResult
 from ledger.questions.owed.terms import DEBTS
-from ledger.questions.scoring.explanation import Explanation
 from ledger.questions.scoring.standings import standings
 from ledger.rulebook.eligibility import EFFECTS, HEADLINES
 from ledger.rulebook.quota import TIES
-from ledger.rulebook.regulation import PartyLevel
 
 _FAULTS = {
     "AGAINST_RULES": "its conditions were not met",
     MENDED: "its conditions were not met at the time, though they are now",
     LAPSED: "it has ceased to meet the conditions since its last step",
     "NO_STANDARDS": "no check of the statutory standards is recorded",
-    "NO_BALLOT": "no ballot is recorded",
+    "NO_BALLOT": "no ballot of the council is recorded",
     "NOT_PUBLISHED": "no publication is recorded",
     "STANDARDS_UNMET": "the statutory standards were not met",
     "BALLOT_UNMET": "too few votes in the council",
@@ -74,13 +79,12 @@ _PROVISIONAL = " (provisional)"
 
 def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
     """Yield a unit's verdict on each award, with its grounds."""
-    total = words.total(answer.points, answer.layer)
+    total = "no total yet" if answer.points is None else words.total(answer.points, answer.layer)
     yield f"{words.name(answer.unit)}, season {answer.season}: {total}"
     if settled := is_unverified(words.ledger, answer):
         yield "No verification of these points is recorded."
     if words.rules.party_levels:
-        rating = answer.party_rating and named(answer.party_rating, names_of(PartyLevel))
-        yield f"Party rating: {rating or 'none that counts is recorded'}"
+        yield party_rating_said(answer.party_rating)
     yield words.regulation()
     yield ""
     yield from _grade(words, answer)
@@ -92,10 +96,7 @@ def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
         yield f"It was {_lowering(words, lowered)}."
     for verdict in answer.verdicts:
         yield _verdict(words, verdict, answer.lowered, settled=settled)
-        rule = words.rules.award(verdict.requested)
-        mark = rule.threshold if rule else None
-        is_short = mark is not None and answer.points is not None and answer.points < mark
-        yield from _findings(words, verdict.findings, mark if is_short else None)
+        yield from _findings(words, verdict.findings, _missed_threshold(words, answer, verdict))
     for asked in answer.confirmations:
         state = {None: "not confirmed yet", True: "yes", False: "no"}[asked.applies]
         yield f"Does «{asked.name}» apply{cited(asked.clause, asked.positions)}: {state}"
@@ -109,6 +110,17 @@ def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
         yield f"In {one.dispute} the council asked {asked_to}, which counts meanwhile."
     yield from map(_conflict, answer.conflicts)
     yield ""
+
+
+def _missed_threshold(
+    words: EnglishWords, answer: Eligibility, verdict: VerdictView
+) -> Decimal | None:
+    """Return the award's threshold if the unit is below it, and it is in the card's own points."""
+    rule = words.rules.award(verdict.requested)
+    if not rule or rule.threshold_percent or answer.out_of not in {None, words.rules.scale.total}:
+        return None
+    mark = rule.threshold
+    return mark if mark is not None and answer.points is not None and answer.points < mark else None
 
 
 def _lowering(words: EnglishWords, lowered: Lowered) -> str:
@@ -187,21 +199,29 @@ def grade_said(words: EnglishWords, grade: GradeOfUnit) -> str:
 def places_said(words: EnglishWords, places: PlacesOfAward, *, provisional: bool) -> str:
     """Return to whom the rules give an award."""
     number = "" if places.number is None else f", places: {places.number}"
+    nobody = "nobody yet" if provisional or places.tie == "OPEN" else "nobody"
     return listed(
         f"{words.rung(places.level)}{number}",
-        f"by the rules: {', '.join(places.inside) or 'nobody'}{_PROVISIONAL * provisional}",
+        f"by the rules: {', '.join(places.inside) or nobody}{_PROVISIONAL * provisional}",
         places.unasked and f"places that no unit is up for: {places.unasked}",
         _tie(places),
     )
 
 
 def _tie(row: PlacesOfAward | QuotaView) -> str:
-    return f"{named(row.tie, TIES)}: {', '.join(row.tied)}" if row.tied else ""
+    return f"{named(row.tie, TIES)}: {', '.join(row.order or row.tied)}" if row.tied else ""
 
 
-def result_said(words: EnglishWords, card: Explanation) -> Iterator[str]:
+def result_said(words: EnglishWords, result: UnitResult | None) -> list[str]:
+    """Return the lines of a unit's result; None stands for one that rests on damaged data."""
+    with suppress(Damaged):
+        if result:
+            return [*_result(words, result)]
+    return ["Rank and result are unknown, because related data was tampered with."]
+
+
+def _result(words: EnglishWords, result: UnitResult) -> Iterator[str]:
     """Yield what a unit gets, what keeps it from more, and what can still change."""
-    result = result_on_card(words.ledger, card)
     gets = f"{'granted' if result.granted else 'in line for'}: {words.rung(result.award)}"
     has_awards = words.rules.awards or result.granted  # else the result is the grade, told below
     differs = result.rank and result.by_rules != result.award
@@ -221,11 +241,23 @@ def result_said(words: EnglishWords, card: Explanation) -> Iterator[str]:
         yield from _case(words, result)
     if result.stopped_at and not result.obstacles:
         yield f"{words.rung(result.wanted)}: {_STOPS[result.stopped_at]}"
+    if rivals := [_rival(words, rival) for rival in result.rivals]:
+        yield f"Rivals for {words.rung(result.wanted)}: {listed(*rivals)}"
+    for claim in dict.fromkeys(step.claim for step in result.steps if step.claim):
+        total = "" if claim.total is None else f", with {points(claim.total)} points"
+        events = f"event{'s' * (len(claim.without) > 1)} {', '.join(map(str, claim.without))}"
+        yield f"Without {events}, the unit would stand to get more{total}."
     if result.open:
         yield "An open tie, an awaited fact or an unsettled disagreement can still change this."
     yield from map(_conflict, result.conflicts)
     for debt in result.owed:
         yield f"Still to be done: {named(debt.code, DEBTS)}{cited(None, [debt.fact])}"
+
+
+def _rival(words: EnglishWords, rival: Rival) -> str:
+    has = "granted" if rival.granted else "in line for"
+    award = f"{has}: {words.rung(rival.award)}" if rival.award else "tied"
+    return f"{words.name(rival.unit)}, {points(rival.total)} points, {award}"
 
 
 def _shortfall(words: EnglishWords, obstacle: Obstacle, total: Decimal | None) -> str:
@@ -311,7 +343,7 @@ def _award(words: EnglishWords, award: AwardProgress) -> Iterator[str]:
     yield listed(
         f"{words.rung(award.level)}: {_status(award)}"
         + (f", as {_ENDINGS[award.dropped]}{bar}" if award.dropped else ""),
-        f"{points(award.points)} points",
+        "no total" if award.points is None else f"{points(award.points)} points",
         award.points_moved and then,
         award.corrected and f"that was mistyped for {award.corrected.points}",
         award.points_moved and moved and f"event {moved.position} changed the total",

@@ -1,12 +1,13 @@
 """The English words that all answers share: figures, codes, names, regulations and events."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
 from typing import Any
 
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.dispute import Ballot, Motion
+from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.season import Season
 from ledger.english import english
 from ledger.journal.cut import Cut
@@ -19,6 +20,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventView, reason_of
 from ledger.questions.organising.clauses import rules_of_clause
 from ledger.questions.organising.directory import names_in_season
+from ledger.rulebook.regulation import PartyLevel
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import out_of_date
 
@@ -49,6 +51,12 @@ def named(code: str, names: Mapping[Any, str] | None = None) -> str:
     """
     name = names and names.get(code)
     return _in_a_sentence(name) if name else code.lower().replace("_", " ")
+
+
+def party_rating_said(level: str | None) -> str:
+    """Return the line with the party rating that counts for a unit."""
+    rating = named(level, names_of(PartyLevel)) if level else "none that counts is recorded"
+    return f"Party rating: {rating}"
 
 
 def line_named(code: str) -> str:
@@ -131,17 +139,22 @@ class EnglishWords:
         only = self.cut.valid_on and f", counting only what happened by {self.cut.valid_on}"
         yield f"As recorded up to event {self.cut.position}{only or ''}."
 
-    def event(self, event: EventView, figures: str = "") -> Iterator[str]:
-        """Yield what happened, who did it and why; `figures` stand in place of its facts."""
+    def event(
+        self, event: EventView, figures: str = "", notes: Sequence[str] = ()
+    ) -> Iterator[str]:
+        """Yield what happened, who did it and why.
+
+        `figures` stand in place of its facts, and `notes` in place of the remark on its author.
+        """
         rules = rules_of_clause(self.ledger, event)
         source = cited(rules.cite(event.clause) if rules else None, [event.position])
         void = "VOID: " if event.voided_by else ""
         yield f"· {event.on}  {void}{listed(figures, called(event), between=': ')}{source}"
         if not figures and (facts := self.facts(self.ledger.journal.at(event.position).facts)):
             yield f"    {listed(*facts)}"
-        yield from (f"    {line}" for line in self.source(event))
+        yield from (f"    {line}" for line in self.source(event, notes))
 
-    def source(self, event: EventView) -> Iterator[str]:
+    def source(self, event: EventView, notes: Sequence[str] = ()) -> Iterator[str]:
         """Yield an event's author, reason and documents, and what became of it."""
         author, behalf = event.author, event.on_behalf_of
         who = f"{named(author.role, names_of(Role))} ({self.names.on(author.body, event.on)})"
@@ -155,7 +168,8 @@ class EnglishWords:
         yield f"By: {'a meeting, chaired by the ' if event.by_meeting else ''}{who}"
         if event.implied:
             yield "The ledger added this step, to reach the next one."
-        if event.conflict:
+        yield from notes
+        if event.conflict and not notes:
             yield "Its author decided on their own unit."
         if event.reason:
             yield f"Reason: {event.reason}"
@@ -198,7 +212,7 @@ class EnglishWords:
 
     def facts(self, facts: Value) -> list[str]:
         """Return the figures, days and codes of an event, by the names of their fields."""
-        told = []
+        told = [f"order: {', '.join(facts.units)}"] if isinstance(facts, QuotaTieDecided) else []
         for field, info in type(facts).model_fields.items():
             value, label, names = getattr(facts, field), named(field), names_of(info.annotation)
             if value is None or value == () or (value is False and info.default is False):

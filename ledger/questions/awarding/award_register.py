@@ -11,8 +11,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date
 from functools import partial
-from operator import attrgetter
-from typing import Literal
+from operator import attrgetter, not_
+from typing import Annotated, Literal
+
+from pydantic import Field
 
 from ledger.aggregates.award import (
     Award,
@@ -278,6 +280,8 @@ class QuotaView:
     tie: str = "NONE"
     tie_says: str = ""
     tied: tuple[str, ...] = ()
+    order: Annotated[tuple[str, ...], Field(exclude_if=not_)] = ()
+    """The tied units in the order that the council decided; empty if it decided none."""
     told_apart_by: str | None = None
     level_name: str = ""
 
@@ -479,6 +483,7 @@ class _ClusterRegister:
         taken = Counter(stage for stages in taking.values() for stage in stages)
         within = listed.within(level, quota, without={unit for unit in taking if not taking[unit]})
         tie = placed if award and placed and award.by_place and within.state == "NONE" else within
+        order = listed.guidance.ties.get((listed.cluster, level), ())
         row = QuotaView(
             cluster=listed.cluster,
             name=self._read.state(Cluster, listed.cluster).names.last,
@@ -492,6 +497,7 @@ class _ClusterRegister:
             tie=tie.state,
             tie_says=TIES[tie.state],
             tied=tie.tied,
+            order=tuple(unit for unit in order if unit in tie.tied and tie.state == "DECIDED"),
             told_apart_by=tie.source,
         )
         return row, frozenset(within.inside)

@@ -93,7 +93,11 @@ class EligibilityFindingView:
 
 @dataclass(kw_only=True, unsafe_hash=True)
 class VerdictView:
-    """The verdict on whether a unit is eligible for one award."""
+    """The verdict on whether a unit is eligible for one award.
+
+    The `headline` ELIGIBLE means eligible for `award`, which may be lower than the requested one.
+    `requested_met` says whether the unit may get the requested award itself, quotas aside.
+    """
 
     requested: str
     headline: str

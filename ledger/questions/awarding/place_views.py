@@ -2,6 +2,10 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from operator import not_
+from typing import Annotated
+
+from pydantic import Field
 
 from ledger.kernel.topics import clause_about
 from ledger.rulebook.case import Facts
@@ -29,6 +33,8 @@ class PlacesOfAward:
     inside: tuple[str, ...] = ()
     tie: str = "NONE"
     tied: tuple[str, ...] = ()
+    order: Annotated[tuple[str, ...], Field(exclude_if=not_)] = ()
+    """The tied units in the order that the council decided; empty if it decided none."""
     says: str
 
 
@@ -108,6 +114,7 @@ def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward
             inside=places.inside,
             tie=places.state,
             tied=places.tied,
+            order=places.order,
             says="; ".join(_about_award(placing, award)),
         )
         for award in (rules.awards if placing.has_places else ())

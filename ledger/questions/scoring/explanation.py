@@ -11,6 +11,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from itertools import groupby, pairwise
+from operator import not_
+from typing import Annotated
 
 from pydantic import Field
 
@@ -39,7 +41,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import lines_set, movements
+from ledger.aggregates.scorecard.movements import is_early, lines_set, movements
 from ledger.aggregates.scorecard.statement import POSTING_KINDS, Posting, PostingKind, statement
 from ledger.journal.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
@@ -111,6 +113,8 @@ class FigureStep(EventView):
     causes: tuple[StepCause, ...] = ()
     restates: str | None = None
     """If this only keeps a group's figure: the criterion whose change was already in it."""
+    overruled_by: Annotated[int | None, Field(exclude_if=not_)] = None
+    """Set if these points do not count: the position of the council's earlier decision on them."""
 
     @property
     def reprimands(self) -> tuple[str, ...]:
@@ -142,6 +146,12 @@ class LineExplained(LineView):
     """The unit's note on this criterion in its self-score."""
     evidence: tuple[EventView, ...] = ()
     """The evidence that other offices provided on this criterion (C.3-1), in order."""
+
+    @property
+    def latest(self) -> Points | None:
+        """Return the points of the last layer that has any for this criterion."""
+        layers = (self.council, self.agreed, self.review, self.own)
+        return next((points for points in layers if points is not None), None)
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
@@ -275,6 +285,7 @@ def explained(
     steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
     other: list[EventView] = []
     views: dict[int, FigureStep] = {}
+    decided: dict[str, int] = {}  # the council's early decisions, which outlast the cluster's steps
     for recorded, moves in movements(Scorecard.stream_id(season, unit), of.history):
         position = recorded.position
         shown = version_fields(recorded, versions)
@@ -284,11 +295,15 @@ def explained(
         caused = causes.get(position, ())
         numbers = vars(recorded.facts).get("cited_numbers") or ()
         for layer, code, before, after, how in moves:
+            is_valid = not shown["voided_by"]
+            if is_valid and layer == "COUNCIL" and (code in decided or is_early(recorded.facts)):
+                decided[code] = position
             if criterion is None or code == criterion or position not in views:
                 views[position] = FigureStep(
                     layer=layer, criterion=code, before=before, after=after, computed=how,
                     causes=caused, cited_numbers=numbers,
                     restates=restated(recorded.facts, code), **shown,
+                    overruled_by=decided.get(code) if is_valid and layer != "COUNCIL" else None,
                 )  # fmt: skip
                 steps[code].append(views[position])
     lines = tuple(

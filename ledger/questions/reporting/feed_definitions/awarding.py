@@ -238,7 +238,10 @@ ELIGIBILITY = declare(
         "Mã hình thức theo điểm và các điều kiện, trước khi hạ mức; trống nếu bị loại trừ hoặc "
         "không đủ điều kiện. Chỉ theo điểm thì xem by_points",
     ),
-    flag("requested_met", "Đủ điều kiện cho hình thức được xét"),
+    flag(
+        "requested_met",
+        "Đủ điều kiện cho chính hình thức được xét; hãy lọc theo cột này, không theo headline",
+    ),
     flag("provisional", "Điểm dùng để xét chưa ghi nhận thẩm định"),
     points("points", "Tổng điểm dùng để xét"),
     text("layer", "Mã lớp điểm dùng để xét", Layer),

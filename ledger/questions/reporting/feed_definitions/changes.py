@@ -267,7 +267,9 @@ def event_columns(
 
 CHANGES = declare(
     "Thay đổi điểm",
-    "Một lần ghi điểm cho một tiêu chí của một đơn vị, sau lần tự chấm đầu tiên.",
+    "Một lần ghi điểm cho một tiêu chí của một đơn vị, sau lần tự chấm đầu tiên. "
+    "Luồng không có lý do, vì lý do có thể bị xóa theo luật. "
+    "Lý do và tên văn bản có ở /v1/events, tại position bằng cột event.",
     SEASON,
     UNIT,
     FeedColumn("event", "integer", "Số thứ tự của sự kiện trong sổ", key=True),
