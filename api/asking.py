@@ -31,7 +31,10 @@ A = TypeVar("A", bound=Answer)
 _ROLES = "|".join(role.value for role in Role)
 ROLE_OF_BODY = rf"^[A-Za-z0-9][A-Za-z0-9._-]{{0,63}}:({_ROLES})$"
 _QUOTED = re.compile(r'"([^"\\]*)"(?:;[ -~]*)?')
-_WHO_MAY_READ = "chỉ người đang được giao một vai trò mới được xem sổ cái"
+_WHO_MAY_READ = both(
+    "chỉ người đang được giao một vai trò mới được xem sổ cái",
+    "This person holds no role today, so cannot use the ledger.",
+)
 
 AsOf = Annotated[
     WrittenMoment | None,

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from pydantic import BaseModel
 
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Path, Refused
 from ledger.kernel.values import KEPT_FILE, DocumentRef
 from ledger.ledger import Ledger
@@ -32,7 +33,13 @@ def unkept_files(ledger: Ledger, body: BaseModel) -> list[Refused]:
     named = list(_named(body, ()))
     unkept = ledger.unkept([one.address for one in named]) if named else ()
     return [
-        Refused(f"tệp của văn bản «{one.document}» phải được gửi vào sổ trước", path=one.path)
+        Refused(
+            both(
+                f"tệp của văn bản «{one.document}» phải được gửi vào sổ trước",
+                "No file has this SHA-256. Upload it to /v1/files first.",
+            ),
+            path=one.path,
+        )
         for one in named
         if one.address in unkept
     ]

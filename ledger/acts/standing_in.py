@@ -115,11 +115,10 @@ def authorised(
             raise NotAllowed(
                 both(
                     f"{refusal.says}; để ghi theo văn bản của nơi đã làm, hãy "
-                    "nêu nơi đó ở «Ghi thay»",
+                    "nêu nơi đó ở «Ghi thay»" + _for_example(ledger, entered, mandate, scope),
                     "The secretariat can only enter this for the body that did it. Name that "
                     "body in on_behalf_of, and its document in source.",
-                )
-                + _for_example(ledger, entered, mandate, scope),
+                ),
                 under=refusal.under,
                 field="on_behalf_of",
                 code="required-here",

@@ -10,6 +10,7 @@ from pydantic import AfterValidator, BeforeValidator, WithJsonSchema
 from pydantic_core import PydanticCustomError
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import (
     LAST_POSITION,
@@ -23,11 +24,15 @@ from ledger.kernel.values import (
 _INSTANT = re.compile(r"\d{4}-\d\d-\d\d[Tt]\d\d:\d\d:\d\d(\.\d{1,6})?([Zz]|[+ -]\d\d:\d\d)")
 _DAY = re.compile(r"\d{4}-\d\d-\d\d")
 _VIET_MOMENT = re.compile(r"(\d\d:\d\d:\d\d) (.+)")
-_ACCEPTED = (
+_ACCEPTED = both(
     "chỉ nhận một vị trí như 125, hoặc một thời điểm RFC 3339 có múi giờ "
-    "như 2024-12-20T08:00:00+07:00, hoặc một ngày như 20/12/2024 (đến hết ngày đó)"
+    "như 2024-12-20T08:00:00+07:00, hoặc một ngày như 20/12/2024 (đến hết ngày đó)",
+    "Give a position like 125, a day like 2024-12-20, or a time with its UTC offset, like "
+    "2024-12-20T08:00:00+07:00.",
 )
-_ACCEPTED_DAY = 'phải là ngày có thật dạng "2024-12-31" hoặc "31/12/2024"'
+_ACCEPTED_DAY = both(
+    'phải là ngày có thật dạng "2024-12-31" hoặc "31/12/2024"', "Give a real day, like 2024-12-31."
+)
 _YEARS = range(2000, 2101)
 
 
@@ -47,7 +52,12 @@ def moment(given: str) -> int | datetime:
     if (at := _instant(given)) is None:
         raise Invalid(_ACCEPTED)
     if at.year not in _YEARS:
-        raise Invalid(f"ngày {at.date().isoformat()} nằm ngoài các năm 2000–2100")
+        raise Invalid(
+            both(
+                f"ngày {at.date().isoformat()} nằm ngoài các năm 2000–2100",
+                "The year must be from 2000 to 2100.",
+            )
+        )
     return at
 
 

@@ -253,7 +253,10 @@ def test_a_conflict_is_told_everywhere_until_the_act_that_it_names(office, code,
     end = end or void(conflict.positions[0])
     assert end.act in conflict.ended_by
     assert conflict.says not in noticed(office, end, TODAY)
-    assert conflicts(office, season) == decision.rehearse(office).notices == ()
+    grant = decision.rehearse(office)
+    assert conflicts(office, season) == ()
+    breaches = [True] if grant.events[0].facts.contradicts else []
+    assert ["trái với kết quả xét" in says for says in grant.notices] == breaches
     assert fed(after=begun) == {(None, None)}
     assert fed(as_of=begun) == {(code, conflict.says)}
     assert eligibility(ledger, season, A, as_of=begun).conflicts == (conflict,)

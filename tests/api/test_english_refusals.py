@@ -146,6 +146,8 @@ MISTAKES = {
     "review opened twice": Mistake(("review is completed",), "scorecard.open-review", HEAD, {}),
     "admitted twice": Mistake(("member, since 2024-01-01",), "cluster.admit", CITY, ADMITTED),
     "unknown disagreement": Mistake(("no disagreement D9",), "dispute.decide", COUNCIL, DECIDED, D9),
+    "clerk adjusts": Mistake(("on_behalf_of", "source"), by=CLERK),
+    "person without a role": Mistake(("no role",), by="p-laai:PX01:HEAD"),
     "points as a number": adjusting("points", "string", points=385),
     "document as a text": adjusting("documents/0", "object", "printed", documents=["Note 4"]),
     "wrong year": adjusting("/on", "2000 to 2100", on="1924-12-20"),
@@ -228,6 +230,12 @@ def test_every_question_about_a_year_that_was_typed_later_points_to_valid_on(yea
         if not ("valid_on" in problem["detail"] and "valid_on" in problem["detail_en"])
     }
     assert not silent, json.dumps(silent, ensure_ascii=False)
+
+
+@pytest.mark.parametrize("parameter", ["as_of", "valid_on"])
+def test_a_malformed_point_in_time_is_told_its_format(year, parameter):
+    english = year.again().get(f"{CARD}?{parameter}=yesterday").json()["detail_en"]
+    assert re.search(rf"{parameter}.* like \d{{4}}-\d\d-\d\d", english)
 
 
 def test_valid_on_is_not_advised_where_it_cannot_help(year):

@@ -139,8 +139,8 @@ def test_what_is_unknown_is_named_with_the_known_codes(run):
         "standings 2024 C2": "no cluster with the code «C2». Known codes: C1.",
         "dispute 2024 YK": "no disagreement with the code «YK». Known codes: YK-01.",
         "explain 2024 SEN Z": "The scorecard of SEN has no criterion «Z».",
-        "explain 2024 SEN I.1 --as-of 1": "it may have come later",
-        "eligibility 2024 SEN --as-of 1": "With --as-of or --valid-on, it may have come later",
+        "explain 2024 SEN I.1 --as-of 1": "use --valid-on instead",
+        "eligibility 2024 SEN --as-of 1": "season 2024 was not in the ledger at the point asked",
         "awards 2024 --as-of 99999": "--as-of lies in the future",
     }.items():
         assert says in run(*words.split(), status=1)

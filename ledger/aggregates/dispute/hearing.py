@@ -35,6 +35,7 @@ from ledger.aggregates.dispute.terms import (
     Outcome,
 )
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes, names_of
 from ledger.kernel.dependence import AT_ITS_MEETING, steps
 from ledger.kernel.events import ERASABLE
@@ -495,7 +496,10 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
     """
     if bool(votes) == (ballot is not None):
         raise Refused(
-            "ghi biểu quyết theo từng thành viên, hoặc theo số phiếu, một trong hai",
+            both(
+                "ghi biểu quyết theo từng thành viên, hoặc theo số phiếu, một trong hai",
+                "Give the votes either by member or as counts, not both.",
+            ),
             under=COLLECTIVE,
             field="votes",
         )
@@ -560,13 +564,18 @@ def check_ballot(ballot: Ballot) -> None:
     faults = Faults()
     faults.check(
         ballot.votes <= ballot.members,
-        f"{ballot.votes} phiếu nhiều hơn {ballot.members} thành viên Hội đồng",
+        both(
+            f"{ballot.votes} phiếu nhiều hơn {ballot.members} thành viên Hội đồng",
+            f"{ballot.votes} votes are more than the council's {ballot.members} members.",
+        ),
         under=COLLECTIVE,
         path=("ballot", "members"),
     )
     faults.check(
         (ballot.in_writing or 0) <= ballot.votes,
-        "số ý kiến bằng văn bản nhiều hơn số phiếu",
+        both(
+            "số ý kiến bằng văn bản nhiều hơn số phiếu", "There are more written votes than votes."
+        ),
         under=COLLECTIVE,
         path=("ballot", "in_writing"),
     )

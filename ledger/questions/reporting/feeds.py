@@ -221,7 +221,8 @@ def _must_know(connection: Connection[Any], kind: str, code: str | None, called:
     codes = SQL("select {0} from reading.{0} where name is not null order by 1")
     known = ", ".join(one for (one,) in connection.execute(codes.format(Identifier(kind))))
     shown = "".join(filter(str.isprintable, code[:40]))
-    raise Unknown(f"không có {called} «{shown}»" + (f"; có: {known}" if known else ""))
+    says = f"không có {called} «{shown}»" + (f"; có: {known}" if known else "")
+    raise Unknown(both(says, f"There is no {kind} {shown}. Known: {known or 'none'}."))
 
 
 def _ruled(ledger: Ledger, shape: Feed, cut: Cut | None) -> dict[str, Any]:
@@ -345,7 +346,11 @@ def _read(cursor: str, shape: Feed) -> tuple[int, list[str | int]]:
     )
     if not sound:
         raise Refused(
-            "con trỏ trang không hợp lệ; hãy dùng liên kết next nhận được", field="cursor"
+            both(
+                "con trỏ trang không hợp lệ; hãy dùng liên kết next nhận được",
+                "The cursor is not valid. Follow the link next of the previous page.",
+            ),
+            field="cursor",
         )
     return parts[0], parts[1:]
 
