@@ -145,7 +145,7 @@ class Guard:
         except Unauthenticated as error:
             return None, _Refusal(401, str(error), wrong)
         except NotLinked as error:
-            return None, _Refusal(403, str(error), {})
+            return None, _Refusal(403, error.args[0], {})  # `str` would drop the English
         except KeysAway as error:
             request.state.failure = error
             return None, _Refusal(503, str(error), {"Retry-After": "60"})

@@ -45,9 +45,11 @@ _NOT_A_TRIAL = (
     "sổ cái này có dữ liệu ngoài mùa mẫu nên không cho chọn người; hãy đăng nhập qua nơi cấp danh "
     "tính của cơ quan (THIDUA_ISSUER và THIDUA_JWKS)"
 )
-_NOT_LINKED = (
+_NOT_LINKED = both(
     "tài khoản này chưa gắn với ai trong sổ cái nên chưa có vai trò nào; người quản trị gắn tài "
-    "khoản bằng lệnh «thidua person link»"
+    "khoản bằng lệnh «thidua person link»",
+    "The token names nobody in this ledger, so it has no role. An administrator grants the person "
+    "a role, or links the account with thidua person link.",
 )
 _BY_CODE = (
     "Tài khoản cơ quan có mã (sub) trùng mã một người trong sổ thì vào sổ được như "
