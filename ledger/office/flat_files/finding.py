@@ -12,6 +12,7 @@ from pathlib import Path, PurePath
 from ledger.kernel.bilingual import both
 from ledger.office.season_files.files import MISSING, SEASON, read_file
 from ledger.tables.answers import Answers
+from ledger.tables.cells import a_day, typed_day, written_day_first
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import (
     FileTable,
@@ -25,11 +26,18 @@ from ledger.tables.headings import Header, header_of, plain
 from ledger.tables.opening import open_sheets
 from ledger.tables.self_scores import SELF_SCORES
 from ledger.tables.sheets import Sheet, Sheets, UnreadableFile
-from ledger.tables.table import SheetLayout, TableReading, find_table
+from ledger.tables.table import SheetLayout, TableReading, cell_at, find_table
 
 Content = tuple[str, bytes | FileFault]
 """A file's name, with its bytes or the reason why they cannot be had."""
 
+AMBIGUOUS_DAY = both(
+    "không rõ ngày hay tháng đứng trước; hãy ghi như 2024-12-31, hoặc thêm --dates day hay "
+    "--dates month",
+    "The day or the month may come first. Write days like 2024-12-31, or add --dates day or "
+    "--dates month.",
+)
+_MONTHS = 12
 _TABLES = (".csv", ".tsv", ".xlsx", ".xls", ".ods")
 _ALIKE = 0.75
 """How similar a name must be to count as a misspelling; 1 is equal."""
@@ -149,7 +157,26 @@ def _read_sheet(reading: TableReading, sheet: Sheet, header: Header) -> None:
                 "or remove it.",
             )
             reading.add(fault_at(reading.file, part, line, "", says))
+    if reading.answers.dates is None and (fault := _ambiguous_day(reading, sheet, header)):
+        reading.add(fault)
     reading.read(sheet, header)
+
+
+def _ambiguous_day(reading: TableReading, sheet: Sheet, header: Header) -> FileFault | None:
+    """Return the first day such as 05/11/2024, unless another day shows which part is the month."""
+    places = {c.name: header.places.get(c.name) for c in reading.columns if c.reader is a_day}
+    ambiguous = []
+    for row in sheet.rows[header.last + 1 :]:
+        for column, at in places.items():
+            cell = written.strip() if isinstance(written := cell_at(row, at), str) else ""
+            if not written_day_first(cell):
+                continue
+            if (day := typed_day(cell)) is None or day.day > _MONTHS:
+                return None  # The day comes first, or the cell has a fault of its own.
+            if day.day != day.month:
+                ambiguous.append((row.number, column, AMBIGUOUS_DAY, cell))
+    part = SheetLayout.of(sheet, header).placed
+    return fault_at(reading.file, part, *ambiguous[0]) if ambiguous else None
 
 
 def _stem(name: str) -> str:

@@ -21,7 +21,7 @@ from ledger.kernel.events import standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.flat_files import tables as fact_tables
-from ledger.office.flat_files.finding import NamedFiles, read_flat
+from ledger.office.flat_files.finding import AMBIGUOUS_DAY, NamedFiles, read_flat
 from ledger.office.flat_files.tables import a_criterion_among, an_option, with_readers
 from ledger.office.season_files import files as season_files
 from ledger.office.season_files.check import STAND_IN
@@ -89,7 +89,7 @@ class FlatFolder(FoundFiles):
     season_tables: tuple[FileTable, FileTable, FileTable, FileTable]
     facts: Sequence[FileTable]
     faults: Sequence[FileFault]
-    """Faults in the names of files. Those of cells are in the tables."""
+    """The faults that neither the tables nor `season_load` report, such as a misspelt file."""
     defaults: Sequence[str]
     unread: Sequence[str]
     """Remarks on the files that are not read."""
@@ -139,7 +139,11 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
     contents = [files.content(name) for name in (SEASON, *(table.file for table in LAYOUTS[:4]))]
     if SELF_SCORES.file in files or not files.of_units:
         contents.append(files.content(SELF_SCORES.file))
-    names, raw = zip(*contents, *map(read_file, files.of_units), strict=True)
+    contents += map(read_file, files.of_units)
+    # Self-scores come in many shapes, so `season_load` reads them; but it takes the day first.
+    scores = (read_flat(SELF_SCORES, content, answers) for content in contents[5:])
+    ambiguous = [f for table in scores for f in table.faults if f.says == AMBIGUOUS_DAY]
+    names, raw = zip(*contents, strict=True)
     return FlatFolder(
         names,
         raw,
@@ -147,7 +151,7 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
         toml_faults=reading.season_faults,
         season_tables=(units, clusters, leaders, criteria),
         facts=facts,
-        faults=files.faults,
+        faults=[*files.faults, *ambiguous],
         defaults=reading.remarks,
         unread=files.remarks,
     )
@@ -205,9 +209,9 @@ class _Reading:
             rules = ledger.regulations.of(stored, stored.starts_on)
             return {"id": season, **{k: getattr(stored, k) for k in keys}, "regulation": rules.id}
         defaults: dict[str, Any] = {"id": season} if season else {}
-        year = self._answers.year or season
+        year = self._answers.year or season or ""
         days = toml["starts_on"], toml["ends_on"]
-        if toml["kind"] != "SCHOOL" and re.fullmatch(r"20[0-9]{2}", year or ""):
+        if toml["kind"] != "SCHOOL" and re.fullmatch(r"20[0-9]{2}", year):
             first, last = date(int(year), 1, 1), date(int(year), 12, 31)
             if days[0] in {None, first} and days[1] in {None, last}:
                 defaults |= {"kind": "CALENDAR", "starts_on": first, "ends_on": last}
