@@ -6,7 +6,7 @@ import subprocess
 from tests.server import CLONE
 
 OF_DEMO, _REST = (CLONE / "README.md").read_text("utf-8").split("## Your own data")
-SECTION = _REST.split("\n## ")[0]
+OWN_DATA = _REST.split("\n## ")[0]
 _COMMANDS = (CLONE / "docs/programmer/commands.md").read_text("utf-8")
 OF_EXAMPLE = _COMMANDS.split("### Asking the example")[1]
 
@@ -22,7 +22,7 @@ def expanded(script, folder=CLONE):
 
 def readme_commands(folder=CLONE):
     """Return the commands that load the example."""
-    return expanded(re.search(r"(?s)```sh\n(.*?)```", SECTION)[1], folder)
+    return expanded(re.search(r"(?s)```sh\n(.*?)```", OWN_DATA)[1], folder)
 
 
 def readme_sessions(section):

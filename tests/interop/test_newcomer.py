@@ -107,7 +107,7 @@ def test_every_command_that_names_something_of_the_demo_runs(thidua, tmp_path):
     commands = [
         c for c in named if re.search(r" (2024|PA|CUM-06|120|gia-dinh|vi-du|check quy-che)\b", c)
     ]
-    commands += re.findall(r"(?<!so-thu \.venv/)bin/(thidua (?!check)[\w. -]+)", PAGES["README.md"])
+    commands += re.findall(r"bin/(thidua (?!check)[\w. -]+)", OF_DEMO)
     assert len(commands) > 25
     for command in dict.fromkeys(commands):
         assert thidua(command.replace("--as …", "--as p-pa:PA:MEMBER")), command
