@@ -209,7 +209,8 @@ def why_not_opened(error: Exception, settings: Settings) -> tuple[int, str]:
         return MEND_FIRST, both(says, f"Cannot start: {error}")
     if isinstance(error, (ServerUnavailable, *DATABASE_AWAY, OSError)):
         says = in_words(error) if isinstance(error, OSError) else str(error)
-        english = None if isinstance(error, ServerUnavailable) else f"Cannot start: {error}"
+        is_ours = isinstance(error, ServerUnavailable)  # the others' own messages are English
+        english = english_of(message_of(error)) if is_ours else f"Cannot start: {error}"
         return TRY_AGAIN, _masked(both(f"chưa chạy được: {says}", english), settings)
     return FAULT, f"lỗi của chương trình: {written(error)}"
 

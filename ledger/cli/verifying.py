@@ -28,7 +28,7 @@ from ledger.cli.screen import All, is_brief, show
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
 from ledger.kernel.bilingual import both, prefer_english
-from ledger.kernel.chosen_language import marked
+from ledger.kernel.chosen_language import marked, message_of
 from ledger.kernel.durable import replace
 from ledger.kernel.system_errors import in_words
 from ledger.kernel.values import counted
@@ -111,7 +111,7 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
                 found = _verify(settings, request, is_own=not (policy or pin), quiet=json)
     except (psycopg.Error, ServerUnavailable, OSError) as error:
         says = in_words(error) if isinstance(error, OSError) else error
-        english = marked(str(error)) if isinstance(error, ServerUnavailable) else str(error)
+        english = marked(message_of(error)) if isinstance(error, ServerUnavailable) else str(error)
         complain(both(f"không kiểm tra được: {says}", f"Not verified: {prefer_english(english)}"))
         raise typer.Exit(2) from None
     if not (quick or since or no_signatures):

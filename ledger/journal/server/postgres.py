@@ -11,6 +11,7 @@ from psycopg.conninfo import conninfo_to_dict
 from ledger.journal.server.connecting import cause, look, reason, refusal
 from ledger.journal.server.embedded import embedded
 from ledger.journal.server.programs import MendFirst, ServerUnavailable
+from ledger.kernel.bilingual import both
 
 __all__ = ["HOLD_TABLES", "MendFirst", "ServerUnavailable", "database", "no_connection"]
 
@@ -26,15 +27,27 @@ def no_connection(name: str, error: psycopg.Error) -> ServerUnavailable:
     """Return the error for an address in a setting that does not work."""
     says = reason(error)
     if words := refusal(error):
-        return MendFirst(f"{name}: {words}; hãy sửa {name} rồi chạy lại ({says})")
+        return MendFirst(
+            both(
+                f"{name}: {words}; hãy sửa {name} rồi chạy lại ({says})",
+                f"PostgreSQL refuses {name}; correct it ({says})",
+            )
+        )
     if isinstance(error, psycopg.ProgrammingError):  # the value is not an address
         return MendFirst(
-            f"không kết nối được PostgreSQL theo {name}: địa chỉ phải có dạng "
-            f"postgresql://VAI_TRÒ:MẬT_KHẨU@MÁY:CỔNG/CƠ_SỞ_DỮ_LIỆU ({says})"
+            both(
+                f"không kết nối được PostgreSQL theo {name}: địa chỉ phải có dạng "
+                f"postgresql://VAI_TRÒ:MẬT_KHẨU@MÁY:CỔNG/CƠ_SỞ_DỮ_LIỆU ({says})",
+                f"{name} must look like postgresql://ROLE:PASSWORD@HOST:PORT/DATABASE ({says})",
+            )
         )
     return ServerUnavailable(
-        f"không kết nối được PostgreSQL theo {name}: {cause(error) or 'chưa rõ vì sao'}; hãy xem "
-        f"PostgreSQL có chạy ở địa chỉ đó không, rồi chạy lại ({says})"
+        both(
+            f"không kết nối được PostgreSQL theo {name}: {cause(error) or 'chưa rõ vì sao'}; hãy "
+            "xem "
+            f"PostgreSQL có chạy ở địa chỉ đó không, rồi chạy lại ({says})",
+            f"Cannot reach PostgreSQL at {name}; check that it runs ({says})",
+        )
     )
 
 
