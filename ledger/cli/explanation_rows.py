@@ -76,7 +76,7 @@ class DisagreementRow(NamedTuple):
     claimed: Decimal | None
 
 
-class ChangeRow(NamedTuple):
+class PostingRow(NamedTuple):
     """A posting of the total, with its event; a remainder belongs to no event."""
 
     posting: PostingView
@@ -105,7 +105,7 @@ class DueRow(NamedTuple):
 
 Row = (
     LineExplained | TotalRow | OpenReviewRow | FigureRow | TotalParts | ScaleCut | ResultRow
-    | PartyRatingRow | DisagreementRow | ChangeRow | StepRow | UnchangedRow | DueRow | ReprimandView
+    | PartyRatingRow | DisagreementRow | PostingRow | StepRow | UnchangedRow | DueRow | ReprimandView
     | ProofView
 )  # fmt: skip
 
@@ -129,9 +129,9 @@ def explanation_rows(
     events, foot = answer.events(), list[Row]()
     steps = {(step.position, step.criterion): step for one in answer.lines for step in one.steps}
     postings = [
-        ChangeRow(posting, None)
+        PostingRow(posting, None)
         if posting.kind == "REMAINDER"
-        else ChangeRow(
+        else PostingRow(
             posting,
             steps.get((posting.position, posting.criterion or "")) or events[posting.position],
         )

@@ -8,12 +8,12 @@ from typing import assert_never
 from ledger.aggregates.award.terms import Authority
 from ledger.cli.event_lines import layer_said, why_erased
 from ledger.cli.explanation_rows import (
-    ChangeRow,
     DisagreementRow,
     DueRow,
     FigureRow,
     OpenReviewRow,
     PartyRatingRow,
+    PostingRow,
     ResultRow,
     Row,
     StepRow,
@@ -100,8 +100,8 @@ class _VietnameseRows:
             case DisagreementRow(code, matter, claimed):
                 claim = "" if claimed is None else f", đề nghị {viet(claimed)} điểm"
                 about = f"{for_officials(matter.words(), self.names)}{claim}"
-                yield f"Ý kiến khác nhau {code} chưa giải quyết xong: {about}"
-            case ChangeRow(posting, step):
+                yield f"{code} chưa giải quyết xong: {about}"
+            case PostingRow(posting, step):
                 yield _posting_said(posting, self._source(step, posting) if step else "")
             case StepRow(step, is_apart):
                 yield from self._step(step, is_apart=is_apart)

@@ -8,12 +8,12 @@ from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.dispute.terms import OUTCOMES, Kind
 from ledger.aggregates.scorecard.statement import POSTING_KINDS
 from ledger.cli.explanation_rows import (
-    ChangeRow,
     DisagreementRow,
     DueRow,
     FigureRow,
     OpenReviewRow,
     PartyRatingRow,
+    PostingRow,
     ResultRow,
     Row,
     StepRow,
@@ -136,7 +136,7 @@ def _row(words: EnglishWords, answer: Explanation, row: Row) -> Iterator[str]:  
                 claimed is not None and f"{points(claimed)} claimed",
                 between=", ",
             )
-        case ChangeRow(posting, step):
+        case PostingRow(posting, step):
             yield from _posting(words, answer, posting, step)
         case StepRow(step, is_apart):
             was = "" if step.before is None else f"{points(step.before)} → "
