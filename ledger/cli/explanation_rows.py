@@ -105,8 +105,8 @@ class DueRow(NamedTuple):
 
 Row = (
     LineExplained | TotalRow | OpenReviewRow | FigureRow | TotalParts | ScaleCut | ResultRow
-    | PartyRatingRow | DisagreementRow | PostingRow | StepRow | UnchangedRow | DueRow | ReprimandView
-    | ProofView
+    | PartyRatingRow | DisagreementRow | PostingRow | StepRow | UnchangedRow | DueRow
+    | ReprimandView | ProofView
 )  # fmt: skip
 
 
