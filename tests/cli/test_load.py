@@ -239,6 +239,7 @@ def test_the_next_season_loads_into_the_same_ledger(loaded):
 
 EDITS = {
     "points": ("adjustments", "285.5", "280", "to_points", {"BIRCH": "930"}),
+    "no points": ("adjustments", "285.5", "0", "to_points", {"BIRCH": "650"}),
     "deduction": ("adjustments", "ELDER,C,,175", "ELDER,C,,170", "to_points", {"ELDER": "900"}),
     "council": ("council_decisions", "440,445", "440,450", "to_points", {"ALDER": "905"}),
     "reason": ("adjustments", "Target missed", "Two targets missed", "reason", {}),
@@ -419,6 +420,19 @@ def test_a_row_may_state_a_group_or_the_total(office, code, points, itemises, to
     office.load()
     assert office.case("DOGWOOD").points == Decimal(total)
     assert "No row lists" not in office.records_nothing()
+
+
+def test_the_council_may_deduct_for_a_reprimand(office):
+    office.edit("council_decisions", "file\n", "file,reprimand\n")
+    office.edit("council_decisions", ".txt\n", ".txt,\n")
+    row = "GORSE,B,,200,2024-12-16,Decision 5,Absent,signed/decision-5.txt,7/UBND-VP"
+    office.add("council_decisions", row)
+    office.load()
+    office.records_nothing()
+    office.edit("council_decisions", row, row.replace("200", "210").removesuffix("7/UBND-VP"))
+    office.load(*CORRECT)
+    (decision,) = (event.facts for event in office.steps("GORSE", "determined"))
+    assert (decision.lines[0].after, len(decision.reprimands)) == (210, 1)
 
 
 def test_the_council_sets_a_total_only_after_the_cluster_has_finished(office):

@@ -16,7 +16,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.json_input import fault_of
 from ledger.kernel.refusals import Fault, LedgerError, Refused
 from ledger.ledger import Ledger
-from ledger.office.flat_files.facts import FILES, Entries, Entry, Fact, Row
+from ledger.office.flat_files.facts import FILES, Fact, RecordedFact, RecordedFacts, Row
 from ledger.office.flat_files.row_acts import RowActs
 from ledger.office.flat_files.tables import AWARDS, RATINGS, REPRIMANDS
 from ledger.tables.faults import FileFault, shown
@@ -33,7 +33,7 @@ _OF_THE_ROW_ALONE = {"unknown", "invalid", "out-of-range", "wrong-day"}
 _MOST_ACCEPTED = 12
 
 
-class Comparison:
+class RowComparison:
     """What becomes of each row. The acts go to `ledger`, which is that of a series.
 
     Attributes:
@@ -46,7 +46,7 @@ class Comparison:
     ) -> None:
         self._ledger, self._season, self._correcting = ledger, season, correcting
         self.acts = RowActs(ledger, season, by, correcting)
-        self.entries = Entries(ledger, season)
+        self.entries = RecordedFacts(ledger, season)
         self._last_stored = ledger.journal.head()[0]
         self._rows = sorted(rows, key=lambda row: row.order)
         self._listed = {row.key: row for row in reversed(self._rows)}
@@ -91,7 +91,7 @@ class Comparison:
         """Return whether a row states a fact that the ledger lacked."""
         return self._outcomes[row] == "new"
 
-    def unlisted(self) -> list[Entry]:
+    def unlisted(self) -> list[RecordedFact]:
         """Return the facts that the ledger has and the folder lacks."""
         return [entry for entry in self.entries if entry.key not in self._listed]
 
@@ -125,7 +125,7 @@ class Comparison:
         self._record(row)
         return "new"
 
-    def _as_recorded(self, row: Row, entry: Entry) -> Outcome:
+    def _as_recorded(self, row: Row, entry: RecordedFact) -> Outcome:
         """Return the outcome of a row that equals an event, perhaps one of this very load."""
         position, before = entry.event.position, entry["from_points"]
         if None not in {before, row["from_points"]} and before != row["from_points"]:
@@ -139,7 +139,7 @@ class Comparison:
             return "equal"
         return "corrected" if corrects else "new"
 
-    def _twin(self, row: Row) -> Entry | None:
+    def _twin(self, row: Row) -> RecordedFact | None:
         """Return the unlisted event that a new row repeats, with another day or document."""
         for entry in reversed(self.entries.valid[row["unit"]]):
             is_alike = (entry.key[:3], entry.values) == (row.key[:3], row.values)
@@ -147,11 +147,11 @@ class Comparison:
                 return entry
         return None
 
-    def _correct(self, row: Row, wrong: Entry) -> None:
+    def _correct(self, row: Row, wrong: RecordedFact) -> None:
         """Record a row in place of an event. Refused: that was not asked for, or is impossible."""
         position, parts = wrong.event.position, (row.day_column, "document", "reprimand")
         column = next(iter(row.differences(wrong) or (c for c in parts if row[c] != wrong[c])))
-        held = shown(str(wrong[column] or ""))
+        held = "" if wrong[column] is None else shown(str(wrong[column]))
         vietnamese = f"sự kiện số {position} ghi «{held}»"
         english = f"Event {position} has «{held}»."
         if wrong.key != row.key:
@@ -183,7 +183,7 @@ class Comparison:
             receipt = self.acts.record([row], wrong)
             self.warnings += (row.remark("", says) for says in receipt.notices)
             # A correction records the later events of its streams again, at new positions.
-            self.entries = Entries(self._ledger, self._season)
+            self.entries = RecordedFacts(self._ledger, self._season)
             return
         raise Refused(both(vietnamese, english), field=column, code="invalid")
 

@@ -105,30 +105,30 @@ class Row(Fact):
 
     def remark(self, column: str, says: str, accepts: str | None = None) -> FileFault:
         """Return a fault or a warning about a cell; with an empty `column`, about the whole row."""
-        found = self.source[column]
-        return self.table.fault(self.source, column, says, found and str(found), accepts)
+        found = None if self.source[column] is None else str(self.source[column])
+        return self.table.fault(self.source, column, says, found, accepts)
 
-    def differences(self, entry: "Entry") -> list[str]:
+    def differences(self, entry: "RecordedFact") -> list[str]:
         """Return the columns that contradict an event. An empty cell contradicts nothing."""
         stated = (column for column in (*_VALUES, *_DETAILS) if self[column] is not None)
         return [c for c in stated if c in entry.cells and self[c] != entry[c]]
 
 
 @dataclass(frozen=True, eq=False)
-class Entry(Fact):
+class RecordedFact(Fact):
     """A fact that an event states. It lacks the cells that the event does not keep."""
 
     event: AnyRecorded
 
 
-class Entries:
+class RecordedFacts:
     """The facts that a ledger has for one season."""
 
     def __init__(self, ledger: Ledger, season: str) -> None:
         self._ledger = ledger
-        self.valid = defaultdict[str, list[Entry]](list)
+        self.valid = defaultdict[str, list[RecordedFact]](list)
         """By unit, in the order of the events of each stream."""
-        self.void = defaultdict[str, list[Entry]](list)
+        self.void = defaultdict[str, list[RecordedFact]](list)
         kinds = (Scorecard, ReprimandBatch, PartyRating, Award)
         streams = [s for k in kinds for s in ledger.journal.streams(k.stream_prefix(season))]
         for history in ledger.journal.histories(streams, whole=True).values():
@@ -144,15 +144,15 @@ class Entries:
         for entry in (entry for event in events for entry in self._stated_by(event)):
             self.valid[entry["unit"]].append(entry)
 
-    def __iter__(self) -> Iterator[Entry]:
+    def __iter__(self) -> Iterator[RecordedFact]:
         return (entry for entries in self.valid.values() for entry in entries)
 
-    def _stated_by(self, event: AnyRecorded) -> Iterator[Entry]:
+    def _stated_by(self, event: AnyRecorded) -> Iterator[RecordedFact]:
         for file, cells in self._rows(event):
             common = {"unit": event.stream.rpartition("/")[2], "day": event.on}
             if "reason" in vars(event.facts) and not event.erased:
                 common["reason"] = event.facts.reason
-            yield Entry(file, common | cells, event)
+            yield RecordedFact(file, common | cells, event)
 
     def _rows(self, event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]]]:
         match event.facts:

@@ -25,7 +25,7 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.office.flat_files.facts import Entry, Row
+from ledger.office.flat_files.facts import RecordedFact, Row
 from ledger.office.flat_files.tables import AWARDS, COUNCIL, RATINGS, REPRIMANDS
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -48,7 +48,7 @@ class RowActs:
         self._season = ledger.state(Season, season)
         self._bodies: dict[BodyKind, str] = {}
 
-    def record(self, rows: Sequence[Row], wrong: Entry | None = None) -> Receipt:
+    def record(self, rows: Sequence[Row], wrong: RecordedFact | None = None) -> Receipt:
         """Record one row, or all rows of one reprimand document; in place of `wrong`, if given."""
         row = rows[0]
         if row.file == REPRIMANDS.file:
@@ -105,7 +105,7 @@ class RowActs:
         path = {n: given[n] for n in action.parameters}
         return put(self._ledger, name, path, action.body(**body), by=self._by)
 
-    def _reprimand(self, rows: Sequence[Row], wrong: Entry | None) -> _Request:
+    def _reprimand(self, rows: Sequence[Row], wrong: RecordedFact | None) -> _Request:
         row, month = rows[0], f"{rows[0].day:%Y-%m}"
         if wrong:
             batch, stored = wrong.event.stream.rpartition("/")[2], wrong.event.facts
@@ -132,7 +132,7 @@ class RowActs:
             "documents": documents, "on_behalf_of": self._body(BodyKind.OFFICE),
         }  # fmt: skip
 
-    def _rating(self, row: Row, wrong: Entry | None) -> _Request:
+    def _rating(self, row: Row, wrong: RecordedFact | None) -> _Request:
         committee = self._body(BodyKind.PARTY_COMMITTEE)
         rated_by = row["rated_by"] or (wrong and wrong["rated_by"])
         given = {
@@ -180,7 +180,7 @@ class RowActs:
         given = {"outcome": row["status"], "level": level, "on_behalf_of": self._body(kind)}
         return "award.decide", given
 
-    def _council_decision(self, row: Row, wrong: Entry | None) -> _Request:
+    def _council_decision(self, row: Row, wrong: RecordedFact | None) -> _Request:
         card, line = self._line(row, wrong, Layer.COUNCIL)
         if row["criterion"] in card.groups and not card.is_determinable(self._rules(row)):
             says = both(
@@ -191,12 +191,13 @@ class RowActs:
                 "of the review and the agreement with «thidua act».",
             )
             raise Refused(says, field="criterion", code="invalid")
+        reprimand = row["reprimand"] or (wrong and wrong["reprimand"])
         return "scorecard.determine", {
             "on_behalf_of": self._season.council, "lines": [line],
-            "reprimands": [self._cited(row)] if row["reprimand"] else None,
+            "reprimands": [self._cited(row["unit"], reprimand)] if reprimand else None,
         }  # fmt: skip
 
-    def _adjustment(self, row: Row, wrong: Entry | None) -> _Request:
+    def _adjustment(self, row: Row, wrong: RecordedFact | None) -> _Request:
         card, line = self._line(row, wrong, Layer.AGREED)
         leaf, paper = card.leaves.get(row["criterion"]), _paper(row)
         if wrong:
@@ -226,11 +227,11 @@ class RowActs:
         # With both the amount and the points, a later correction keeps the row's points.
         before = wrong["from_points"] if wrong else card.figure(row["criterion"], Layer.AGREED)
         amount = before - row["to_points"] if before and before > row["to_points"] else None
-        cited = self._cited(row) | {"amount": amount}
+        cited = self._cited(row["unit"], row["reprimand"]) | {"amount": amount}
         return "scorecard.apply-reprimand", line | self._head(row) | cited
 
     def _line(
-        self, row: Row, wrong: Entry | None, layer: Layer
+        self, row: Row, wrong: RecordedFact | None, layer: Layer
     ) -> tuple[Scorecard, dict[str, Any]]:
         """Return the unit's scorecard, and the change of points as the acts take it."""
         unit, criterion = row["unit"], row["criterion"]
@@ -277,21 +278,21 @@ class RowActs:
         )
         raise Refused(says, field="day", code="wrong-day")
 
-    def _cited(self, row: Row) -> dict[str, Any]:
-        """Return the batch and the code of the reprimand that a row names."""
+    def _cited(self, unit: str, document: str) -> dict[str, Any]:
+        """Return the batch and the code of a reprimand of a unit."""
         named = {
             one.document.printed: {"batch": code, "document": one.code}
             for code, batch in self._ledger.states(ReprimandBatch, self._code).items()
             for one in batch.documents.values()
-            if row["unit"] in one.units
+            if unit in one.units
         }
-        if row["reprimand"] not in named:
+        if document not in named:
             says = both(
-                f"đến ngày này {row['unit']} không có văn bản phê bình, nhắc nhở đó",
-                f"{row['unit']} has no such reprimand up to this day; see reprimands.csv.",
+                f"đến ngày này {unit} không có văn bản phê bình, nhắc nhở đó",
+                f"{unit} has no such reprimand up to this day; see reprimands.csv.",
             )
             raise Refused(says, field="reprimand", expected=tuple(named))
-        return named[row["reprimand"]]
+        return named[document]
 
     def _rules(self, row: Row) -> Regulation:
         return self._ledger.regulations.of(self._season, self._season.within(row.day))
