@@ -23,13 +23,13 @@ from ledger.cli.explanation_rows import (
     step_notes,
 )
 from ledger.cli.screen import ShortAnswer
-from ledger.exports.documents.result_statement import result_sentences
 from ledger.journal.checked_reads import Damaged
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import signed, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import corrections_said
 from ledger.questions.answer import EventView, Moment, ObjectionView
+from ledger.questions.awarding.result_sentences import result_sentences
 from ledger.questions.awarding.unit_result import UnitResult
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.inspecting.proof import ProofView, proof_line

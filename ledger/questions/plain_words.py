@@ -211,3 +211,14 @@ def as_nominated(event: EventView) -> str:
     The event's own sentence stays, because hearing files seal findings that quote it.
     """
     return event.says.replace(" tự suy tôn)", ")") if is_clusters_choice(event) else event.says
+
+
+def sentence(text: str) -> str:
+    """Return a text as a sentence: with a capital letter and a full stop.
+
+    >>> sentence("hai báo cáo gửi chậm")
+    'Hai báo cáo gửi chậm.'
+    """
+    stripped = text.strip()
+    ends = "" if stripped.endswith((".", "!", "?", "…")) else "."
+    return f"{stripped[:1].upper()}{stripped[1:]}{ends}"

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
-from ledger.exports.documents.result_statement import result_sentences
+from ledger.questions.awarding.result_sentences import result_sentences
 from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.reporting.feeds import feed

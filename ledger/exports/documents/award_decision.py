@@ -14,10 +14,11 @@ from ledger.exports.documents.parts import (
     PrintedTable,
     head,
 )
-from ledger.exports.documents.scores import papers, sentence
+from ledger.exports.documents.scores import papers
 from ledger.kernel.events import Recorded
 from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.proceedings import subject
+from ledger.questions.plain_words import sentence
 
 Awarded = Recorded[AwardDecided] | Recorded[AwardProposed]
 _WITHHELD = {"REFUSED": "Không tặng", "DEFERRED": "Chưa xét tặng"}

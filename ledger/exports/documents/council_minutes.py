@@ -25,13 +25,12 @@ from ledger.exports.documents.parts import (
     Signatures,
     head,
 )
-from ledger.exports.documents.scores import sentence
 from ledger.kernel.events import AnyRecorded, Recorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet
 from ledger.questions.awarding.proceedings import subject
 from ledger.questions.disagreements.roll_call import Attendee, RollCall
-from ledger.questions.plain_words import plainly
+from ledger.questions.plain_words import plainly, sentence
 
 Ballots = Sequence[Recorded[AwardBallotRecorded]]
 Item = tuple[str, list[Part]]

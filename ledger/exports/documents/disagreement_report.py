@@ -9,9 +9,10 @@ from ledger.exports.documents.parts import (
     PrintedRow,
     PrintedTable,
 )
-from ledger.exports.documents.scores import ClusterNames, most, papers, sentence
+from ledger.exports.documents.scores import ClusterNames, most, papers
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, SideView
+from ledger.questions.plain_words import sentence
 from ledger.rulebook.total_line import TOTAL_LINE
 
 

@@ -14,7 +14,7 @@ from ledger.exports.documents.council import CouncilYear, decision, listed
 from ledger.exports.documents.disagreement_report import matter, orders
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import Paragraph, PrintedPaper
-from ledger.exports.documents.scores import ClusterNames, papers, sentence
+from ledger.exports.documents.scores import ClusterNames, papers
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.proceedings import subject
@@ -22,7 +22,7 @@ from ledger.questions.disagreements.handovers import FollowUp
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.rulings import RulingView
 from ledger.questions.organising.directory import short_name
-from ledger.questions.plain_words import plainly
+from ledger.questions.plain_words import plainly, sentence
 
 _RULINGS = {
     "STANDS": "Không chấp nhận ý kiến của {unit}; giữ nguyên kết quả đã có.",

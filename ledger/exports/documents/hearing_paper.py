@@ -19,13 +19,13 @@ from ledger.exports.documents.parts import (
     PrintedTable,
     head,
 )
-from ledger.exports.documents.scores import ClusterNames, sentence
+from ledger.exports.documents.scores import ClusterNames
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.answer import EventView
 from ledger.questions.disagreements.dispute import HearingFileView
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.stake_words import answer_of, question_of
-from ledger.questions.plain_words import plainly
+from ledger.questions.plain_words import plainly, sentence
 
 
 def hearing_paper(

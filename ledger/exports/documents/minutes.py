@@ -24,12 +24,12 @@ from ledger.exports.documents.scores import (
     most,
     own_total,
     remainders,
-    sentence,
     why,
 )
 from ledger.exports.documents.summary import without_score
 from ledger.kernel.values import DocumentRef, viet
 from ledger.questions.disagreements.dispute_list import DisputeRow
+from ledger.questions.plain_words import sentence
 from ledger.questions.scoring.standings import Standing
 from ledger.questions.working_year.year import MeetingView
 from ledger.rulebook.total_line import TOTAL_LINE

@@ -22,11 +22,11 @@ from ledger.exports.documents.parts import (
     head,
 )
 from ledger.exports.documents.period_facts import PeriodFacts, ReportFacts
-from ledger.exports.documents.scores import ClusterNames, sentence, whole
+from ledger.exports.documents.scores import ClusterNames, whole
 from ledger.kernel.actors import Role
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import fold_marks, viet, viet_day
-from ledger.questions.plain_words import for_officials
+from ledger.questions.plain_words import for_officials, sentence
 from ledger.questions.scoring.season_overview import is_past
 from ledger.questions.scoring.standings import Standing
 from ledger.questions.working_year.calendar import DutyView

@@ -1,6 +1,6 @@
 """The statement of a unit's result (bản giải trình kết quả thi đua): a sheet for its head."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.scorecard import Scorecard
@@ -15,16 +15,15 @@ from ledger.exports.documents.parts import (
     Signatures,
     head,
 )
-from ledger.exports.documents.scores import papers, sentence
+from ledger.exports.documents.scores import papers
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
+from ledger.questions.awarding.result_sentences import result_sentences
 from ledger.questions.awarding.unit_result import UnitResult
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.organising.clauses import event_clause
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.plain_words import for_officials, with_titles
-
-_NAMED_RIVALS = 6
+from ledger.questions.plain_words import for_officials, sentence, with_titles
 
 
 def result_statement(
@@ -43,40 +42,6 @@ def result_statement(
             Signatures(letter.table_signatures()),
         ),
     )
-
-
-def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Mapping[str, str]:
-    """Return the answer without its steps, as paragraphs by their first words."""
-    rules = ledger.regulations.by_id(result.regulation)
-    facts = [f"đạt {viet(result.total)} điểm"] if result.total is not None else []
-    running = [step.total for step in result.steps if step.postings]
-    if facts and running and running[-1] != result.total:
-        facts = [
-            f"đang được chấm, tạm tính {viet(running[-1])} điểm",
-            f"vẫn xếp hạng theo {viet(result.total)} điểm của bước đã chấm xong",
-        ]
-    facts += [f"đứng thứ {result.rank}"] if result.rank else []
-    rivals = [f"{one.unit}, {viet(one.total)} điểm, {one.says}" for one in result.rivals]
-    if more := len(rivals[:-_NAMED_RIVALS]):
-        rivals = [f"{more} đơn vị điểm cao hơn các đơn vị sau", *rivals[more:]]
-    paragraphs = {
-        "Kết quả:": [
-            f"Đơn vị {', '.join([*facts, result.says])}",
-            f"Đơn vị {result.has}" if result.has not in result.says else "",
-        ],
-        "Điều chưa đạt:": [
-            f"{one.says} ({'; '.join(map(rules.cited, one.clauses or (None,)))})"
-            for one in result.obstacles
-        ],
-        "Việc chưa xong:": [f"{debt.says}: {debt.waits}" for debt in result.owed],
-        "Lưu ý:": [*result.remarks, *result.open, *(one.says for one in result.conflicts)],
-        "Các đơn vị cùng xét:": ["; ".join(rivals)],
-    }
-    return {
-        lead: " ".join(sentence(for_officials(text, names)) for text in texts if text)
-        for lead, texts in paragraphs.items()
-        if any(texts)
-    }
 
 
 def steps_table(

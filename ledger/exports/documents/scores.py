@@ -19,7 +19,7 @@ from ledger.questions.answer import EventView, ObjectionView
 from ledger.questions.inspecting.attribution import Attribution, attribution, objections_at
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
-from ledger.questions.plain_words import plainly
+from ledger.questions.plain_words import plainly, sentence
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained
 from ledger.questions.scoring.scorecard import LineView, card_in
 from ledger.questions.scoring.standings import Standing, Standings, standings_in
@@ -196,17 +196,6 @@ def why(step: FigureStep, besides: DocumentRef | None = None) -> str:
 def papers(documents: Sequence[DocumentRef]) -> str:
     """Return the names of documents."""
     return "; ".join(dict.fromkeys(one.printed for one in distinct_papers(documents)))
-
-
-def sentence(text: str) -> str:
-    """Return a text as a sentence: with a capital letter and a full stop.
-
-    >>> sentence("hai báo cáo gửi chậm")
-    'Hai báo cáo gửi chậm.'
-    """
-    stripped = text.strip()
-    ends = "" if stripped.endswith((".", "!", "?", "…")) else "."
-    return f"{stripped[:1].upper()}{stripped[1:]}{ends}"
 
 
 def reasons(line: LineExplained, known: ClusterNames) -> tuple[str, ...]:

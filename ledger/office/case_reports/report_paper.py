@@ -22,8 +22,7 @@ from ledger.exports.documents.parts import (
     PrintedTable,
     head,
 )
-from ledger.exports.documents.result_statement import result_sentences, steps_table
-from ledger.exports.documents.scores import sentence
+from ledger.exports.documents.result_statement import steps_table
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, viet, viet_day
 from ledger.ledger import Ledger
@@ -31,6 +30,7 @@ from ledger.office.case_files.contents import CLOSED_AS, CaseFile, CaseNote, Pin
 from ledger.office.case_reports.sections import ReportSection, report_sections
 from ledger.proofs.paper_signatures.verdicts import FAULTY
 from ledger.questions.answer import EventView
+from ledger.questions.awarding.result_sentences import result_sentences
 from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.inspecting.attribution import attribution, concerning, objections_at
 from ledger.questions.inspecting.log_root import made_from
@@ -42,7 +42,7 @@ from ledger.questions.organising.directory import (
     names_in_season,
     season_called,
 )
-from ledger.questions.plain_words import for_officials, role_at, with_titles
+from ledger.questions.plain_words import for_officials, role_at, sentence, with_titles
 from ledger.rulebook.regulation import Regulation
 
 _ROOM = Paragraph("…" * 33)
