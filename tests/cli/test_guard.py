@@ -37,6 +37,7 @@ RECORDING = {
     "init": ("init", "p-quantri:TT"),
     "keys recover": ("keys", "recover", *ADMIN, "--reason", "mất", "--document", "05/QĐ"),
     "keys replace": ("keys", "replace", *ADMIN, "--reason", "lộ", "--document", "05/QĐ"),
+    "load": ("load", server.CLONE / "ledger/demo/flat_example", *ADMIN),
     "log clock": ("log", "clock", *ADMIN, "--reason", "đã chỉnh đồng hồ"),
     "log begin": ("log", "begin", *ADMIN),
     "person link": ("person", "link", "p-pho", "pho@don-vi.vn", *ADMIN, "--issuer", "https://x"),
