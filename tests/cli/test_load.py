@@ -321,6 +321,51 @@ def test_a_row_before_a_recorded_step_is_refused(loaded, table, row):
     assert all(words in said for words in ("column day", "a later step", "thidua act"))
 
 
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [("450,2024-12-05", "450,2024-12-10"), ("440,2024-12-09", "440,2024-12-04")],
+)
+def test_a_corrected_day_may_not_pass_another_step_of_its_line(office, old, new):
+    office.add("adjustments", "FERN,A,,450,2024-12-05,N1,Late,", "FERN,A,,440,2024-12-09,N2,Late,")
+    office.add("adjustments", "FERN,B,,270,2024-12-02,N0,This opens the review,")
+    office.load()
+    office.edit("adjustments", f",,{old}", f",,{new}")
+    assert "The new day passes the step of" in office.refused(*CORRECT)
+
+
+def test_days_that_keep_their_order_are_corrected_and_the_replaced_events_are_named(office):
+    office.add("adjustments", "FERN,A,,450,2024-12-05,N1,Late,", "FERN,A,,440,2024-12-09,N2,Late,")
+    office.load()
+    office.edit("adjustments", "2024-12-05,N1", "2024-12-10,N1")
+    office.edit("adjustments", "2024-12-09,N2", "2024-12-11,N2")
+    said = office.load(*CORRECT)
+    assert "which had «2024-12-05»" in said
+    assert "which had «2024-12-09»" in said
+    assert office.totals()["FERN"] == "887"
+
+
+def test_rows_of_one_day_that_changed_places_are_named(office):
+    rows = ["FERN,A,,450,2024-12-05,N1,Late,", "FERN,A,,440,2024-12-05,N2,Late,"]
+    office.add("adjustments", *rows)
+    assert "keeps that order" not in office.load()
+    office.drop("adjustments", "FERN")
+    office.add("adjustments", *reversed(rows))
+    assert "row 10: The ledger has this before row 9" in office.records_nothing()
+
+
+def test_an_award_that_lost_its_grounds_is_named_by_every_later_load(office):
+    office.drop("awards", "CEDAR")
+    assert "No award breaks the rules" in office.load()
+    office.add("adjustments", "ELDER,A,,400,2024-12-07,Hill note 3,Late,")
+    for said in (office.load(), office.records_nothing()):
+        assert "ELDER: CITY_FLAG, by Decision 77 (by today's facts)" in said
+
+
+def test_an_award_that_has_gained_its_grounds_is_marked(loaded):
+    loaded.edit("adjustments", "439.99", "445")
+    assert "CEDAR: CITY_MERIT, by Decision 78 (only when it was decided)" in loaded.load(*CORRECT)
+
+
 def test_a_late_row_of_another_line_is_taken_with_a_word_on_the_award(loaded):
     loaded.add("adjustments", "ALDER,B,,270,2024-12-07,River note 9,Late,")
     said = loaded.load()
@@ -438,3 +483,10 @@ def test_the_council_may_deduct_for_a_reprimand(office):
 def test_the_council_sets_a_total_only_after_the_cluster_has_finished(office):
     office.edit("council_decisions", "ALDER,A,440,445", "ALDER,TONG-DIEM,,905")
     assert "only after the cluster has finished" in office.refused()
+
+
+def test_a_revision_that_flags_an_award_is_not_said_to_lose_its_reason(loaded):
+    loaded.add("party_ratings", "ALDER,GOOD,2024-12-31,Notice 92,Rated again")
+    said = loaded.load()
+    assert "ALDER: CITY_FLAG is flagged for review" in said
+    assert "Not recorded" not in said

@@ -498,7 +498,7 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
         raise Refused(
             both(
                 "ghi biểu quyết theo từng thành viên, hoặc theo số phiếu, một trong hai",
-                "Give the votes either by member or as counts, not both.",
+                "Give the votes in exactly one way: by member, or as counts.",
             ),
             under=COLLECTIVE,
             field="votes",

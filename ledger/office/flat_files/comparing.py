@@ -3,6 +3,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from difflib import get_close_matches
+from itertools import combinations
 from typing import Literal
 
 from pydantic import ValidationError
@@ -55,6 +56,7 @@ class RowComparison:
             self._of_document[row.file, row["document"]].append(row)
         self._unsound = [row for row in self._rows if not row.source.sound]
         self._outcomes: dict[Row, Outcome] = dict.fromkeys(self._unsound, "faulty")
+        self._redated = set[Row]()
         self.faults, self.warnings = list[FileFault](), list[FileFault]()
 
     def run(self, unreadable: Sequence[str]) -> None:
@@ -82,6 +84,8 @@ class RowComparison:
                     fault.path[-1] for fault in faults if fault.code == "unknown" and fault.path
                 }
                 doubtful.append(Fact(row.file, {**row.cells, **dict.fromkeys(map(str, unknown))}))
+        if not doubtful:
+            self._compare_order()
 
     def counts(self, file: str) -> Counter[Outcome]:
         """Return how many rows of a table had each outcome."""
@@ -182,6 +186,14 @@ class RowComparison:
         else:
             receipt = self.acts.record([row], wrong)
             self.warnings += (row.remark("", says) for says in receipt.notices)
+            if wrong.key != row.key:  # That the two are one fact is a guess.
+                says = both(
+                    f"thay cho sự kiện số {position}, vốn ghi «{held}»",
+                    f"This replaces event {position}, which had «{held}».",
+                )
+                self.warnings.append(row.remark(column, says))
+            if wrong.day != row.day:
+                self._redated.add(row)
             # A correction records the later events of its streams again, at new positions.
             self.entries = RecordedFacts(self._ledger, self._season)
             return
@@ -194,7 +206,7 @@ class RowComparison:
         self.entries.add(receipt.events)
         if row.file != RATINGS.file:  # those would repeat one default for each unit
             self.warnings += (row.remark("", says) for says in receipt.notices)
-        elif row["reason"] and "reason" not in vars(receipt.events[-1].facts):
+        elif row["reason"] and not any("reason" in vars(e.facts) for e in receipt.events):
             says = both(
                 "không ghi vào sổ: chỉ lần điều chỉnh xếp loại mới có lý do",
                 "Not recorded: only the revision of a rating has a reason.",
@@ -253,6 +265,34 @@ class RowComparison:
                 "cannot insert a row before it. Record this late document with «thidua act».",
             )
             raise Refused(says, field=row.day_column, code="wrong-day")
+
+    def _compare_order(self) -> None:
+        """Report steps that the ledger has in another order than the rows, since the last counts.
+
+        A corrected event keeps its place in its stream, even if its new day passes another step.
+        """
+        for entries in self.entries.valid.values():
+            steps = [(e, self._listed.get(e.key)) for e in entries if e.file != REPRIMANDS.file]
+            for (first, row), (second, other) in combinations(steps, 2):
+                if row in self._redated or other in self._redated:
+                    moved, passed = (row, second) if row in self._redated else (other, first)
+                    if moved and first.day > second.day and self._is_same_subject(moved, passed):
+                        says = both(
+                            f"ngày mới làm đổi thứ tự với việc ngày {passed.day:%d/%m/%Y}; hãy bỏ "
+                            "sự kiện cũ bằng «thidua act event.declare-error» rồi nạp lại",
+                            f"The new day passes the step of {passed.day}, and a correction cannot "
+                            "change their order. Void the old event with «thidua act "
+                            "event.declare-error», and load again.",
+                        )
+                        self.faults.append(moved.remark(moved.day_column, says))
+                elif row and other and row.file == other.file:
+                    line = other.source.line
+                    if row.order > other.order and self._is_same_subject(row, other):
+                        says = both(
+                            f"sổ ghi dòng này trước dòng {line}, và giữ thứ tự đó",
+                            f"The ledger has this before row {line}, and keeps that order.",
+                        )
+                        self.warnings.append(row.remark("", says))
 
     def _may_rest_on(self, row: Row, faulty: Fact) -> bool:
         """Return whether mending a faulty row could change what becomes of another."""
