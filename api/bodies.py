@@ -28,6 +28,7 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.json_input import JsonNumber, fault_of, faults_of_form, shown, whole_number
 from ledger.kernel.refusals import Fault, Path
 from ledger.kernel.values import position_written
+from ledger.rulebook.leaf import NEW_POINTS
 
 BODY_BYTES = 2 * 1024 * 1024
 """The largest request body that is read."""
@@ -179,7 +180,11 @@ def _helpful(model: type[BaseModel], detail: ErrorDetails) -> Fault | None:
     if detail["type"] == "extra_forbidden":
         names = _field_names(model, path[:-1])
         nearest = get_close_matches(str(path[-1])[:80], names, n=1)
-        return fault_of(detail)._replace(expected=tuple(nearest or names))
+        fault = fault_of(detail)._replace(expected=tuple(nearest or names))
+        if "points" in names and path[-1] in {"delta", "diff", "difference", "change"}:
+            says = both(fault.says, f"There is no such field. {NEW_POINTS}")
+            return fault._replace(says=says, expected=("points",))
+        return fault
     if detail["type"] == "model_type" and (names := _field_names(model, path)):
         fault = fault_of(detail)
         english = f"This must be a JSON object. Its fields: {', '.join(names)}."

@@ -470,9 +470,11 @@ def _say(line: str) -> None:
     sys.stdout.flush()
 
 
-DEMO_ONLY = (
+DEMO_ONLY = both(
     "thẻ của lệnh này chỉ dành cho bản trình diễn; ở sổ của cơ quan, chương trình dùng khóa ghi "
-    "sổ: cấp ở trang «Khóa ghi sổ», hoặc «thidua acting-pass issue TÊN --as NGƯỜI:CƠ_QUAN:VAI_TRÒ»"
+    "sổ: cấp ở trang «Khóa ghi sổ», hoặc «thidua acting-pass issue TÊN --as NGƯỜI:CƠ_QUAN:VAI_TRÒ»",
+    "The tokens of this command are only for trials. On an office's ledger, a program uses an "
+    "acting pass: «thidua acting-pass issue NAME --as PERSON:BODY:ROLE».",
 )
 
 

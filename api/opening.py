@@ -182,7 +182,7 @@ def believed(settings: Settings) -> Identity:
     try:
         return identity(settings)
     except ValueError as error:
-        raise CannotServe(str(error)) from error
+        raise CannotServe(message_of(error)) from error
 
 
 def mail_of(settings: Settings) -> Mail | None:

@@ -201,7 +201,10 @@ def identity(settings: Settings) -> Identity:
     """
     if settings.client_id and not settings.issuer:
         raise ValueError(
-            "đã đặt THIDUA_CLIENT_ID thì phải đặt THIDUA_ISSUER: địa chỉ của nơi cấp danh tính"
+            both(
+                "đã đặt THIDUA_CLIENT_ID thì phải đặt THIDUA_ISSUER: địa chỉ của nơi cấp danh tính",
+                "THIDUA_CLIENT_ID needs THIDUA_ISSUER, the address of the identity provider.",
+            )
         )
     sessions = BrowserSessions()
     issuers: list[Issuer] = []
@@ -216,8 +219,13 @@ def identity(settings: Settings) -> Identity:
         issuers.append(Issuer(issuer, settings.audience, keys))
     elif issuer and not settings.demo:
         raise ValueError(
-            "đã đặt THIDUA_ISSUER thì phải đặt THIDUA_CLIENT_ID (để đăng nhập trên trang web) hoặc "
-            "THIDUA_JWKS (khóa của nơi cấp danh tính)"
+            both(
+                "đã đặt THIDUA_ISSUER thì phải đặt THIDUA_CLIENT_ID (để đăng nhập trên trang web) "
+                "hoặc THIDUA_JWKS (khóa của nơi cấp danh tính)",
+                "THIDUA_ISSUER needs THIDUA_CLIENT_ID (to sign in with a browser) or THIDUA_JWKS "
+                "(the issuer's keys). For a trial on this machine, leave THIDUA_ISSUER unset, "
+                "and take a token from «thidua token PERSON».",
+            )
         )
     demo = None
     if settings.demo or (not settings.issuer and settings.host in LOOPBACK):
@@ -225,9 +233,14 @@ def identity(settings: Settings) -> Identity:
         issuers.append(Issuer(demo.name, settings.audience, demo))
     if not issuers and not passwords_only:
         raise ValueError(
-            f"nghe ở {settings.host} thì phải đặt THIDUA_ISSUER: nơi cấp danh tính của cơ quan, "
-            f"hoặc {LOCAL} nếu mọi người đăng nhập bằng mật khẩu của sổ cái; bản trình diễn thì "
-            "đặt THIDUA_DEMO=1"
+            both(
+                f"nghe ở {settings.host} thì phải đặt THIDUA_ISSUER: nơi cấp danh tính của cơ "
+                f"quan, hoặc {LOCAL} nếu mọi người đăng nhập bằng mật khẩu của sổ cái; bản trình "
+                "diễn thì đặt THIDUA_DEMO=1",
+                f"Listening on {settings.host} needs THIDUA_ISSUER: the office's identity "
+                f"provider, or {LOCAL} if everybody signs in with a password of the ledger. "
+                "For the demo, set THIDUA_DEMO=1.",
+            )
         )
     return Identity(
         issuers,

@@ -112,7 +112,7 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
         ]
     grants = (r for r in events if type(r.facts) is AwardDecided and r.facts.contradicts)
     notices += (_against_rules(read(), grant) for grant in grants)
-    return [*notices, *_unstated(events), *_noted(events)]
+    return [*notices, *on_assumed_values(events), *_noted(events)]
 
 
 def _against_rules(read: Reckoning, grant: AnyRecorded) -> str:
@@ -155,7 +155,7 @@ def _noted(events: Sequence[AnyRecorded]) -> Iterator[str]:
             )
 
 
-def _unstated(events: Sequence[AnyRecorded]) -> Iterator[str]:
+def on_assumed_values(events: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield what events mark as assumed. Corrections and a season's load name their own marks."""
     own = (r for r in events if not r.corrects and "on" not in r.facts.stand_ins)
     unstated = dict.fromkeys(what for r in own for what in r.facts.unstated)

@@ -22,6 +22,7 @@ from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.directory import Membership, belongs_to, memberships
+from ledger.questions.answer import no_season
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.regulation import regulation as shipped
 
@@ -257,11 +258,11 @@ class _Named:
 
     def _missing(self, name: str, code: str | None = None) -> None:
         if self._strict:
-            says = both(
-                f"không có {_VIET[name]} {code or self._named[name]}",
-                f"There is no {_ENGLISH.get(name, name)} {code or self._named[name]}.",
-            )
-            raise Unknown(says, field=name if name in self._named else None)
+            code, field = code or self._named[name], name if name in self._named else None
+            if name == "season":
+                raise no_season(self._ledger, code, field)
+            english = f"There is no {_ENGLISH.get(name, name)} {code}."
+            raise Unknown(both(f"không có {_VIET[name]} {code}", english), field=field)
 
 
 _REGISTERED: Mapping[str, tuple[str, Callable[[str, Sequence[AnyRecorded]], object]]] = {

@@ -12,6 +12,7 @@ from datetime import date
 from typing import Annotated, NamedTuple, Self
 
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf, NeverChosen
@@ -147,16 +148,23 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
         faults = Faults()
         faults.check(
             role not in LEADS,
-            "vai trò cụm, khối trưởng và cụm, khối phó không cấp riêng cho người: "
-            "vai trò đó theo phân công của cụm, khối cho đơn vị; "
-            f"hãy giao vai trò {Role.MEMBER.viet} của đơn vị {body}",
+            both(
+                "vai trò cụm, khối trưởng và cụm, khối phó không cấp riêng cho người: "
+                "vai trò đó theo phân công của cụm, khối cho đơn vị; "
+                f"hãy giao vai trò {Role.MEMBER.viet} của đơn vị {body}",
+                f"HEAD and DEPUTY are not granted to persons. Grant MEMBER of {body}: a unit's "
+                "members act as HEAD or DEPUTY while the unit holds that office in its cluster.",
+            ),
             under=LEADERSHIP,
             field="role",
         )
         with faults.at():
             in_order(from_day, to_day, under=None)
         if clash := self.bindings.clash(Held(body, role), from_day, to_day):
-            says = f"người này đã có vai trò {role.viet} của {body} {clash.days()}"
+            says = both(
+                f"người này đã có vai trò {role.viet} của {body} {clash.days()}",
+                f"This person already has the role {role.value} of {body} on some of these days.",
+            )
             faults.check(False, says, field="from_day")  # noqa: FBT003
         faults.refuse()
         return RoleGranted(

@@ -214,6 +214,13 @@ def season_at(ledger: Ledger, season: str, cut: Cut) -> Season:
     return state
 
 
+def no_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
+    """Build the error for a season that the ledger lacks. Its English names those that exist."""
+    codes = ", ".join(sorted(code for code, one in ledger.states(Season).items() if one.starts_on))
+    english = f"There is no season {season}. Seasons in this ledger: {codes or 'none'}."
+    return Unknown(both(f"không có năm thi đua {season}", english), field=field)
+
+
 def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
     """Build the error for a season that was not found, with a message that explains why.
 
@@ -221,9 +228,7 @@ def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unk
     """
     entered = ledger.journal.history(Season.stream_id(season))
     if not entered:
-        return Unknown(
-            both(f"không có năm thi đua {season}", f"There is no season {season}."), field=field
-        )
+        return no_season(ledger, season, field)
     if not any(isinstance(r.facts, SeasonOpened) for r in standing(entered)):
         says = f"không có năm thi đua {season}: việc mở năm này đã được tuyên bố ghi nhầm"
         return Unknown(says, field=field)

@@ -1,6 +1,6 @@
 """A table as data: the columns that a kind declares, and the rows that were read under them."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
@@ -58,6 +58,15 @@ class Layout:
     def names(self) -> str:
         """Return the columns' names, with optional ones in brackets."""
         return ", ".join(f"[{c.name}]" if c.optional else c.name for c in self.columns)
+
+    def lacking(self, missing: Collection[str]) -> str:
+        """Return in English which required columns are missing, each with its English headings."""
+        names = (
+            "/".join(h for h in (c.name, *c.headings) if h.isascii() and h.islower())
+            for c in self.columns
+            if c.name in missing
+        )
+        return f"Required columns are missing: {', '.join(names)}."
 
 
 @dataclass(frozen=True, slots=True)

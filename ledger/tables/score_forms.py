@@ -95,7 +95,7 @@ def find_self_scores(
     ]
     if not forms:
         reading.whole = False
-        return reading.table() if reading.faults else _no_scores(sheets, answers)
+        return reading.table() if reading.faults else _no_scores(sheets, issued.lines, answers)
     reading.remarks.extend(sheets.remarks)
     marks = form_marks(sheets)
     season = marks.values.get("season", issued.season)
@@ -237,9 +237,9 @@ def _finished(
     return reading.table()
 
 
-def _no_scores(sheets: Sheets, answers: Answers) -> FileTable:
+def _no_scores(sheets: Sheets, lines: Layout, answers: Answers) -> FileTable:
     """Return a table without self-scores, with the reason."""
     if read_summary(sheets) is None:
-        return find_table(SELF_SCORES, sheets, answers)
+        return find_table(lines, sheets, answers)
     fault = FileFault(sheets.file, 0, "", SAYS)
     return FileTable(SELF_SCORES, readable=False, faults=[fault], named=sheets.file)

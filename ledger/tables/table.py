@@ -44,7 +44,7 @@ from ledger.tables.cells import (
     written_day_first,
 )
 from ledger.tables.damage import damage, no_value
-from ledger.tables.faults import FileFault, questions_of
+from ledger.tables.faults import FileFault, questions_of, shown
 from ledger.tables.file_table import (
     Column,
     FileRow,
@@ -294,7 +294,7 @@ def _no_table(reading: "TableReading") -> FileTable:
     ]
     if header is None:
         says = "không có dòng tiêu đề" if not sheet.rows else "không tìm thấy dòng tiêu đề"
-        says = both(says, "No header row was found.")
+        says = both(says, _unknown_header(layout, row))
     else:
         says = both(
             f"thiếu cột {', '.join(reading.missing)}",
@@ -302,6 +302,21 @@ def _no_table(reading: "TableReading") -> FileTable:
         )
     faults.append(fault_at(sheets.file, part, row.number, "", says, accepts=accepts))
     return FileTable(layout, readable=False, faults=faults, named=sheets.file)
+
+
+def _unknown_header(layout: Layout, row: SheetRow) -> str:
+    """Return in English why a sheet's first row was not taken as its header."""
+    seen = [heading for heading in map(words, row.cells or ()) if heading]
+    given = {*map(plain, seen)}
+    missing = [
+        column.name
+        for column in layout.columns
+        if not column.optional and given.isdisjoint(map(plain, (column.name, *column.headings)))
+    ]
+    if not (seen and missing):
+        return "No header row was found."
+    headings = ", ".join(f"«{shown(heading)}»" for heading in seen)
+    return f"{layout.lacking(missing)} The first row has these headings: {headings}."
 
 
 class TableReading:

@@ -189,6 +189,18 @@ def test_accept_language_changes_nothing(year):
     assert plain | {"request_id": ""} == english | {"request_id": ""}
 
 
+@pytest.mark.parametrize("given", [{"points": "-10"}, {"points": "401"}, {"delta": "-10"}])
+def test_a_difference_is_told_that_points_are_the_new_points(year, given):
+    assert "new points, not the difference" in adjusting(**given).answer(year)["detail_en"]
+
+
+def test_an_unknown_season_is_told_the_seasons_that_exist(year):
+    paths = CARD, "/v1/seasons/2024/units/PX03/eligibility"
+    problems = [year.again().get(path.replace("2024", "2025")).json() for path in paths]
+    for problem in (*problems, MISTAKES["unknown season"].answer(year)):
+        assert "no season 2025. Seasons in this ledger: 2024." in problem["detail_en"]
+
+
 def test_a_misspelt_field_gets_the_nearest_name(year):
     assert MISTAKES["misspelt field"].answer(year)["errors"][0]["expected"] == ["documents"]
 

@@ -247,3 +247,63 @@ def test_a_mistake_is_explained_in_english(load, folder, name, old, new, told):
     assert [fact for fact in told if not re.search(fact, fault)] == [], fault
     assert re.sub("[«»]", "", fault).isascii()
     assert "Vietnamese" not in fault
+
+
+def test_everyday_headings_give_the_same_result(stand, folder):
+    expected = cells(stand, folder)
+    everyday = {
+        "unit": "unit_id", "cluster": "cluster_id", "code": "criterion_id",
+        "criterion": "criterion_id", "document": "document_no", "decided_on": "decision_date",
+    }  # fmt: skip
+    for file in folder.glob("*.csv"):
+        header = file.read_text("utf-8").splitlines()[0]
+        edit(file, header, ",".join(everyday.get(name, name) for name in header.split(",")))
+    assert cells(stand, folder) == expected
+
+
+@pytest.mark.parametrize("name", ["criteria", "self_scores", "reprimands", "awards"])
+def test_unknown_headings_are_named_with_the_columns_that_are_missing(load, folder, name):
+    (folder / f"{name}.csv").write_text("who,what\nALDER,1\n")
+    said = english(load(folder, status=1))
+    assert re.search(rf"{name}.csv, row 1: Required .*_id.*«who», «what».*Accepted", said), said
+
+
+def test_heads_are_not_missed_while_the_units_cannot_be_read(load, smallest):
+    (smallest / "units.csv").write_text("ward,name,role\nOAK,Oak,HEAD\nELM,Elm,\n")
+    said = load(smallest, "--year", "2024", status=1)
+    assert "«ward»" in said
+    assert "leaders.csv" not in said
+
+
+def adjust_birch(folder, column, points, before="", reprimand=""):
+    """Make one adjustment the folder's only change of points; BIRCH has 400 points for A."""
+    scores = folder / "self_scores.csv"
+    scores.write_text(re.sub(r"BIRCH,A,.*", "BIRCH,A,400", scores.read_text("utf-8")), "utf-8")
+    (folder / "council_decisions.csv").unlink(missing_ok=True)
+    (folder / "reprimands.csv").write_text(
+        "unit,kind,date,document\nBIRCH,reprimand,2024-06-20,R\n"
+    )
+    (folder / "adjustments.csv").write_text(
+        f"unit,criterion,{column},from_points,day,document,reason,reprimand\n"
+        f"BIRCH,A,{points},{before},2024-12-05,Note 4,Late,{reprimand}\n"
+    )
+
+
+def test_a_difference_is_told_that_points_are_the_new_points(load, folder):
+    for mistake in ("delta", -10), ("points", -10), ("points", 501), ("points", -10, "", "R"):
+        adjust_birch(folder, *mistake)
+        assert "new points, not the difference" in load(folder, status=1), mistake
+
+
+def test_a_fall_by_over_three_quarters_gets_a_note_unless_from_points_is_given(load, folder):
+    for points, before in ("100", ""), ("99.99", "400"):
+        adjust_birch(folder, "points", points, before)
+        assert "falls from" not in load(folder, "--dry-run")
+    adjust_birch(folder, "points", "99.99")
+    assert re.search(r"adjustments.csv, row 2.*falls from 400.00 to 99.99", load(folder))
+
+
+def test_the_notes_do_not_repeat_the_defaults(load, folder):
+    said = load(folder)
+    assert "No sent_on in 3 of the rows" in said
+    assert "omits some details" not in said

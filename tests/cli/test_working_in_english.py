@@ -175,3 +175,32 @@ def test_serving_speaks_english_and_so_does_a_port_in_use(run):
         refused = subprocess.run(SERVE, env=environment, check=False, **pipes)
     assert "Set another HOST or PORT" in refused.stderr
     assert vietnamese_lines(refused.stderr) == []
+
+
+def test_a_role_that_cannot_be_granted_is_explained_in_english(run, thidua, tmp_path):  # noqa: F811
+    run("load", season_files(tmp_path / "season"))
+    grant = "--lang", "en", "role", "grant", "--as", "import:PNV:ADMIN", "--from", "2024-01-01"
+    assert "Grant MEMBER of ELM" in thidua(run.place, *grant, "import", "ELM", "HEAD")[2]
+    assert "already has the role ADMIN" in thidua(run.place, *grant, "import", "PNV", "ADMIN")[2]
+
+
+def test_the_token_for_a_loaded_ledger_comes_with_an_english_warning(run, tmp_path):
+    run("load", season_files(tmp_path / "season"))
+    assert "only for trials" in run("token", "import")
+
+
+@pytest.mark.parametrize(
+    ("settings", "tells"),
+    [
+        ({"THIDUA_ISSUER": "demo"}, "leave THIDUA_ISSUER unset"),
+        ({"THIDUA_CLIENT_ID": "ledger"}, "THIDUA_CLIENT_ID needs THIDUA_ISSUER"),
+    ],
+)
+def test_incomplete_settings_for_signing_in_are_explained_in_english(run, settings, tells):
+    run(*INIT)
+    environment = os.environ | settings | {"THIDUA_LANG": "en", "PORT": "0"}
+    refused = subprocess.run(
+        SERVE, env=environment, check=False, capture_output=True, text=True, timeout=60
+    )
+    assert tells in refused.stderr
+    assert vietnamese_lines(refused.stderr) == []

@@ -11,6 +11,7 @@ from pathlib import Path, PurePath
 
 from ledger.kernel.bilingual import both
 from ledger.office.season_files.files import MISSING, SEASON, read_file
+from ledger.rulebook.leaf import NEW_POINTS
 from ledger.tables.answers import Answers
 from ledger.tables.cells import a_day, typed_day, written_day_first
 from ledger.tables.faults import FileFault, shown
@@ -127,14 +128,13 @@ def _missing_columns(sheets: Sheets, layout: Layout) -> FileFault | None:
     needed = [column.name for column in layout.columns if not column.optional]
     for sheet in sheets.visible:
         if header := header_of(sheet, known, frozenset(needed)):
-            missing = ", ".join(name for name in needed if name not in header.places)
-            vietnamese, english = (
-                f"thiếu cột {missing}",
-                f"Required columns are missing: {missing}.",
-            )
+            missing = [name for name in needed if name not in header.places]
+            vietnamese, english = f"thiếu cột {', '.join(missing)}", layout.lacking(missing)
             if unknown := ", ".join(f"«{shown(heading)}»" for heading in header.unknown()):
                 vietnamese += f"; không nhận ra cột {unknown}"
                 english += f" These headings are unknown: {unknown}."
+            if "to_points" in missing:
+                english += f" {NEW_POINTS}"
             line, says = sheet.rows[header.first].number, both(vietnamese, english)
             return fault_at(sheets.file, TablePart(sheet.name), line, "", says, None, layout.names)
     return None

@@ -22,7 +22,13 @@ from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.flat_files import tables as fact_tables
 from ledger.office.flat_files.finding import AMBIGUOUS_DAY, NamedFiles, read_flat
-from ledger.office.flat_files.tables import a_criterion_among, an_option, with_readers
+from ledger.office.flat_files.tables import (
+    CRITERION_HEADINGS,
+    UNIT_HEADINGS,
+    a_criterion_among,
+    an_option,
+    with_readers,
+)
 from ledger.office.season_files import files as season_files
 from ledger.office.season_files.check import STAND_IN
 from ledger.office.season_files.files import (
@@ -52,23 +58,31 @@ def _with_aliases(layout: Layout, **aliases: tuple[str, ...]) -> Layout:
     return replace(layout, columns=tuple(columns))
 
 
+_CLUSTER = ("cluster_id", "cluster_code")
 _ANY_CRITERION = a_criterion_among(())
-_UNITS = _with_aliases(season_files.UNITS, unit=("code", "id"))
+_UNITS = _with_aliases(
+    season_files.UNITS, unit=(*UNIT_HEADINGS, "code", "id"), name=("unit_name",), cluster=_CLUSTER
+)
 UNITS = replace(
     _UNITS, columns=(*_UNITS.columns, spare("role", an_option("HEAD", "DEPUTY", "MEMBER")))
 )
-CLUSTERS = _with_aliases(season_files.CLUSTERS, cluster=("code", "id"))
-LEADERS = _with_aliases(season_files.LEADERS, unit=("head",))
+CLUSTERS = _with_aliases(
+    season_files.CLUSTERS, cluster=(*_CLUSTER, "code", "id"), name=("cluster_name",)
+)
+LEADERS = _with_aliases(season_files.LEADERS, unit=(*UNIT_HEADINGS, "head"), cluster=_CLUSTER)
 CRITERIA = _with_aliases(
     with_readers(season_files.CRITERIA, code=_ANY_CRITERION, parent=_ANY_CRITERION),
-    code=("criterion", "id"),
+    cluster=_CLUSTER,
+    code=(*CRITERION_HEADINGS, "criterion", "id"),
+    name=("criterion_name", "title"),
     max=("max_points", "maximum"),
 )
 SELF_SCORES = _with_aliases(
     with_readers(OFFICE_SELF_SCORES, code=_ANY_CRITERION),
-    code=("criterion",),
+    unit=UNIT_HEADINGS,
+    code=(*CRITERION_HEADINGS, "criterion"),
     points=("score", "self_score"),
-    on=("day", "date"),
+    on=("submitted_on", "day", "date"),
 )
 LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES, *fact_tables.LAYOUTS)
 """The ten tables; the eleventh file is `season.toml`."""
@@ -342,6 +356,8 @@ class _Reading:
 
     def leaders(self, units: FileTable, clusters: FileTable) -> FileTable:
         """Return the heads and deputies: as listed, or else from the units' column `role`."""
+        if LEADERS.file not in self._files and not units.readable:
+            return FileTable(LEADERS, readable=False)  # The unread file may well name the heads.
         if "role" in units.columns and LEADERS.file not in self._files:
             return self._leaders_among(units)
         if "role" in units.columns:

@@ -71,14 +71,19 @@ def with_readers(layout: Layout, **readers: Reader) -> Layout:
     return replace(layout, columns=tuple(columns))
 
 
-_UNIT = Column("unit", a_code)
+UNIT_HEADINGS, CRITERION_HEADINGS = ("unit_id", "unit_code"), ("criterion_id", "criterion_code")
+_UNIT = Column("unit", a_code, headings=UNIT_HEADINGS)
 _DAY = Column("day", a_day, headings=("date", "on"))
-_DOCUMENT = Column("document", a_text, headings=("document_number", "number"))
+_DOCUMENT = Column(
+    "document",
+    a_text,
+    headings=("document_number", "document_no", "decision_number", "decision_no", "number"),
+)
 _REASON = spare("reason", a_text)
 _LINE = (
     _UNIT,
-    Column("criterion", a_criterion, headings=("code",)),
-    Column("to_points", points, headings=("points",)),
+    Column("criterion", a_criterion, headings=(*CRITERION_HEADINGS, "code")),
+    Column("to_points", points, headings=("new_points", "points")),
     spare("from_points", points, "seen"),
     _DAY,
     _DOCUMENT,
@@ -105,12 +110,12 @@ RATINGS = Layout("party_ratings.csv", (
     _DOCUMENT,
     _REASON,
     spare("status", a_choice("OFFICIAL", "PROVISIONAL")),
-    spare("rated_by", a_text),
+    spare("rated_by", a_text, "issued_by"),
 ))  # fmt: skip
 AWARDS = Layout("awards.csv", (
     _UNIT,
     Column("level", a_code, headings=("award",)),
-    Column("decided_on", a_day, headings=("date", "day")),
+    Column("decided_on", a_day, headings=("decision_date", "date", "day")),
     _DOCUMENT,
     spare("status", a_choice("GRANTED", "REFUSED", "DEFERRED"), "outcome"),
     _REASON,

@@ -17,12 +17,10 @@ from ledger.journal.journal import Cut
 from ledger.journal.reads import all_under, note
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import CITY, PASS_IN_USE, Actor, Role
-from ledger.kernel.bilingual import both
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.directory import all_names, names
-from ledger.questions.answer import Answer, Moment, cut_view
+from ledger.questions.answer import Answer, Moment, cut_view, no_season
 from ledger.rulebook.binding import Names
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import status_on
@@ -118,7 +116,7 @@ def season_listed(ledger: Ledger, season: str) -> SeasonListed:
     """Return one season with its present clusters. Unknown: there is none of this code."""
     found = _listed(ledger, season)
     if not found:
-        raise Unknown(both(f"không có năm thi đua {season}", f"There is no season {season}."))
+        raise no_season(ledger, season)
     return found[0]
 
 
