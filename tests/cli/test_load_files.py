@@ -218,6 +218,13 @@ def test_no_file_or_column_is_ignored_in_silence(load, folder):
     assert "bỏ qua" not in said
 
 
+def test_adjustments_that_name_their_authors_are_not_all_recorded_as_the_heads(load, folder):
+    file = folder / "adjustments.csv"
+    rows = file.read_text().replace("\n", ",council\n")
+    file.write_text(rows.replace(",council\n", ",adjusted_by\n", 1))
+    assert re.search("adjusted_by.*council_decisions.csv", english(load(folder, status=1)))
+
+
 def test_a_misspelt_file_or_optional_column_is_a_fault(load, folder):
     (folder / "party_ratings.csv").rename(folder / "ratings.csv")
     edit(folder / "awards.csv", "status", "staus")

@@ -38,6 +38,7 @@ AMBIGUOUS_DAY = both(
     "The day or the month may come first. Write days like 2024-12-31, or add --dates day or "
     "--dates month.",
 )
+_AUTHOR_WORDS = frozenset({"by", "author", "actor", "adjuster", "reviewer", "role"})
 _MONTHS = 12
 _TABLES = (".csv", ".tsv", ".xlsx", ".xls", ".ods")
 _ALIKE = 0.75
@@ -155,6 +156,16 @@ def _read_sheet(reading: TableReading, sheet: Sheet, header: Header) -> None:
                 f"không có cột «{shown(heading)}»; hãy đổi tên thành {absent[meant]}, hoặc bỏ đi",
                 f"There is no column «{shown(heading)}». Rename it to {absent[meant]}, "
                 "or remove it.",
+            )
+            reading.add(fault_at(reading.file, part, line, "", says))
+        elif _stem(reading.file) == "adjustments" and _AUTHOR_WORDS & set(plain(heading).split()):
+            # Ignoring this column would record the council's changes as the head's, for ever.
+            says = both(
+                f"không đọc cột «{shown(heading)}»: mọi dòng đều được ghi là của cụm trưởng; hãy "
+                "chuyển dòng của Hội đồng sang council_decisions.csv, rồi bỏ cột này",
+                f"The column «{shown(heading)}» cannot be read: every row is recorded as the "
+                "cluster head's. Move the council's rows to council_decisions.csv, and remove "
+                "the column.",
             )
             reading.add(fault_at(reading.file, part, line, "", says))
     if reading.answers.dates is None and (fault := _ambiguous_day(reading, sheet, header)):
