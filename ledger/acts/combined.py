@@ -9,6 +9,10 @@
 
 Each part is the function of an act that exists on its own, so its rules are in one place. It sees
 what the parts before it decided, as if that were recorded already.
+
+The faults of all parts are reported together. A part must not store the position of another event
+of the same act, because positions are known only once everything is recorded. That is why reporting
+a disagreement, which freezes a hearing file with such positions, cannot be a part.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence

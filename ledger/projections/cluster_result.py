@@ -5,7 +5,12 @@ depends on the others. The result is a pure function of the relevant events at a
 what-if query passes other events, or substitutes one member's data.
 
 To find a unit's award, check `result.has_places`, then call `result.as_asked.placing.gives(unit)`.
-`result.placing` uses the full quotas, and so shows what may still be requested (ADR 63).
+`result.placing` uses the full quotas, and so shows what may still be requested.
+
+Standings, a unit's result, what-if queries and hearings use `as_asked`, in which an award that
+nobody was put forward for has no places. Awards that need no nomination, or have no number, are
+exempt. If no nomination was entered, an award lapses only once a unit with a place for it has taken
+a lower one. Eligibility, the award register, findings and nomination sheets use the full quotas.
 """
 
 from collections.abc import Container, Iterable, Mapping, Sequence
@@ -250,7 +255,7 @@ class ClusterResult:
     def as_asked(self) -> "ClusterResult":
         """This result with no slots filled for the awards that nobody requested.
 
-        A quota is a maximum, and need not be used (ADR 63).
+        A quota is a maximum, and need not be used.
         """
         return self._capped or self
 

@@ -4,6 +4,9 @@ The cluster's head and the council can apply a document by its key in a repriman
 citation counts too, even before the document arrives in a batch: as evidence or in a note of the
 self-score, or as the basis of a score, an adjustment or a council decision. The document's number
 and symbol are enough to cite it.
+
+A note can be erased, and findings must not change then. So the numbers and amounts in a note are
+stored beside it, in `noted_papers`. That field cannot be erased, and takes only official numbers.
 """
 
 from collections.abc import Collection, Iterator, Sequence

@@ -253,7 +253,7 @@ class ScaleRule(Parameter):
     """The scale: points in all, whether bonus counts inside it, the types of leaves (B.I).
 
     `ranked`: CAPPED where units are ranked by their totals as cut to the scale; a regulation that
-    does not say so ranks them by the sums before (ADR 28). A `total` of CRITERIA is the sum of each
+    does not say so ranks them by the sums before. A `total` of CRITERIA is the sum of each
     criteria set. Bonus and deductions are each cut to their own limit, then the total to `highest`.
     """
 

@@ -1,4 +1,4 @@
-"""The council decides before the cluster is done, and its figure counts from then on (ADR 72)."""
+"""The council decides before the cluster is done, and its figure counts from then on."""
 
 import json
 import lzma

@@ -1,4 +1,4 @@
-"""A unit that deducts for a reprimand itself is not made to pay twice (C.3-2, ADR 16)."""
+"""A unit that deducts for a reprimand itself is not made to pay twice (C.3-2)."""
 
 from datetime import date
 

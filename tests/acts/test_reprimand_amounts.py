@@ -1,4 +1,4 @@
-"""Acts take the amount that a reprimand's paper states (ADR 68)."""
+"""Acts take the amount that a reprimand's paper states."""
 
 import lzma
 import subprocess

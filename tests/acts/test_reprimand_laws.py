@@ -1,4 +1,4 @@
-"""The laws of a reprimand's account (ADR 68) on a ledger: by its acts, for all its readers.
+"""The laws of a reprimand's account on a ledger: by its acts, for all its readers.
 
 A sequence of amounts is also played on a second unit, after a mistyped self-score or amount that is
 corrected at the end.

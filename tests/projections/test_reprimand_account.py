@@ -1,4 +1,4 @@
-"""The laws of a reprimand's account (ADR 68), for every sequence of steps, without a database.
+"""The laws of a reprimand's account, for every sequence of steps, without a database.
 
 `tests/acts/test_reprimand_laws.py` has those that need one: corrections, and all readers.
 """

@@ -1,4 +1,4 @@
-"""What each reprimand costs a unit (ADR 68): by line, the least and the most that it can hold."""
+"""What each reprimand costs a unit: by line, the least and the most that it can hold."""
 
 from collections import defaultdict
 from decimal import Decimal

@@ -4,6 +4,10 @@ Each predecessor and each successor gets an event in its own stream, in one tran
 first name the first as their cause. Nothing moves to the successors. Units that end leave their
 clusters if the author says so; roles and scorecards are ended by separate acts, and
 `ledger.questions.organising.lineage` lists what is still open.
+
+`end_memberships` is false by default, so that older programs record what they always did; the forms
+have it ticked. It needs the right to `cluster.leave` in each cluster. A membership that begins
+after the unit's last day cannot be ended, and a notice names it.
 """
 
 from collections.abc import Callable, Mapping, Sequence

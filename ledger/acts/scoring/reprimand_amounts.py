@@ -1,4 +1,4 @@
-"""Hold the amounts that an act states for reprimands against their accounts (ADR 68).
+"""Hold the amounts that an act states for reprimands against their accounts.
 
 Only a stated amount is refused. A request that gives a line's points gets a notice instead.
 """

@@ -1,6 +1,11 @@
 """A cluster's table (bảng chấm điểm của cụm, khối): the steps that it shows beside adjustments.
 
-Each step is put as the act that exists for it, under that act's rights and rules (ADR 41).
+Each step is put as the act that exists for it, under that act's rights and rules.
+
+Points from minutes are the meeting's (`by_meeting`), and are recorded under the chair's right. Only
+a raise for the chair's own unit is then a conflict of interest. After a recorded review they go
+into the agreed layer; without one, the minutes stand in for the review. A step that the ledger adds
+to reach the next one, such as opening the review, is marked `implied`.
 """
 
 from collections.abc import Callable, Collection, Mapping, Sequence

@@ -1,4 +1,10 @@
-"""An award is lowered once (hạ một mức, R-20): from the one that the unit's place gives it."""
+"""An award is lowered once (hạ một mức, R-20): from the one that the unit's place gives it.
+
+If the unit was nominated, it falls from that award. Proposing or granting the lower award is then
+judged as the nominated one (`verdict.requested`), so that the unit is not lowered twice. Where no
+document gives quotas, a step one level below an award whose conditions the unit meets gets only a
+remark: nothing shows that the higher place did not exist.
+"""
 
 from collections.abc import Callable
 from datetime import date

@@ -1,7 +1,11 @@
-"""The papers without which a unit would get more than it does. ADR 63.
+"""The papers without which a unit would get more than it does.
 
 Only the valid events, their own days and the corrections of self-scores are read, and never what
 the ledger knew at some moment. So the order in which the papers were typed changes nothing.
+
+Such a document is a cut of the unit's own points, a rival's raise or revised fact, or a decision on
+quotas or ties. Its `claim` is conditional, and equals the what-if without it. If no document
+suffices alone, a set from which none can be spared is claimed together.
 """
 
 from collections import defaultdict

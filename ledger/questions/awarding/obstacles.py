@@ -1,6 +1,6 @@
 """What keeps a unit from an award (điều còn vướng): its own unmet conditions, or else its place.
 
-No other facts are supposed, so nothing is said of what it would get without them (ADR 63).
+No other facts are supposed, so nothing is said of what it would get without them.
 """
 
 from collections.abc import Collection, Iterator

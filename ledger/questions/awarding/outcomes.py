@@ -5,7 +5,7 @@ a later declaration of error is an act like any other. After each act, of whatev
 cluster's result is asked again. A correction in place is one act of its maker, with its net effect.
 Only a quota paper that is older than the first score counts from the start, whenever it was typed.
 While a layer of a card is incomplete, the last complete one counts, as in the standings.
-All moments have today's ceilings (ADR 63): else the first nomination would take everybody's place.
+All moments have today's ceilings: else the first nomination would take everybody's place.
 """
 
 from collections import defaultdict

@@ -1,4 +1,12 @@
-"""Query: what a unit gets in a season, and why no more (kết quả của đơn vị, vì sao). ADR 63."""
+"""Query: what a unit gets in a season, and why no more (kết quả của đơn vị, vì sao).
+
+A verdict, a place and a decision each tell only part of that, and mislead when read alone. Pages,
+the API, the terminal and printed reports all use this one query. It gives what the unit has, then
+its unmet conditions for the next award, or else the last holder of a place and the gap in points.
+
+Ties and awaited facts are open questions, not obstacles. `stopped_at` names the step that the unit
+has not passed: nomination, ballot, proposal or decision. A body is blamed only for a recorded step.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

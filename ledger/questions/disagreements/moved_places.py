@@ -267,7 +267,7 @@ def _places_at(
 ) -> Mapping[str, AwardPlaces]:
     """Return the places as known at a position, or by the papers up to a day.
 
-    They have today's members and ceilings (ADR 63), so that only points and facts differ.
+    They have today's members and ceilings, so that only points and facts differ.
     """
     today = cluster_result(read, season, cluster).as_asked
     histories, earlier = histories_of(read, season, cluster, today.members), {}

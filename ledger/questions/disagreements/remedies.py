@@ -1,7 +1,11 @@
-"""Remedies: what upholding each kind of matter records, and who follows up (ADR 73).
+"""Remedies: what upholding each kind of matter records, and who follows up.
 
 `dispute.decide` records a remedy's `parts`. The stake supposes the same parts, the decision's paper
 words them, and what is left to another body is that body's task.
+
+docs/rules.md has the table. Only ACCEPTED carries out a remedy, or a decision with `chosen` or
+`chosen_level`. STANDS changes nothing; in a later round it preserves what the first round did. A
+decision binds the standing body, the cluster and its units. Other bodies can only be asked.
 """
 
 from abc import ABC, abstractmethod

@@ -1,4 +1,4 @@
-"""Query: what a decision on a disagreement does, as recorded or as supposed (ADR 73).
+"""Query: what a decision on a disagreement does, as recorded or as supposed.
 
 The sentences have the codes of units and bodies; whoever shows them puts in the names.
 """

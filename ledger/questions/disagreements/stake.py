@@ -1,8 +1,12 @@
-"""What hangs on a disagreement (điều được, mất): who gets which award at each figure (ADR 62).
+"""What hangs on a disagreement (điều được, mất): who gets which award at each figure.
 
 Other claims of points in the cluster are pending too. So there are two suppositions: all of them
 end at their best for the disputed unit, or all at their worst. One that the council has voted on
 counts at that figure in both.
+
+If the unit wins in one supposition and loses in the other, its award counts as at stake. The points
+at which the result changes are found by bisection, to 0.01. The search covers the points that the
+parties named, or the criterion's whole range if nobody claimed any.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

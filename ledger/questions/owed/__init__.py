@@ -1,1 +1,1 @@
-"""Queries on the tasks that remain (việc còn phải làm) before a decision takes effect (ADR 67)."""
+"""Queries on the tasks that remain (việc còn phải làm) before a decision takes effect."""

@@ -1,4 +1,13 @@
-"""Query: the one list of what is owed in a season. It is derived; no event records a debt."""
+"""Query: the one list of what is owed in a season. It is derived; no event records a debt.
+
+A debt is a task that arises when a decision overrules a fact that only another body can change. It
+names the debtor, and the existing commands that would end it. Work lists, hearings, the award
+register and a unit's page only word this list.
+
+A body that answers a referral and keeps its fact owes nothing more. A first-instance ruling on a
+complaint stays owed while the second is pending. A scorecard that was closed unfinished owes
+nothing for a remainder or a withdrawn reprimand, because nobody can set its points.
+"""
 
 from collections.abc import Iterable
 from dataclasses import replace

@@ -35,7 +35,7 @@ Amounts = tuple[tuple[str, str, Decimal], ...]
 class ClusterEffect(NamedTuple):
     """A cluster as it is and as it would be, and the units that differ.
 
-    Both sides fill only the award slots that are requested today (ADR 63).
+    Both sides fill only the award slots that are requested today.
     """
 
     before: ClusterResult

@@ -191,7 +191,7 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     was = _outcomes(read, scenario.season, everyone, rosters, rules, status, {})
     if other:  # a supposed regulation counts as in force
         rules, status = other, status_on(other, None, successor)
-    ceilings = {} if other else was.ceilings  # ADR 63: a scenario requests no further award
+    ceilings = {} if other else was.ceilings  # a scenario requests no further award
     would = _outcomes(supposed, scenario.season, everyone, would_be, rules, status, ceilings)
     return Supposition(
         as_of=cut_view(at),
