@@ -50,7 +50,7 @@ _CORRECTED = {
     "thống nhất tại họp trừ bị": "thống nhất",
     "đã thống nhất tại họp trừ bị": "đã thống nhất điểm",
 }
-"""Wrong answers of earlier releases, with the right ones. The changelog has a line for each."""
+"""Wrong answers of earlier releases, with the right ones."""
 _SENT_AGAIN = {
     "/v1/feeds/eligibility": ("season unit requested", "conflicts"),
     "/v1/feeds/awards": ("season unit level", "unit"),
