@@ -40,14 +40,20 @@ from ledger.rulebook.regulation import (
 )
 
 ROOT = Path(__file__).resolve().parents[2]
+KEPT = "`GIU-2024`"
+"""The source that a drafted regulation gives for what it keeps from its predecessor."""
 
 
 def rulebook_page(id: str = DEFAULT) -> str:  # noqa: A002 — the word that fits
-    """Return a regulation's page: each clause, how it is applied, an example, readings."""
+    """Return a regulation's page, without the clauses that it keeps from its predecessor."""
     rules = regulation(id)
+    earlier = regulation(rules.construction.follows) if rules.construction else None
+    unchanged = [[*_clause(clause, earlier)] for clause in earlier.clauses] if earlier else []
     lines = [*_front(rules)]
     for clause in rules.clauses:
-        lines += _clause(clause, rules)
+        described, sources = [*_clause(clause, rules)], "; ".join(_where_from(clause, rules))
+        if described not in unchanged or sources != KEPT:
+            lines += [*described, f"- Nguồn: {sources}"] if clause.source else described
     return "\n".join(lines).rstrip() + "\n"
 
 
@@ -121,12 +127,15 @@ def _front(rules: Regulation) -> Iterator[str]:
     yield ""
     if rules.paper:
         yield from _of_paper(rules.paper)
-    if rules.construction:
-        yield from _constructed(rules.construction)
+    if built := rules.construction:
+        yield f"- **Đây là {built.says}**; tiếp nối `{built.follows}`"
+        yield f"- Trang này chỉ ghi các mục khác với [`{built.follows}`](rulebook.md)."
+        yield f"  Các mục còn lại giữ nguyên, theo nguồn {KEPT}, trừ điều khoản không tiếp nối."
     until = f" đến hết ngày {viet_day(rules.valid_to)}" if rules.valid_to else ""
     yield f"- Áp dụng từ ngày {viet_day(rules.valid_from)}{until}"
     if rules.checked_on:
-        yield f"- Đối chiếu với {_compared(rules)} lần cuối ngày {viet_day(rules.checked_on)}"
+        compared = "văn bản" if rules.paper else "các nguồn"
+        yield f"- Đối chiếu với {compared} lần cuối ngày {viet_day(rules.checked_on)}"
     yield f"- SHA-256 của tệp dữ liệu: `{rules.digest}`"
     if rules.paper:
         yield from (f"- {base}" for base in rules.paper.legal_bases)
@@ -144,19 +153,11 @@ def _front(rules: Regulation) -> Iterator[str]:
         yield "Sổ cái thực hiện hết mọi mục."
 
 
-def _compared(rules: Regulation) -> str:
-    return "văn bản" if rules.paper else "các nguồn"
-
-
 def _of_paper(paper: SourcePaper) -> Iterator[str]:
     number = paper.number or "để trống"
     day = viet_day(paper.date) if paper.date else "để trống"
     yield f"- Văn bản của {paper.issuer} (soạn: {paper.author}); số: {number}, ngày: {day}"
     yield f"- {paper.subject}; ký: {paper.signer}"
-
-
-def _constructed(built: Construction) -> Iterator[str]:
-    yield f"- **Đây là {built.says}**; tiếp nối `{built.follows}`"
 
 
 def _sources(built: Construction) -> Iterator[str]:
@@ -198,8 +199,6 @@ def _clause(clause: ClauseText, rules: Regulation) -> Iterator[str]:
     if clause.id in covered.not_yet:
         yield f"- **Chưa thực hiện hết:** {covered.not_yet[clause.id]}"
     yield from (f"- Cách hiểu {r.rule}: {r.says}" for r in readings_of(rules, clause.id))
-    if clause.source:
-        yield f"- Nguồn: {'; '.join(_where_from(clause, rules))}"
     if carried_out:
         yield f"- Mã thực hiện: [{Path(carried_out.code).name}](../../{carried_out.code})"
 

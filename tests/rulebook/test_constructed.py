@@ -134,9 +134,34 @@ def test_a_reading_of_its_own_takes_the_place_of_the_same_clauses_only():
 def test_its_page_names_the_source_of_a_figure_that_has_another_than_its_clause():
     page = rulebook_page(BUILT.id)
     assert "- Nguồn: `GIU-2024`; «Giấy khen của Chủ tịch UBND cấp xã»: `ND-129-59`\n" in page
+    front, sections = sections_of(page)
     for _, parameter in BUILT.parameters():
-        told = page.split(f"\n## {parameter.clause}\n")[1].split("\n## ")[0]
-        assert f"`{parameter.source}`" in told
+        if parameter.clause in sections:
+            assert f"`{parameter.source}`" in sections[parameter.clause]
+        else:
+            assert f"giữ nguyên, theo nguồn `{parameter.source}`" in front
+
+
+def sections_of(page):
+    """Return the text above a page's clauses, and the text of each clause by its id."""
+    front, *sections = page.split("\n## ")
+    return front, dict(section.split("\n", 1) for section in sections)
+
+
+def test_its_page_has_only_the_clauses_that_differ_and_leads_to_the_others():
+    front, sections = sections_of(rulebook_page(BUILT.id))
+    _, earlier = sections_of(rulebook_page())
+    assert "](rulebook.md)" in front
+    for clause in BUILT.clauses:
+        if clause.id in sections:
+            without_source = sections[clause.id].replace("- Nguồn: `GIU-2024`\n", "")
+            assert without_source.strip() != earlier[clause.id].strip()
+        else:
+            assert f"giữ nguyên, theo nguồn `{clause.source}`" in front
+            quoted = re.findall(r"(?m)^> (.*)", earlier[clause.id])
+            assert quoted == clause.verbatim.split("\n")
+            readings = re.findall(r"(?m)^- Cách hiểu \S+: (.*)", earlier[clause.id])
+            assert readings == [reading.says for reading in readings_of(BUILT, clause.id)]
 
 
 def test_its_page_says_what_it_is_and_what_was_not_found():

@@ -75,7 +75,7 @@ def test_the_page_quotes_every_clause_and_names_what_is_not_yet_carried_out():
 
 @pytest.mark.parametrize("id_", SHIPPED)
 def test_the_page_says_what_the_ledger_does_with_an_example_and_leads_to_the_code(id_):
-    page = rulebook_page(id_)
+    page = rulebook_page(id_) + rulebook_page()  # An unchanged clause is only on the second page.
     for clause, told in coverage(id_).carried_out.items():
         of_clause = page.split(f"\n## {clause}\n")[1].split("\n## ")[0]
         assert f"- **Sổ cái làm gì:** {told.does}\n" in of_clause
