@@ -1,4 +1,4 @@
-"""The commands of docs/operator/new-province.md, run from its text below a temporary directory.
+"""The commands of docs/operator/province.md, run from its text below a temporary directory.
 
 Real: git, the installer, pip's build of the program, `runuser`, nginx with TLS, the shipped files.
 What stands in:
@@ -37,7 +37,7 @@ from tests.pages.conftest import HTML
 from tests.server import CLONE, place
 from tests.sign_in.test_first_address import TYPED
 
-PAGE = (CLONE / "docs/operator/new-province.md").read_text()
+PAGE = (CLONE / "docs/operator/province.md").read_text()
 DOMAIN, NAMES = "thidua.tinh.example", ["duong-noi", "ha-dong", "tinh"]
 PLACES = re.compile(r"(?<![\w/])/(?:etc|opt|var|mnt|srv|usr/local|sao-luu)\b")
 ACCOUNT = re.compile(r"(-o |-g |-R |--user |\bid |nologin |User=|Group=)thidua\b")
