@@ -5,6 +5,8 @@ the first request, for a slow body or for a client that does not read. It also a
 until the process cannot open more files, and then no client is served. This module adds the time
 limits, and a limit on connections below the limit on files. When that is reached, the connection
 that has waited longest for a request is closed for a new one.
+
+The service protects itself in this way because not every office runs a reverse proxy.
 """
 
 import asyncio

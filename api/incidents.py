@@ -3,6 +3,9 @@
 Each cause gets one line, however many requests fail because of it: at once, then at growing
 intervals with the count, and again when it is over. Lines name causes and request ids. They never
 hold passwords, persons, query strings or requested paths.
+
+The lines are for people, so they are not structured; programs read `/metrics`. A request id begins
+with the day and time, so that an official can read it out and the administrator can find the line.
 """
 
 import logging

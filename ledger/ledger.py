@@ -300,7 +300,7 @@ class Ledger:
         return twin
 
     def at_given_times(self, time: Callable[[], datetime]) -> "Ledger":
-        """Return the owner's ledger for loading the demo, which gives the times (ADR 44)."""
+        """Return the owner's ledger for loading the demo, which gives the times."""
         return Ledger(self._recorder.at_given_times(time), self.today, self.log, named=self._named)
 
     def setting_back(self) -> "Ledger":

@@ -1,6 +1,10 @@
 """The way of every uploaded table: asked for, kept, previewed, answered, then taken or dropped.
 
 A kind of upload supplies its reading, the middle of its preview, and what follows the preview.
+
+The preview carries a digest of what it would record. If the ledger has changed since, the preview
+is shown again, so that nobody records what they have not seen. A list of units and a season's files
+fit no single form, so they are recorded straight from the preview.
 """
 
 from abc import ABC, abstractmethod

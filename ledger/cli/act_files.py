@@ -1,4 +1,8 @@
-"""A file of acts (`acts.toml`), for papers without a table; each entry is one `thidua act`."""
+"""A file of acts (`acts.toml`), for papers without a table; each entry is one `thidua act`.
+
+Each entry is one transaction, and its key is its command's id. So a second run skips the entry, and
+refuses it if it has changed.
+"""
 
 import json
 import tomllib

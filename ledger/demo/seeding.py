@@ -1,7 +1,16 @@
 """Demo: fill an empty ledger (nạp dữ liệu mẫu) with all its acts.
 
 The finished season comes first, then the running one. Both are recorded at the times of their
-story, as long as that contradicts nothing that was signed (ADR 44).
+story, as long as that contradicts nothing that was signed.
+
+Otherwise the demo could not show what was known on a day, and nearly everything would count as
+recorded late. But a ledger in which anybody can choose the time proves nothing. So only the
+database owner can give times, only this module does, and only in an empty ledger whose log has no
+entries yet. A time parameter of `ledger.advance` would be open to the service's role too. No
+cosignature is backdated: the log proves only that the events existed on the day of loading.
+
+The running season counts its days from the day of loading, so it ages: some weeks later its duties
+are overdue. The season 2024 stays open, because programs for earlier releases record into it.
 """
 
 from collections.abc import Callable

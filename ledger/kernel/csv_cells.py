@@ -4,6 +4,8 @@ A spreadsheet treats a cell that begins with certain characters as a formula. A 
 as «=1+1/QĐ-UBND» would then be evaluated on the reader's machine (OWASP, CSV Injection). An
 apostrophe before the character makes it text. Where the Windows list separator is a semicolon,
 Excel splits rows at semicolons and at every line break, so text after these is escaped too.
+
+Only CSV for people is escaped. A program that asks for CSV by `Accept` gets the exact text.
 """
 
 from ledger.kernel import patterns as re

@@ -1,6 +1,16 @@
 """Health (tình trạng): can people record, and is it being proven?
 
 `LedgerHealth.faults` is the one answer that pages, commands, metrics and incident lines show.
+
+Any process can compute it. A status file would not do: a full or hanging disk is one of the faults
+to report, and commands must answer while the service is down. `/readyz` fails only for a part that
+requests need, so a stopped transparency log does not take the service out of use.
+
+Each check runs in a thread with a time limit, and callers share a check that hangs. A request that
+is already inside a hanging directory waits until it answers, because a system call cannot be
+interrupted. With many ledgers, the service does not keep connecting to idle ones. Damage to an idle
+ledger's database therefore reaches metrics and incident lines only after the next request to it, or
+the next look at the operator's page.
 """
 
 import errno

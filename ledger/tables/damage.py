@@ -2,6 +2,9 @@
 
 Such text is never recorded: it is refused with the cause and the way to save the file correctly.
 So is a cell that shows an error in place of a value.
+
+Text in the old fonts TCVN3 and VNI is refused rather than converted: these fonts have no capitals
+with tones, so names would change.
 """
 
 import unicodedata

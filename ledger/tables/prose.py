@@ -5,6 +5,8 @@
 A list is the units of a cluster, or those that get one rating, award or reprimand. The table has
 the usual headings, so the usual reader takes it. These rows are only presets: `prose_check.py`
 decides whether a person must confirm them, so a new wording needs no new pattern here.
+
+The table is made when the file is opened, so previews and corrections need no second code path.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -4,6 +4,9 @@ Each table is a sheet, with the paragraphs and the letterhead above it as its ti
 that only continues the one before it stays on that sheet. Text is read as Word shows it: with
 automatic numbers, styles and chosen entries, and without tracked deletions. A paper without a
 table of data gets one from the lists in its prose.
+
+The standard library parses the markup, because python-docx would load every picture, repeat merged
+cells and give no automatic numbers.
 """
 
 import io

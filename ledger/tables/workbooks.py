@@ -1,6 +1,7 @@
 """Read workbooks (sổ tính) of Excel and LibreOffice: XLSX, XLS, ODS.
 
-The library runs in a process of its own with a cap on memory and time.
+The library runs in a process of its own with a cap on memory and time. It allocates the whole
+rectangle of a sheet's cells, so a small file can ask for gigabytes.
 """
 
 import io

@@ -2,6 +2,9 @@
 
 Text that people typed stays text, whatever it begins with. Numbers and days are real ones, so that
 they can be sorted and summed.
+
+Row heights are computed from the widths of the font's letters, because spreadsheet programs do not
+set them reliably for wrapped text. So a row does not grow when somebody types more into it.
 """
 
 from collections.abc import Iterable, Sequence

@@ -3,6 +3,13 @@
 A letter is marked as handed over just before the mail server gets its text, and the mark is taken
 back only if the server refuses it. So whatever crashes at that moment, nobody sends the letter
 again; whether it arrived is then unknown, and the board says so.
+
+SMTP cannot tell afterwards whether a server took a letter, and people who get the same warning
+twice stop reading warnings. For the same reason backups leave out the queue, and the first round of
+an empty queue only marks where letters begin.
+
+A letter stores no address: that is read from the person's account when the letter is sent. People
+who sign in at an identity provider get no letters, because the ledger has no address for them.
 """
 
 from collections.abc import Sequence

@@ -2,6 +2,10 @@
 
 What somebody says about a file, such as the mark before decimals, counts for this file only. What
 a column means is remembered for the next file of the same office.
+
+Number formats are not remembered, because they depend on the program that saved the file. Waiting
+files are in no backup. Erasing any name deletes them all, since they may contain it. A file that is
+recorded as a document's copy is kept for good, and cannot be erased.
 """
 
 import json

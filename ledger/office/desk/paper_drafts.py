@@ -1,7 +1,14 @@
 """A paper before the act that cites it (dự thảo theo phiếu), drawn from that act's body.
 
 The act is rehearsed with a stand-in for its paper, and the paper is drawn from the ledger as it
-would be then. So a paper needs no code of its own for this (ADR 38).
+would be then. So a paper needs no code of its own for this.
+
+No draft is drawn for a command that would be refused. The rehearsal is not a transaction that is
+rolled back, because that would hold the append lock while the document is drawn.
+
+The request may hold erasable text, so only a SHA-256 of the draft's parts is kept. The check page
+uses it to warn if the document would now read differently. A document that was issued before its
+command can therefore not be drawn again; its file is kept instead.
 """
 
 from collections.abc import Mapping, Sequence

@@ -1,4 +1,9 @@
-"""Issued papers (văn bản đã lập để ký): kept as they were, with what they were made with."""
+"""Issued papers (văn bản đã lập để ký): kept as they were, with what they were made with.
+
+Issuing a document records no event: the business fact is the command that cites it. The signed copy
+is stored as a second file, because signing changes the bytes. Erasing a person's name removes it
+from letterheads and later drafts, but not from documents that were already issued.
+"""
 
 from collections.abc import Collection, Sequence
 from contextlib import suppress
@@ -31,7 +36,7 @@ from ledger.questions.organising.persons import NOBODY, Seer, seer
 
 _BARE_NUMBER = "chỉ ghi số, không ghi ký hiệu sau dấu /"
 _ISSUER = Seer(all_councils=True)
-"""An issued paper has the names of the council's members, as a signed paper does (ADR 38)."""
+"""An issued paper has the names of the council's members, as a signed paper does."""
 _COLUMNS = (
     "id, season, kind, about, office, version, typed::text, position, valid_on, document::text,"
     " sha256, signed, at, drafted"

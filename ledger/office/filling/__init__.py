@@ -3,6 +3,10 @@
     file -> sheets -> tables with recognised headings -> fields of the command's usual form
 
 Nothing is recorded here: the form is then validated and submitted as if it had been typed.
+
+Permissions, refusals and receipts therefore exist only once. An unusable cell stops its row; a
+unit's scores and a table of criteria count only as a whole. Where a person overruled the reading, a
+separate event says so, because the file itself may be deleted after a week.
 """
 
 from ledger.office.filling import (

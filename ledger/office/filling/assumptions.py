@@ -1,4 +1,9 @@
-"""What a file records though it does not say it (sổ tạm lấy), for its preview and its receipt."""
+"""What a file records though it does not say it (sổ tạm lấy), for its preview and its receipt.
+
+A default must not pass for a fact. If an answer depends on an assumed value, the event lists the
+field in `assumed`. Assumed attendance proves neither a quorum nor an absence, and a duty that was
+done on an assumed day is neither in time nor late. The offline verifier ignores these marks.
+"""
 
 from collections import Counter
 from collections.abc import Sequence

@@ -2,7 +2,16 @@
 
 A row is the same, added, changed or gone; or it says what a correction has since replaced. Only
 added rows go into the act's form unasked. The page and the command show the plan, and take its
-steps (ADR 69). What a row is in each kind of file stands in `resent`.
+steps. What a row is in each kind of file stands in `resent`.
+
+People fix a typo by correcting the file and sending it again. So a document is identified by its
+issuer, number, symbol and year, never by the file's hash. The user says whether changed rows are a
+correction, another document, or a further part of the same one. An entry loses a row only if it
+shares another row with the file, so that an annex removes nothing. As a result, a corrected
+decision with a single row cannot be told from an annex: the old row stays, and is reported.
+
+The plan is checked again under the append lock. Correcting several entries takes several
+transactions; after an interruption, a second run plans what is left.
 """
 
 from collections import defaultdict

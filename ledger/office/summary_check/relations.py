@@ -1,6 +1,8 @@
 """Find from the figures how a column follows from others: a sum, a mean, a difference, a share.
 
-Runs of neighbouring columns are tried on a few rows, and only what fits there on all (ADR 59).
+Runs of neighbouring columns are tried on a few rows, and only what fits there on all.
+
+Trying every subset of columns would be slow, and would find relations that hold by chance.
 """
 
 from collections import Counter

@@ -1,4 +1,13 @@
-"""Query: what has these words in its name or number, whatever kind of thing it is?"""
+"""Query: what has these words in its name or number, whatever kind of thing it is?
+
+People type half a name or a document's number, often without diacritics. Whole words are tried
+first, and beginnings of words only if nothing matches; otherwise «mẫu b» would find every «ban». At
+a past point in time, only what an event had named by then is found.
+
+The search uses PostgreSQL's text search, because the embedded server has no `pg_trgm`. So it finds
+neither a misspelt word nor the middle of a word. Documents are found through the read model of
+events: nearly every event cites one, and a second row for each would slow down rebuilds.
+"""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
