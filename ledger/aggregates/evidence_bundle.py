@@ -37,7 +37,7 @@ class StreamHead(Value):
 
 
 class ShownOverride(Value):
-    """An override shown in a bundle: `event` overrides the event at `earlier` (ADR 57).
+    """An override shown in a bundle: `event` overrides the event at `earlier`.
 
     `rested` is the position of an event that had already relied on the matter concerned.
     """

@@ -1,8 +1,13 @@
-"""The inspectors' one list (việc cần xem), for the start page, the command and the page (ADR 64).
+"""The inspectors' one list (việc cần xem), for the start page, the command and the page.
 
 Signals, findings and overrides that are about the same thing form one matter. Listed is what moves
 an award or breaks a rule on awards or scores, then what crosses a threshold, then other strong
 signals, and routine review last. All else is only counted, and opens with a filter.
+
+Strong overrides head the list, because they often remove the signal that would have stood there.
+Listing only what moves an award missed four in five planted cases: a copied self-score moves
+nothing. Two signals on one unit that lead to the same total share a row, even if their events
+differ. The list judges nothing anew, and routes and feeds keep every single answer.
 """
 
 from collections import defaultdict

@@ -1,7 +1,21 @@
-"""OVERRIDE: an override that mattered, or to which somebody objects (ADR 57).
+"""OVERRIDE: an override that mattered, or to which somebody objects.
 
 What it changed is the difference between its clusters just before it and just after it. Later acts
 do not alter that, so what it removed can still be read. They only show whether a place mattered.
+
+The comparison covers outcomes, findings on awards, results of ballots, strong signals, and matters
+before the council or an inspector. A voiding or correction is also weighed by the findings on
+scores that it removed, and by text that it changed after others had received it. Other findings
+and weak signals that it removed are named, and leave it weak.
+
+- A correction that takes a nominated, proposed or granted award from a unit is always strong,
+  because the ledger cannot tell a true correction from a false one.
+- Typing is weak for 14 days, unless somebody objects: a first entry from a document after the
+  decision was entered, or the typist's own slip on which nothing has relied.
+- An organisation that restores its own event stays weak. The signal is on whoever voided it.
+- One story gives one signal. An override that only moved an outcome adds none if another strong
+  signal cites it, unless it is a correction that takes an award. A correction and its undoing are
+  one signal.
 """
 
 from collections import Counter

@@ -1,6 +1,14 @@
-"""Steps that the procedure itself asks for, which override nothing (ADR 57).
+"""Steps that the procedure itself asks for, which override nothing.
 
 Only what was valid when a step was recorded counts, and a cause asks for each step once.
+
+Such steps are: another motion while none has carried; the steps of a disagreement that was sent
+back or reopened; what a council's decision leaves to another command; a cancellation or new
+decision after an upheld complaint or an open flag; points set anew after a withdrawn reprimand,
+voided points or a flagged recomputation, as far as that explains them; the council's first
+deduction for a forwarded reprimand, up to the tariff or else a hundredth of the scale; a void
+registration entered again unchanged; a document that the council asked for; and a further notice
+whose figures or addressees are new.
 """
 
 from collections import defaultdict

@@ -1,7 +1,13 @@
-"""Attribution: who typed an event, and whether it is corrected, void or contested (ADR 58).
+"""Attribution: who typed an event, and whether it is corrected, void or contested.
 
 An objection is in another stream than its event, so queries do not read it. It is added where an
 answer leaves the ledger: as a page, as JSON, on paper or in a workbook.
+
+Otherwise every query would need a second read, and the next query would forget it. The cost is
+that a program which calls a query in Python must pass the result to `with_objections` itself.
+An objection covers all events of its command, except those entered for other organisations, and
+the copies that corrections made. A hearing file seals the attributions of its time; later
+objections stand beside it.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence

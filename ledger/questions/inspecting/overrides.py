@@ -1,7 +1,18 @@
-"""Overrides (ghi đè): acts that go over what another body did, or over what was settled (ADR 57).
+"""Overrides (ghi đè): acts that go over what another body did, or over what was settled.
 
 An override is a relation between events, whichever act recorded them. Any other change to a
 recorded fact is a plain correction. What either changed is asked in `audit/signals/overriding.py`.
+
+A signal for each known scheme would miss the next scheme, hence this general definition. Nothing
+is stored, so older ledgers show their overrides too. An event's class says whether it `settles`
+something. A notice relies on its scorecard, criteria and reprimands; a vote or decision on an award
+also relies on the rivals, the guidance and the council. Each relies on itself, so a second ballot
+on the same motion is an override. The meeting and the council have their own layers of a
+scorecard, and their first points for a criterion override nothing.
+
+An organisation's own document, entered for it under the document's date, is an override only if
+the organisation objects, if it repeats a vote or decision, or if it changes what a notice, vote or
+decision of a later day relied on. The same day counts as later once 14 days have passed.
 """
 
 from collections import defaultdict

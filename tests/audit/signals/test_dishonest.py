@@ -1,6 +1,6 @@
 """Whatever a dishonest head or standing body does to an outcome is seen.
 
-`make signals` runs the whole search and prints the figures of docs/inspector/signals.md.
+`make signals` runs the whole search and prints the figures of docs/inspector/inspecting.md.
 """
 
 # ruff: noqa: S311, T201 — seeded draws are no secrets, and the figures are printed to be read

@@ -1,4 +1,4 @@
-"""Which acts are overrides, and which of those are strong (ADR 57)."""
+"""Which acts are overrides, and which of those are strong."""
 
 from contextvars import copy_context
 from datetime import date, datetime, timedelta

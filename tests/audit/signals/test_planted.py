@@ -1,6 +1,6 @@
 """The signals find cases planted in invented seasons, and stay quiet in honest ones.
 
-`make signals` plays twenty seeds and prints the figures of docs/inspector/signals.md.
+`make signals` plays twenty seeds and prints the figures of docs/inspector/inspecting.md.
 """
 
 # ruff: noqa: S311, T201 — seeded draws are no secrets, and the figures are printed to be read
