@@ -3,6 +3,9 @@
 If an official writes «12a» on one line and too many points on another, both errors are reported
 together. What cannot be read is left out, and the rest is checked without recording anything. Only
 errors in completely read parts are reported, because others may be caused by what was left out.
+
+If a field marked `JUDGES_OTHERS` is unreadable, or a required field is missing, the rules are not
+checked. `tests/season/test_partly_read.py` finds a field that lacks this mark.
 """
 
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,12 @@
-"""The English translation catalogue of the fixed Vietnamese texts, for programmers (ADR 76).
+"""The English translation catalogue of the fixed Vietnamese texts, for programmers.
 
-It covers descriptions, help, and the names of codes and events, but never the sentences in a query
-result. `python -m ledger.docs` updates `en.po` and compiles it to `en.mo`.
+It covers descriptions, help, and the names of codes and events, so that each is declared only once.
+`python -m ledger.docs` collects the texts in use, updates `en.po` and compiles it to `en.mo`. An
+entry is one sentence, label or name, with one translation wherever it is used. A text is recognised
+as Vietnamese by its accents. Schema titles are not translated: generated clients depend on them.
+
+A sentence with figures in it cannot be looked up here. Refusals and notices get their English where
+they are written, with `ledger.kernel.bilingual`. Pages and printed documents stay Vietnamese.
 """
 
 from collections.abc import Callable, Iterator

@@ -52,9 +52,10 @@ def names_below(command, *words):
         yield from names_below(below, *words, word)
 
 
-def test_every_command_has_one_line_in_english():
+def test_the_guide_lists_every_command_once():
+    """Its English description is its help, which `test_english.py` checks."""
     page = (ROOT / "docs/programmer/commands.md").read_text("utf-8")
-    listed = re.findall(r"(?m)^\| `([a-z -]+)` \| [A-Z][ -~]+ \|$", page)
+    listed = re.findall(r"`([a-z -]+)`", page.split("| To | Commands |")[1].split("\n\n")[0])
     assert sorted(listed) == sorted(names_below(PROGRAM))
 
 

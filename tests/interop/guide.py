@@ -119,3 +119,8 @@ _WANTED = (
     ),
 )
 """Which kinds of blocks want what, and what is said where it is not here, the first thing first."""
+
+
+_API = (REPOSITORY / "docs/programmer/api.md").read_text("utf-8")
+API_WALK, API_ON_DEMO = _API.split("\n## Requests\n")
+"""The API's guide begins with a ledger of its own; its later examples use the demo."""

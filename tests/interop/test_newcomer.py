@@ -18,7 +18,7 @@ from api.sign_in.guard import POLICY
 from ledger import cli
 from tests import server
 from tests.cli.readme import OF_DEMO, is_shown, readme_sessions
-from tests.interop.guide import JUDGES
+from tests.interop.guide import API_ON_DEMO, JUDGES
 from tests.interop.office import THIDUA, office
 from tests.pages.test_browser import browser
 from tests.preloaded import PYTHON
@@ -144,7 +144,7 @@ def test_the_requests_of_the_pages_are_accepted(demo, run, tmp_path):
     script = "\n".join(
         [
             'curl() { command curl --silent --show-error --fail "$@"; }',
-            *blocks("docs/programmer/api.md", "sh"),
+            *re.findall(r"(?s)```sh\n(.*?)```", API_ON_DEMO),
             "SO=http://127.0.0.1:8000 KHOA=$PASS",
             *blocks("docs/office/reporting.md", "sh"),
         ]
