@@ -8,7 +8,8 @@ PYTEST := .venv/bin/pytest
 CODE   := $(wildcard ledger api bench examples)
 # 1: «make test» also verifies the whole ledger after each test, as CI does.
 VERIFY_LEDGERS ?= 0
-# What «make test» runs (tests/selection.py); «make slow» runs the rest.
+# What «make test» runs (tests/selection.py). «make slow» runs the rest, except the seeds and
+# variants marked «resting» (tests/seeds.py): only «make explore» and «make test-all» run those.
 QUICK := not slow and not browser
 # «make explore»: how long it runs, and the seed of its order, walks and examples. ONLY: some tests.
 MINUTES ?= 30
@@ -55,7 +56,7 @@ check: setup ## check format, lint, types, direction of imports and generated do
 	$(PYTHON) -m ledger.docs --check
 
 # Many of these wait for a timeout. A file stays with one worker, which sets up its fixtures once.
-slow: setup ## run the other tests: PostgreSQL, faults, tampering, backups, whole seasons, schemathesis, browser
+slow: setup ## run the slow tests (PostgreSQL, faults, tampering, seasons, browser) with a fixed part of their seeds and variants
 	$(PYTEST) -n 4 --dist loadfile --no-loadscope-reorder -m "not ($(QUICK)) and not resting" -rsfE
 
 test-all: check ## run the checks and every test, also those that «make slow» leaves out

@@ -80,4 +80,4 @@ KINDS: dict[str, type[State]] = {
         ClusterYear,
     )
 }
-"""Aggregate classes by stream id prefix, ordered as in docs/programmer/vocabulary.md."""
+"""Aggregate classes by stream id prefix, in the order that docs/reference/codes.md shows."""

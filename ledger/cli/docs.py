@@ -18,6 +18,7 @@ from api.contract import GENERATED, description_text
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
 from ledger.acts.matrix import policy_page
+from ledger.cli.codes_page import codes_page
 from ledger.cli.help_page import help_page
 from ledger.cli.program import program
 from ledger.cli.usage import put_in_english
@@ -107,6 +108,7 @@ PAGES: Mapping[str, Callable[[], str]] = {
     },
     "docs/reference/policy.md": policy_page,
     "docs/reference/events.md": events_page,
+    "docs/reference/codes.md": codes_page,
     "docs/reference/feeds.md": feeds_page,
     "docs/reference/feeds-vi.md": partial(feeds_page, str),
     "docs/adr/README.md": decisions_page,
