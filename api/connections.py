@@ -7,6 +7,9 @@ limits, and a limit on connections below the limit on files. When that is reache
 that has waited longest for a request is closed for a new one.
 
 The service protects itself in this way because not every office runs a reverse proxy.
+
+After accepting a connection, a process pauses in proportion to how many it holds. Otherwise the
+worker that wakes first would take nearly all of them.
 """
 
 import asyncio

@@ -3,6 +3,9 @@
 One Python process uses one processor core. The service itself is the first worker and stays alone
 responsible for the database's start, the transparency log and the administrator's lines: the others
 report to it what failed. One that ends or hangs is replaced; if the service ends, so do they.
+
+Each worker has only a few threads, because more would just compete for the GIL. Binding a worker to
+a core was measured and gained nothing.
 """
 
 import contextlib

@@ -1,4 +1,9 @@
-"""The demo's issuer signs tokens for the demo's persons; `choosing.py` says where they count."""
+"""The demo's issuer signs tokens for the demo's persons; `choosing.py` says where they count.
+
+Such a token needs only the data directory, can name any person, and outlives an account. So an
+office's ledger refuses it once a public address is set, and in any request with signs of a proxy,
+unless THIDUA_ISSUER=demo and THIDUA_DEMO=1 are both set.
+"""
 
 import json
 import secrets

@@ -1,4 +1,8 @@
-"""Signing in with a name and a password, and the invitation by which somebody chooses them."""
+"""Signing in with a name and a password, and the invitation by which somebody chooses them.
+
+Name, password and one-time code are asked for together, so that no answer reveals that the password
+alone was right.
+"""
 
 from typing import Annotated
 

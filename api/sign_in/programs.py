@@ -1,4 +1,8 @@
-"""Programs with a pass: what it opens, and how it is sent and asked for."""
+"""Programs with a pass: what it opens, and how it is sent and asked for.
+
+Only the paths that a reading pass opens send the challenge `Basic`, and not to a browser that
+follows a link. Power Query asks for credentials after a 401, but would follow a redirect to a page.
+"""
 
 from base64 import b64decode
 

@@ -3,6 +3,10 @@
 The browser goes to the provider, where the person signs in, and comes back with a code. The service
 exchanges the code for an ID token, which says who it was. What belongs to one sign-in stands in a
 cookie of the browser that began it, so no other browser can finish it, and strangers fill no table.
+
+Our content security policy lets no form redirect to another site, so signing out answers with a
+page that leads on to the provider. The ID token is stored with the session, because the provider
+asks for it then.
 """
 
 import json

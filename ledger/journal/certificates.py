@@ -1,4 +1,8 @@
-"""A ledger's certificates (chứng thư), and its cache of reports on PDFs; neither is an event."""
+"""A ledger's certificates (chứng thư), and its cache of reports on PDFs; neither is an event.
+
+Certificates change without an event. A cached result that depends on them must therefore have
+`Certificates.version()` in its key or source.
+"""
 
 from collections.abc import Iterable
 from contextlib import suppress

@@ -1,8 +1,16 @@
-"""Turn stored rows into events, and refuse those that are not what was signed (ADR 77).
+"""Turn stored rows into events, and refuse those that are not what was signed (ADR 21).
 
 The database's owner can change any row. So each event is compared with its signed entry when a
 process first reads it, and each stream that is loaded must be complete. The entry itself is trusted
 only if something outside the database confirms it: the log, or a public key.
+
+An entry that a trusted entry links to is trusted too, so a stream costs at most one signature
+check. The last entry is checked under the append lock before a new one links to it; otherwise our
+own signature would confirm a forgery. A database that is behind the log is not called truncated,
+because it may be a standby or a restored copy.
+
+A forgery raises `Damaged`. That is no `LedgerError`, which callers catch. Its HTTP status is 423,
+because 409 would tell a follower to drop its true copy.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

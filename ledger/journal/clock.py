@@ -2,6 +2,11 @@
 
 It is compared with the last event, the service's clock, the monotonic clock and the witnesses.
 What only one process can see is noted in `desk.clocks`, so that all others refuse too.
+
+A doubt about the last event ends when the clock is right or the operator sets the journal's time
+back. Any other doubt ends when the clocks agree again or the administrator confirms. Only a machine
+that has not rebooted can see that its own jump was undone. While a doubt is noted, drafts are not
+deleted for their age.
 """
 
 import socket

@@ -1,4 +1,4 @@
-"""A query cache; a result stays valid until a stream that it read gets a new event (ADR 70).
+"""A query cache; a result stays valid until a stream that it read gets a new event (ADR 56).
 
 Every page needs to know who the user is, what things are called, and which commands are allowed
 next. All that depends on streams that change rarely, such as roles and clusters, while on the last
@@ -8,6 +8,11 @@ Only a request that has called `look` to check for new events uses the cache. Fo
 each query goes to the database. The whole cache is dropped when the head position has moved back,
 when a known position holds a different event, and when a different database server responds: a
 result may be newer than the last check, and come from events that a failover has lost.
+
+The head position does not count as a read, so a cached result may name an earlier position with the
+same content. Nor does an event that is fetched by position: only an erasure changes it, and that
+clears the cache. An object that reads later must declare so when it is made, as `MeetingNames`
+does.
 """
 
 from collections.abc import Callable, Collection, Hashable

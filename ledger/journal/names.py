@@ -3,6 +3,9 @@
 Events hold only opaque references. A name is written in the transaction of the event that records
 it. `ledger.questions.organising.persons` and `ledger.questions.organising.officials` decide who may
 see a name.
+
+The fingerprint of a command does not cover a name, because a short text can be guessed from its
+hash. A repeated command with another name therefore gets the first result and changes nothing.
 """
 
 from collections.abc import Mapping, Sequence

@@ -1,4 +1,4 @@
-"""What an answer reads while it is worked out, so that the cache knows what outdates it (ADR 70).
+"""What an answer reads while it is worked out, so that the cache knows what outdates it (ADR 56).
 
 A read has one of these names:
 

@@ -102,7 +102,7 @@ class ActingPass(NamedTuple):
 
 
 PASS_IN_USE: ContextVar[ActingPass | None] = ContextVar("pass in use", default=None)
-"""The acting pass (API credential) that the current request came with, if any (ADR 48)."""
+"""The acting pass (API credential) that the current request came with, if any (ADR 8)."""
 
 
 def pass_correlation() -> str | None:

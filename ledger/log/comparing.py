@@ -4,6 +4,10 @@ This is the guard's quick form, for every new connection and for the health chec
 may have taken over since the start. It reads the end of the promises, three small files and one
 tile, and asks the database once. Nobody remote is asked: whatever a signer or a witness has seen
 was integrated here first.
+
+Only the newest primary can have lost events; a standby or an older timeline counts as unavailable.
+A deposed primary whose successor cannot be reached does raise the alarm. Its lack of standbys is no
+excuse, because a standby that was promoted by force has none either.
 """
 
 from contextlib import suppress

@@ -6,6 +6,12 @@ empty directory lacks the mark, and a copy has another inode. A machine that is 
 adds a mark, so of two cloned disks only one stays the home.
 
 This guards against mistakes. A rollback is seen by the files themselves, whatever the row says.
+
+The row is not in backups, so a restored ledger takes the first directory that starts.
+
+The directory may be on NFS. Promises are therefore read and written under `flock`, since `O_APPEND`
+is not atomic there, and the integrator's SQLite file does not use WAL mode. After a host dies, the
+takeover waits for its NFS lease.
 """
 
 import os

@@ -1,7 +1,7 @@
 """Confirm stored entries by what the database's owner cannot change: the log and the public keys.
 
 A host may lack either. Then some checks are impossible, which is never taken for a forgery: the
-read is served, and the health report says what was not checked (ADR 77).
+read is served, and the health report says what was not checked (ADR 21).
 """
 
 import os

@@ -1,7 +1,7 @@
 """Verify ledgers from time to time while they are served: no read sees a changed read model.
 
 The work is done by a child process of the lowest priority, one ledger after the other. What it
-finds reaches the service through each ledger's verdict (ADR 77).
+finds reaches the service through each ledger's verdict (ADR 21).
 """
 
 import json

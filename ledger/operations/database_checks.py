@@ -1,6 +1,11 @@
 """Find the database that belongs to a data directory, so that no second one is created by mistake.
 
-This could happen if DATABASE_URL is missing. ADR 24 lists the signs that are checked, and why.
+This could happen if DATABASE_URL is missing (ADR 7). These signs say that the ledger is elsewhere:
+
+* `service.pgpass`, which is written only with DATABASE_URL;
+* a log's policy without an embedded database beside it;
+* THIDUA_PUBLIC_URL or THIDUA_ISSUER, which only an office sets. They stop a new embedded ledger,
+  but not one that has events.
 """
 
 from itertools import islice

@@ -1,7 +1,12 @@
-"""Put signed bytes back from a backup, or accept that they are lost (ADR 77).
+"""Put signed bytes back from a backup, or accept that they are lost (ADR 21).
 
 This is the only code that writes over rows of the journal. It trusts the backup no more than the
 database: an event, text or file is put back only if it passes the check of reads.
+
+A missing text is put back only if no event is damaged or missing, because that event could be the
+order that erased it. The unsigned rows of `commands` are put back unchecked; the next verification
+checks them. An accepted loss is stored with the findings of that moment, so that only new findings
+count. Findings on read models, names and accounts are never accepted.
 """
 
 import json

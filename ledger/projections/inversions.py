@@ -2,6 +2,16 @@
 
 Folds apply events in recorded order, so an older document that is entered late overrides a newer
 one. Commands reject this when it is certain, and findings report the remaining cases.
+
+| The older event                                             | Result                         |
+| ----------------------------------------------------------- | ------------------------------ |
+| has a stated date, and so has the later one                 | refused                        |
+| is appended to a criterion, or closes the scorecard         | notice and finding             |
+| is older only by its document's date, which may be mistyped | notice and finding             |
+| is already stored, or is restored                           | finding                        |
+| replaces an event without a stated date                     | notice; on a card, a form asks |
+| changes nothing, or is one of two reprimands                | nothing                        |
+| is an official rating over an unrevised provisional one     | nothing                        |
 """
 
 from collections import defaultdict

@@ -3,6 +3,13 @@
 Several processes fold ranges of streams in parallel. Readers see the old tables until the swap
 commits. Writers wait only during the swap, which first applies the few events that were recorded
 during the rebuild.
+
+The swap is a rename, which PostgreSQL shows even to transactions that began earlier. Whoever reads
+several read models in one snapshot therefore takes the shared `ledger.reading_lock` first.
+
+Grants and views of other users move to the new tables. That is impossible for a materialised view,
+for a view that the owner may not alter, and when a column that it uses is gone or has another type.
+Those are reported before the rebuild begins.
 """
 
 import multiprocessing

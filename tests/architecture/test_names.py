@@ -1,4 +1,4 @@
-"""A search for a name finds one thing (ADR 30)."""
+"""A search for a name finds one thing (ADR 52)."""
 
 import ast
 from collections import defaultdict

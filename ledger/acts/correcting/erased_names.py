@@ -2,6 +2,11 @@
 
 The database itself erases, in the transaction of the act (`desk.name_erased`). It also has the one
 rule for whether a text names somebody (`desk.names_in`).
+
+The whole name is matched in any case, and also without marks or spaces, as in file names. A longer
+name counts as another person's if the register has it, or if it fills a field by itself. Fields
+with the name are cleared, and attached files are renamed. The person's own drafts, drafts about the
+person, waiting letters with the name and all spreadsheets that wait to be read are deleted.
 """
 
 from collections.abc import Iterator

@@ -3,6 +3,13 @@
 Each later step that it may bear on is then decided again. From the first event that changes, the
 rest of a stream is declared an error and recorded anew, so that whoever folds the stream in its
 stored order gets the right state. All this is one transaction.
+
+The running total beside a changed criterion is the ledger's own figure, and may change. The points
+before a head's own deduction may not, or the deduction would have another size. On a locked
+scorecard, document and points are corrected one at a time, so that the represented body sees both.
+
+Two corrections are incomplete: a list of party ratings is corrected without the organisations that
+it founded, and an upload of units cannot be filled in again, because its file is not kept.
 """
 
 from collections import defaultdict

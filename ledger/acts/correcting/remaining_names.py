@@ -1,6 +1,11 @@
 """Where a person's name remains after its erasure: in the texts of events, and in files.
 
 Both are searched by their content, so a new kind of event or paper needs nothing here.
+
+The search is for the name, its earlier forms and the e-mail addresses of the person's accounts.
+Files are read for a limited time. Those not reached are counted, and the next check before the
+erasure continues with them. Somebody who has no code gets one with `person.name`, and is then
+erased.
 """
 
 from collections.abc import Iterable, Iterator, Sequence

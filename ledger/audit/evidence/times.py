@@ -13,6 +13,9 @@ recording while the log signs and asks its witnesses. If entries were made later
 
 After a wrong clock, a recorded step names the events that bear a doubtful time. These rules then
 hold among all other events, so none of them can be dated before another (ADR 60).
+
+Clocks may differ by five minutes. A bundle allows an event only five seconds after its checkpoint,
+unless two checkpoints show that the witnesses' clocks are slow.
 """
 
 from bisect import bisect_left

@@ -3,6 +3,10 @@
 From the notice of a result on, the effect is watched, whatever the act: the unit's outcome is
 compared with the one that was known then. Before it, changing outcomes is what a review is for, and
 only raises that end just above a threshold are strong. Points count net for each criterion.
+
+A crossing that only the sum of all changes explains is `routine` and is listed last, so that honest
+reviews do not push other signals down. A crossing that other signals already report is left out.
+One made after the notice gives way only to BACKDATED, the only other signal that says when.
 """
 
 from collections import Counter, defaultdict

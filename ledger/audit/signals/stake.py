@@ -2,6 +2,10 @@
 
 Totals, ranks and awards come from `effect`, so each sentence is true of the scenario that the
 signal carries. A threshold is at stake only if the unit's party rating and discipline admit it.
+
+The reviewers' later changes of the same criteria are left out too, or trimming a raise by one point
+would hide it. The total includes a review that is under way, so that a check page can warn in time.
+Until those points count for the ranking, only a threshold can be at stake.
 """
 
 from collections.abc import Container, Iterable, Mapping, Sequence

@@ -1,4 +1,16 @@
-"""The acts that changed units' outcomes, sorted by how much an inspector should mind them."""
+"""The acts that changed units' outcomes, sorted by how much an inspector should mind them.
+
+After the notice of a result, a change is weighed mainly by its author:
+
+* strong: a head, deputy or unit; the standing body if it corrects or voids an entry of a scorecard,
+  scores where the regulation has no review, or verifies in a cluster in which it competes;
+* weak: a meeting or anybody else. A meeting's change is strong if the head's own unit gains,
+  because the head records the meeting;
+* no signal: the council or above; a rating, a discipline, or a reprimand at no more than its usual
+  price. `thidua outcomes` still lists these.
+
+A new command needs no code here. A new kind of stream must be read by `cluster_outcomes`.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

@@ -23,6 +23,15 @@ These are the invariants, each with the module that checks it:
 
 What others keep of the log is read before the ledger. The ledger must have all of it by then, so it
 can be verified while events are recorded.
+
+One process per core checks whole streams in the same snapshot, so each event is read once and
+memory does not grow with the ledger. Findings therefore come by stream, not by position. Two runs
+may differ while the log is publishing.
+
+If the root differs from the trusted one, the ledger is a fork (exit code 4) when all entries from
+some position on differ and are validly signed. Otherwise it was tampered with (1). Without
+published tiles, a ledger whose entries are all valid is a fork. Events that are older than signing
+leave the result undecided (2) until `thidua log begin` signs them.
 """
 
 import os

@@ -1,4 +1,8 @@
-"""The database roles of schema `reports`: one for each ledger that writes, and those who read."""
+"""The database roles of schema `reports`: one for each ledger that writes, and those who read.
+
+Row-level security keeps each writer to its own log. Under it only the owner or a superuser can
+`pg_dump` the tables, so it is switched on only when a ledger from another database is admitted.
+"""
 
 from contextlib import closing, suppress
 from hashlib import sha256

@@ -2,6 +2,8 @@
 
 Other people's views and grants rest on these tables, so an upgrade only adds tables and columns.
 It never waits for a reader: what it cannot lock at once is left for the next time.
+
+No migration makes them, because they may be in another database.
 """
 
 from collections.abc import Iterable, Iterator

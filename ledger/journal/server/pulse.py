@@ -1,6 +1,10 @@
 """Tell a frozen server from a slow statement: only a live server answers a new connection.
 
 TCP keepalives cannot tell, because the kernel of a frozen server still answers them (ADR 49).
+
+A session can also freeze on a live server. It is found by asking that server whether the session is
+waiting for its client. One that froze inside a statement, or behind a live pooler, looks like a
+slow statement: a running service gives it up after a longer limit, and a terminal command waits.
 """
 
 from collections.abc import Callable

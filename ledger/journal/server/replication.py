@@ -3,6 +3,10 @@
 PostgreSQL commits first and waits for its standbys afterwards. If that wait is cancelled, the
 session is ended or the server restarts, everybody sees rows that a failover would lose; after a
 cancel the client even gets success, with a warning. No timeout of the server limits the wait.
+
+So code that vouches for rows that it only read, such as the answer to a repeated command, first
+commits an empty message to the write-ahead log. Without `synchronous_standby_names` nothing is
+written. `synchronous_commit = off` is raised to `on`; with `local`, nothing waits.
 """
 
 import os

@@ -2,6 +2,8 @@
 
 An ordinary role sees `synchronous_standby_names`, and the names in `pg_stat_replication` but not
 their states. Whether those answer is shown by an empty commit, so the service needs no more rights.
+
+If Patroni, without its strict mode, empties that setting, no standby is reported as missing.
 """
 
 import re

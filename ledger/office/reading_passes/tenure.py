@@ -1,4 +1,10 @@
-"""What ends an acting pass before its last day, other than a revocation."""
+"""What ends an acting pass before its last day, other than a revocation.
+
+The person must have held the role without a break since the pass was issued; getting it again does
+not revive the pass. For a head or deputy, the unit must also have led the cluster on each of those
+days. Unlinking any of the person's accounts ends the pass. One that was issued by a person chosen
+without credentials ends when that choice does.
+"""
 
 from datetime import date, timedelta
 

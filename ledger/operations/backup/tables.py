@@ -3,6 +3,8 @@
 Only two schemas count: `ledger`, and `desk` with what people have typed but not recorded yet. Read
 models are rebuilt from the events, and other schemas do not belong to the ledger. Tables whose
 comment begins with `not in backups` contain only temporary data.
+
+Foreign keys are checked after the last table, so their order does not matter.
 """
 
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""Verify a ledger against its own keys and log, and keep the result as its verdict (ADR 77)."""
+"""Verify a ledger against its own keys and log, and keep the result as its verdict (ADR 21)."""
 
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,6 +1,9 @@
 """What the pages of a PDF's revision show, as digests, so that revisions can be compared.
 
 pyHanko's own analysis of differences suspects one in nine unchanged papers, and can take a minute.
+
+pypdf and viewers repair a malformed update in different ways. So a file counts as unreadable if an
+update after signing repeats a key, reshapes the page tree, or withdraws an object that a page uses.
 """
 
 import logging

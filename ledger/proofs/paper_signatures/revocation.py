@@ -1,7 +1,18 @@
 """When a certificate was out of force, by revocation lists (danh sách thu hồi).
 
 pyHanko's validator judges each list: its signer, its scope and its entry. What several lists
-mean for a moment in the past is decided here; ADR 54 says why.
+mean for a moment in the past is decided here, because pyHanko would decide it wrongly:
+
+* Lists never go stale. pyHanko ignores a lapsed list's entries and distrusts every later signature.
+* A certificate is out of force from its `invalidityDate`, if that is earlier (RFC 5280 §5.3.2).
+* A hold ends when its list lapses, or with a newer list that was issued before the signing.
+* A time service's earlier stamps hold only if the stated reason leaves its key safe.
+* "Checked" needs a list issued between the signature and the certificate's end, because expired
+  certificates drop off lists.
+* An entry also counts in a delta list or outside a list's scope, but silence there clears nobody.
+* Only the issuer's own lists count. pyHanko lets a sibling authority's list clear a certificate.
+
+pyHanko is given a list cut down to one entry, because it needs seconds to search a long one.
 """
 
 import re

@@ -1,6 +1,17 @@
 """Check each signature of a PDF with pyHanko: its bytes, its time, its chain, and revocation.
 
-ADR 54 has the reason for each setting that is not pyHanko's default.
+We depart from pyHanko's defaults as follows (ADR 54):
+
+* Parsing is not strict, because Word writes hybrid references.
+* SHA-1 is accepted and mentioned, because most official signatures use it.
+* The chain is judged at the trusted timestamp, or else at the claimed time, because certificates
+  expire after signing. A claimed time counts only if the signature covers it, and cannot outweigh a
+  later revocation.
+* A `DigestInfo` without NULL and stray RSA parameters are accepted, because some tokens write them.
+* pyHanko's analysis of differences is skipped; `page_digests` compares the revisions instead.
+* We read the claimed time ourselves, because pyHanko fails on the form that LibreOffice writes.
+* A certificate or list with a name that RFC 4518 forbids is left out. pyHanko indexes all names, so
+  one such name would spoil every document.
 """
 
 import asyncio

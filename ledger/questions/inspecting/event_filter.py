@@ -1,4 +1,4 @@
-"""Which events a reader of the journal gets: those it asks for, and what amends them (ADR 74)."""
+"""Which events a reader of the journal gets: those it asks for, and what amends them (ADR 47)."""
 
 from collections.abc import Sequence
 from typing import NamedTuple

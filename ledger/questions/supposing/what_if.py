@@ -2,6 +2,12 @@
 
 They are computed from the recorded events without some of them and all that depend on those, or
 with supposed decisions added. Nothing is recorded.
+
+Independent decisions, such as awards and decisions of the council, stay. The answer says if they
+relied on points that the scenario changes. On a scorecard, a later event that sets points keeps
+them, a later reprimand keeps its amount, and an event that only confirmed points does nothing. The
+same holds for a group or the total. Without its first scoring, a criterion has the self-score.
+Leaving out a correction's error declaration leaves out the whole correction.
 """
 
 from collections.abc import Mapping, Sequence
