@@ -7,6 +7,7 @@ import select
 import shlex
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import sysconfig
@@ -173,9 +174,9 @@ def test_another_system_is_told_in_one_sentence_what_to_use(tmp_path, monkeypatc
     assert (ended.returncode, ended.stderr) == (1, f"{ONLY_LINUX}\n")
 
 
-@pytest.mark.slow
-def test_setup_begins_anew_when_python_no_longer_finds_its_packages(tmp_path):
-    """The project here is an empty one, so that nothing is downloaded."""
+@pytest.fixture
+def clone(tmp_path):
+    """An empty project with our scripts, so that nothing is downloaded."""
     clone = tmp_path / "sổ cái"
     shutil.copytree(CLONE / "scripts", clone / "scripts")
     (clone / "requirements").mkdir()
@@ -185,6 +186,53 @@ def test_setup_begins_anew_when_python_no_longer_finds_its_packages(tmp_path):
     (clone / "pyproject.toml").write_text(
         '[project]\nname = "empty"\nversion = "1"\n[tool.setuptools]\npackages = []\n'
     )
+    return clone
+
+
+@pytest.mark.slow
+def test_setup_says_that_the_index_is_silent_without_waiting_for_pips_retries(clone):
+    shutil.copy(CLONE / "requirements/uv.txt", clone / "requirements")
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        address = f"127.0.0.1:{silent.getsockname()[1]}/simple"
+        settings = {
+            "PATH": os.environ["PATH"],
+            "PIP_CONFIG_FILE": os.devnull,
+            "PIP_INDEX_URL": f"http://user:secret@{address}",
+            "PIP_DEFAULT_TIMEOUT": "3600",
+        }
+        with subprocess.Popen(
+            [clone / "scripts/setup"],
+            env=settings,
+            stderr=subprocess.PIPE,
+            text=True,
+            start_new_session=True,
+        ) as setup:
+            try:
+                said = next(line for line in setup.stderr if "package index" in line)
+            finally:
+                os.killpg(setup.pid, signal.SIGKILL)
+    assert f"http://{address} has not answered" in said
+
+
+@pytest.mark.slow
+def test_setup_gives_uv_the_index_that_pip_is_configured_with(clone, tmp_path):
+    index = tmp_path.as_uri()
+    (tmp_path / "pip.conf").write_text(f"[global]\nindex-url = {index}\n")
+    settings = {
+        "PATH": os.environ["PATH"],
+        "PIP_CONFIG_FILE": str(tmp_path / "pip.conf"),
+        "PYTHONPATH": sysconfig.get_path("purelib"),
+    }
+    subprocess.run([clone / "scripts/setup"], env=settings, check=True)
+    (clone / ".venv/bin/uv").write_text('#!/bin/sh\necho "uv asks $UV_DEFAULT_INDEX"\n')
+    (clone / ".venv/bin/uv").chmod(0o755)
+    (clone / "requirements/dev.txt").write_text("# changed\n")
+    again = subprocess.run([clone / "scripts/setup"], env=settings, capture_output=True, check=True)
+    assert f"uv asks {index}" in again.stderr.decode()
+
+
+@pytest.mark.slow
+def test_setup_begins_anew_when_python_no_longer_finds_its_packages(clone):
     with_setuptools = os.environ | {"PYTHONPATH": sysconfig.get_path("purelib")}
 
     def installs():
