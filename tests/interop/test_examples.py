@@ -42,7 +42,7 @@ def test_the_examples_use_the_public_api_only():
 def test_the_main_events_have_their_routes_and_aggregates():
     rows = re.findall(
         r"\| `(\S+)` \| `(\w+)` \| \[`(\w+)`",
-        (CLONE / "docs/programmer/main-events.md").read_text("utf-8"),
+        (CLONE / "docs/architecture.md").read_text("utf-8"),
     )
     acts = {ACTIONS[step.act].path: step.act for step in STORY}
     topics = {event.__name__: topic for topic, event in TOPICS.items()}
