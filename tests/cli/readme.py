@@ -8,7 +8,9 @@ from tests.server import CLONE
 OF_DEMO, _REST = (CLONE / "README.md").read_text("utf-8").split("## Your own data")
 OWN_DATA = _REST.split("\n## ")[0]
 _COMMANDS = (CLONE / "docs/programmer/commands.md").read_text("utf-8")
-OF_EXAMPLE = _COMMANDS.split("### Asking the example")[1]
+_LOADING, OF_EXAMPLE = _COMMANDS.split("## Loading an office's files")[1].split(
+    "### Asking the example"
+)
 
 
 def expanded(script, folder=CLONE):
@@ -22,7 +24,7 @@ def expanded(script, folder=CLONE):
 
 def readme_commands(folder=CLONE):
     """Return the commands that load the example."""
-    return expanded(re.search(r"(?s)```sh\n(.*?)```", OWN_DATA)[1], folder)
+    return expanded(re.search(r"(?s)```sh\n(.*?)```", _LOADING)[1], folder)
 
 
 def readme_sessions(section):

@@ -1,4 +1,4 @@
-"""The example season tells the whole mission, by the README's commands."""
+"""The example season tells the whole mission, by the manual's commands."""
 
 import json
 import os
@@ -47,7 +47,7 @@ def run(thidua, stand, monkeypatch, tmp_path):
 
 @pytest.fixture
 def record(tmp_path, run):
-    """The README's third command."""
+    """The manual's third command."""
     *_, last = commands = readme_commands(tmp_path)
     assert len(commands) == 3
     return last

@@ -32,7 +32,7 @@ QUESTIONS = {
 
 @pytest.fixture
 def run(thidua, stand, monkeypatch, tmp_path):
-    """Load the README's example; return what runs a command in English, with both outputs."""
+    """Load the manual's example; return what runs a command in English, with both outputs."""
     monkeypatch.chdir(tmp_path)
 
     def run(*words, status=0, **more):

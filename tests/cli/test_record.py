@@ -34,7 +34,7 @@ PDF = b"%PDF-1.7 signed"
 
 @pytest.fixture
 def loaded(thidua, monkeypatch, tmp_path):
-    """Run the README's lines up to the self-scores; return what runs further commands."""
+    """Run the manual's lines up to the self-scores; return what runs further commands."""
     monkeypatch.chdir(CLONE)
 
     def load(stand, without=()):

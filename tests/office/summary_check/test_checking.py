@@ -284,9 +284,10 @@ def test_a_huge_file_is_refused_without_being_read(thidua, tmp_path):
     assert (status, "lớn hơn 50 MB" in said) == (2, True)
 
 
-def test_the_three_lines_of_the_readme_find_the_raised_total(thidua, monkeypatch):
+def test_the_three_lines_of_the_manual_find_the_raised_total(thidua, monkeypatch):
     monkeypatch.chdir(CLONE)
-    lines = re.findall("bin/thidua check (.*)", (CLONE / "README.md").read_text())
+    manual = (CLONE / "docs/programmer/commands.md").read_text("utf-8")
+    lines = re.findall("bin/thidua check (.*)", manual)
     answers = [thidua(*shlex.split(line, comments=True)) for line in lines]
     assert [status for status, _ in answers] == [1, 1, 1]
     for (_, said), words in zip(
