@@ -58,23 +58,6 @@ def rulebook_page(id: str = DEFAULT) -> str:  # noqa: A002 — the word that fit
     return "\n".join(lines).rstrip() + "\n"
 
 
-def decisions_page() -> str:
-    """Return the list of the architecture decision records, by their own titles."""
-    lines = [
-        "# Why it is built so",
-        "",
-        "<!-- Written by python -m ledger.docs from the titles of the records. Do not edit. -->",
-        "",
-        "Each record says what was decided, what was declined, and what is given up for it.",
-        "",
-    ]
-    for record in sorted((ROOT / "docs/adr").glob("[0-9]*.md")):
-        title = record.read_text("utf-8").partition("\n")[0].removeprefix("# ")
-        number, _, says = title.partition(". ")
-        lines.append(f"- {number}: [{says}]({record.name})")
-    return "\n".join(lines) + "\n"
-
-
 def events_page() -> str:
     """Return the list of all kinds of events, by topic."""
     lines = [
@@ -111,7 +94,6 @@ PAGES: Mapping[str, Callable[[], str]] = {
     "docs/reference/codes.md": codes_page,
     "docs/reference/feeds.md": feeds_page,
     "docs/reference/feeds-vi.md": partial(feeds_page, str),
-    "docs/adr/README.md": decisions_page,
     f"ledger/{HELP}": help_page,
     f"ledger/{HELP_IN_ENGLISH}": partial(help_page, described),
     f"api/{GENERATED}": api_description,

@@ -2,6 +2,7 @@
 
 import ast
 import re
+from functools import cache
 from importlib import import_module
 from pathlib import Path
 
@@ -10,6 +11,8 @@ import pytest
 ROOT = Path(__file__).parents[2]
 PAGES = sorted(str(page.relative_to(ROOT)) for page in (ROOT / "docs").rglob("*.md"))
 GUIDES = ["README.md", *(page for page in PAGES if not page.startswith("docs/adr/"))]
+GENERATED = [page for page in PAGES if page.startswith("docs/reference/")]
+HANDWRITTEN = ["README.md", "CHANGELOG.md", "bench/README.md", *sorted({*PAGES} - {*GENERATED})]
 FILE = re.compile(r"`((?:api|docs|ledger|scripts|tests)/[\w./-]+)`")
 MODULE = re.compile(r"`((?:api|ledger)(?:\.\w+){2,})`")
 """With one dot it may be a table of the database."""
@@ -70,7 +73,7 @@ def anchors(guide: Path) -> set[str]:
 
 def test_every_link_of_a_guide_leads_to_a_file_and_a_heading():
     broken = []
-    for guide in (ROOT / name for name in ("README.md", "CHANGELOG.md", *PAGES)):
+    for guide in (ROOT / name for name in HANDWRITTEN + GENERATED):
         for file, anchor in re.findall(r"\]\(([\w./-]*)(?:#([^)]+))?\)", guide.read_text("utf-8")):
             target = guide.parent / file if file else guide
             if not target.exists() or (anchor and anchor not in anchors(target)):
@@ -78,9 +81,61 @@ def test_every_link_of_a_guide_leads_to_a_file_and_a_heading():
     assert broken == []
 
 
+@cache
+def texts() -> dict[str, str]:
+    """Return the project's pages, code, templates and configuration by path."""
+    folders = ("api", "bench", "docs", "examples", "ledger", "scripts", "tests", ".ci")
+    files = [*ROOT.iterdir(), *(path for folder in folders for path in (ROOT / folder).rglob("*"))]
+    suffixes = {"", ".py", ".md", ".html", ".js", ".sql", ".toml", ".txt", ".po", ".yml", ".yaml"}
+    return {
+        str(path.relative_to(ROOT)): path.read_text("utf-8", "replace")
+        for path in files
+        if path.is_file() and (path.suffix in suffixes or path.parent.name == "deploy")
+    }
+
+
+def test_every_page_that_a_text_names_exists():
+    """A page is named by its path or by its end; a bundle and the sample have their own README."""
+    pages = [f"/{name}" for name in texts() if name.endswith(".md")]
+    pages += ["/README.vi.md", "/INTEROP.md"]
+    assert [
+        f"{name}: {page}"
+        for name, text in texts().items()
+        for page in re.findall(r"(?<![\w{}*/-])(?:\.\./|/)*(\w[\w./-]*\.md)\b", text)
+        if not any(known.endswith(f"/{page}") for known in pages)
+        and (page.startswith("docs/") or not name.startswith("tests/"))
+    ] == []
+
+
+def test_every_adr_that_a_text_cites_exists():
+    numbers = {int(path.name[:4]) for path in (ROOT / "docs/adr").glob("0*.md")}
+    assert [
+        f"{name}: {number}"
+        for name, text in texts().items()
+        for cited in re.findall(r"\bADRs?\s+(\d+(?:(?:,| and| và)\s+\d+\b)*)", text)
+        for number in re.findall(r"\d+", cited)
+        if int(number) not in numbers
+    ] == []
+
+
+def test_the_index_has_each_adr_under_its_title_and_says_where_the_others_went():
+    index = (ROOT / "docs/adr/README.md").read_text("utf-8")
+    for record in (ROOT / "docs/adr").glob("0*.md"):
+        number, title = re.match(r"# (\d+)\. (.*)", record.read_text("utf-8")).groups()
+        assert f"- {number}: [{title}]({record.name})" in index
+    listed = sorted(map(int, re.findall(r"(?m)^- (\d+): ", index)))
+    assert listed == [number for number in range(1, listed[-1] + 1) if number != 27]  # unused
+
+
+def test_the_manual_stays_short():
+    words = {page: len((ROOT / page).read_text("utf-8").split()) for page in HANDWRITTEN}
+    assert words["README.md"] < 850
+    assert {page: count for page, count in words.items() if count > 4500} == {}
+    assert sum(words.values()) < 60_000
+
+
 def test_every_section_that_a_message_names_exists():
-    code = "".join(path.read_text("utf-8") for path in (ROOT / "ledger").rglob("*.py"))
-    named = re.findall(r"(docs/[\w/-]+\.md), mục «([^»]+)»", code)
+    named = re.findall(r"(docs/[\w/-]+\.md), (?:mục|section) «([^»]+)»", "".join(texts().values()))
     assert named
     for guide, heading in named:
         assert f"## {heading}\n" in (ROOT / guide).read_text("utf-8")
