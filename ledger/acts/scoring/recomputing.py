@@ -5,6 +5,10 @@ such a criterion: a self-score, a correction, a return, a declaration of error, 
 cluster. Lines of other cards whose figures change are then recorded in the same transaction, each
 with the event that changed it. Units are compared within one criteria set if they belong to its
 cluster on the season's last day, or on the cluster's last day if it ended before.
+
+A recomputation cannot be voided, only its cause can. The lines are then computed again and dated
+like the voided step, or like their own last change if that is later. So queries about past days do
+not show what the voided step caused.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

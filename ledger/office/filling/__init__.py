@@ -7,6 +7,11 @@ Nothing is recorded here: the form is then validated and submitted as if it had 
 Permissions, refusals and receipts therefore exist only once. An unusable cell stops its row; a
 unit's scores and a table of criteria count only as a whole. Where a person overruled the reading, a
 separate event says so, because the file itself may be deleted after a week.
+
+A value that the file does not state is asked for, or assumed. The preview and the receipt name an
+assumed value. If a result depends on it, the event lists its field in `assumed`, so that a default
+is not taken for a fact. Assumed attendance locks the scorecards but proves no quorum. A duty that
+was done on an assumed day is neither in time nor late.
 """
 
 from ledger.office.filling import (
