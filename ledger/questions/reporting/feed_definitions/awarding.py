@@ -46,6 +46,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     party_rating_name,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
+from ledger.questions.working_year.findings.kinds import TITLES
 from ledger.rulebook.awarding import STEP_NAMES, ContradictionCode
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, CaseVerdict, Headline, UnitGrounds
 from ledger.rulebook.placing import open_awards
@@ -61,6 +62,10 @@ _GROUNDS = {
     "AWARD": "danh hiệu cần có",
 }  # fmt: skip
 _STATUSES = {**names_of(AwardStatus), "REPLACED": "đã suy tôn hình thức khác"}
+_FAULT_NAMES = TITLES | {
+    MENDED: "Chưa đủ điều kiện khi xét, nay đã đủ",
+    LAPSED: "Nay không còn đủ điều kiện",
+}
 _FAULTS = (*get_args(ContradictionCode), MENDED, LAPSED, "BALLOT_OTHER_SIZE", "BALLOT_NO_QUORUM")
 _NOT_WAITING = {"PREPARED", "REPLACED", "GRANTED", "REFUSED", "CANCELLED"}
 
@@ -269,7 +274,7 @@ ELIGIBILITY = declare(
     text(
         "conflicts",
         "Mã những căn cứ cần đối chiếu trước khi dùng kết luận, viết như grounds",
-        ConflictCode,
+        {code: TITLES[code] for code in get_args(ConflictCode)},
         several=True,
     ),
     FeedColumn("conflicts_says", "text", "Những căn cứ đó, và cách xử lý", personal=True),
@@ -361,7 +366,7 @@ AWARDS = declare(
     text(
         "faults",
         "Mã những điều chưa đúng, cách nhau bằng dấu chấm phẩy",
-        _FAULTS,
+        {code: _FAULT_NAMES[code] for code in _FAULTS},
         several=True,
     ),
     text("faults_says", "Những điều đó, như ở trang khen thưởng"),

@@ -80,7 +80,11 @@ SCORES = declare(
         "Điểm bị mất: điểm tối đa trừ điểm hiện hành, không âm; với điểm trừ là số điểm "
         "bị trừ. Trống với điểm thưởng và tiêu chí không áp dụng",
     ),
-    flag("applies", "Tiêu chí áp dụng cho đơn vị; nếu không, đơn vị được tính trọn điểm"),
+    flag(
+        "applies",
+        "Tiêu chí áp dụng cho đơn vị; nếu không, đơn vị được tính trọn điểm (FULL_MARKS). "
+        "Nếu bộ tiêu chí tính 0 điểm (ZERO) hoặc quy đổi (RESCALE) thì tiêu chí đó không có dòng",
+    ),
     DELETED,
     present="type",
     select=f"""{sql.CARDS}
