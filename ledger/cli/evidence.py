@@ -33,9 +33,10 @@ Bundle = Annotated[
     Path | None, typer.Argument(metavar="[GÓI]", help="Gói chứng cứ; bỏ trống: kiểm tra sổ cái.")
 ]
 Policy = Annotated[
-    Path | None, typer.Option("--policy", help="Gói: tệp chính sách tin cậy, lấy từ ngoài gói.")
+    Path | None,
+    typer.Option("--policy", help="Sổ hoặc gói: tệp chính sách lấy từ bên ngoài; gói phải có."),
 ]
-Pin = Annotated[Path | None, typer.Option("--pin", help="Gói: điểm kiểm đã giữ từ trước.")]
+Pin = Annotated[Path | None, typer.Option("--pin", help="Sổ hoặc gói: điểm kiểm đã giữ từ trước.")]
 Consistency = Annotated[
     Path | None,
     typer.Option("--consistency", help="Gói: bằng chứng nhất quán giữa điểm kiểm đó và gói."),

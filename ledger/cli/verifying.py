@@ -49,7 +49,12 @@ Save = Annotated[
 NoSignatures = Annotated[
     bool, typer.Option("--no-signatures", help="Sổ: không kiểm tra chữ ký của ứng dụng.")
 ]
-Quick = Annotated[bool, typer.Option("--quick", help="Sổ: chỉ đếm và đọc các sự kiện cuối.")]
+Quick = Annotated[
+    bool,
+    typer.Option(
+        "--quick", help="Sổ: chỉ đếm và đọc các sự kiện cuối; bỏ qua --policy, --pin và --since."
+    ),
+]
 Json = Annotated[
     bool,
     typer.Option(
