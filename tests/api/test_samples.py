@@ -42,8 +42,9 @@ def send(web, step, acting=None, **changed):
 def faults(response):
     """Return all that a refusal tells a program, by pointer."""
     assert response.status_code >= 400, response.text
+    for_people = {"pointer", "says", "says_en", "clause"}
     return {
-        error["pointer"]: {k: v for k, v in error.items() if k not in {"pointer", "says", "clause"}}
+        error["pointer"]: {k: v for k, v in error.items() if k not in for_people}
         for error in response.json()["errors"]
     }
 
@@ -90,7 +91,7 @@ ROW = {"code": "I", "name": "All", "max": "1000", "type": "graded", "scored_by":
 PAPER = {"code": "R1", "kind": "PHE_BINH", "units": ["PA"]}
 MISTAKES = [
     ("unit.register", {"name": None, "nmae": "A"},
-     {"/body/name": {"code": "required"}, "/body/nmae": {"code": "not-taken"}}),
+     {"/body/name": {"code": "required"}, "/body/nmae": {"code": "not-taken", "expected": ["name"]}}),
     ("criteria.issue", {"criteria": [{"code": "I", "name": "All", "max": "1000"}]},
      {"/body/criteria/0/type": NEEDED, "/body/criteria/0/scored_by": NEEDED}),
     ("criteria.issue", {"criteria": [ROW | {"max": "100"}]},
