@@ -30,7 +30,7 @@ from ledger.questions.working_year.calendar import (
     unrecorded_duties_said,
     unrecorded_steps,
 )
-from ledger.questions.working_year.findings.kinds import KINDS
+from ledger.questions.working_year.finding_kinds import KINDS
 from ledger.questions.working_year.harm import findings_said, first_to_see, kind_of, topic_name
 
 _FEW_FINDINGS = 5

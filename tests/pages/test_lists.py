@@ -14,7 +14,7 @@ from ledger.questions.awarding.ground_conflicts import ConflictCode
 from ledger.questions.organising import council_size
 from ledger.questions.working_year import findings
 from ledger.questions.working_year.calendar import FindingView
-from ledger.questions.working_year.findings.kinds import kind_by_code
+from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.harm import TITLES, by_harm, first_to_see, serious
 from ledger.rulebook.awarding import ContradictionCode
 from ledger.rulebook.regulation import regulation

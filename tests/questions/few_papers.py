@@ -17,8 +17,8 @@ from ledger.questions.answer import CutView
 from ledger.questions.awarding.award_register import quotas_and_awards
 from ledger.questions.awarding.unit_result import result_in
 from ledger.questions.working_year.dossier import cluster_dossier
+from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.findings import findings
-from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.rulebook.case import Facts, Inspection
 from ledger.rulebook.eligibility import assess
 from tests.audit.signals.seasons import LAST, PAPER, Played

@@ -74,8 +74,8 @@ from ledger.questions.inspecting.overrides import (
 )
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.working_year.dossier import cluster_dossier
+from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.findings import Finding, findings
-from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.rulebook.regulation import Regulation
 
 OVERRIDE = SignalKind(

@@ -8,7 +8,7 @@ from typing import Annotated, Literal, NamedTuple
 from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
-from ledger.questions.working_year.findings.kinds import Basis
+from ledger.questions.working_year.finding_kinds import Basis
 
 Strength = Literal["STRONG", "WEAK"]
 STRENGTHS: dict[Strength, str] = {"STRONG": "mạnh", "WEAK": "yếu"}

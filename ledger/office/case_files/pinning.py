@@ -19,7 +19,7 @@ from ledger.questions.inspecting.history import event
 from ledger.questions.organising.directory import directory
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.working_year.calendar import FindingView, findings_of_season
-from ledger.questions.working_year.findings.kinds import TITLES, basis_of, kind_by_code
+from ledger.questions.working_year.finding_kinds import TITLES, basis_of, kind_by_code
 
 STORED_SIGNAL = TypeAdapter(SignalView)
 """Pins are read for ever, so a new field of a signal needs a default."""

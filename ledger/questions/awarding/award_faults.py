@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgress
 from ledger.questions.awarding.loose_ends import UNDECIDED, LooseEnd
 from ledger.questions.owed.terms import DEBTS
-from ledger.questions.working_year.findings.kinds import TITLES
+from ledger.questions.working_year.finding_kinds import TITLES
 
 FAULT_TITLES: dict[str, str] = {
     LAPSED: "Nay không còn đủ điều kiện",

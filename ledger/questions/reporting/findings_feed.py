@@ -31,8 +31,8 @@ from ledger.questions.working_year.calendar import (
     findings_of_season,
 )
 from ledger.questions.working_year.duties.duty import State
+from ledger.questions.working_year.finding_kinds import KINDS, TITLES, kind_by_code
 from ledger.questions.working_year.findings.duties import missed
-from ledger.questions.working_year.findings.kinds import KINDS, TITLES, kind_by_code
 
 _OF_DUTY = (
     text(

@@ -26,13 +26,13 @@ from ledger.questions.owed.terms import OwedBy
 from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.duties.duty import DAY_NOT_KNOWN, NOT_KNOWN
+from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.absences import LACKING_NAMES, rests_on_absence
 from ledger.questions.working_year.findings.complaints import decided_below
 from ledger.questions.working_year.findings.conflicts import conflicting_grounds
 from ledger.questions.working_year.findings.duties import missed, voided_before_ledger
 from ledger.questions.working_year.findings.impossible import impossible_streams
-from ledger.questions.working_year.findings.kinds import kind_by_code
 from ledger.questions.working_year.findings.signed_papers import of_signed_papers
 from ledger.questions.working_year.findings.year import as_of_its_day
 from ledger.rulebook.awarding import not_recorded

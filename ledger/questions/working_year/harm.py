@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 
 from ledger.kernel.values import counted
 from ledger.questions.working_year.calendar import FindingView
-from ledger.questions.working_year.findings.kinds import KINDS, TITLES, FindingKind, kind_by_code
+from ledger.questions.working_year.finding_kinds import KINDS, TITLES, FindingKind, kind_by_code
 
 _RANK = {code: rank for rank, code in enumerate(TITLES)}
 

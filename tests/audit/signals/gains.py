@@ -11,7 +11,7 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, sta
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.questions.working_year.calendar import findings_of_season
-from ledger.questions.working_year.findings.kinds import kind_by_code
+from ledger.questions.working_year.finding_kinds import kind_by_code
 
 _DECISIONS = {"AwardDecided", "AwardCancelled", "GradeDecided"}
 _VOTES = {"AwardNominated", "AwardBallotRecorded", *_DECISIONS}

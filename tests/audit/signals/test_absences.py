@@ -24,9 +24,9 @@ from ledger.audit.signals.unexplained import unexplained
 from ledger.audit.signals.view import SignalKind
 from ledger.kernel.values import DocumentRef
 from ledger.questions.working_year.calendar import _finding_view, borne_out, unrecorded_steps
+from ledger.questions.working_year.finding_kinds import ABSENCE, TITLES, basis_of
 from ledger.questions.working_year.findings import Finding, findings
 from ledger.questions.working_year.findings.absences import LACKING, LACKING_NAMES, shared_marked
-from ledger.questions.working_year.findings.kinds import ABSENCE, TITLES, basis_of
 from ledger.questions.working_year.findings.year import findings_to_seal
 from ledger.rulebook.awarding import STEP_NAMES
 from ledger.rulebook.regulation import regulation

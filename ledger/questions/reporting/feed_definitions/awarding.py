@@ -46,7 +46,7 @@ from ledger.questions.reporting.feed_definitions.shared_columns import (
     party_rating_name,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
-from ledger.questions.working_year.findings.kinds import TITLES
+from ledger.questions.working_year.finding_kinds import TITLES
 from ledger.rulebook.awarding import STEP_NAMES, ContradictionCode
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, CaseVerdict, Headline, UnitGrounds
 from ledger.rulebook.placing import open_awards

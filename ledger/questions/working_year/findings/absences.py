@@ -23,8 +23,8 @@ from ledger.aggregates.scorecard import ChangesConfirmed, ScoresAgreed
 from ledger.kernel.events import Event
 from ledger.projections.events import cluster_of
 from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.finding_kinds import ABSENCE, basis_of
 from ledger.questions.working_year.findings.finding import Finding
-from ledger.questions.working_year.findings.kinds import ABSENCE, basis_of
 from ledger.rulebook.awarding import STEP_NAMES
 
 DISPUTE_ENDS = (
