@@ -165,7 +165,7 @@ def check_summary(clerk: Clerk) -> None:
         *parts, total = (number(text) for layer, text in cells if layer == "SC")
         assert sum(parts) == total == number(RESULTS[row[1]][0].split()[-1])
     notes = " ".join(paragraph.text for paragraph in word.paragraphs)
-    assert "Thôn Đông: chưa chia theo tiêu chí" in notes
+    assert "Phần chưa chia theo tiêu chí của nhóm I, II đã tính trong điểm nhóm" in notes
     assert "._" not in notes
 
 
