@@ -86,7 +86,7 @@ def not_taken(
         field_problem(
             Fault(f"{what} không nhận tham số {name}", code="not-taken", expected=tuple(accepted)),
             pointer(("query", name)),
-        )
+        ).model_copy(update={"expected": tuple(accepted)})  # programs read it even if it is empty
         for name in dict.fromkeys(name[:_NAME_SHOWN] for name in unknown)
     ]
     errors += [

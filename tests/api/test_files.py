@@ -125,8 +125,9 @@ def test_an_act_names_a_paper_only_once_it_was_sent(review):
     adjusted = {**ADJUSTED, "documents": documents}
     told = problem(review.post(f"{CARD}/adjustments", adjusted, HEAD), 422, "refused")
     says = "tệp của văn bản «Biên bản số 5/BB-CTĐ» phải được gửi vào sổ trước"
+    english = "No file has this SHA-256. Upload it to /v1/files first."
     assert told["errors"] == [
-        {"pointer": "/body/documents/0/file", "code": "refused", "says": says}
+        {"pointer": "/body/documents/0/file", "code": "refused", "says": says, "says_en": english}
     ]
     assert send(review, PDF).status_code == 201
     review.done(review.post(f"{CARD}/adjustments", adjusted, HEAD))

@@ -58,7 +58,12 @@ def test_a_list_of_two_thousand_entries_is_read_and_one_more_is_not(fresh):
     assert assessed(fresh, disciplines=[MATTER] * 2000).status_code == 200
     refused = assessed(fresh, disciplines=[MATTER] * 2001)
     assert refused.json()["errors"] == [
-        {"pointer": "/body/disciplines", "code": "invalid", "says": "không được quá 2000 mục"}
+        {
+            "pointer": "/body/disciplines",
+            "code": "invalid",
+            "says": "không được quá 2000 mục",
+            "says_en": "Send at most 2000 entries.",
+        }
     ]
 
 
@@ -75,6 +80,7 @@ def test_a_list_within_a_list_has_its_limit(fresh):
         "pointer": "/body/lines/1/evidence",
         "code": "invalid",
         "says": "không được quá 2000 mục",
+        "says_en": "Send at most 2000 entries.",
     }
 
 
