@@ -10,6 +10,10 @@ from pathlib import Path
 from ledger.kernel import durable
 
 
+class StampAway(Exception):  # noqa: N818 — the world
+    """The time-stamping authority gives no timestamp now; retry later. In Vietnamese."""
+
+
 class CannotRun(Exception):  # noqa: N818 — an answer to the operator
     """A log, a signer or a witness cannot start in this situation; says why in Vietnamese."""
 

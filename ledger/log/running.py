@@ -21,14 +21,13 @@ from ledger.journal.log_history import log_history
 from ledger.kernel import durable
 from ledger.kernel.system_errors import NO_ROOM, in_words
 from ledger.log.advice import ALARMS, TROUBLES
-from ledger.log.alarm import Alarm, clear_alarm, raise_alarm
+from ledger.log.alarm import Alarm, StampAway, clear_alarm, raise_alarm
 from ledger.log.beginning import APP_LINE, PolicyUnusable, policy_file
 from ledger.log.feeder import Feeder, Trouble
 from ledger.log.guard import Keepers, policy_of, refuse_behind
 from ledger.log.integrator import Elsewhere, Integrator
 from ledger.log.publisher import Publisher
 from ledger.log.signer import SignerAway, SignerRefuses, SignerStateLost, SignRequest, Signs
-from ledger.log.timestamps import StampAway
 from ledger.log.view import LogView
 from ledger.log.witness import Witness
 from ledger.proofs.merkle.checkpoint import Checkpoint

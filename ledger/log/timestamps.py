@@ -18,6 +18,7 @@ from rfc3161_client import (
     decode_timestamp_response,
 )
 
+from ledger.log.alarm import StampAway
 from ledger.log.web import OK, NoAnswer, sent
 
 EVERY_SECONDS = 3600
@@ -29,10 +30,6 @@ _GRANTED, _GRANTED_WITH_MODS = 0, 1
 """The two statuses with which an answer contains a token (RFC 3161, 2.4.2)."""
 _CERTIFICATES, _LONG = 0xA0, 0x80  # a tag in SignedData; from here on, a length has more bytes
 _GRANTED_DER = bytes.fromhex("3003020100")
-
-
-class StampAway(Exception):  # noqa: N818 — the world
-    """The time-stamping authority gives no timestamp now; retry later. In Vietnamese."""
 
 
 class Authority:

@@ -35,7 +35,6 @@ from ledger.log.succession import (
     promise_file_of,
     take_place,
 )
-from ledger.log.timestamps import Authority
 from ledger.log.view import LogView
 from ledger.log.witness import Witness
 from ledger.operations.database_checks import refuse_many
@@ -152,7 +151,11 @@ def open_log(settings: Settings, service: str, keys: Keyring) -> RunningLog | No
         enter_witness(settings, keys)
     except (CannotRun, MerkleError, OSError) as reason:  # the log goes on with the policy it has
         warn(f"chưa ghi được nhân chứng của {settings.witness} vào chính sách: {reason}")
-    authority = settings.tsa and Authority(settings.tsa, time.monotonic, settings.tsa_roots)
+    authority = None
+    if settings.tsa:
+        from ledger.log.timestamps import Authority  # noqa: PLC0415 — few commands need its library
+
+        authority = Authority(settings.tsa, time.monotonic, settings.tsa_roots)
     return RunningLog(
         directory,
         name_of(directory) or origin,
