@@ -126,7 +126,7 @@ def _against_rules(read: Reckoning, grant: AnyRecorded) -> str:
     rules = read.regulations.by_id(case.regulation)
     _, judged = verdict_for(case, level, verdict.requested, rules)
     vietnamese, english = [verdict.words(grant.facts.said)], []
-    for finding in (one for one in judged.findings if one.effect in _EFFECTS):
+    for finding in (finding for finding in judged.findings if finding.effect in _EFFECTS):
         clause = rules.cite(finding.clause)
         vietnamese.append(finding.says + (f" ({clause})" if clause else ""))
         ground = finding.ground.lower().replace("_", " ")

@@ -15,7 +15,7 @@ from ledger.office.summary_check.checking import check_files, conclusion, extent
 from ledger.office.summary_check.findings import REMARKS, CheckedSummary, notes_on
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
-from ledger.tables.answers import Answers
+from ledger.tables.answers import Answers, parse_choices
 from ledger.tables.limits import READ_BYTES
 
 _UNREADABLE = 2
@@ -62,7 +62,7 @@ def check_command(
     contents = {
         file.name if is_apart else str(file): content_of(file, READ_BYTES) for file in files
     }
-    answers = Answers(chosen=tuple(sorted(one.partition("=")[::2] for one in choose or ())))
+    answers = Answers(chosen=parse_choices(choose))
     try:
         typed = [typed_award(*award.rsplit(":", 2)) for award in awards or ()]
         rules = _regulation(under) if under else typed_rules(typed) if typed else None

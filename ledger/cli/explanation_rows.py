@@ -127,7 +127,7 @@ def explanation_rows(
     """
     line = answer.lines[0] if of_criterion else None
     events, foot = answer.events(), list[Row]()
-    steps = {(step.position, step.criterion): step for one in answer.lines for step in one.steps}
+    steps = {(step.position, step.criterion): step for part in answer.lines for step in part.steps}
     postings = [
         PostingRow(posting, None)
         if posting.kind == "REMAINDER"
@@ -152,7 +152,7 @@ def explanation_rows(
         foot += [StepRow(s, is_apart=True) for s in events.values() if whole and s.voided_by]
         if unchanged := len(postings) - len(changes):
             foot.append(UnchangedRow(unchanged))
-    foot += [DueRow(one.criterion, one.due) for one in answer.lines if one.due is not None]
+    foot += [DueRow(part.criterion, part.due) for part in answer.lines if part.due is not None]
     foot += [*_reprimands(ledger, answer, line), answer.proof]
     return ExplanationRows([*_head(ledger, answer, line)], changes, foot)
 

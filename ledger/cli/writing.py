@@ -41,7 +41,7 @@ from ledger.office.season_files import season_load
 from ledger.office.season_files.comparing import compare_summary
 from ledger.questions.answer import event_view
 from ledger.questions.organising.clauses import cite_refusal
-from ledger.tables import Answers
+from ledger.tables.answers import Answers, parse_choices
 from ledger.tables.limits import READ_BYTES
 
 Decimal = Annotated[
@@ -260,7 +260,7 @@ def season_load_command(  # noqa: PLR0913, PLR0917 — its options
     choose: Choose = None,
 ) -> None:
     """Nạp một năm thi đua từ tệp của cơ quan; có một lỗi thì không ghi gì."""
-    chosen = tuple(sorted(one.partition("=")[::2] for one in choose or ()))
+    chosen = parse_choices(choose)
     with recording() as ledger:
         summary = season_load(
             ledger, directory, by=actor(who, ledger), on=day(on),

@@ -1,6 +1,6 @@
 """What a person has answered (câu trả lời) to the questions about a file."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -17,6 +17,11 @@ class Preview:
     sheets: dict[tuple[str, str], Sheet] = field(default_factory=dict)
     answered: dict[str, FileFault] = field(default_factory=dict)
     confirmations: dict[str, RowConfirmation] = field(default_factory=dict)
+
+
+def parse_choices(choices: Iterable[str] | None) -> tuple[tuple[str, str], ...]:
+    """Convert the values of `--choose`, each `QUESTION=ANSWER`, to `Answers.chosen`."""
+    return tuple(sorted(choice.partition("=")[::2] for choice in choices or ()))
 
 
 class Answers(NamedTuple):

@@ -391,6 +391,34 @@ def test_a_fact_that_was_entered_by_an_act_is_recognised(loaded):
     assert "0 new, 8 already recorded" in loaded.records_nothing()
 
 
+def test_an_empty_status_does_not_turn_a_refusal_into_a_grant(loaded):
+    loaded.edit("awards", "GORSE,CITY_MERIT,REFUSED", "GORSE,CITY_MERIT,")
+    assert "An empty status would mean GRANTED" in loaded.refused(*CORRECT)
+
+
+@pytest.mark.parametrize(
+    ("steps", "notes", "words"),
+    [([("175", "170")], 2, "cites several"), ([("175", "170"), ("170", "168")], 1, "any of the")],
+)
+def test_a_row_corrects_only_one_event_that_it_can_restate(loaded, steps, notes, words):
+    papers = [{"printed": f"Hill note {3 + n}", "date": "2024-12-07"} for n in range(notes)]
+    for seen, points in steps:
+        body = {"criterion": "C", "points": points, "seen": seen, "reason": "Late"}
+        body |= {"documents": papers, "source": papers[0], "on_behalf_of": "FERN"}
+        loaded.act("scorecard.adjust", body | {"on": "2024-12-07"}, season="2024", unit="GORSE")
+    loaded.add("adjustments", "GORSE,C,,165,2024-12-07,Hill note 3,Late,")
+    assert words in loaded.refused(*CORRECT)
+
+
+def test_leaders_need_their_cluster_if_a_unit_changed_clusters(office):
+    office.edit("units", "RIVER,2024-01-01,,WARD\nCEDAR", "RIVER,2024-03-01,,WARD\nCEDAR")
+    office.edit("units", "kind\n", "kind\nBIRCH,Birch Ward,HILL,2024-01-01,2024-02-29,WARD\n")
+    (office.folder / "leaders.csv").write_text("unit,role\nBIRCH,HEAD\nFERN,HEAD\n")
+    assert "leaders.csv, row 1: Required columns are missing: cluster" in office.refused()
+    (office.folder / "leaders.csv").write_text("cluster,unit\nRIVER,BIRCH\nHILL,FERN\n")
+    assert "the day that the unit joined" in office.load()
+
+
 def test_an_erased_reason_is_neither_compared_nor_recorded_again(loaded):
     (event,) = loaded.steps("CEDAR", "criterion-adjusted")
     role = ("approver", "PNV", "INSPECTOR", "--from", "2024-01-01")

@@ -122,7 +122,14 @@ class RowComparison:
                 self.warnings.append(row.remark("", says))
                 return "voided"
         self.acts.require_in_season(row)
-        if wrong := same[-1] if same else self._twin(row):
+        if len(same) > 1:
+            positions = ", ".join(str(entry.event.position) for entry in same)
+            says = both(
+                f"không rõ dòng này sửa sự kiện nào trong các số {positions}; dùng «thidua act»",
+                f"This row could correct any of the events {positions}. Use «thidua act».",
+            )
+            raise Refused(says, code="invalid")
+        if wrong := same[0] if same else self._twin(row):
             self._correct(row, wrong)
             return "corrected"
         self._refuse_if_late(row)
@@ -175,6 +182,12 @@ class RowComparison:
             others = ", ".join(left_out)
             vietnamese += f"; việc đó ghi cả {others}: sửa giống nhau, hoặc dùng «thidua act»"
             english += f" It also covers {others}: change all its rows alike, or use «thidua act»."
+        elif "status" in row.differences(wrong) and row.source["status"] is None:
+            vietnamese += f"; ô status để trống nghĩa là {row['status']}, hãy ghi rõ"
+            english += f" An empty status would mean {row['status']}; fill it in."
+        elif wrong.cites_several:
+            vietnamese += "; việc đó dẫn nhiều văn bản, nên hãy sửa bằng «thidua act»"
+            english += " It cites several documents, so correct it with «thidua act»."
         elif wrong.key.reprimand != row.key.reprimand and not (
             row["reprimand"] and wrong["reprimand"]
         ):

@@ -109,7 +109,7 @@ class Row(Fact):
         return self.table.fault(self.source, column, says, found, accepts)
 
     def differences(self, entry: "RecordedFact") -> list[str]:
-        """Return the columns that contradict an event. An empty cell contradicts nothing."""
+        """Return the columns that contradict an event. Of empty cells, only `status` can."""
         stated = (column for column in (*_VALUES, *_DETAILS) if self[column] is not None)
         return [c for c in stated if c in entry.cells and self[c] != entry[c]]
 
@@ -119,6 +119,13 @@ class RecordedFact(Fact):
     """A fact that an event states. It lacks the cells that the event does not keep."""
 
     event: AnyRecorded
+
+    @property
+    def cites_several(self) -> bool:
+        """Return whether its points rest on more documents than one row can name."""
+        facts = vars(self.event.facts)
+        cited = (facts.get(name, ()) for name in ("documents", "reprimands"))
+        return self.sets_points and any(len(documents) > 1 for documents in cited)
 
 
 class RecordedFacts:
@@ -164,24 +171,25 @@ class RecordedFacts:
                 }  # fmt: skip
             case CouncilScoreDetermined() as decision:
                 cited = (
-                    self._ledger.state(ReprimandBatch, *one.batch.split("/")[1:]).documents.get(
-                        one.code
+                    self._ledger.state(ReprimandBatch, *link.batch.split("/")[1:]).documents.get(
+                        link.code
                     )
-                    for one in decision.reprimands
+                    for link in decision.reprimands
                 )
-                printed = next((one.document.printed for one in cited if one), None)
+                printed = next((letter.document.printed for letter in cited if letter), None)
                 for figure in (figure for figure in decision.lines if not figure.restates):
                     yield COUNCIL.file, _points(figure) | {
                         "document": decision.document.printed, "file": decision.document.file,
                         "reprimand": printed,
                     }  # fmt: skip
             case ReprimandBatchForwarded() as batch:
-                for one in batch.documents:
-                    for unit in one.units:
+                for reprimand in batch.documents:
+                    document = reprimand.document
+                    for unit in reprimand.units:
                         yield REPRIMANDS.file, {
-                            "unit": unit, "kind": one.kind, "issued_on": one.document.date,
-                            "document": one.document.printed, "subject": one.document.subject,
-                            "sent_on": batch.asked()["sent_on"], "code": one.code,
+                            "unit": unit, "kind": reprimand.kind, "issued_on": document.date,
+                            "document": document.printed, "subject": document.subject,
+                            "sent_on": batch.asked()["sent_on"], "code": reprimand.code,
                         }  # fmt: skip
             case PartyRatingRecorded() | PartyRatingRevised() as rating:
                 for unit in rating.covers:

@@ -174,7 +174,10 @@ def _read_sheet(reading: TableReading, sheet: Sheet, header: Header) -> None:
 
 
 def _ambiguous_day(reading: TableReading, sheet: Sheet, header: Header) -> FileFault | None:
-    """Return the first day such as 05/11/2024, unless another day shows which part is the month."""
+    """Return a fault for the first ambiguous date, such as 05/11/2024.
+
+    Return None if another date, such as 25/11/2024, shows that the day comes first.
+    """
     places = {c.name: header.places.get(c.name) for c in reading.columns if c.reader is a_day}
     ambiguous = []
     for row in sheet.rows[header.last + 1 :]:

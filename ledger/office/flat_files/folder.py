@@ -91,6 +91,10 @@ _Default = tuple[Callable[[FileRow], object], str]
 """How a row gets a value for a column, and how a remark describes that."""
 _CODE = both("mã", "the code")
 _FIRST_DAY = both("ngày đầu năm thi đua", "the season's first day")
+_OR_JOINING = both(
+    "ngày đầu năm thi đua, hoặc ngày vào cụm, khối nếu muộn hơn",
+    "the season's first day, or the day that the unit joined if that is later",
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -381,10 +385,16 @@ class _Reading:
             "cluster": names_by_code(clusters, "cluster"),
             "unit": names_by_code(units, "unit"),
         }
-        table = self._table(LEADERS, "cluster", "role", "from", "to", names=names)
+        # A unit's cluster can be the default only if no unit changed clusters.
+        memberships = units.rows_by("unit").values()
+        moved = any(len({row["cluster"] for row in rows}) > 1 for rows in memberships)
+        may_lack = ("role", "from", "to") if moved else ("cluster", "role", "from", "to")
+        table = self._table(LEADERS, *may_lack, names=names)
 
         def membership(row: FileRow) -> FileRow:
-            return next(iter(units.rows_by("unit").get(row["unit"], ())), FileRow(0, {}))
+            terms = units.rows_by("unit").get(row["unit"], ())
+            matching = (term for term in terms if row["cluster"] in {None, term["cluster"]})
+            return next(matching, FileRow(0, {}))
 
         of_unit = both("cụm, khối của đơn vị", "the unit's cluster")
         return self._completed(
@@ -392,7 +402,7 @@ class _Reading:
             {
                 "cluster": (lambda row: membership(row)["cluster"], of_unit),
                 "role": (lambda _: "HEAD", "HEAD"),
-                "from": (lambda row: self._since(membership(row)), _FIRST_DAY),
+                "from": (lambda row: self._since(membership(row)), _OR_JOINING),
             },
         )
 
@@ -408,9 +418,9 @@ class _Reading:
         self.remarks.append(
             both(
                 f"{LEADERS.file}: không có tệp này nên lấy trưởng, phó từ cột role của "
-                f"{units.file}, kể từ {_FIRST_DAY}",
+                f"{units.file}, kể từ {_OR_JOINING}",
                 f"{LEADERS.file}: No such file; heads and deputies are taken from the column role "
-                f"of {units.file}, from the season's first day.",
+                f"of {units.file}, from {prefer_english(_OR_JOINING)}.",
             )
         )
         return FileTable(LEADERS, rows, readable=units.reads("role"), named=units.file)

@@ -281,10 +281,10 @@ class RowActs:
     def _cited(self, unit: str, document: str) -> dict[str, Any]:
         """Return the batch and the code of a reprimand of a unit."""
         named = {
-            one.document.printed: {"batch": code, "document": one.code}
+            reprimand.document.printed: {"batch": code, "document": reprimand.code}
             for code, batch in self._ledger.states(ReprimandBatch, self._code).items()
-            for one in batch.documents.values()
-            if unit in one.units
+            for reprimand in batch.documents.values()
+            if unit in reprimand.units
         }
         if document not in named:
             says = both(
