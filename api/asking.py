@@ -88,8 +88,6 @@ async def _caller(request: Request) -> Caller:
 Asked = Annotated[Ledger, Depends(_ledger)]
 AskedFor = Annotated[QueryCut, Depends(_cut)]
 By = Annotated[Caller, Depends(_caller)]
-ByIfServed = Annotated[Caller | None, Depends(_caller)]
-"""The caller, for a route's function that programs may also call without one."""
 
 
 async def reader(request: Request) -> None:

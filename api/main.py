@@ -58,7 +58,7 @@ from ledger.operations.health import ServiceHealth
 from ledger.operations.hosting.register import Register, open_register
 from ledger.settings import Settings
 
-__all__ = ["FAULT", "CannotServe", "believed", "run", "serve", "work"]
+__all__ = ["CannotServe", "believed", "run", "serve", "work"]
 
 GRACE_SECONDS = 10
 """How long open requests may take to finish after a stop signal."""

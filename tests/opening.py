@@ -4,7 +4,6 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-from ledger.audit import verification
 from ledger.audit.verification import Discrepancy
 from ledger.journal.entries import Made, SignedEntries
 from ledger.ledger import Ledger
@@ -12,6 +11,7 @@ from ledger.operations import bootstrap
 from ledger.proofs.signing.keys import APP, AppKey, Keyring
 from ledger.proofs.signing.promises import Promises
 from ledger.proofs.signing.signatures import verify
+from tests.audit.verification import without_log
 
 KEY = AppKey.parse(
     "PRIVATE+KEY+thidua.example.vn/thu/app+b5057618+AeUhqLsdx0s83DsMPPggeEV7fwVQpcHluyo2AButl5Oo"
@@ -50,4 +50,4 @@ def check_ledger(owner: str, *, quick: bool = False) -> list[Discrepancy]:
 
     What was verified once in a run is known: the steps of a season are checked again and again.
     """
-    return verification.check_ledger(owner, [KEY.verifier], quick=quick, verify_fn=VERIFY_ONCE)
+    return without_log.check_ledger(owner, [KEY.verifier], quick=quick, verify_fn=VERIFY_ONCE)

@@ -25,7 +25,6 @@ _PLACES = {
         "/outcomes",
         "/findings",
         "/changes",
-        "/crossings",
         "/reprimands",
     ),
     "Đơn vị": ("/units", "/clusters"),

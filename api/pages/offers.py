@@ -33,16 +33,10 @@ class Offer(NamedTuple):
     says: str
     path: str
     role: str
-    stages: frozenset[str] = frozenset()
-    card: tuple[str, str] = ("", "")
-    """Always empty, like `stages`: both are kept only as names."""
 
 
-def offers(
-    ledger: Ledger, person: str, shown: Mapping[str, str], stage: str | None = None
-) -> list[Offer]:
+def offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer]:
     """Return the acts that a person may submit about what a page shows, role by role."""
-    del stage  # older programs give it
     about = {name: str(code) for name, code in shown.items() if name in THINGS}
     key = ("offers", person, ledger.today(), *sorted(about.items()))
     return ledger.kept.cached(key, lambda: _offers(ledger, person, about))

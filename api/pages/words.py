@@ -23,7 +23,7 @@ from ledger.questions.awarding.award_words import AWARDS, RATINGS
 from ledger.questions.awarding.eligibility import fits_lowered, verdict_tone, verdict_words
 from ledger.questions.inspecting.proof import proof_line
 from ledger.questions.plain_words import as_nominated, is_clusters_choice
-from ledger.questions.scoring.reprimand_states import STATES, TURNS
+from ledger.questions.scoring.reprimand_states import TURNS
 from ledger.rulebook.eligibility import EFFECTS, effects_under
 from ledger.rulebook.steps import first_points, layer_names, layers_under
 
@@ -50,7 +50,6 @@ __all__ = [
 
 LAYERS: Final = {code: name.capitalize() for code, name in names_of(Layer).items()}
 STAGES: Final = names_of(CardStage)
-PAPER_STATES: Final = STATES
 PAPER_KINDS: Final = names_of(ReprimandKind)
 CONFLICTS: Final = names_of(Conflict)
 

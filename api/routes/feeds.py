@@ -6,7 +6,6 @@ and nobody would notice that a spreadsheet lacks rows. So those formats return t
 """
 
 from enum import StrEnum
-from functools import partial
 from typing import Annotated, Any, Literal
 
 from fastapi import Depends, Header, Query
@@ -38,7 +37,7 @@ from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
 from ledger.questions.cuts import IsoDay
 from ledger.questions.reporting.feed_files import FeedFormat, kept_file, text_of
-from ledger.questions.reporting.feeds import BY_DAY, LIMIT, LIMIT_MAX, FeedPage, feed
+from ledger.questions.reporting.feeds import BY_DAY, LIMIT, LIMIT_MAX, FeedPage
 
 router = api_router("/v1/feeds", "feeds")
 
@@ -295,9 +294,6 @@ def _resuming(token: str | None) -> dict[str, str]:
     return {RESUME: token} if token else {}
 
 
-page_of = feed
-
-
 def _media(form: FeedFormat, accept: str) -> str:
     """Return the response's content type, using the older JSON Lines name if the client did."""
     named = accept.lower()
@@ -350,6 +346,4 @@ def _page_text(form: FeedFormat, page: FeedPage) -> str:
     return "".join(text_of(form, SERVED[page.feed].columns, page.rows, decimals_of(page.feed)))
 
 
-WRITERS = {media_type: partial(_page_text, FeedFormat(media_type)) for media_type in FORMS}
-"""The page serialiser for each media type, for programs that import this module."""
 MEDIA = {JSON: JSON, LINES: f"{LINES}; charset=utf-8", CSV: f"{CSV}; charset=utf-8; header=present"}

@@ -9,7 +9,7 @@ from fastapi import Path, Query
 from fastapi.exceptions import RequestValidationError
 from starlette.responses import Response
 
-from api.asking import Acting, Asked, AskedFor, ByIfServed, IdempotencyKey, api_router
+from api.asking import Acting, Asked, AskedFor, By, IdempotencyKey, api_router
 from api.bodies import Route, strict_json
 from api.contract import READ, Responses, errors, headers
 from api.downloads import download
@@ -132,12 +132,11 @@ def draft(
     about: About,
     cut: AskedFor,
     as_: As = "pdf",
-    caller: ByIfServed = None,
+    *,
+    caller: By,
 ) -> Response:
     """Return a draft: number and day are open."""
-    drawing = papers.drawing(
-        ledger, season, **cut._asdict(), reader=caller.person if caller else None
-    )
+    drawing = papers.drawing(ledger, season, **cut._asdict(), reader=caller.person)
     wanted = WantedPaper(paper, about)
     return paper_file(drawing, wanted, drawing.paper(wanted), as_)
 
@@ -217,9 +216,6 @@ def issue(
             "văn bản soạn theo việc chưa ghi thì không lập cho một mốc đã qua", field="act"
         )
     key = f"{by.person} {idempotency_key}".encode()
-    # Up to 0.4.0 the key alone gave the id, and the request was not remembered.
-    if known := papers.issued_before(ledger, _id_of(key), season, wanted, body.typed):
-        return known
     request = [season, paper, about, *cut, by.model_dump(), body.model_dump(exclude_none=True)]
     content = json.dumps(request, sort_keys=True, default=str).encode()
     command = f"{idempotency_key} của văn bản"  # the paper's act may have the same key

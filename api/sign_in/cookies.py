@@ -8,8 +8,6 @@ from collections.abc import Mapping
 
 from starlette.requests import Request, cookie_parser
 
-from api.sign_in.programs import navigates
-
 OWN = "__Host-"
 """Browsers take a cookie with this prefix only over TLS, for the very host that sets it."""
 
@@ -20,8 +18,8 @@ def over_tls(request: Request) -> bool:
 
 
 def own_cookies(request: Request) -> Mapping[str, str]:
-    """Return a request's cookies; of a browser over TLS, only those that this host has set."""
-    if not over_tls(request) or not ("sec-fetch-site" in request.headers or navigates(request)):
+    """Return a request's cookies; over TLS, only those that this host has set."""
+    if not over_tls(request):
         return request.cookies
     sent = ";".join(request.headers.getlist("cookie")).split(";")
     # Starlette strips a no-break space before a name too; to a browser that name has no prefix.

@@ -11,7 +11,6 @@ COOKIE = "thidua-session"
 SECURE_COOKIE = f"{OWN}{COOKIE}"
 """Its name under https."""
 LIFE_SECONDS = sessions.LIFE_HOURS * 3600
-SESSIONS_MAX = sessions.MOST
 
 
 def session_id(cookies: Mapping[str, str]) -> str | None:

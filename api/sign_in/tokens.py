@@ -220,11 +220,6 @@ def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
     )
 
 
-def bearer(token: str, issuers: Sequence[Issuer]) -> str:
-    """Return the subject of a token of any issuer, if it is a valid code."""
-    return _as_code(proven(token, issuers))
-
-
 def _as_code(subject: Subject) -> str:
     try:
         return code(subject.subject)

@@ -99,7 +99,6 @@ class UnitRegistered(Event, topic="unit.registered.v1", called="đăng ký đơn
     registers = True
     begins = True
     known_by_name = True
-    enrols = True
 
     name: Name
     kind: KindOfUnit = UnitKind.OTHER

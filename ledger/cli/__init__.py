@@ -15,7 +15,7 @@ import typer
 from pydantic import ValidationError
 
 from ledger.cli import program
-from ledger.cli.console import UNKNOWN, complain, refusal_lines
+from ledger.cli.console import complain, refusal_lines
 from ledger.cli.language import answers_in_english, expect_known_language, is_english
 from ledger.cli.usage import usage_error
 from ledger.kernel.bilingual import both, english_of, joined, prefer_english
@@ -29,7 +29,7 @@ from ledger.settings import Settings
 _WRONG_USAGE: Any = typer.BadParameter.__base__
 """The library's exception for any wrong usage, which it does not export."""
 
-__all__ = ["UNKNOWN", "main"]
+__all__ = ["main"]
 
 
 def _run() -> None:

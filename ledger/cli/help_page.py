@@ -9,7 +9,7 @@ from ledger.cli.program import program
 from ledger.english import Translate
 
 app = program()
-"""The program with all commands; the old name `ledger.cli.app` leads here."""
+"""The program with all commands."""
 WIDTH = 100
 GROUPS = {
     "Bắt đầu": "start serve load check",

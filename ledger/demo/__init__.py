@@ -11,19 +11,7 @@
 `examples/season`.
 """
 
-from ledger.demo.directory import write, write_example, write_workbooks
-from ledger.demo.persons import PERSONS, Person
+from ledger.demo.directory import write, write_example
 from ledger.demo.seeding import DemoSummary, demo_only, seed, seed_state, summary
 
-__all__ = [
-    "PERSONS",
-    "DemoSummary",
-    "Person",
-    "demo_only",
-    "seed",
-    "seed_state",
-    "summary",
-    "write",
-    "write_example",
-    "write_workbooks",
-]
+__all__ = ["DemoSummary", "demo_only", "seed", "seed_state", "summary", "write", "write_example"]

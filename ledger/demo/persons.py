@@ -87,8 +87,6 @@ OF_OFFICES = (
     CLERK, SECRETARY, OFFICER, FINANCE, INSPECTORATE, PARTY, PARTY_CHECK, DISTRICT, CITY, INSPECTOR,
     FEED,
 )  # fmt: skip
-PERSONS: tuple[Person, ...] = (ADMIN, *OF_OFFICES, *OF_UNITS.values())
-"""All persons as whom a visitor of the demo can act."""
 
 
 def lead(unit: str) -> Actor:

@@ -64,9 +64,6 @@ class Batch(NamedTuple):
 class BatchView(PostgresTrackingRecorder):
     """The library's tracking recorder; its table also says which history was tracked."""
 
-    moved = False
-    """Whether the address put the tracking table elsewhere than the last release had it."""
-
     def __init__(
         self, datastore: PostgresDatastore, *, tracking_table_name: str = "tracking"
     ) -> None:
@@ -82,14 +79,11 @@ class BatchView(PostgresTrackingRecorder):
         `schema` holds the tracking table. `public` gives way to the first schema of the address's
         `search_path`, where the view's own tables are made.
         """
-        asked = schema
         if schema == "public":
             options = conninfo_to_dict(address).get("options", os.environ.get("PGOPTIONS"))
             first = _FIRST_SCHEMA.search(str(options))
             schema = (first[1] or first[2].lower()) if first else "public"
-        view = cls(LedgerDatastore(address, size=1, schema=schema), tracking_table_name=tracking)
-        view.moved = schema != asked
-        return view
+        return cls(LedgerDatastore(address, size=1, schema=schema), tracking_table_name=tracking)
 
     def close(self) -> None:
         """Close the view's connection."""
@@ -258,8 +252,6 @@ class BatchRunner:
             if self.projection.outdated(cursor, log):
                 self._clear(cursor)
             start = view.bookmark(cursor, log)
-            if view.moved and not start.position:  # its statements may still reach the old rows
-                self._clear(cursor)
             try:
                 page = read_page(start, self.projection.topics, self._size)
             except HistoryChanged:

@@ -307,6 +307,3 @@ def _content(path: Path, *, again: bool = True) -> bytes | None:
         if again and error.errno == errno.ESTALE:  # on NFS: another host has just replaced it
             return _content(path, again=False)
         raise
-
-
-__all__ = ["Cosigner", "LogView", "ProofState", "Proven", "TrustedCheckpoint"]

@@ -318,11 +318,6 @@ def names(connection: Connection[Any]) -> dict[str, str]:
     return {code: name for code, _, name in connection.execute(_NAMES)}
 
 
-def names_borne(connection: Connection[Any]) -> dict[str, Names]:
-    """Return all names that units, clusters and bodies ever had, by code."""
-    return all_names(connection)[1]
-
-
 def all_names(connection: Connection[Any]) -> tuple[dict[str, str], dict[str, Names]]:
     """Return (current names, name histories), both keyed by code, using one query.
 

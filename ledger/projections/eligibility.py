@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
 from functools import lru_cache
-from typing import Any, ClassVar, NamedTuple, TypeVar, get_args
+from typing import Any, ClassVar, NamedTuple, TypeVar
 
 from msgspec import Struct, json
 from psycopg import Connection
@@ -51,7 +51,7 @@ from ledger.rulebook.case import (
 )
 from ledger.rulebook.eligibility import CaseVerdict, assess_each, assess_level
 from ledger.rulebook.raters import Rater
-from ledger.rulebook.regulation import DEFAULT, PartyLevel, Regulation, RequestedAward, regulation
+from ledger.rulebook.regulation import DEFAULT, PartyLevel, Regulation, regulation
 
 FACT = Table(
     "eligibility_fact",
@@ -64,7 +64,6 @@ FACT = Table(
     ),
     key=3,
 )
-REQUESTS: tuple[RequestedAward, ...] = get_args(RequestedAward)
 SEASON_ITSELF = ""
 """The placeholder unit code for a season's own facts, which apply to all its units."""
 

@@ -17,8 +17,6 @@ DOSSIER = clause_about("award.file")
 PROPOSAL = clause_about("award.propose")
 NOMINATION = clause_about("award.nominate")
 
-OF_CITY = frozenset(a.code for a in regulation().awards if a.granted_by != "DISTRICT")
-"""The awards of the default regulation that are granted above the office."""
 
 ContradictionCode = Literal[
     "AGAINST_RULES",

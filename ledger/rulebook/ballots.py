@@ -10,11 +10,6 @@ from math import ceil
 
 from ledger.rulebook.regulation import Regulation, regulation
 
-_FLAGS = [award for award in regulation().awards if award.ballot_percent]
-FLAGS = frozenset(award.code for award in _FLAGS)
-"""The awards that need a ballot under the default regulation; its share and source follow."""
-FLAG_PER_CENT, BALLOT_LAW = _FLAGS[0].ballot_percent, _FLAGS[0].ballot_law
-
 
 def votes_needed(
     level: str, members: int, rules: Regulation | None = None, *, of_cluster: bool = False

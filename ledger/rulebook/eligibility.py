@@ -40,10 +40,6 @@ from ledger.rulebook.regulation import (
 
 THRESHOLD = clause_about("award.threshold")
 PARTY_CONDITION = clause_about("party.condition")
-LOWERING = clause_about("award.lower")
-DEFERMENT = clause_about("award.defer")
-PARTY_EXCLUSION = clause_about("party.exclude")
-CONDUCT_EXCLUSION = clause_about("conduct.exclude")
 
 Headline = Literal["EXCLUDED", "NOT_ELIGIBLE", "DEFERRED", "PENDING", "DOWNGRADED", "ELIGIBLE"]
 """The overall conclusion of a verdict, listed from most to least severe (R-24)."""

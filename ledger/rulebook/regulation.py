@@ -726,11 +726,6 @@ class Regulation(Value):
         return {grade.code: place for place, grade in enumerate(self.grades)}
 
     @cached_property
-    def lowest_with_points(self) -> AwardRule:
-        """The lowest award that asks for a number of points."""
-        return [award for award in self.awards if award.threshold is not None][-1]
-
-    @cached_property
     def party(self) -> Mapping[str, PartyRung]:
         """Each party rating's rung by its code."""
         return {level.code: level for level in self.party_levels}
@@ -752,11 +747,6 @@ class Regulation(Value):
     def party_names(self) -> Mapping[PartyLevel, str]:
         """What each party rating is called, also those that the regulation does not list."""
         return PARTY_LEVELS | {level.code: level.name for level in self.party_levels}
-
-    @cached_property
-    def party_rank(self) -> Mapping[str, int]:
-        """Each party rating's place; 0 is the highest."""
-        return {level.code: place for place, level in enumerate(self.party_levels)}
 
     @cached_property
     def shortcoming(self) -> Mapping[str, ShortcomingName]:

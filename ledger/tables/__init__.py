@@ -29,17 +29,16 @@ are not read.
 """
 
 from ledger.tables.answers import Answers
-from ledger.tables.faults import FaultyFiles, FileFault
+from ledger.tables.faults import FileFault
 from ledger.tables.file_table import Column, FileRow, FileTable, Layout
 from ledger.tables.opening import open_sheets
 from ledger.tables.questions import FileQuestion
 from ledger.tables.sheets import Sheet, SheetRow, Sheets, UnreadableFile
-from ledger.tables.table import find_table, read_table
+from ledger.tables.table import read_table
 
 __all__ = [
     "Answers",
     "Column",
-    "FaultyFiles",
     "FileFault",
     "FileQuestion",
     "FileRow",
@@ -49,7 +48,6 @@ __all__ = [
     "SheetRow",
     "Sheets",
     "UnreadableFile",
-    "find_table",
     "open_sheets",
     "read_table",
 ]

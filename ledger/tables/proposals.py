@@ -10,7 +10,6 @@ from typing import NamedTuple
 
 from ledger.kernel import patterns as re
 from ledger.rulebook.regulation import AWARDS
-from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import (
     NO,
     choose,
@@ -33,9 +32,8 @@ from ledger.tables.outsiders import OUTSIDE, listed_unit
 from ledger.tables.paper_head import is_signing, paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.prose import SOURCE
-from ledger.tables.sheets import Sheets
 from ledger.tables.shorthand import AWARD_BEGINS, is_none, several
-from ledger.tables.table import RowReading, SheetLayout, TableReading, read_sheets
+from ledger.tables.table import RowReading, SheetLayout, TableReading
 
 HEADINGS: Mapping[str, Sequence[str]] = {
     "name": (
@@ -118,21 +116,6 @@ class ProposalList:
     remarks: list[str] = field(default_factory=list)
     occasions: dict[Proposal, Occasion] = field(default_factory=dict)
     """What the paper says that each is for."""
-
-
-def read_proposals(
-    sheets: Sheets,
-    units: Mapping[str, str],
-    answers: Answers = NOTHING_ANSWERED,
-    awards: Mapping[str, str] = AWARDS,
-) -> ProposalList | None:
-    """Return the proposals in a list; None if the file is none.
-
-    `units` and `awards` have their names by code.
-    """
-    table = read_sheets(sheets, COLUMNS, answers, {})
-    settle_awards(table)
-    return None if table.missing else proposals_in(table, units, awards)
 
 
 def settle_awards(table: TableReading) -> None:

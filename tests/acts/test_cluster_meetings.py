@@ -1,12 +1,8 @@
 """A meeting and what it decided are one act: the same events as one by one, all of them or none."""
 
-import lzma
-import subprocess
-import sys
 from datetime import date
 from decimal import Decimal
 from functools import partial
-from pathlib import Path
 
 import pytest
 
@@ -26,6 +22,7 @@ from tests.acts.conftest import (
     member,
 )
 from tests.audit.evidence.published import Log
+from tests.audit.evidence.standalone import verified_alone
 
 OF_CLUSTER = {"season": "2024", "cluster": "C1"}
 B, C = UNITS[3:5]
@@ -209,9 +206,7 @@ def test_a_conference_changes_and_agrees_open_cards_where_a_preparatory_meeting_
     assert "trừ bị" not in " ".join(said)
 
 
-def test_kept_verifiers_take_a_tables_change_for_the_meetings_though_it_names_none(
-    office, tmp_path
-):
+def test_the_verifier_takes_a_tables_change_for_the_meetings_though_it_names_none(office, tmp_path):
     log = Log(office.stand, tmp_path / "log")
     office.reviewed(A)
     changed, *_ = office.put(
@@ -222,11 +217,4 @@ def test_kept_verifiers_take_a_tables_change_for_the_meetings_though_it_names_no
     assert (changed.facts.layer, changed.facts.meeting) == ("AGREED", None)
     made = office.put("evidence-bundle.make", INSPECTOR, reason="thanh tra", **office.of(A))
     log.publish()
-    (tmp_path / "goi.zip").write_bytes(bundle(office.stand.ledger, made.position))
-    kept = [*Path(__file__).parents[1].glob("format_*/verify.py.xz")]
-    assert kept
-    for path in kept:
-        (tmp_path / "verify.py").write_bytes(lzma.decompress(path.read_bytes()))
-        command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
-        ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-        assert ran.returncode == 0, (path, ran.stdout, ran.stderr)
+    verified_alone(bundle(office.stand.ledger, made.position), tmp_path)

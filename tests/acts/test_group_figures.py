@@ -1,11 +1,7 @@
 """A document states points for a group or the total, and the ledger invents no criterion's."""
 
-import lzma
-import subprocess
-import sys
 from datetime import date
 from decimal import Decimal
-from pathlib import Path
 from random import Random
 
 import pytest
@@ -13,7 +9,6 @@ import pytest
 from ledger.aggregates.scorecard import Layer
 from ledger.aggregates.scorecard.statement import statement
 from ledger.audit.evidence.bundle import bundle
-from ledger.audit.evidence.zip import unpacked
 from ledger.audit.verification.replaying import replay
 from ledger.kernel.refusals import Conflict, Refused
 from ledger.questions.supposing.scenario import Scenario
@@ -34,6 +29,7 @@ from tests.acts.conftest import (
 )
 from tests.acts.reprimanding import agree, apply, forward, paper, ref, told, withdraw
 from tests.audit.evidence.published import Log
+from tests.audit.evidence.standalone import verified_alone
 from tests.season.verifying import figures_add_up
 
 pytestmark = pytest.mark.clause("B.II.2")
@@ -262,37 +258,16 @@ def test_a_stated_figure_holds_after_corrections_voidings_and_late_documents(off
         assert total(office) == office.score(A)["figure"]
 
 
-def test_kept_verifiers_refuse_only_a_bundle_with_such_a_figure(office, tmp_path):
+def test_the_verifier_accepts_a_bundle_with_such_a_figure(office, tmp_path):
     log = Log(office.stand, tmp_path / "log")
-    kept = Path(__file__).parent.parent.glob("format_*/verify.py.xz")
-
-    def made(unit):
-        asked = {"season": "2024", "unit": unit, "reason": "thanh tra"}
-        position = office.put("evidence-bundle.make", INSPECTOR, **asked).position
-        log.publish()
-        return bundle(office.stand.ledger, position)
-
-    def checked(data, verifier):
-        (tmp_path / "goi.zip").write_bytes(data)
-        (tmp_path / "verify.py").write_bytes(verifier)
-        command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
-        ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-        return ran.returncode == 0, ran.stdout + ran.stderr
-
-    office.agreed(UNITS[3])
     office.put("scorecard.submit", member(A), lines=lines(), **CARD)
     office.put("scorecard.open-review", HEAD, **CARD)
     adjust_all(office, ("II", "187", "190"))
     agree(office)
     determine(office, (TOTAL, "940", "944.5"))
-    stated, other = made(A), made(UNITS[3])
-    assert (ran := checked(stated, unpacked(stated)["verify.py"]))[0], ran[1]
-    verifiers = {lzma.decompress(path.read_bytes()) for path in kept}
-    assert verifiers
-    for verifier in (one for one in verifiers if b"bundle/v3" not in one):
-        is_sound, says = checked(stated, verifier)
-        assert (is_sound, "không phải thidua-evidence-bundle/v1" in says) == (False, True), says
-        assert (ran := checked(other, verifier))[0], ran[1]
+    made = office.put("evidence-bundle.make", INSPECTOR, reason="thanh tra", **CARD)
+    log.publish()
+    verified_alone(bundle(office.stand.ledger, made.position), tmp_path)
 
 
 def test_a_total_that_the_cut_of_the_lines_gives_leaves_the_ranking_sum(office):

@@ -19,7 +19,6 @@ from ledger.aggregates.cluster import (
 )
 from ledger.aggregates.role_binding import RoleBinding, RoleGranted
 from ledger.aggregates.season import Season, SeasonOpened
-from ledger.compat.old_policy import matrix
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import NotAllowed, Refused
@@ -142,7 +141,7 @@ def test_every_act_has_a_row_in_the_matrix():
         "log.succeed",
         "app-key.recover",
     }
-    assert [entry.act for entry in matrix()] == sorted(EXPECTED)
+    assert sorted(TABLE) == sorted(EXPECTED)
 
 
 @pytest.mark.parametrize("role", Role)

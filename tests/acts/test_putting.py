@@ -7,7 +7,6 @@ from decimal import Decimal
 import pytest
 
 from ledger.acts.act import ACTIONS, Desk
-from ledger.acts.awarding.award_flags import on_card
 from ledger.acts.scope import Scope
 from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import Scorecard
@@ -162,9 +161,9 @@ def test_an_award_granted_while_a_figure_moves_is_noticed_under_the_lock(office)
         )  # fmt: skip
 
     with pytest.raises(Moved):
-        on_card(desk(office), "2024", A, decision)
+        desk(office).on(Scorecard, "2024", A).decide(decision)
     assert office.total(A, "council") == Decimal("947.50")
-    assert len(on_card(desk(office), "2024", A, decision).events) == 2
+    assert len(desk(office).on(Scorecard, "2024", A).decide(decision).events) == 2
 
 
 @pytest.mark.clause("B.II.2")

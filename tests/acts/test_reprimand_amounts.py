@@ -1,10 +1,6 @@
 """Acts take the amount that a reprimand's paper states."""
 
-import lzma
-import subprocess
-import sys
 from datetime import date
-from pathlib import Path
 
 import pytest
 
@@ -31,6 +27,7 @@ from tests.acts.reprimanding import (
     withdraw,
 )
 from tests.acts.test_evidence_bundles import ACT, MAKE, log  # noqa: F401 — a fixture
+from tests.audit.evidence.standalone import verified_alone
 
 pytestmark = pytest.mark.clause("C.3-2")
 
@@ -249,12 +246,7 @@ def test_a_withdrawal_for_one_unit_leaves_the_others_also_in_a_copy(both):
     assert [one.withdrawal for one in told(both, unit=B)][0] == withdrawal
 
 
-@pytest.mark.parametrize(
-    "kept",
-    sorted(Path(__file__).parents[1].glob("format_*/verify.py.xz")),
-    ids=lambda path: path.parent.name,
-)
-def test_kept_verifiers_accept_a_bundle_with_amounts(both, log, tmp_path, kept):  # noqa: F811
+def test_the_verifier_accepts_a_bundle_with_amounts(both, log, tmp_path):  # noqa: F811
     both.reviewing(A, P_1="-2")
     deduct(both, amount="2", included=True)
     adjust(both, "0", "-2")
@@ -265,11 +257,7 @@ def test_kept_verifiers_accept_a_bundle_with_amounts(both, log, tmp_path, kept):
     hear(both, reprimands=[SECOND | {"unit": A, "criterion": "P.1", "amount": "5"}])
     made = both.put(MAKE, INSPECTOR, unit=A, **ACT).position
     log.publish()
-    (tmp_path / "verify.py").write_bytes(lzma.decompress(kept.read_bytes()))
-    (tmp_path / "goi.zip").write_bytes(bundle(both.stand.ledger, made))
-    command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
-    ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert ran.returncode == 0, ran.stdout + ran.stderr
+    verified_alone(bundle(both.stand.ledger, made), tmp_path)
 
 
 def test_a_bundle_has_the_batch_of_a_reprimand_that_a_cut_only_cites(both):

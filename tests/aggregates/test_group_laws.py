@@ -12,7 +12,6 @@ from ledger.aggregates.scorecard.movements import covered
 from ledger.aggregates.scorecard.statement import statement
 from ledger.audit.evidence.card import card_of, figures_recorded
 from ledger.audit.evidence.events import Shown
-from ledger.audit.evidence.manifest import WITH_GROUPS, format_of
 from ledger.audit.verification.replaying import replay
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, EnteredInError
@@ -198,7 +197,6 @@ def test_the_fold_and_both_verifiers_agree(seed):
         assert replayed.has_zero(score["layer"]) == score["zero"]
     assert not [*figures_recorded(drawn.shown())]
     assert not [*replay(STREAM, drawn.history)]
-    assert format_of((e.topic, e.facts) for e in drawn.shown()) == WITH_GROUPS
 
 
 @pytest.mark.parametrize("seed", range(6))
@@ -226,4 +224,3 @@ def test_a_card_without_such_figures_has_no_trace_of_them(seed):
     for event in drawn.shown():
         for figure in (event.facts, *event.facts.get("lines", ())):
             assert not figure.keys() & {"covers", "itemises", "restates"}
-    assert format_of((e.topic, e.facts) for e in drawn.shown()) != WITH_GROUPS

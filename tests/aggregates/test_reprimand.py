@@ -10,7 +10,6 @@ from ledger.aggregates.reprimand import (
     ReprimandBatchForwarded,
     ReprimandDocument,
     ReprimandDocumentWithdrawn,
-    duplicates,
 )
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import DocumentRef
@@ -258,27 +257,11 @@ def test_a_batch_entered_in_error_may_be_forwarded_anew_and_its_withdrawals_are_
     assert state(*history, forwarded(paper())).standing == (paper(),)
 
 
-# Duplicates across batches
-
-
-def test_a_paper_in_two_batches_is_found_with_both_places():
-    one = state(forwarded(paper()))
-    two = state(forwarded(paper("VB7", ref("012"))), stream="reprimand/2024/2024-12")
-    assert list(duplicates([one, two]).values()) == [
-        ((STREAM, "VB1"), ("reprimand/2024/2024-12", "VB7"))
-    ]
-
-
-def test_a_paper_that_was_withdrawn_in_one_batch_is_no_duplicate():
-    one = state(forwarded(paper()), WITHDRAWN)
-    two = state(forwarded(paper("VB7")), stream="reprimand/2024/2024-12")
-    assert duplicates([one, two]) == {}
+# The key of a paper
 
 
 def test_a_paper_whose_issuer_number_or_symbol_is_unknown_has_no_key():
     assert DocumentRef(printed="12/UBND-VP", date=SENT).key() is None
-    bare = paper("VB2", DocumentRef(printed="12/UBND-VP", date=SENT))
-    assert duplicates([state(forwarded(bare)), state(forwarded(bare), stream="x")]) == {}
 
 
 def test_every_event_says_in_words_what_happened():

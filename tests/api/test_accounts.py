@@ -8,7 +8,6 @@ import pytest
 from api.sign_in.tokens import Issuer
 from ledger.acts.act import ACTIONS, PRIVATE
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.audit.verification import check_ledger
 from ledger.journal.accounts import all_accounts
 from ledger.journal.erasure import reapply
 from ledger.journal.mapper import Mandate
@@ -17,6 +16,7 @@ from ledger.kernel.fields import fields_with
 from ledger.questions.organising.accounts import person_behind
 from tests.api.office import AUDIENCE, FIRST
 from tests.api.test_identity import ISSUER, KEY, NOW, Fixed, token
+from tests.audit.verification.without_log import check_ledger
 from tests.opening import KEY as KEY_OF_APP
 
 ADMIN = "p-admin:TT:ADMIN"

@@ -176,10 +176,9 @@ def test_a_cookie_that_a_neighbouring_host_can_set_signs_no_browser_in(visitor, 
         cookie = f"other=1; {name}={session}".encode("latin-1")
         return client.get(EVENTS, headers={"Cookie": cookie, **headers}).status_code
 
-    for browser in ({"Sec-Fetch-Site": "same-origin"}, {"Upgrade-Insecure-Requests": "1"}):
+    for browser in ({"Sec-Fetch-Site": "same-origin"}, {"Upgrade-Insecure-Requests": "1"}, {}):
         assert status("__Host-thidua-session", browser) == 200
         assert status("thidua-session", browser) == 401
-    assert status("thidua-session", {}) == 200  # a program
 
 
 def test_a_space_that_only_python_strips_gives_a_cookie_no_prefix(visitor):

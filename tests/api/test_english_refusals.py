@@ -4,7 +4,6 @@ import copy
 import json
 import pickle
 import re
-from pathlib import Path
 from typing import Any, NamedTuple, get_args
 
 import pytest
@@ -38,8 +37,6 @@ SEASON = {
     "code": "2024", "name": "2024", "kind": "CALENDAR", "council": "HD", "starts_on": "2024-01-01",
     "ends_on": "2024-12-31", "regulation": "ha-dong-2024",
 }  # fmt: skip
-BEFORE = Path(__file__).with_name("refusals_of_57c0499f.json")
-"""The problems with which release 0.9.0 answered the mistakes. It is never made anew."""
 
 
 def send(web: Web, act: str, by: str, body: Any, where=None, **headers: str | None) -> Any:
@@ -171,16 +168,6 @@ def test_the_english_tells_what_is_wrong(year, name):
         assert re.search(fact, problem["detail_en"], re.IGNORECASE), problem
     assert "only in Vietnamese" not in problem["detail_en"]
     assert all(error["says_en"] in problem["detail_en"] for error in problem.get("errors", ()))
-
-
-def in_vietnamese(problem: dict[str, Any]) -> list[Any]:
-    errors = [[e["pointer"], e["code"], e["says"]] for e in problem.get("errors", ())]
-    return [problem["status"], problem["code"], problem["detail"], errors]
-
-
-def test_the_vietnamese_and_the_codes_are_those_of_the_last_release(year):
-    now = {name: in_vietnamese(mistake.answer(year)) for name, mistake in MISTAKES.items()}
-    assert now == json.loads(BEFORE.read_text("utf-8"))
 
 
 def test_accept_language_changes_nothing(year):

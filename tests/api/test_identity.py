@@ -25,7 +25,7 @@ from api.sign_in.keys import (
     fetched,
     keys_at,
 )
-from api.sign_in.tokens import TOKEN_BYTES, Issuer, Unauthenticated, bearer, proven
+from api.sign_in.tokens import TOKEN_BYTES, Issuer, Unauthenticated, proven
 from ledger.settings import Settings
 from tests.api.office import AUDIENCE, CARD
 from tests.server import CLONE
@@ -48,6 +48,10 @@ class Fixed:
 
     def holding(self, kid):
         return self.keys
+
+
+def subject_of(sent, issuers):
+    return proven(sent, issuers).subject
 
 
 def issuer(*keys):
@@ -81,12 +85,12 @@ def unsigned(header, claims=CLAIMS, signature=b""):
     ],
 )
 def test_a_good_token_names_its_person(claims):
-    assert bearer(token(**claims), [issuer(KEY)]) == "p-01"
+    assert subject_of(token(**claims), [issuer(KEY)]) == "p-01"
 
 
 @pytest.mark.parametrize("kind", ["at+jwt", "application/at+jwt"])
 def test_access_tokens_are_of_their_own_type(kind):
-    assert bearer(token(header={"typ": kind}), [issuer(KEY)]) == "p-01"
+    assert subject_of(token(header={"typ": kind}), [issuer(KEY)]) == "p-01"
 
 
 @pytest.mark.parametrize(
@@ -105,21 +109,21 @@ def test_access_tokens_are_of_their_own_type(kind):
     ],
 )
 def test_each_algorithm_of_the_list_is_believed(key, algorithm):
-    assert bearer(token(key, header={"alg": algorithm}), [issuer(key)]) == "p-01"
+    assert subject_of(token(key, header={"alg": algorithm}), [issuer(key)]) == "p-01"
 
 
 def test_a_key_of_another_curve_is_passed_over():
     older, newer = ECKey.generate_key("P-256"), ECKey.generate_key("P-384")
     for key, algorithm in ((older, "ES256"), (newer, "ES384")):
         sent = token(key, header={"alg": algorithm, "kid": None})
-        assert bearer(sent, [issuer(older, newer)]) == "p-01"
+        assert subject_of(sent, [issuer(older, newer)]) == "p-01"
 
 
 def test_a_token_that_lists_as_many_groups_as_entra_writes_is_believed():
     groups = [f"{n:08x}-0000-4000-8000-000000000000" for n in range(200)]
     sent = token(RSA, header={"alg": "RS256"}, groups=groups, roles=["Ghi"] * 200)
     assert len(sent) > 12_000
-    assert bearer(sent, [issuer(RSA)]) == "p-01"
+    assert subject_of(sent, [issuer(RSA)]) == "p-01"
 
 
 def test_the_older_name_of_ed25519_is_believed():
@@ -130,7 +134,7 @@ def test_the_older_name_of_ed25519_is_believed():
     head = base64.urlsafe_b64encode(named).decode().rstrip("=")
     signature = KEY.private_key.sign(f"{head}.{claims}".encode())
     tail = base64.urlsafe_b64encode(signature).decode().rstrip("=")
-    assert bearer(f"{head}.{claims}.{tail}", [issuer(KEY)]) == "p-01"
+    assert subject_of(f"{head}.{claims}.{tail}", [issuer(KEY)]) == "p-01"
 
 
 BAD = {
@@ -145,7 +149,6 @@ BAD = {
     "not yet": token(nbf=NOW + 120),
     "no person": token(sub=None),
     "an empty person": token(sub=""),
-    "a person that is no code": token(sub="Nguyễn Văn A"),
     "a person that is no text": token(sub=7),
     "an identity token": token(header={"typ": "JWT"}),
     "no type": token(header={"typ": None}),
@@ -188,7 +191,7 @@ BAD["the public key as a shared secret"] = by_shared_secret()
 @pytest.mark.parametrize("bad", BAD.values(), ids=BAD.keys())
 def test_a_bad_token_proves_nothing(bad):
     with pytest.raises(Unauthenticated):
-        bearer(bad, [issuer(KEY)])
+        subject_of(bad, [issuer(KEY)])
 
 
 def test_a_token_altered_after_it_was_signed_proves_nothing():
@@ -196,7 +199,7 @@ def test_a_token_altered_after_it_was_signed_proves_nothing():
     claims = json.dumps({**CLAIMS, "sub": "p-02"}).encode()
     altered = base64.urlsafe_b64encode(claims).decode().rstrip("=")
     with pytest.raises(Unauthenticated):
-        bearer(f"{header}.{altered}.{signature}", [issuer(KEY)])
+        subject_of(f"{header}.{altered}.{signature}", [issuer(KEY)])
 
 
 def test_a_token_is_verified_once_and_believed_until_its_end_or_that_of_its_key(monkeypatch):
@@ -210,20 +213,20 @@ def test_a_token_is_verified_once_and_believed_until_its_end_or_that_of_its_key(
     monkeypatch.setattr(jwt, "decode", counted)
     believing = [Issuer(ISSUER, AUDIENCE, keys, clock=lambda: now[0])]
     good = token()
-    assert [bearer(good, believing) for _ in range(3)] == ["p-01"] * 3
+    assert [subject_of(good, believing) for _ in range(3)] == ["p-01"] * 3
     assert len(verified) == 1
     now[0] = NOW + 400
     with pytest.raises(Unauthenticated, match="hết hạn"):
-        bearer(good, believing)
+        subject_of(good, believing)
     now[0], keys.keys = NOW, Fixed(OTHER).keys
     with pytest.raises(Unauthenticated, match="kid"):
-        bearer(good, believing)
+        subject_of(good, believing)
 
 
 def test_an_issuer_vouches_only_with_its_own_keys():
     theirs = Issuer("https://khac.example", AUDIENCE, Fixed(OTHER), clock=lambda: NOW)
     with pytest.raises(Unauthenticated):
-        bearer(token(OTHER), [issuer(KEY), theirs])
+        subject_of(token(OTHER), [issuer(KEY), theirs])
 
 
 KEYCLOAK = {
@@ -570,14 +573,14 @@ def test_the_demos_key_is_made_once_and_only_its_owner_can_read_it(tmp_path):
     (file,) = tmp_path.iterdir()
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
     issuers = [Issuer(second.name, AUDIENCE, second)]
-    assert bearer(first.issue("p-01"), issuers) == "p-01"
+    assert subject_of(first.issue("p-01"), issuers) == "p-01"
 
 
 def test_the_demos_tokens_expire(tmp_path):
     demo = demo_issuer(tmp_path, AUDIENCE)
     late = Issuer(demo.name, AUDIENCE, demo, clock=lambda: time.time() + TOKEN_SECONDS + 60)
     with pytest.raises(Unauthenticated):
-        bearer(demo.issue("p-01"), [late])
+        subject_of(demo.issue("p-01"), [late])
 
 
 def settings(tmp_path, **given):

@@ -20,12 +20,12 @@ from ledger.demo.persons import INSPECTOR, INSPECTORATE, lead
 from ledger.demo.places import RUNNING, UNIT_NAMES
 from ledger.office.case_files.cases import open_case
 from ledger.office.case_files.pinning import ToPin, pin
-from ledger.office.case_files.questioning import link_question
 from ledger.office.case_files.reading import case_file
 from ledger.office.case_files.remarks import close_signal, write_note
 from ledger.office.case_reports.sections import COMPUTED
 from tests.audit.evidence.published import Log
 from tests.demo.whole import demo_application, whole_demo
+from tests.office.case_files.linking import link_question
 
 pytestmark = pytest.mark.slow
 

@@ -4,7 +4,7 @@ from datetime import date
 from decimal import Decimal
 
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.demo import PERSONS, seed_state, write
+from ledger.demo import persons, seed_state, write
 from ledger.demo.figures import self_scored
 from ledger.demo.places import ALL, CLUSTERS, STORY
 from ledger.journal.journal import Mandate
@@ -52,14 +52,15 @@ def test_unit_a_gives_itself_full_points_where_the_story_lowers_it():
 
 
 def test_persons_are_opaque_and_each_says_what_it_may_act_as():
-    ids = [person.id for person in PERSONS]
+    everybody = (persons.ADMIN, *persons.OF_OFFICES, *persons.OF_UNITS.values())
+    ids = [person.id for person in everybody]
     assert len(set(ids)) == len(ids)
-    for person in PERSONS:
+    for person in everybody:
         assert person.label
         for n, acting in enumerate(person.acting_as):
             actor = person.actor(n)
             assert f"{actor.body}:{actor.role}" == acting
-    assert {"PA:MEMBER", "PC:HEAD", "PB:DEPUTY"} <= {a for p in PERSONS for a in p.acting_as}
+    assert {"PA:MEMBER", "PC:HEAD", "PB:DEPUTY"} <= {a for p in everybody for a in p.acting_as}
 
 
 def test_it_loads_as_any_offices_files_do(stand, tmp_path):

@@ -298,5 +298,4 @@ def test_only_the_checker_and_the_verifier_decode_stored_events():
         "ledger/journal/application.py",  # what the recorder has checked
         "ledger/journal/log_history.py",  # these two find the keys and the log to check against
         "ledger/log/announced.py",
-        "ledger/compat/old_reading.py",
     }

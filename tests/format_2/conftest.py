@@ -22,9 +22,9 @@ from psycopg.errors import DuplicateObject, UniqueViolation
 from starlette.testclient import TestClient
 
 from ledger import cli
-from ledger.backup.files import unpack
 from ledger.office.desk import sessions
 from ledger.operations import bootstrap
+from ledger.operations.backup.files import unpack
 from ledger.settings import Settings
 from tests import server
 from tests.format_1.conftest import Stored

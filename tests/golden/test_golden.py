@@ -7,9 +7,10 @@ from hashlib import sha256
 
 import pytest
 
-from ledger.aggregates.clauses import CLAUSES, clause_of
+from ledger.aggregates.clauses import clause_of
 from ledger.journal.mapper import canonical, decode, decode_whole
 from ledger.kernel.events import TOPICS
+from ledger.kernel.topics import clause_about
 from ledger.questions.disagreements.hearing import digest
 from ledger.rulebook.regulation import DEFAULT, regulation
 from tests.facts import kind_of, sample
@@ -94,9 +95,8 @@ def test_the_words_of_an_event_say_nothing_that_may_be_erased(topic):
 
 
 def test_every_topic_happens_under_a_clause_that_the_regulation_has_or_under_none():
-    assert set(CLAUSES) == set(TOPICS)
     known = {clause.id for clause in regulation(DEFAULT).clauses}
-    assert {c for c in CLAUSES.values() if c} <= known
+    assert {clause_about(kind.rule_topic) for kind in TOPICS.values() if kind.rule_topic} <= known
     for kind in TOPICS.values():
         clause = clause_of(sample(kind))
         assert clause is None or clause in known

@@ -34,7 +34,7 @@ as_root = pytest.mark.skipif(not ROOT, reason="chỉ root mới phải mượn t
 USE = """
 import signal, sys
 from pathlib import Path
-from ledger.journal.embedded import embedded
+from ledger.journal.server.embedded import embedded
 def end(*_):
     raise SystemExit(0)
 signal.signal(signal.SIGTERM, end)

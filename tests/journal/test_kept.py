@@ -167,16 +167,6 @@ def test_an_answer_that_reads_what_no_event_changes_is_not_kept_and_warns(stand,
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 2]
 
 
-def test_a_program_of_an_earlier_release_still_names_what_its_answer_depends_on(stand):
-    def request(n):
-        stand.ledger.kept.look()
-        return stand.ledger.kept.answer({"unit"}, "asked", lambda: n)
-
-    assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]
-    add_unit(stand, "PA")
-    assert copy_context().run(request, 3) == 3
-
-
 def test_an_answer_as_of_today_is_kept_until_any_event(stand):
     def request(n):
         stand.ledger.kept.look()

@@ -7,9 +7,9 @@ from eventsourcing.persistence import EventStore
 
 from ledger.acts.judging import Rehearsing
 from ledger.aggregates.unit import Unit
-from ledger.journal.decided_events import FIRST_PART, DecidedEvent, in_parts, placed
+from ledger.journal.decided_events import FIRST_PART, DecidedEvent, placed
 from ledger.journal.journal import Act
-from ledger.journal.recorder import Append, AppendRequest
+from ledger.journal.recorder import AppendRequest
 from tests.journal.putting import UNDER, rename
 
 
@@ -26,12 +26,6 @@ def test_an_act_is_loaded_and_saved_by_the_librarys_own_methods(stand, monkeypat
     assert (calls["get"].id, calls["get"].version) == ("unit/PA", 0)
     assert isinstance(event, DomainEventProtocol)
     assert [r.notification for r in calls["save"]] == stand.journal.notification_log.select(1, 9)
-
-
-def test_a_program_of_0_2_0_still_appends(stand):
-    (sealing,) = in_parts([DecidedEvent("unit/PA", 1, rename(Unit(stream="unit/PA")), UNDER)])
-    recorded = stand.journal.recorder.append(Append(1, sealing, {"unit/PA": ()}, None, {}))
-    assert recorded == [stand.journal.at(1)]
 
 
 def test_an_act_on_several_streams_is_saved_by_the_library_too(stand, monkeypatch):

@@ -8,7 +8,7 @@ from typing import get_args
 import pytest
 from pydantic import ValidationError
 
-from ledger.cli.docs import rulebook_page
+from ledger.docs import rulebook_page
 from ledger.rulebook.case import Facts, VerifiedMatter
 from ledger.rulebook.eligibility import assess
 from ledger.rulebook.regulation import (

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from ledger.cli.docs import main, rulebook_page
-from ledger.kernel.citations import cited_in_code, cited_in_tests
+from ledger.docs import main, rulebook_page
 from ledger.rulebook.regulation import SHIPPED, coverage, regulation
+from tests.rulebook.citations import cited_in_code, cited_in_tests
 
 ROOT = Path(__file__).resolve().parents[2]
 RULES = regulation("ha-dong-2024")

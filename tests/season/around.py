@@ -254,7 +254,8 @@ def dispute(s: Any) -> Put:  # noqa: C901, PLR0912, PLR0915 — one case per ste
         if kind in {"SCORE", "CRITERION"}:
             body["criterion"] = s.criterion(c)
             standing = point(c, body["criterion"], "COUNCIL") if c.leaves else None
-            body["claimed"] = s.one(standing, Decimal("7.00"), Decimal("7.00"))
+            claimed = s.one(standing, Decimal("7.00"), Decimal("7.00"))
+            body |= {"claimed": claimed} if kind == "SCORE" else {}
         path = {"cluster": s.cluster(unit)}
         return in_season("dispute.raise", path, body, by, s.day)
     code = s.rng.choice(open_ones)

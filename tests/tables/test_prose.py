@@ -9,9 +9,9 @@ from ledger.office.enrolment.unit_list import read_unit_list
 from ledger.office.filling.recognising import glance_at
 from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
-from ledger.tables.proposals import read_proposals
 from ledger.tables.prose_check import check_prose
 from tests.tables.papers_in_prose import paper
+from tests.tables.proposal_lists import read_proposals
 
 A, B, C = "Trường Tiểu học An Mẫu", "Trường THCS Bình Mẫu", "Trường Mầm non Cát Mẫu"
 OFFICE = "Phòng Nội vụ"

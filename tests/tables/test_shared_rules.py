@@ -20,10 +20,10 @@ from ledger.tables import Answers, Sheet, SheetRow, Sheets, read_table
 from ledger.tables.answers import Preview
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import is_doubt
-from ledger.tables.proposals import read_proposals
 from ledger.tables.table import ask_for_missing, read_sheets
 from tests.tables.generated.drafts import Item
 from tests.tables.generated.verdicts import season_of
+from tests.tables.proposal_lists import read_proposals
 
 NAMES = {"A": "UBND phường Mẫu A", "B": "UBND phường Mẫu B"}
 TITLE, MERIT = "Tập thể lao động xuất sắc", "Bằng khen của Bộ Văn hóa, Thể thao và Du lịch"

@@ -24,7 +24,7 @@ _NEXT = {
 
 
 @router.get("/inspections")
-def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+def latest(hat: Worn) -> Response:
     """Lead to the inspections of the running season."""
     return RedirectResponse(hat.in_season("/inspections"), 303)
 

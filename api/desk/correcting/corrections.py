@@ -212,12 +212,6 @@ def receipt(request: Request, ledger: Asked, hat: Worn, position: At) -> Respons
     )
 
 
-@router.post(_PATH + "/{position}/form")
-def form_again(hat: Worn, position: At) -> Response:
-    """Lead from a receipt of release 0.4.0 to the page that restores the entry, to correct it."""
-    return RedirectResponse(hat.link(f"/corrections/{position}"), HTTPStatus.SEE_OTHER)
-
-
 def _totals_moved_by(ledger: Ledger, act: Sequence[AnyRecorded]) -> list[TotalMoved]:
     """Return the totals that an act changed, or would change."""
     return [one for one in totals_moved(ledger, act) if one.before != one.after]

@@ -86,7 +86,7 @@ def disputes_page(
 
 
 @router.get("/desk/{hat}/session")
-def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+def latest(hat: Worn) -> Response:
     """Lead to the session page of the running season."""
     return RedirectResponse(hat.in_season("/session"), 303)
 

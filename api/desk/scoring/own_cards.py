@@ -16,7 +16,7 @@ router = page_router("/desk/{hat}")
 
 
 @router.get("/own-card")
-def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+def latest(hat: Worn) -> Response:
     """Lead to the unit's card of the running season."""
     return RedirectResponse(hat.in_season("/own-card"), 303)
 

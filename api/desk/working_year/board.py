@@ -34,7 +34,7 @@ router = page_router("/desk/{hat}")
 
 
 @router.get("/work")
-def latest(ledger: Asked, hat: Worn) -> Response:  # noqa: ARG001 — a stable signature
+def latest(hat: Worn) -> Response:
     """Lead to the board of the running season."""
     return RedirectResponse(hat.in_season("/work"), 303)
 

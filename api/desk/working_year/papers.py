@@ -14,7 +14,7 @@ from typing import NamedTuple
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, By, ByIfServed, page_router
+from api.asking import Asked, By, page_router
 from api.desk.forms.drafting import draft_of, to_draft, with_signed
 from api.desk.forms.sent import Sent, SentForm, read_as
 from api.desk.hats import Hat, Worn
@@ -172,12 +172,11 @@ def draft(
     about: Code,
     cut: CutAsked,
     format: Format = "pdf",  # noqa: A002 — the name in the address
-    caller: ByIfServed = None,
+    *,
+    caller: By,
 ) -> Response:
     """Return a draft as a file."""
-    drawing = papers.drawing(
-        ledger, season, **cut._asdict(), reader=caller.person if caller else None
-    )
+    drawing = papers.drawing(ledger, season, **cut._asdict(), reader=caller.person)
     wanted = WantedPaper(paper, about)
     return paper_file(drawing, wanted, drawing.paper(wanted), format)
 

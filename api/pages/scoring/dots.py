@@ -33,11 +33,6 @@ class BarScale(NamedTuple):
     low: Decimal
     high: Decimal
 
-    @property
-    def cropped(self) -> bool:
-        """Return whether the axis begins above zero."""
-        return self.low > 0
-
     def place(self, points: Decimal) -> Decimal:
         """Return where a figure lies, in per cent of the axis."""
         share = (points - self.low) * 100 / (self.high - self.low)

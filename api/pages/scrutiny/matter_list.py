@@ -8,7 +8,7 @@ from typing import Annotated
 
 from fastapi import Depends, Query
 from starlette.requests import Request
-from starlette.responses import RedirectResponse, Response
+from starlette.responses import Response
 
 from api.asking import Asked, caller_of, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
@@ -104,7 +104,6 @@ async def _wanted(
 @router.get("/overrides")
 @router.get("/seasons/{season}/signals")
 @router.get("/seasons/{season}/overrides")
-@router.get("/seasons/{season}/crossings")
 @router.get("/seasons/{season}/matters")
 def matters_page(
     request: Request,
@@ -119,8 +118,6 @@ def matters_page(
     """Return a page of matters. Unlisted ones are only counted, unless they are asked for."""
     page = Page(f"Cần xem, năm {season}" if season else "Sửa việc đã ghi, mọi năm", *cut)
     ticked = ",".join(wanted.why or ()).split(",")
-    if season and (elsewhere := _moved(request, {*ticked, asked.kind}, wanted, cluster)):
-        return RedirectResponse(page.link(f"/seasons/{season}/{elsewhere[0]}", **elsewhere[1]), 303)
     wanted.why = [tag for tag in TAGS if tag in ticked or request.url.path.endswith(f"/{tag}s")]
     answer: Answer
     found, known = None, None
@@ -207,18 +204,6 @@ def findings_of_season_page(
     """Return the matters that have findings."""
     wanted = MatterFilter(["finding", "absence"], part=request.query_params.get("part", ""))
     return matters_page(request, ledger, cut, asked, wanted, season=season, cluster=cluster)
-
-
-def _moved(
-    request: Request, asked: set[str], wanted: MatterFilter, cluster: str
-) -> tuple[str, dict[str, str]] | None:
-    """Return the page and query that now answer an older address; None if this page does."""
-    for kind in asked & {"late", "entered"}:
-        return "events", {kind: "1", "person": wanted.person or ""}
-    leaf = request.url.path.rpartition("/")[2]
-    if {leaf, *asked}.isdisjoint({"outcome", "outcomes", "crossing", "crossings"}):
-        return None
-    return "outcomes", {"cluster": cluster, "since": request.query_params.get("since", "")}
 
 
 def _all_overrides(

@@ -35,7 +35,7 @@ class ChecklistLine(NamedTuple):
     path: str | None
 
 
-def preparations(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[ChecklistLine]:  # noqa: ARG001 — a stable signature
+def preparations(ledger: Ledger, roles: Sequence[PresentRole]) -> list[ChecklistLine]:
     """Return the checklist for those who prepare an office's ledger; nothing once all is done."""
     own = {role.role: role for role in roles}
     admin, standing = own.get(Role.ADMIN), own.get(Role.STANDING_BODY)
@@ -70,7 +70,7 @@ def is_under_way(ledger: Ledger, lines: Sequence[ChecklistLine]) -> bool:
 
 def next_preparation(ledger: Ledger, person: str) -> list[tuple[str, str]]:
     """Return the way to what a new ledger needs next before any score, and to its checklist."""
-    lines = preparations(ledger, person, at_work(ledger, person, ledger.today()).roles)
+    lines = preparations(ledger, at_work(ledger, person, ledger.today()).roles)
     left = [] if is_under_way(ledger, lines) else [line for line in lines if line.missing]
     ways = [(line.name, line.path) for line in left[:1] if line.path and line.code in _FIRST]
     return [*ways, (f"Chuẩn bị sổ: còn {len(left)} việc", "/")] if left else []

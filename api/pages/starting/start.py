@@ -136,7 +136,7 @@ def start(request: Request, ledger: Asked) -> Response:
         else {}
     )
     left = [matter for matter in matters if not all_closed(signals_of(matter), concluded)]
-    checklist = preparations(ledger, caller.person, at.roles) if caller else []
+    checklist = preparations(ledger, at.roles) if caller else []
     bodies = [place.role.body for place in own if place.role.role is Role.STANDING_BODY][:1]
     clerks = [
         Actor(person=caller.person, body=b, role=Role.STANDING_BODY) for b in bodies if caller

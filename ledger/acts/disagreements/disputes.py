@@ -218,7 +218,8 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
         raised_by=desk.mandate.by.body, kind=kind, unit=unit, criterion=criterion, level=level,
         instead=instead, role=role,
     )  # fmt: skip
-    _must_fit_kind(desk, kind, {**dict(matter), "claimed": claimed, "disputed": disputed})
+    if not desk.replays:  # a stored dispute may have a field of another kind
+        _must_fit_kind(desk, kind, {**dict(matter), "claimed": claimed, "disputed": disputed})
     card = desk.state(Scorecard, CARD.format(season=season, unit=unit))
     of_figure = kind == "SCORE" or claimed is not None
     sent = [r for r in card.past if of_figure and isinstance(r.facts, SelfScoreSubmitted)][:1]
@@ -269,11 +270,9 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
 def _must_fit_kind(desk: Desk, kind: Kind, given: Mapping[str, object]) -> None:
     """Add a validation error for each given field that does not apply to this kind of dispute.
 
-    SCORE, CRITERION, ELIGIBILITY and RANKING accept each other's fields, for compatibility.
+    A SCORE dispute may also name the change that it contests, although its form does not ask.
     """
-    first_four = {"SCORE", "CRITERION", "ELIGIBILITY", "RANKING"}
-    kin = first_four if kind in first_four else {kind}
-    taken = {name for code, one in KINDS.items() if code in kin for name in one.takes}
+    taken = {*KINDS[kind].takes, *(["disputed"] if kind == "SCORE" else [])}
     for name in sorted(given.keys() - taken - {"raised_by", "kind", "unit", "for_season"}):
         says = both(
             f"ý kiến về {KINDS[kind].name} không có mục này; hãy để trống",

@@ -2,7 +2,6 @@
 
 from ledger.aggregates.award.award import Award, contradicts
 from ledger.aggregates.award.events import (
-    LADDER,
     AwardCancelled,
     AwardDecided,
     AwardNominated,
@@ -24,25 +23,10 @@ from ledger.aggregates.award.procedure_events import (
     StandardFound,
     StandardsFound,
 )
-from ledger.aggregates.award.terms import (
-    AUTHORITIES,
-    GRANTS,
-    Cancellation,
-    Count,
-    Level,
-    Outcome,
-    Requested,
-    ReviewCause,
-    Voters,
-)
-from ledger.kernel.terms import Conflicted
-from ledger.rulebook.regulation import AWARDS
+from ledger.aggregates.award.terms import AUTHORITIES, Level, ReviewCause, Voters
 
 __all__ = [
     "AUTHORITIES",
-    "AWARDS",
-    "GRANTS",
-    "LADDER",
     "Award",
     "AwardBallotRecorded",
     "AwardCancelled",
@@ -51,9 +35,6 @@ __all__ = [
     "AwardProposed",
     "AwardReviewClosed",
     "AwardReviewFlagged",
-    "Cancellation",
-    "Conflicted",
-    "Count",
     "FileFoundIncomplete",
     "FileReceived",
     "FileReturned",
@@ -61,11 +42,9 @@ __all__ = [
     "Level",
     "NominationEnded",
     "NominationPublished",
-    "Outcome",
     "Procedure",
     "ProposalReturned",
     "Received",
-    "Requested",
     "ReviewCause",
     "StandardFound",
     "StandardsFound",

@@ -38,10 +38,7 @@ from ledger.kernel.terms import (
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Points, Position, Text, Value, viet
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, Headline
-from ledger.rulebook.regulation import AWARDS, AwardLevel, NominatedLevel
-
-LADDER: tuple[Level, ...] = tuple(AWARDS)
-"""The awards of the shipped regulations, the highest first."""
+from ledger.rulebook.regulation import AwardLevel, NominatedLevel
 
 
 class Verdict(Value):

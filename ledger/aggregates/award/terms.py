@@ -11,7 +11,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import BLANK_IS_NULL, Called, CodeOf
 from ledger.kernel.terms import CouncilOrDistrict
 from ledger.kernel.values import Code, Text
-from ledger.rulebook.regulation import BODIES, AnyAward, Grantor, Regulation, regulation
+from ledger.rulebook.regulation import BODIES, AnyAward, Grantor, Regulation
 
 Requested = AnyAward
 Level = AnyAward
@@ -50,8 +50,6 @@ AUTHORITIES: dict[str, str] = {
 }
 """Display names of the authorities, worded to be correct under both shipped regulations."""
 name_codes(Authority, {code: BODIES.get(code, AUTHORITIES[code]) for code in get_args(Authority)})
-GRANTS: dict[Level, Authority] = {award.code: award.granted_by for award in regulation().awards}
-"""The authority that grants each award under the default regulation."""
 
 
 def body_name(code: str, rules: Regulation) -> str:

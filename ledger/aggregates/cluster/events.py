@@ -135,7 +135,6 @@ class MemberAdmitted(
     identity = ("unit",)
     sets = ()
     rests_on = (mentions("cluster.member-left"),)
-    enrols = True
 
     unit: UnitCode
     from_day: FromDay

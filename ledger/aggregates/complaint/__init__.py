@@ -14,7 +14,7 @@ from ledger.aggregates.complaint.events import (
     Matter,
     SecondComplaintReceived,
 )
-from ledger.aggregates.complaint.terms import ComplexGround, Effect, Finding, RefusalGround
+from ledger.aggregates.complaint.terms import Effect
 
 __all__ = [
     "Complaint",
@@ -26,12 +26,9 @@ __all__ = [
     "ComplaintRefused",
     "ComplaintStage",
     "ComplaintWithdrawn",
-    "ComplexGround",
     "ComplexityDeclared",
     "DialogueHeld",
     "Effect",
-    "Finding",
     "Matter",
-    "RefusalGround",
     "SecondComplaintReceived",
 ]

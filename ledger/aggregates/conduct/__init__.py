@@ -2,10 +2,8 @@
 
 from ledger.aggregates.conduct.conduct import Conduct
 from ledger.aggregates.conduct.events import (
-    ConditionAnswer,
     ConditionReplacedByDecision,
     ConditionReplacementWithdrawn,
-    ConditionsConfirmed,
     ConductAttributed,
     DeepReviewRecorded,
     DeferralExceptionApproved,
@@ -26,10 +24,8 @@ from ledger.rulebook.regulation import SHORTCOMINGS
 
 __all__ = [
     "SHORTCOMINGS",
-    "ConditionAnswer",
     "ConditionReplacedByDecision",
     "ConditionReplacementWithdrawn",
-    "ConditionsConfirmed",
     "Conduct",
     "ConductAttributed",
     "DeepReviewRecorded",

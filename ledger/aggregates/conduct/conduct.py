@@ -387,12 +387,10 @@ class Conduct(
     ) -> ShortcomingWithdrawn:
         """Record that the council withdrew its finding of a shortcoming.
 
-        Raises WrongStage if it is already withdrawn, unless that withdrawal was only a side effect
-        of another decision. The council may then withdraw it explicitly as well.
+        Raises WrongStage if it is already withdrawn.
         """
         found = known(self.shortcomings, code, "hạn chế, khuyết điểm", DOWNGRADE)
-        last = next(r for r in self.past if r.position == found.positions[-1])
-        if found.withdrawn and last.causation is None:
+        if found.withdrawn:
             raise WrongStage(f"kết luận {code} đã rút", under=DOWNGRADE, field="code")
         basis, why = resting_on(document, reason, "rút kết luận", DOWNGRADE)
         return ShortcomingWithdrawn(

@@ -12,14 +12,12 @@ from ledger.aggregates.dispute.events import (
     DisagreementSentBack,
     DisagreementSettled,
     DisagreementWithdrawn,
-    DisputeEvent,
     Effect,
     Matter,
     OpinionReserved,
     PositionStated,
 )
 from ledger.aggregates.dispute.hearing import (
-    FLAWS,
     CardHeard,
     CouncilBallotRecorded,
     CouncilMotion,
@@ -45,7 +43,6 @@ from ledger.aggregates.dispute.hearing import (
 from ledger.aggregates.dispute.terms import Kind, Outcome
 
 __all__ = [
-    "FLAWS",
     "Ballot",
     "CardHeard",
     "CouncilBallot",
@@ -61,7 +58,6 @@ __all__ = [
     "DisagreementSettled",
     "DisagreementWithdrawn",
     "Dispute",
-    "DisputeEvent",
     "DisputeStage",
     "Effect",
     "EvidenceHeard",

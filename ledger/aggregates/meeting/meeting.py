@@ -44,16 +44,6 @@ from ledger.rulebook.binding import in_order
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.sessions import CONTENTS, DELEGATES, PARTICIPATION, AgendaItem, Part, lacking
 
-__all__ = [
-    "Attendance",
-    "CouncilConcurrenceGiven",
-    "Delegates",
-    "Meeting",
-    "MeetingHeld",
-    "MeetingKind",
-    "MeetingProposed",
-]
-
 COLLECTIVE = clause_about("cluster.quorum")
 CONCURRENCE = clause_about("meeting.concurrence")
 HOST = clause_about("meeting.midyear-units")

@@ -4,7 +4,6 @@ from ledger.aggregates.scorecard.computing import RecomputedFigure
 from ledger.aggregates.scorecard.events import (
     Addressee,
     ChangesConfirmed,
-    ConfirmedChange,
     CouncilScoreDetermined,
     CriterionAdjusted,
     CriterionScored,
@@ -33,7 +32,7 @@ from ledger.aggregates.scorecard.events import (
 )
 from ledger.aggregates.scorecard.figures import Leaves
 from ledger.aggregates.scorecard.itemising import StatedFigure
-from ledger.aggregates.scorecard.joint_changes import HeadAlone, head_alone
+from ledger.aggregates.scorecard.joint_changes import head_alone
 from ledger.aggregates.scorecard.recomputation_events import LineRecomputed, RecomputationFlagged
 from ledger.aggregates.scorecard.reprimand_references import Paper, PaperCited, Withdrawal
 from ledger.aggregates.scorecard.review import Adjustment, Scoring
@@ -61,7 +60,6 @@ __all__ = [
     "Adjustment",
     "CardStage",
     "ChangesConfirmed",
-    "ConfirmedChange",
     "Conflicted",
     "CouncilScoreDetermined",
     "CriterionAdjusted",
@@ -70,7 +68,6 @@ __all__ = [
     "ExplanationGiven",
     "ExplanationRequested",
     "Figure",
-    "HeadAlone",
     "Layer",
     "Leaves",
     "Line",

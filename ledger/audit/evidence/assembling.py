@@ -4,7 +4,6 @@ The same events and the same checkpoint give the same bytes: parts are ordered b
 the time nor random values are used.
 """
 
-import json
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -16,7 +15,7 @@ from ledger.audit.evidence.checkpoint_checks import CHECKPOINT, growth_name, his
 from ledger.audit.evidence.ends import end_names
 from ledger.audit.evidence.events import stem
 from ledger.audit.evidence.json_text import canonical_json
-from ledger.audit.evidence.manifest import MANIFEST, PART, WHOLE, Manifest, digests, format_of
+from ledger.audit.evidence.manifest import MANIFEST, PART, WHOLE, Manifest, digests
 from ledger.audit.evidence.readme import interop, readme
 from ledger.audit.evidence.result import RESULT
 from ledger.audit.evidence.single import single_file
@@ -90,7 +89,6 @@ def assembled(of: Materials) -> bytes:
     }
     for row in of.rows:
         parts |= _event(row, of, note)
-    states = (json.loads(row.state) for row in of.rows)
     manifest = Manifest(
         dict(of.about),
         checkpoint.origin,
@@ -100,7 +98,6 @@ def assembled(of: Materials) -> bytes:
         digests(parts),
         of.withheld,
         dict(of.erased),
-        format_of((state["topic"], state["facts"]) for state in states),
     )
     return packed({**parts, MANIFEST: manifest.written()})
 

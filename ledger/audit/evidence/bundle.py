@@ -232,7 +232,7 @@ def score_result(card: ScorecardView) -> dict[str, Any]:
         total = getattr(card.totals, name)
         if lines or total is not None:
             layers[layer] = {"lines": lines} | ({} if total is None else {"total": str(total)})
-    # In this format VERIFIED means that the council's layer is reached; kept verifiers compare it.
+    # In this format VERIFIED means that the council's layer is reached.
     determined = card.stage == "AGREED" and "COUNCIL" in layers
     return {"layers": layers, "stage": "VERIFIED" if determined else card.stage}
 

@@ -259,18 +259,3 @@ def _of_size(parts: dict[str, bytes], size: int, trust: VerifierTrust) -> Tree |
     if earlier is None or earlier.opened is None or earlier.checkpoint.size != size:
         return None
     return earlier
-
-
-__all__ = [
-    "CHECKPOINT",
-    "Bound",
-    "Tree",
-    "VerifierTrust",
-    "bounds",
-    "check_age",
-    "check_pin",
-    "growth_name",
-    "history_name",
-    "tree_of",
-    "trust_of",
-]

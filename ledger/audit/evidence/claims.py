@@ -8,7 +8,7 @@ from typing import Any
 
 from ledger.audit.evidence.events import Shown
 from ledger.audit.evidence.findings import ERASED, TAMPERED, BundleFindings
-from ledger.audit.evidence.manifest import WHOLE, Manifest, format_of
+from ledger.audit.evidence.manifest import WHOLE, Manifest
 from ledger.audit.evidence.times import moment
 from ledger.proofs.merkle.reading import base64_of
 
@@ -29,8 +29,6 @@ def check_made(events: list[Shown], manifest: Manifest, findings: BundleFindings
         findings.add(TAMPERED, where, "lập gói về việc khác với danh mục")
     if manifest.withheld and made.facts.get("without_reasons") is not True:
         findings.add(TAMPERED, where, "lập gói đủ phần ghi lý do, gói lại không kèm")
-    if format_of((event.topic, event.facts) for event in events) != manifest.format:
-        findings.add(TAMPERED, "gói", f"các sự kiện không thuộc định dạng {manifest.format}")
     ends = _ends(made, where, findings)
     _check_ends(ends, [e for e in events if e.position < manifest.made], findings)
     for stream in sorted(ends.keys() | manifest.streams.keys()):

@@ -9,7 +9,6 @@ from ledger.audit.verification.verifier import (
     QUICK_TAIL,
     Request,
     VerificationResult,
-    check_ledger,
     verify_ledger,
 )
 
@@ -21,7 +20,6 @@ __all__ = [
     "Request",
     "VerificationResult",
     "check_bundles",
-    "check_ledger",
     "check_named_files",
     "replay",
     "verify_ledger",

@@ -195,29 +195,6 @@ class VerificationResult:
         return next((code for code in GRAVEST_FIRST if code in found), SOUND)
 
 
-def check_ledger(
-    conninfo: str,
-    apps: Sequence[VerifierKey],
-    *,
-    quick: bool = False,
-    verify_fn: Verify = verify,
-) -> list[Discrepancy]:
-    """Return everything that is wrong with a ledger by itself, without its log, in this process.
-
-    `apps` are the application's public keys, from outside the database. psycopg.Error: the database
-    cannot be read, so nothing was checked.
-    """
-    request = Request(
-        conninfo=conninfo,
-        apps=apps,
-        verify_fn=verify_fn,
-        every_form=True,
-        quick=quick,
-        processes=0,
-    )
-    return verify_ledger(request).findings
-
-
 def verify_ledger(request: Request, report: Report = lambda *_: None) -> VerificationResult:
     """Verify a ledger. psycopg.Error: the database cannot be read, so nothing was decided."""
     kept, promised = KeptCheckpoints(), 0

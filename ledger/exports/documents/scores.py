@@ -111,14 +111,6 @@ class ClusterScores:
         return sorted(self.standings.rows, key=lambda row: self.unit(row.unit))
 
 
-def cluster_scores(
-    ledger: Ledger, season: str, cluster: str, *, as_of: int, valid_on: date | None = None
-) -> ClusterScores:
-    """Return what is known of a cluster's scores. Unknown: there was no such cluster by then."""
-    cut, at = ledger.cut(as_of, valid_on)
-    return scores_in(ledger, ledger.reckoning(cut), at, season, cluster)
-
-
 def scores_in(
     ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster: str
 ) -> ClusterScores:

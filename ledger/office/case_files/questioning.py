@@ -12,7 +12,7 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Faults, Invalid, Refused
 from ledger.kernel.values import day
 from ledger.ledger import Ledger
-from ledger.office.case_files.cases import checked_text, inspecting_as, writing_in
+from ledger.office.case_files.cases import checked_text, inspecting_as
 from ledger.office.case_files.reading import case_file
 from ledger.questions.cuts import day_written
 
@@ -20,10 +20,10 @@ _ASK = "inquiry.ask"
 _GONE = "hồ sơ không có nội dung này; có thể người khác vừa gỡ"
 _LINK = """
     insert into desk.case_questions (pin, position)
-    select id, coalesce(%s, (select position from ledger.head)) from desk.case_pins
+    select id, (select position from ledger.head) from desk.case_pins
      where case_id = %s and id = %s on conflict do nothing
 """
-"""Without a position it links the event that its own transaction has appended."""
+"""Links the event that its own transaction has appended."""
 
 
 class MatterQuestion(NamedTuple):
@@ -54,17 +54,11 @@ def put_question(
 ) -> int:
     """Record a rehearsed question and its link in one transaction; return its position."""
     path, body, by = _act(ledger, case, person, asked)
-    link = [(_LINK, (None, case, asked.matter))]
+    link = [(_LINK, (case, asked.matter))]
     receipt = record_as_seen(
         ledger, _ASK, path, body, by=by, command=command, marks=marks, beside=link
     )
     return receipt.position
-
-
-def link_question(ledger: Ledger, case: str, person: str, matter: str, position: int) -> None:
-    """Remember that a question which was recorded elsewhere is about a matter."""
-    with writing_in(ledger, case, person) as connection:
-        connection.execute(_LINK, (position, case, matter))
 
 
 def _act(

@@ -420,14 +420,6 @@ class Choices(KnownPlace):
         found = self._ledger.journal.chosen([int(position)]) if position.isdecimal() else []
         return {str(r.position): self._numbered(r) for r in found}
 
-    def own_events(self) -> Names:
-        """Return the latest events that the role recorded; for roles above others, all of them."""
-        head, _ = self._ledger.journal.head()
-        recorded = self._ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK)
-        me = (self._by.body, self._by.role)
-        own = [r for r in recorded if self._councils or (r.by.body, r.by.role) == me]
-        return {str(r.position): self._numbered(r) for r in reversed(own[-LATEST:])}
-
     def _said(self, recorded: AnyRecorded) -> str:
         """Return an event in words, with names and its day."""
         about = recorded.stream.split("/")[1:]

@@ -537,11 +537,6 @@ class KnownPlace:
         """Tell whether a unit has an award of the season."""
         return unit in self._awards and self._awards[unit].granted(level)
 
-    @property
-    def last_rating(self) -> Rating | None:
-        """Return the rating of the season that was recorded last."""
-        return max(self.ratings.values(), key=lambda r: r.order, default=None)
-
     @cached_property
     def unscored(self) -> list[AwaitedScore]:
         """Return the criteria in the cluster of the place that the role has to score."""

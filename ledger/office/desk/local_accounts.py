@@ -37,7 +37,6 @@ LOCAL = "urn:thidua:local"
 """The issuer of local accounts in the table of all accounts."""
 INVITED_DAYS = 7
 NAME_LENGTHS = range(3, 65)
-EMAIL_LONGEST = mail_addresses.LONGEST
 
 _COLUMNS = "id, name, password is not null, changed, invited_until, code_key is not null"
 _INVITE = (

@@ -380,17 +380,6 @@ def _signed_in(ledger: Ledger, files: Collection[str]) -> list[IssuedPaper]:
         return [IssuedPaper.of(row) for row in connection.execute(_SIGNED_IN, ([*files],))]
 
 
-def made_again(ledger: Ledger, paper: IssuedPaper) -> bytes:
-    """Return an issued paper, made again for its point in time with the settings it had.
-
-    Refused: it was drawn from an act's body, which is not kept.
-    """
-    if paper.drafted:
-        raise Refused("văn bản này lập trước khi ghi việc vào sổ, nên không lập lại được")
-    drawn = _as_issued(ledger, paper, paper.position)
-    return printed(drawn.paper(paper.wanted, paper.typed), drawn.at)
-
-
 def is_outdated(ledger: Ledger, paper: IssuedPaper, *, as_of: Moment = None) -> bool:
     """Tell whether the paper would say something else, or nothing, if it were made later.
 

@@ -1,11 +1,8 @@
 """The composition root: the only place that wires the clock, addresses and ledger components."""
 
 import ledger.aggregates  # noqa: F401 — registers every topic
-from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap.database import (
-    ONLY_READS,
-    REBUILT,
     TooPowerful,
     ensure_read_models,
     owned,
@@ -16,18 +13,8 @@ from ledger.operations.bootstrap.database import (
     refuse_owner,
     upgrade,
 )
-from ledger.operations.bootstrap.keys import (
-    LOST,
-    STRANGER,
-    UNASKED,
-    make_keys,
-    refuse_lost,
-    refuse_stranger,
-    settle_key,
-    signing_app,
-)
+from ledger.operations.bootstrap.keys import make_keys, refuse_lost, refuse_stranger, signing_app
 from ledger.operations.bootstrap.log import (
-    MOMENT_SECONDS,
     first_log,
     keepers,
     keyring,
@@ -45,22 +32,14 @@ from ledger.operations.bootstrap.log import (
     speaking_of,
     warn,
 )
-from ledger.operations.bootstrap.opening import POOL_SIZE, Addresses, addresses, open_ledger, today
-from ledger.proofs.signing.keys import Keyring, KeyUnusable
+from ledger.operations.bootstrap.opening import POOL_SIZE, Addresses, addresses, open_ledger
+from ledger.proofs.signing.keys import KeyUnusable
 
 __all__ = [
-    "LOST",
-    "MOMENT_SECONDS",
-    "ONLY_READS",
     "POOL_SIZE",
-    "REBUILT",
-    "STRANGER",
-    "UNASKED",
     "Addresses",
     "CannotRun",
     "KeyUnusable",
-    "Keyring",
-    "Ledger",
     "TooPowerful",
     "addresses",
     "ensure_read_models",
@@ -87,11 +66,9 @@ __all__ = [
     "refuse_owner",
     "refuse_stranger",
     "remote_signer",
-    "settle_key",
     "settle_log",
     "signing_app",
     "speaking_of",
-    "today",
     "upgrade",
     "warn",
 ]

@@ -7,7 +7,7 @@ that way and three times as much as a list, and two siblings are a single slice.
 from collections.abc import Iterable
 from hashlib import sha256
 
-from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, MalformedText, ProofError
+from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, ProofError
 
 EMPTY_ROOT = sha256(b"").digest()
 """The root of a tree without leaves (RFC 6962, section 2.1)."""
@@ -128,15 +128,3 @@ class Frontier:
     def hashes(self) -> tuple[bytes, ...]:
         """Return the roots of the complete subtrees, largest first."""
         return tuple(self._hashes)
-
-    def state(self) -> bytes:
-        """Return the state for `from_state`: the size in 8 bytes, big-endian, then the hashes."""
-        return self.size.to_bytes(8, "big") + b"".join(self._hashes)
-
-    @classmethod
-    def from_state(cls, state: bytes) -> "Frontier":
-        """Return the frontier with this state."""
-        size, rest = int.from_bytes(state[:8], "big"), state[8:]
-        if len(state) < 8 or size > LARGEST or len(rest) != size.bit_count() * HASH_BYTES:  # noqa: PLR2004 - as `state` wrote it
-            raise MalformedText("trạng thái biên của cây", "độ dài không khớp với kích thước")
-        return cls(size, (rest[at : at + HASH_BYTES] for at in range(0, len(rest), HASH_BYTES)))

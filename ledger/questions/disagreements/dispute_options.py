@@ -10,10 +10,8 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from ledger.aggregates.dispute import Dispute
-from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.values import Points, Value
-from ledger.ledger import Ledger
 from ledger.questions.awarding.eligibility import EligibilityFindingView, verdict_views
 from ledger.questions.awarding.place_views import grades_of_units, places_of_units
 from ledger.questions.disagreements.stake import figures_spoken_of, pending_claims
@@ -59,31 +57,6 @@ class DisputeOptions(Value):
     gist: str = ""
     hindrances: tuple[EligibilityFindingView, ...] = ()
     counted: tuple[SetLine, ...] = ()
-
-    @property
-    def same_award(self) -> bool:
-        """Tell whether all figures lead to the same award."""
-        possible = [(o.award, o.says) for o in self.options if o.refused is None]
-        return len(possible) > 1 and len(set(possible)) == 1
-
-
-def dispute_options(
-    ledger: Ledger,
-    dispute: Dispute,
-    standing: Decimal | None,
-    tried: Decimal | None,
-    cut: Cut,
-    *,
-    beside: Sequence[Dispute] = (),
-) -> DisputeOptions:
-    """Return `options_in` at a cut, for older programs; it reads the figure and `beside` itself."""
-    del beside
-    if standing is None or not (dispute.matter and dispute.matter.unit):
-        return DisputeOptions()
-    read = ledger.reckoning(cut)
-    return options_in(
-        read, dispute, SupposedCluster(read, dispute.code(1), dispute.matter.unit), tried
-    )
 
 
 def options_in(

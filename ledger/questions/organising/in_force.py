@@ -1,4 +1,4 @@
-"""Which regulation applies to a season, and is it still in force on the season's days?"""
+"""Is a season's regulation still in force on the season's days?"""
 
 from collections.abc import Callable, Iterator, Mapping
 from datetime import date, timedelta
@@ -6,22 +6,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.season import Adopted, Season
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
-from ledger.rulebook.validity import OutOfDate, out_of_date, status_on
-
-
-def rules_on(season: Season, day: date) -> Regulation:
-    """Return a season's regulation on a day; the default regulation if it adopted none."""
-    adopted = season.regulation(day)
-    return regulation(adopted.regulation) if adopted else regulation()
-
-
-def status_in(season: Season, day: date) -> str:
-    """Return the status of a regulation on a day, which also says if it is not in force.
-
-    A day before or after the season counts as its first or last: a regulation that ended since
-    served a former season all the same.
-    """
-    return status_on(rules_on(season, day), season.within(day))
+from ledger.rulebook.validity import OutOfDate, out_of_date
 
 
 class Stretch(NamedTuple):

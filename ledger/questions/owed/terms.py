@@ -9,7 +9,7 @@ from ledger.kernel.code_names import name_codes
 
 DebtCode = Literal[
     "COMPLAINT_UPHELD", "MOVED_AFTER_AWARD", "REFERRED", "TIE_UNORDERED", "UNAPPLIED_POINTS",
-    "WITHDRAWAL_UNANSWERED", "REMAINDER", "RECOMPUTATION_DUE", "HEARING_HINDERED", "PLACE_LOST",
+    "WITHDRAWAL_UNANSWERED", "REMAINDER", "RECOMPUTATION_DUE", "PLACE_LOST",
 ]  # fmt: skip
 DEBTS: dict[DebtCode, str] = {
     "COMPLAINT_UPHELD": "Chưa thi hành quyết định giải quyết khiếu nại",
@@ -21,9 +21,7 @@ DEBTS: dict[DebtCode, str] = {
     "WITHDRAWAL_UNANSWERED": "Chưa xét lại điểm trừ theo văn bản đã thu hồi",
     "REMAINDER": "Có điểm không thuộc việc nào còn hiệu lực",
     "RECOMPUTATION_DUE": "Điểm đã khóa khác với điểm tính lại",
-    "HEARING_HINDERED": "Hội đồng chưa quyết định điểm được",
 }
-"""No debt has the code `HEARING_HINDERED`; it is listed for programs that name it."""
 name_codes(DebtCode, DEBTS)
 
 

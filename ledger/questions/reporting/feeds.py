@@ -45,7 +45,6 @@ __all__ = [
     "LIMIT",
     "LIMIT_MAX",
     "Feed",
-    "FeedColumn",
     "FeedPage",
     "FeedRow",
     "WholeFeed",

@@ -94,7 +94,7 @@ def test_a_bundle_too_large_is_not_read(monkeypatch):
         lambda _: b"[" * 100_000 + b"]" * 100_000,
         lambda _: b"[]",
         lambda _: b"null",
-        lambda d: d.replace(b"thidua-evidence-bundle/v1", b"thidua-evidence-bundle/v4"),
+        lambda d: d.replace(b"thidua-evidence-bundle/v4", b"thidua-evidence-bundle/v5"),
         lambda d: d.replace(b'"withheld":[]', b'"withheld":{}'),
         lambda d: d.replace(b'"erased":{}', b'"erased":{"x":1}'),
         lambda d: d.replace(b'"whole"', b'"all"'),

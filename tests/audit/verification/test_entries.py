@@ -12,12 +12,12 @@ import pytest
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
 from ledger.audit.verification import QUICK_TAIL, SIGNED
-from ledger.audit.verification import check_ledger as checked_with
 from ledger.journal.journal import Act
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import Entry, committed, oid_of
 from ledger.proofs.signing.keys import AppKey
 from ledger.proofs.signing.signatures import verify
+from tests.audit.verification.without_log import check_ledger as checked_with
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit
 from tests.opening import KEY, check_ledger
 

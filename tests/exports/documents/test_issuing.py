@@ -19,6 +19,7 @@ from tests.api.conftest import (  # noqa: F401 — fixtures
 )
 from tests.api.office import ADJUSTED, CARD, DEPUTY, HEAD, PAPER, UNIT
 from tests.api.test_acts import problem
+from tests.exports.documents.reprinting import made_again
 
 OFFICE = "/v1/letterheads/C1/versions"
 NOTICE = "/v1/seasons/2024/papers/review-notice/C1"
@@ -54,7 +55,7 @@ def test_what_was_issued_stays_and_can_be_made_again_with_its_settings(office):
     assert papers.outdated_among(office.ledger, [signed]) == []
     office.done(office.post(f"{CARD}/adjustments", ADJUSTED, HEAD))
     paper = papers.issued_paper(office.ledger, issued["id"])
-    assert papers.made_again(office.ledger, paper) == kept
+    assert made_again(office.ledger, paper) == kept
     assert papers.outdated_among(office.ledger, [signed]) == [paper.document.printed]
 
 

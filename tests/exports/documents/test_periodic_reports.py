@@ -15,6 +15,7 @@ from ledger.kernel.values import viet
 from ledger.office.desk import papers
 from ledger.questions.scoring.standings import standings
 from tests.acts.conftest import CITY, FIRST, HEAD, PAPER, STANDING, A, member, office, template
+from tests.exports.documents.reprinting import made_again
 from tests.exports.documents.test_pages import LIST, TYPED, head, link, post
 from tests.exports.documents.test_papers import rows, texts
 from tests.regulations.ward import SCHOOLS, SEASON, under
@@ -133,7 +134,7 @@ def test_an_issued_report_is_the_same_on_a_later_day(office, head):
     ledger, typed = office.stand.ledger, Particulars(number="9", date=date(2024, 12, 18))
     issued = papers.issue(ledger, "2024", YEAR, typed, by=HEAD)
     ledger.today = lambda: date(2025, 3, 1)
-    assert sha256(papers.made_again(ledger, issued)).hexdigest() == issued.sha256
+    assert sha256(made_again(ledger, issued)).hexdigest() == issued.sha256
 
 
 def test_from_the_board_to_the_form_that_names_the_signed_report(head):

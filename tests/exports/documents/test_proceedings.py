@@ -34,6 +34,7 @@ from tests.acts.conftest import (
 )
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.conftest import built, standing
+from tests.exports.documents.reprinting import made_again
 from tests.exports.documents.test_papers import rows, texts
 from tests.office.desk.conftest import at_desk, office  # noqa: F401 — fixtures
 from tests.regulations.ward import SEASON, WARD, Ward, under
@@ -297,7 +298,7 @@ def test_issued_minutes_keep_the_names(ward):
     named, bare = (papers.drawing(ledger, SEASON, reader=one) for one in (STANDING.person, None))
     files = [printed(one.paper(MINUTES, typed), one.at) for one in (named, bare)]
     assert [sha256(file).hexdigest() == issued.sha256 for file in files] == [True, False]
-    assert papers.made_again(ledger, issued) == files[0]
+    assert made_again(ledger, issued) == files[0]
 
 
 def test_the_count_has_each_units_votes_and_who_has_enough(ward):

@@ -5,10 +5,10 @@ from datetime import date
 from ledger.office.season_files.comparing import compare_summary
 from ledger.questions.scoring.standings import standings
 from ledger.tables import open_sheets
-from ledger.tables.proposals import read_proposals
 from tests.acts.conftest import OFFICE, PAPER, STANDING, member
 from tests.office.desk.test_office_files import PRINTED, into_form, load, score, workbook
 from tests.office.desk.test_recording import confirm
+from tests.tables.proposal_lists import read_proposals
 
 UNITS = {"A": "Trường Tiểu học Mẫu 06", "B": "Trường THCS Mẫu 08", "C": "UBND phường Lê Mẫu"}
 

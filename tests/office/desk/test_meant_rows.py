@@ -11,7 +11,6 @@ from ledger.office.filling import KINDS, read_sheets
 from ledger.office.season_files.comparing import compare_summary
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.tables import Answers, open_sheets
-from ledger.tables.proposals import read_proposals
 from ledger.tables.score_forms import find_self_scores
 from ledger.tables.sheets import SheetMarks
 from tests.acts.conftest import CRITERIA as ISSUED
@@ -29,6 +28,7 @@ from tests.office.desk.test_misleading_files import (  # noqa: F401 — `fill` i
 )
 from tests.office.desk.test_office_files import into_form, score, workbook
 from tests.office.desk.test_recording import confirm
+from tests.tables.proposal_lists import read_proposals
 from tests.tables.test_layouts import POINTS
 from tests.tables.test_misleading import LOWER, OF_2024, OWN, form, lines, offered, points, read
 from tests.tables.test_shown_cells import changed, container, ods

@@ -91,9 +91,7 @@ def test_a_unit_restores_what_was_typed_for_it_with_what_fell_along(office, at_d
     assert [(s["earlier"]["position"], s["earlier"]["voided_by"]) for s in steps] == [
         (raised, None), (report, None),
     ]  # fmt: skip
-    assert (
-        f'"/events/{raised}"' in unit.client.get(f"{PAGE}?kind=entered", follow_redirects=True).text
-    )
+    assert f'"/events/{raised}"' in unit.client.get("/seasons/2024/events?entered=1").text
 
 
 def test_nobody_restores_their_own_event_against_a_later_step(office):

@@ -1,10 +1,7 @@
 """A decision does what it says, whatever it is about. The laws run on the code's own table."""
 
-import lzma
-import subprocess
 import sys
 from datetime import date
-from pathlib import Path
 from typing import get_args
 
 import pytest
@@ -47,6 +44,7 @@ from tests.acts.conftest import (
     member,
 )
 from tests.audit.evidence.published import Log
+from tests.audit.evidence.standalone import verified_alone
 from tests.cli.conftest import thidua  # noqa: F401
 from tests.conftest import standing
 from tests.office.desk.debtors import Debtors
@@ -201,20 +199,14 @@ def test_a_rejected_matter_changes_nothing(office, kind):
 
 
 @pytest.mark.parametrize("kind", ["SHORTCOMING", "NOMINATION", "LEADERSHIP"])
-def test_kept_verifiers_accept_a_bundle_with_a_decisions_parts(office, tmp_path, kind):
+def test_the_verifier_accepts_a_bundle_with_a_decisions_parts(office, tmp_path, kind):
     log = Log(office.stand, tmp_path / "log")
     report(office, case := CASES[kind])
     uphold(office, case)
     unit = case.about.get("unit", case.by)
     made = office.put("evidence-bundle.make", INSPECTOR, unit=unit, reason="thanh tra", **YEAR)
     log.publish()
-    (tmp_path / "goi.zip").write_bytes(bundle(office.stand.ledger, made.position))
-    kept = Path(__file__).parents[2].glob("format_*/verify.py.xz")
-    for verifier in {lzma.decompress(path.read_bytes()) for path in kept}:
-        (tmp_path / "verify.py").write_bytes(verifier)
-        command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
-        ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-        assert ran.returncode == 0, ran.stdout + ran.stderr
+    verified_alone(bundle(office.stand.ledger, made.position), tmp_path)
 
 
 # A lost place
@@ -437,13 +429,12 @@ def test_the_command_begins_with_the_ending_and_a_terminal_gets_only_what_change
 # Each kind's own rules
 
 
-def test_a_program_may_repeat_the_withdrawal_and_answer_as_before(office):
+def test_a_shortcoming_that_a_decision_withdrew_is_not_withdrawn_again(office):
     raised = report(office, CASES["SHORTCOMING"])
     assert raised.events[0].facts.disputed
     assert "sổ hiểu là ý kiến về «Hội đồng" in raised.notices[0]
     uphold(office, CASES["SHORTCOMING"])
     again = {"unit": A, "shortcoming": "HC", "document": PAPER, "reason": "Theo quyết định", **YEAR}
-    office.put("conduct.withdraw-shortcoming", COUNCIL, **again)
     office.put("dispute.state-position", STANDING, statement="Đã thực hiện", **YK)
     office.refused(Refused, "conduct.withdraw-shortcoming", COUNCIL, **again)
     assert not accusations(office)

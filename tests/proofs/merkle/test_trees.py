@@ -16,7 +16,7 @@ from ledger.proofs.merkle.proofs import (
     verify_consistency,
     verify_inclusion,
 )
-from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, MalformedText, ProofError
+from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, ProofError
 from ledger.proofs.merkle.tiles import HEIGHT, WIDTH, Tile, new_tiles, over, tiles_of
 from ledger.proofs.merkle.tree import EMPTY_ROOT, Frontier, leaf_hash, node_hash, root_of
 from tests.proofs.merkle.logs import Log
@@ -195,7 +195,6 @@ def test_a_tree_grown_in_any_steps_has_the_tiles_and_the_root_of_one_grown_at_on
         frontier.append_many(leaves)
         size += step
         assert root == frontier.root() == root_of(BIG.leaves[: size * HASH_BYTES])
-        assert Frontier.from_state(frontier.state()).root() == root
     for tile, known in grown.tiles.items():
         assert BIG.read(*tile) == known
 
@@ -273,10 +272,7 @@ def test_a_tile_of_another_length_than_asked_for_is_refused():
         inclusion_proof(3, WIDTH, lambda *tile: BIG.read(*tile)[:-1])
 
 
-@pytest.mark.parametrize("state", [b"", bytes(7), (3).to_bytes(8, "big") + bytes(32)])
-def test_a_torn_frontier_is_refused(state):
-    with pytest.raises(MalformedText):
-        Frontier.from_state(state)
+def test_a_torn_frontier_is_refused():
     with pytest.raises(ProofError):
         Frontier(3, [bytes(32)])
 

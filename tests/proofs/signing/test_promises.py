@@ -187,7 +187,7 @@ def test_a_place_that_cannot_be_written_stops_before_anything_is_recorded(tmp_pa
 
 def test_two_processes_write_one_file_without_tearing_it(file):
     program = (
-        "import sys; from pathlib import Path; from ledger.signing.promises import Promises\n"
+        "import sys; from pathlib import Path; from ledger.proofs.signing.promises import Promises\n"
         "p = Promises(Path(sys.argv[1])); p.ready()\n"
         "for n in range(200): p.promise([(int(sys.argv[2]) + n, bytes(31) + b'x')])\n"
         "p.close()"
@@ -204,7 +204,7 @@ def test_two_processes_write_one_file_without_tearing_it(file):
 def test_what_was_promised_before_a_kill_is_there(file):
     program = (
         "import os, signal, sys; from pathlib import Path\n"
-        "from ledger.signing.promises import Promises\n"
+        "from ledger.proofs.signing.promises import Promises\n"
         "p = Promises(Path(sys.argv[1])); p.ready(); p.promise([(1, bytes(31) + b'x')])\n"
         "os.kill(os.getpid(), signal.SIGKILL)"
     )

@@ -1,68 +1,40 @@
-"""What a release offers to programs, as lines: names, routes, commands and settings.
+"""What the manual shows to programs, as lines: Python names, routes, schemas, commands and settings.
 
-A line is a place and the words that it has, such as the parameters of a function. Run with the
-Python of a release, this file prints that release's lines; they are kept beside it, compressed:
+A line is a place and the words that it has, such as the parameters of a function. For a release:
 
-    .venv/bin/python tests/architecture/promised.py | xz -9 > promised_COMMIT.txt.xz
+    .venv/bin/python -m tests.architecture.interface | xz -9 > tests/architecture/interface.txt.xz
 
 Words of a signature: `0:name` is a parameter that can be given first or by name, `name` one that is
 given by name only, and `!name` says that it must be given.
 """
 
-import ast
 import inspect
 import sys
 from collections.abc import Iterator
 from enum import Enum
-from importlib import import_module
-from pathlib import Path
 
 import typer
 from pydantic import BaseModel
 
-import api
-import ledger
 from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
+from ledger import public
 from ledger.cli.program import program
 from ledger.settings import Settings
-from tests.architecture.parsed import tree_of
 
 Lines = Iterator[tuple[str, set[str]]]
 OURS = ("ledger", "api")
 
 
 def names() -> Lines:
-    """Yield the public names that each module defines or exports, and what each of them has."""
-    for package in (ledger, api):
-        top = Path(package.__file__).parent
-        for file in sorted(top.rglob("*.py")):
-            parts = file.relative_to(top.parent).with_suffix("").parts
-            if parts[-1] == "__main__":
-                continue
-            module = import_module(".".join(parts).removesuffix(".__init__"))
-            own = {
-                *_defined(tree_of(file).body),
-                *vars(module).get("__all__", ()),
-            }
-            for name in sorted(name for name in own if name[0] != "_" and hasattr(module, name)):
-                found = getattr(module, name)
-                yield f"{module.__name__}:{name}", words_of(found)
-                if inspect.isclass(found) and found.__module__ == module.__name__:
-                    for member in sorted(members_of(found)):
-                        if words := words_of(getattr(found, member, None)):
-                            yield f"{module.__name__}:{name}.{member}", words
-
-
-def _defined(statements: list[ast.stmt]) -> Iterator[str]:
-    for statement in statements:
-        if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
-            yield statement.name
-        elif isinstance(statement, ast.Assign | ast.AnnAssign):
-            for node in ast.walk(statement):
-                if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
-                    yield node.id
+    """Yield the names of `ledger.public`, with their parameters, attributes and methods."""
+    for name in sorted(public.__all__):
+        found = getattr(public, name)
+        yield name, words_of(found)
+        for member in sorted(members_of(found)) if inspect.isclass(found) else ():
+            if words := words_of(getattr(found, member, None)):
+                yield f"{name}.{member}", words
 
 
 def members_of(kind: type) -> set[str]:
@@ -106,6 +78,7 @@ def routes() -> Lines:
     """Yield each route of the API with its parameters, and the fields of its body and answer."""
     described = create_app(None, Identity([], BrowserSessions(), None)).openapi()
     schemas = described["components"]["schemas"]
+    yield "schemas", {*schemas}  # generated clients have these names in their source
     for path, methods in described["paths"].items():
         for method, route in methods.items():
             words = set()
@@ -118,9 +91,7 @@ def routes() -> Lines:
                 for media, content in answer.get("content", {}).items() if status < "3" else ():
                     schema = content.get("schema", {})
                     words |= {media.replace(" ", ""), *_fields(schema, schemas, "answer")}
-            # The name of a part of the path is never sent; `body_code` was described as `body`.
-            words = {word.replace("path:body_code", "path:body") for word in words}
-            yield f"{method.upper()}:{path.replace('{body_code}', '{body}')}", words
+            yield f"{method.upper()}:{path}", words
 
 
 def _fields(schema, schemas, path, *, sent=False, within=()) -> Iterator[str]:

@@ -1,10 +1,6 @@
-"""`verify.py.xz` is the verifier of release 0.3.0, as an outsider kept it."""
+"""The verifier accepts bundles with events that few seasons have."""
 
-import lzma
-import subprocess
-import sys
 from contextvars import copy_context
-from pathlib import Path
 
 from ledger.audit.evidence.bundle import bundle
 from ledger.kernel.actors import PASS_IN_USE, ActingPass
@@ -12,6 +8,7 @@ from ledger.office.reading_passes.secret import issue_acting
 from tests.acts.conftest import COUNCIL, INSPECTOR, PAPER, STANDING, A, member
 from tests.acts.test_corrections import as_administrator_too, first_of, take_back
 from tests.acts.test_evidence_bundles import ACT, MAKE, log, scored  # noqa: F401 — a fixture
+from tests.audit.evidence.standalone import verified_alone
 from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
 from tests.regulations.ward import WARD, under
 
@@ -53,9 +50,4 @@ def test_it_accepts_what_was_recorded_with_an_acting_pass(office, log, tmp_path)
 
 def is_accepted(office, log, tmp_path, made):  # noqa: F811
     log.publish()
-    kept = lzma.decompress(Path(__file__).with_name("verify.py.xz").read_bytes())
-    (tmp_path / "verify.py").write_bytes(kept)
-    (tmp_path / "goi.zip").write_bytes(bundle(office.stand.ledger, made))
-    command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
-    ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert ran.returncode == 0, ran.stdout + ran.stderr
+    verified_alone(bundle(office.stand.ledger, made), tmp_path)

@@ -40,7 +40,7 @@ from ledger.rulebook.regulation import (
     regulation,
 )
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[1]
 KEPT = "`GIU-2024`"
 """The source that a drafted regulation gives for what it keeps from its predecessor."""
 

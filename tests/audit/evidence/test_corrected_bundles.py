@@ -1,10 +1,6 @@
-"""Bundles with corrections or late papers pass today's verifier and those that outsiders kept."""
+"""Bundles with corrections or late papers pass the verifier."""
 
 import json
-import lzma
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 
@@ -14,18 +10,14 @@ from tests.acts.conftest import INSPECTOR, PAPER, PARTY, UNITS, A
 from tests.acts.late_clerk import Clerk, Paper, december
 from tests.acts.typed_year import B, TypedYear
 from tests.audit.evidence.published import Log
+from tests.audit.evidence.standalone import verified_alone
 from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
-
-TESTS = Path(__file__).parent.parent
 
 
 @pytest.fixture
 def accepted(office, tmp_path):  # noqa: F811
-    """Make a bundle, put it to each verifier, and return its parts."""
+    """Make a bundle, put it to the verifier, and return its parts."""
     log = Log(office.stand, tmp_path / "log")
-    handed_out = unpacked(lzma.decompress((TESTS / "format_1/bundle.zip.xz").read_bytes()))
-    kept = [lzma.decompress((TESTS / f"format_{n}/verify.py.xz").read_bytes()) for n in (3, 5, 6)]
-    kept.append(handed_out["verify.py"])
 
     def verified(says="SỬA SAI bởi", never=(), **about):
         made = office.put(
@@ -33,16 +25,9 @@ def accepted(office, tmp_path):  # noqa: F811
         )
         log.publish()
         data = bundle(office.stand.ledger, made.position)
-        (tmp_path / "goi.zip").write_bytes(data)
-        for n, verifier in enumerate((unpacked(data)["verify.py"], *kept)):
-            is_kept = n > 0  # today's may have the bytes of a kept one
-            (tmp_path / "verify.py").write_bytes(verifier)
-            command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
-            command += [] if is_kept else ["--account"]
-            ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-            assert ran.returncode == 0, ran.stdout + ran.stderr
-            assert is_kept or says in ran.stdout
-            assert is_kept or not [word for word in never if word in ran.stdout.lower()], ran.stdout
+        printed = verified_alone(data, tmp_path, "--account")
+        assert says in printed
+        assert not [word for word in never if word in printed.lower()], printed
         return unpacked(data)
 
     return verified
@@ -99,5 +84,4 @@ def test_a_late_paper_is_told_as_late_and_as_no_mistake(office, accepted, keep_a
     clerk.papers += review, small
     for late in (small, review):
         clerk.type(late, keep_agreed=keep_agreed)
-    parts = accepted("GHI MUỘN", never=("sửa sai bởi", "khi sửa sai", "đã sửa", "ghi nhầm"), unit=A)
-    assert json.loads(parts["manifest.json"])["format"].endswith("v1")
+    accepted("GHI MUỘN", never=("sửa sai bởi", "khi sửa sai", "đã sửa", "ghi nhầm"), unit=A)

@@ -1,1 +1,0 @@
-"""Old names, preserved for programs that were written against earlier releases."""

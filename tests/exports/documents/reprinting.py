@@ -1,0 +1,8 @@
+"""Printing an issued paper again, to show that the same events give the same bytes."""
+
+from ledger.office.desk import papers
+
+
+def made_again(ledger, paper):
+    drawn = papers._as_issued(ledger, paper, paper.position)
+    return papers.printed(drawn.paper(paper.wanted, paper.typed), drawn.at)
