@@ -16,6 +16,7 @@ from api.pages.rendering import Page, render
 from api.sign_in.cookies import over_tls
 from api.sign_in.entrance import enter, own_path
 from ledger.kernel.refusals import Refused, Unknown
+from ledger.ledger import Ledger
 from ledger.office.desk import local_accounts
 from ledger.office.desk.guesses import KNOWN_DAYS, TooSoon
 from ledger.questions.organising.officials import official_called
@@ -87,7 +88,7 @@ def invited(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> 
     person = local_accounts.invited_person(ledger, account)
     email = local_accounts.email_of(ledger, person)
     typed = {"name": account.name or email, "email": email}
-    return _invitation(request, official_called(ledger, person, person), typed, {})
+    return _invitation(request, ledger, account, typed, {})
 
 
 @router.post("/invitations/{secret}")
@@ -99,19 +100,23 @@ def accept(
     password: Typed = "",
     again: Typed = "",
     email: Typed = "",
+    code: Typed = "",
 ) -> Response:
     """Use an invitation, and sign the person in."""
     account = local_accounts.invited(ledger, secret)
     if account is None:
         raise Unknown(_USED)
+    typed = {"name": name, "email": email}
     try:
         person = local_accounts.accept(
-            ledger, secret, name=name, password=password, again=again, email=email
+            ledger, secret, name=name, password=password, again=again, email=email, code=code
         )
     except Refused as refused:
-        guest = local_accounts.invited_person(ledger, account)
-        called = official_called(ledger, guest, guest)
-        return _invitation(request, called, {"name": name, "email": email}, faults_of(refused))
+        return _invitation(request, ledger, account, typed, faults_of(refused))
+    except TooSoon as soon:
+        answer = _invitation(request, ledger, account, typed, {"code": str(soon)})
+        answer.status_code, answer.headers["Retry-After"] = 429, str(soon.seconds)
+        return answer
     if person is None:
         raise Unknown(_USED)
     return enter(request, person)
@@ -137,14 +142,20 @@ def _form(
 
 
 def _invitation(
-    request: Request, guest: str, typed: dict[str, str], faults: dict[str, str]
+    request: Request,
+    ledger: Ledger,
+    account: local_accounts.LocalAccount,
+    typed: dict[str, str],
+    faults: dict[str, str],
 ) -> Response:
+    guest = local_accounts.invited_person(ledger, account)
     return render(
         request,
         "sign_in/invitation.html",
         Page("Đặt mật khẩu"),
         status=422 if faults else 200,
-        guest=guest,
+        guest=official_called(ledger, guest, guest),
+        asks_code=account.asks_codes,
         typed=typed,
         faults=faults,
     )

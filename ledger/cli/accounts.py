@@ -43,14 +43,19 @@ def invite_command(
         list[str], typer.Argument(metavar="NGƯỜI…", help="Mã của những người được mời.")
     ],
     by: As,
+    phone_lost: Annotated[
+        bool, typer.Option("--phone-lost", help="Người đó mất điện thoại: tắt mã xác thực của họ.")
+    ] = False,
 ) -> None:
     """Mời người đặt tên và mật khẩu, và in địa chỉ để mở. Mật khẩu cũ của người đó hết hiệu lực."""
     settings = Settings()
     with recording() as ledger:
         admin = actor(by, ledger)
         for one in who:
-            invitation = invite(ledger, one, by=admin)
+            invitation = invite(ledger, one, by=admin, phone_lost=phone_lost)
             say(f"{one}, đến {viet_moment(invitation.until)}: {settings.address}{invitation.path}")
+            if invitation.about_codes:
+                say(invitation.about_codes)
     say("Mỗi địa chỉ dùng một lần, và không in lại được: mất thì mời lại.")
     if warning := unreachable(settings.address):
         say(warning)

@@ -119,6 +119,10 @@ class SignedEntries:
                 return held
             raise
 
+    def available_keys(self) -> list[AppKey]:
+        """Return all application keys that this process has, also those that do not sign now."""
+        return [*self._held.values(), *(self._keyring.readable_apps() if self._keyring else ())]
+
     def know(self, connection: Connection[Any], *, again: bool = False) -> AppKey:
         """Return the key that the ledger accepts; read the journal if it is not known yet.
 

@@ -60,8 +60,12 @@ def invite(
     hat: Worn,
     person: Annotated[str, Form(max_length=64)] = "",
     waiting: Annotated[str, Form(max_length=1)] = "",
+    phone_lost: Annotated[list[str] | None, Form()] = None,
 ) -> Response:
-    """Invite a person, or all who are `waiting` to set a password; show the links once."""
+    """Invite a person, or all who are `waiting` to set a password; show the links once.
+
+    `phone_lost` names the persons whose one-time codes the invitation switches off.
+    """
     _administrator(hat)
     identity: Identity = request.app.state.identity
     if person != hat.actor.person and not identity.no_choice(request, ledger):
@@ -72,7 +76,10 @@ def invite(
             r.person for r in _rows(request, ledger) if r.waits and r.person != hat.actor.person
         ]
     try:
-        invitations = [local_accounts.invite(ledger, one, by=hat.actor) for one in persons]
+        invitations = [
+            local_accounts.invite(ledger, one, by=hat.actor, phone_lost=one in (phone_lost or ()))
+            for one in persons
+        ]
     except Refused as refused:
         return _page(request, ledger, hat, wrong=refused.says)
     invited = [
@@ -120,6 +127,7 @@ def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Respon
         hat=hat,
         names=names_now(ledger),
         rows=[row for row in _rows(request, ledger) if row.roles or row.account],
+        unreadable_codes=local_accounts.with_unreadable_codes(ledger),
         warning=local_accounts.unreachable(service_address(request)),
         wrong=wrong,
     )

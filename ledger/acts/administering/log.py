@@ -9,8 +9,10 @@ from ledger.acts.policy import KEY_RECOVER, Scope, require
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.log import STREAM, AppKey, FirstDoubtful, LastDoubtful, Log
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.journal import code_keys
 from ledger.journal.clock import SET_BACK
-from ledger.journal.journal import Mandate, Receipt
+from ledger.journal.journal import Act, Mandate, Receipt
+from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import Refused
 from ledger.kernel.terms import Document, ReasonText
@@ -52,13 +54,26 @@ def replace_app_key(
     The key in use signs this act, and nothing after it.
     """
     signing, has_signed = desk.ledger.journal.app_key(), desk.ledger.journal.has_signed(app)
-    return desk.decide(
+    replacing = Act(
         Log,
         STREAM,
         lambda log: log.replace_key(
             app, signing=signing, document=document, reason=reason, has_signed=has_signed
         ),
     )
+    return desk.record([replacing], beside=_code_keys_for(desk.ledger, app))
+
+
+def _code_keys_for(ledger: Ledger, app: str) -> list[Write]:
+    """Return the write that encrypts the keys of one-time codes with the announced key.
+
+    The old key may be gone after a restart, if it is only in memory or in a variable.
+    """
+    available = ledger.journal.recorder.entries.available_keys()
+    if (announced := next((key for key in available if key.vkey == app), None)) is None:
+        return []
+    with ledger.glancing() as connection:
+        return code_keys.encrypting_with(announced, code_keys.stored_keys(connection), available)
 
 
 @act(

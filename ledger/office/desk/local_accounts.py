@@ -2,7 +2,8 @@
 
 An account begins with an invitation: an ADMIN links a new account to a person, as the journal
 records, and gives that person a link. Whoever opens it first chooses a name and a password. A lost
-password or telephone is a new invitation, which ends the account before it.
+password is a new invitation, which ends the account before it. One-time codes stay on, and the
+invitation asks for one, unless the ADMIN states that the telephone is lost.
 """
 
 import secrets
@@ -19,9 +20,11 @@ from psycopg.errors import UniqueViolation
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
+from ledger.journal import code_keys
 from ledger.journal.accounts import IssuerAccount
 from ledger.journal.statements import Write, columns
 from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults
 from ledger.ledger import Ledger
 from ledger.office.desk import guesses, mail_addresses, one_time_codes, passwords, sessions
@@ -40,9 +43,14 @@ NAME_LENGTHS = range(3, 65)
 
 _COLUMNS = "id, name, password is not null, changed, invited_until, code_key is not null"
 _INVITE = (
-    "insert into ledger.local_accounts (id, name, invitation, invited_until)"  # noqa: S608 — constants
-    f" values (%s, %s, %s, clock_timestamp() + interval '{INVITED_DAYS} days')"
+    "insert into ledger.local_accounts (id, invitation, code_key, code_step, invited_until)"  # noqa: S608 — constants
+    f" values (%s, %s, %s, %s, clock_timestamp() + interval '{INVITED_DAYS} days')"
     " returning invited_until"
+)
+_SET_NAME = "update ledger.local_accounts set name = %s where id = %s"
+_CODES_OF = (
+    "select code_key, code_step from ledger.local_accounts"
+    " where id = any(%s) and code_key is not null order by code_step desc"
 )
 _LINK_ALL = (
     "insert into ledger.accounts (issuer, subject, person, salt, email)"
@@ -73,6 +81,20 @@ _SET_PASSWORD = (
 )
 _SET_CODES = "update ledger.local_accounts set code_key = %s, code_step = %s where id = %s"
 
+_CODES_STAY = both(
+    "Mã xác thực vẫn bật: khi đặt mật khẩu phải nhập mã trên điện thoại.",
+    "One-time codes stay on: the invitation asks for one.",
+)
+_PHONE_LOST = both(
+    "Đã tắt mã xác thực vì mất điện thoại. Hãy bật lại ở trang «Tài khoản».",
+    "One-time codes are off, because the phone is lost. Switch them on again on the account page.",
+)
+_KEY_LOST = both(
+    "Đã tắt mã xác thực vì sổ mất khóa để kiểm tra mã. Hãy bật lại ở trang «Tài khoản».",
+    "One-time codes are off, because the application key that encrypted them is lost. Switch them "
+    "on again on the account page.",
+)
+
 
 class LocalAccount(NamedTuple):
     """A local account as pages show it: never with what opens it."""
@@ -101,6 +123,8 @@ class Invitation(NamedTuple):
     person: str
     secret: str
     until: datetime
+    about_codes: str = ""
+    """What became of the person's one-time codes, as a sentence; empty if they had none."""
 
     @property
     def path(self) -> str:
@@ -108,10 +132,11 @@ class Invitation(NamedTuple):
         return f"/sign-in/invitations/{self.secret}"
 
 
-def invite(ledger: Ledger, person: str, *, by: Actor) -> Invitation:
+def invite(ledger: Ledger, person: str, *, by: Actor, phone_lost: bool = False) -> Invitation:
     """Invite a person of the ledger to choose a name and a password.
 
-    The person's local account so far ends, and keeps its name and address for the next. The first
+    The person's local account so far ends, and keeps its name and address for the next. It keeps
+    its one-time codes too, unless `phone_lost`, or the ledger can no longer check them. The first
     account of a ledger also ends every session: until then, anybody may have been anybody.
     NotAllowed: only an ADMIN may. Refused: the ledger knows no such person.
     """
@@ -121,19 +146,24 @@ def invite(ledger: Ledger, person: str, *, by: Actor) -> Invitation:
     # interrupted invitation left behind ends with the others.
     ending = _ids_of(ledger, person)
     _put(ledger, "account.link", person, by, account=id)
-    for account in ending:
-        _put(ledger, "account.unlink", person, by, account=account)
+    code_key, code_step = _stored_codes(ledger, ending)
+    about_codes = _CODES_STAY if code_key else ""
+    if code_key and (phone_lost or _decrypted(ledger, code_key) is None):
+        code_key, code_step, about_codes = None, 0, _PHONE_LOST if phone_lost else _KEY_LOST
     secret = secrets.token_urlsafe(32)
+    # The new account has the codes before the old one ends, so a crash cannot switch them off.
     with ledger.glancing() as connection:
         connection.execute(_EMAIL, (email or None, LOCAL, id))
-        row = connection.execute(
-            _INVITE, (id, earlier.name if earlier else None, _hash(secret))
-        ).fetchone()
+        row = connection.execute(_INVITE, (id, _hash(secret), code_key, code_step)).fetchone()
     if row is None:
         raise RuntimeError("an invitation was not stored")
+    for account in ending:
+        _put(ledger, "account.unlink", person, by, account=account)
+    if earlier:
+        _execute(ledger, _SET_NAME, (earlier.name, id))
     if first:
         sessions.end_all(ledger)
-    return Invitation(person, secret, row[0])
+    return Invitation(person, secret, row[0], about_codes)
 
 
 def invitations_for(
@@ -180,15 +210,33 @@ def invited(ledger: Ledger, secret: str) -> LocalAccount | None:
 
 
 def accept(
-    ledger: Ledger, secret: str, *, name: str, password: str, again: str, email: str = ""
+    ledger: Ledger,
+    secret: str,
+    *,
+    name: str,
+    password: str,
+    again: str,
+    email: str = "",
+    code: str = "",
+    clock: Callable[[], float] = time.time,
 ) -> str | None:
     """Use an invitation and return its person; None if it was used meanwhile.
 
-    Refused: with everything that is wrong with the name, the password or the address.
+    Refused: with everything that is wrong with the name, the password or the address; then, if the
+    one-time code is wrong. TooSoon: too many codes were tried.
     """
     faults, chosen, email = Faults(), known_as(name), email.strip()
     _check_chosen(faults, chosen, password, again, email)
     faults.refuse()
+    if (guest := invited(ledger, secret)) is None:
+        return None
+    code_key, _ = _stored_codes(ledger, [guest.id])
+    if code_key:
+        guesses.count(ledger, f"\n{guest.id}")  # apart from every name
+        step = _step_of(ledger, code_key, code, clock())
+        is_right = step is not None and _first_use(ledger, guest.id, step)
+        faults.check(is_right, "không đúng hoặc đã dùng: hãy nhập mã mới", field="code")
+        faults.refuse()
     stored = passwords.hashed(password)
     with ledger.glancing() as connection:
         try:
@@ -250,7 +298,7 @@ def signed_in(
         row = connection.execute(_BY_NAME, (known,)).fetchone()
     id, stored, key = row or ("", None, None)  # noqa: A001 — the word that fits
     right = passwords.matches(stored, password)
-    step = one_time_codes.step_of(key, code, clock()) if key else 0
+    step = _step_of(ledger, key, code, clock()) if key else 0
     if not right or step is None or (key and not _first_use(ledger, id, step)):
         return None
     account = account_of(ledger, LOCAL, id)
@@ -292,7 +340,7 @@ def _ids_of(ledger: Ledger, person: str) -> list[str]:
 def local_accounts(ledger: Ledger) -> dict[str, LocalAccount]:
     """Return every local account by its person."""
     persons = {a.subject: a.person for a in linked_accounts(ledger) if a.issuer == LOCAL}
-    return {persons[account.id]: account for account in _accounts(ledger, [*persons])}
+    return {persons[account.id]: account for account in _accounts(ledger, [*persons])[::-1]}
 
 
 def change_password(ledger: Ledger, person: str, *, now: str, password: str, again: str) -> None:
@@ -330,7 +378,8 @@ def ask_codes(
         field="code",
     )
     faults.refuse()
-    _execute(ledger, _SET_CODES, (key, step, account.id))
+    encrypted = code_keys.encrypt(key, ledger.journal.recorder.hold_key())
+    _execute(ledger, _SET_CODES, (encrypted, step, account.id))
     sessions.end_all(ledger, person)
 
 
@@ -343,6 +392,14 @@ def ask_no_codes(ledger: Ledger, person: str, *, now: str) -> None:
     faults.refuse()
     _execute(ledger, _SET_CODES, (None, 0, account.id))
     sessions.end_all(ledger, person)
+
+
+def with_unreadable_codes(ledger: Ledger) -> set[str]:
+    """Return the ids of the accounts that a lost application key shuts until a new invitation."""
+    with ledger.glancing() as connection:
+        stored = code_keys.stored_keys(connection)
+    app_keys = ledger.journal.recorder.entries.available_keys()
+    return {account for account, key in stored.items() if not code_keys.decrypt(key, app_keys)}
 
 
 def email_of(ledger: Ledger, person: str) -> str:
@@ -420,10 +477,27 @@ def _put(ledger: Ledger, act: str, person: str, by: Actor, **fields: str) -> Non
 def _accounts(ledger: Ledger, ids: list[str]) -> list[LocalAccount]:
     with ledger.glancing() as connection:
         rows = connection.execute(
-            f"select {_COLUMNS} from ledger.local_accounts where id = any(%s)",  # noqa: S608 — constants
+            f"select {_COLUMNS} from ledger.local_accounts where id = any(%s)"  # noqa: S608 — constants
+            " order by name nulls last",  # an interrupted invitation leaves one without a name
             (ids,),
         ).fetchall()
     return [LocalAccount(*row) for row in rows]
+
+
+def _stored_codes(ledger: Ledger, accounts: list[str]) -> tuple[bytes | None, int]:
+    """Return the encrypted key of these accounts' one-time codes, and the last step used."""
+    with ledger.glancing() as connection:
+        return connection.execute(_CODES_OF, (accounts,)).fetchone() or (None, 0)
+
+
+def _decrypted(ledger: Ledger, code_key: bytes) -> bytes | None:
+    return code_keys.decrypt(code_key, ledger.journal.recorder.entries.available_keys())
+
+
+def _step_of(ledger: Ledger, code_key: bytes, code: str, seconds: float) -> int | None:
+    """Return the time step of a typed code; None if it is wrong, or its key cannot be decrypted."""
+    key = _decrypted(ledger, code_key)
+    return one_time_codes.step_of(key, code, seconds) if key else None
 
 
 def _first_use(ledger: Ledger, id: str, step: int) -> bool:  # noqa: A002 — the word that fits

@@ -8,8 +8,10 @@ from psycopg.conninfo import conninfo_to_dict
 
 from ledger.exports.reporting.access import shared_readers
 from ledger.exports.reporting.layout import extend
+from ledger.journal import code_keys
 from ledger.journal.checked_reads import CheckedReads, Damaged
 from ledger.journal.event_rows import last_position
+from ledger.journal.known_keys import due
 from ledger.journal.migrations import APP_ROLE, migrate, unfinished
 from ledger.journal.server.addresses import for_role
 from ledger.journal.server.connecting import connect, look, only_reads
@@ -21,7 +23,7 @@ from ledger.kernel.bilingual import both
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import appointed_at
 from ledger.operations.backup.interrupted import refuse_half_restored
-from ledger.operations.bootstrap.log import log_view, missing_events, warn
+from ledger.operations.bootstrap.log import keyring, log_view, missing_events, warn
 from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.database_checks import (
     refuse_leftover,
@@ -96,6 +98,7 @@ def prepare(owner: str, settings: Settings, *, despite_damage: bool = False) -> 
                 raise ServerUnavailable(ONLY_READS)
             return service.address
     migrate(owner, role=service.role, password=_password_of(service))
+    _encrypt_code_keys(owner, settings)
     with suppress(Damaged) if despite_damage else nullcontext():
         ensure_read_models(owner, configured_read_check(settings))
     _extend_reports(owner, settings)
@@ -126,11 +129,26 @@ def upgrade(owner: str, settings: Settings, *, new_password: bool = False) -> li
     else:
         service = _service(owner, settings)
         ran = migrate(owner, role=service.role, password=_password_of(service))
+    _encrypt_code_keys(owner, settings)
     for obstacle in _extend_reports(owner, settings):
         warn(f"lược đồ reports chưa được nâng cấp hết, dịch vụ sẽ thử lại: {obstacle}")
     for says in shared_readers(owner):
         warn(says)
     return ran
+
+
+def _encrypt_code_keys(owner: str, settings: Settings) -> None:
+    """Encrypt the keys of one-time codes that are in plain text or under a former application key.
+
+    An old backup can bring such keys at any time. Without the key that signs now, they wait.
+    """
+    # An event about keys that cannot be decoded must not stop the verification that reports it.
+    with suppress(LookupError, ValueError), connect(owner) as connection:
+        if stored := code_keys.stored_keys(connection):
+            available, signing_id = keyring(settings).readable_apps(), due(connection).k
+            if signing := next((key for key in available if key.k == signing_id), None):
+                for write in code_keys.encrypting_with(signing, stored, available):
+                    connection.execute(*write)
 
 
 def _extend_reports(owner: str, settings: Settings) -> list[str]:

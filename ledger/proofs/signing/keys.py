@@ -193,6 +193,14 @@ class Keyring:
         files = [f for f in sorted(self.folder.glob(f"{APP}-*.key")) if f.stem != NEXT]
         return tuple(AppKey.parse(_text(f), str(f)) for f in files)
 
+    def readable_apps(self) -> list[AppKey]:
+        """Return those of the application's current, prepared and former keys that can be read."""
+        keys: list[AppKey] = []
+        for read in (lambda: (self.app(),), self.waiting, self.former):
+            with contextlib.suppress(KeyUnusable, MalformedText, NoteError, OSError):
+                keys += read()
+        return keys
+
     def prepare(self) -> AppKey:
         """Return the key that will replace the application's key; create it if there is none.
 
