@@ -163,8 +163,6 @@ class Settings(BaseSettings):
         default=None, validation_alias="THIDUA_CLIENT_SECRET", repr=False
     )
     """The secret that goes with it; None: the service is a public client."""
-    linked_only: bool = Field(default=False, validation_alias="THIDUA_LINKED_ONLY")
-    """Whether an account at the issuer needs a link even if its `sub` equals a person's code."""
     public_url: str | None = Field(default=None, validation_alias="THIDUA_PUBLIC_URL")
     """The service's public address, such as `https://thidua.example.vn`; None: HOST and PORT."""
     demo: bool = Field(default=False, validation_alias="THIDUA_DEMO")

@@ -58,8 +58,6 @@ def _explorer(_: Request) -> Response:
 
 
 def _problem_page(request: Request, problem: Problem) -> Response:
-    # Drawn where nothing may wait for the database; the start page knows more.
-    demo = not request.app.state.identity.no_choice(request, None)
     caller, confirmers = getattr(request.state, "caller", None), None
     if problem.title == CLOCK.title:  # the database is well
         everybody = administrators(request.app.state.ledger)
@@ -70,7 +68,6 @@ def _problem_page(request: Request, problem: Problem) -> Response:
         Page(problem.title),
         status=problem.status,
         problem=problem,
-        demo=demo,
         confirmers=confirmers,
         asked=asked_cut(request, problem),
     )

@@ -1,10 +1,10 @@
-"""Choosing a person without credentials, for trials and for users of the service's own machine.
+"""Choosing a person without credentials, which only the demo allows.
 
-A reverse proxy connects from this machine too, so its users would look like local ones. So a
-request must show that it came directly from this machine, and no setting may say that requests come
-from elsewhere. The choice ends for good with the first account that the ledger links to a person,
-and with the first start under an issuer or a public address. Only THIDUA_DEMO opens the choice to
-everyone, on a ledger with nothing but the demo season.
+Visitors can keep their own tables in the demo, so by default it is for this machine only. A reverse
+proxy connects from this machine too, so a request must show that it came directly, and no setting
+may say that requests come from elsewhere. The choice ends for good with the first account that the
+ledger links to a person, and with the first start under an issuer or a public address. THIDUA_DEMO
+opens the choice to everyone.
 """
 
 from collections.abc import Callable
@@ -39,15 +39,14 @@ _PROXIED = (
     "danh tính (THIDUA_ISSUER, cùng THIDUA_CLIENT_ID hoặc THIDUA_JWKS)"
 )
 _ENDED = (
-    "sổ cái này đã có tài khoản đăng nhập, hoặc từng có nơi cấp danh tính hay địa chỉ công khai, "
-    "nên không cho chọn người nữa; hãy đăng nhập, hoặc xin người quản trị một lời mời («thidua "
-    "account invite»)"
+    "sổ cái này không cho chọn người; hãy đăng nhập, hoặc xin người quản trị một lời mời. Nếu chưa "
+    "người quản trị nào có tài khoản, hãy chạy lại sổ rồi mở địa chỉ dùng một lần mà lệnh in ra"
 )
 TokenReach = Literal["ANYWHERE", "NO_PROXY", "THIS_MACHINE", "NOWHERE"]
 
 
 class Choosing(NamedTuple):
-    """The settings that decide whether a person may be chosen; by default they allow it."""
+    """The settings that decide whether a person may be chosen in the demo."""
 
     trial: bool = False
     """Whether the choice is open to all while the ledger holds the demo season only."""
@@ -68,22 +67,23 @@ class Choosing(NamedTuple):
             "NO_PROXY": is_direct,
             "THIS_MACHINE": is_direct and is_loopback(f"//{request.headers.get('host', '')}"),
             "NOWHERE": False,
-        }[self.tokens] or self.demo_only(ledger)
+        }[self.tokens] or self.is_demo(ledger)
+
+    def is_demo(self, ledger: Ledger) -> bool:
+        """Return the answer of `demo_only`, cached because every request of a visitor needs it."""
+        return ledger.kept.cached("demo", lambda: self.demo_only(ledger), source=self.demo_only)
 
     def is_invented(self, ledger: Ledger) -> bool:
         """Tell whether a ledger holds the demo's seasons and no other, so nothing can be harmed."""
         return self.demo_only(ledger) and not person_choice.kept_on_trial(ledger)
 
-    def refusal(self, request: Request, ledger: Ledger | None) -> str:
-        """Return why a request may not choose a person, in Vietnamese; empty: it may.
-
-        Without a ledger it is told as if that held the demo season only, and nothing is read.
-        """
-        if self.trial and (ledger is None or self.demo_only(ledger)):
+    def refusal(self, request: Request, ledger: Ledger) -> str:
+        """Return why a request may not choose a person, in Vietnamese; empty: it may."""
+        if self.trial and self.is_demo(ledger):
             return ""
         if self.barred:
             return self.barred
-        if ledger is not None and person_choice.has_ended(ledger):
+        if not self.is_demo(ledger) or person_choice.has_ended(ledger):
             return _ENDED
         headers = request.headers
         if proxied(request):
@@ -93,7 +93,7 @@ class Choosing(NamedTuple):
         # nginx, as installed, names this machine as the host and adds nothing. But no proxy passes
         # on the Connection header, in which every browser asks to keep its connection.
         kept = "keep-alive" in headers.get("connection", "").lower()
-        return "" if kept or ledger is None or self.is_invented(ledger) else _PROXIED
+        return "" if kept or self.is_invented(ledger) else _PROXIED
 
 
 def proxied(request: Request) -> bool:

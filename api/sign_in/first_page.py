@@ -1,4 +1,8 @@
-"""The first page of an empty ledger (mở sổ): the office, then its bodies and its first person."""
+"""The page at the one-time address that a start prints.
+
+An empty ledger asks for the office, then its bodies and its first person (mở sổ). A founded ledger
+whose administrators have no account leads one of them to an invitation.
+"""
 
 from collections.abc import Mapping
 from datetime import timedelta
@@ -6,7 +10,7 @@ from typing import Annotated
 
 from fastapi import APIRouter, Depends, Path
 from starlette.requests import Request
-from starlette.responses import Response
+from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked
 from api.bodies import Route
@@ -15,11 +19,14 @@ from api.sign_in.entrance import enter
 from api.sign_in.identity import Identity
 from api.sign_in.passwords import Typed, faults_of
 from ledger.kernel import patterns as re
+from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Conflict, Faults, Refused, Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
+from ledger.office.desk import local_accounts
 from ledger.office.enrolment.officials import checked_name
 from ledger.operations.first_start.address import PATH, forget_used, opens
+from ledger.operations.first_start.first_sign_in import admitted_by
 from ledger.operations.first_start.office_founding import found_office
 from ledger.operations.first_start.usual_bodies import (
     OFFICE_KINDS,
@@ -32,8 +39,8 @@ router = APIRouter(prefix=PATH, include_in_schema=False, route_class=Route)
 _WINDING_UP = timedelta(days=90)
 """So long after New Year, the papers at hand are mostly last year's."""
 _USED = (
-    "địa chỉ này không dùng được nữa. Nếu sổ đã mở, hãy đăng nhập; nếu chưa, hãy dùng địa chỉ mà "
-    "lệnh mở sổ in ra ở lần chạy gần nhất"
+    "địa chỉ này không dùng được nữa. Nếu đã có tài khoản, hãy đăng nhập; nếu chưa, hãy dùng địa "
+    "chỉ mà lệnh mở sổ in ra ở lần chạy gần nhất"
 )
 
 
@@ -44,6 +51,11 @@ def _expect_unused(request: Request, ledger: Ledger, secret: str) -> None:
         raise Unknown(_USED)
 
 
+def _administrators(request: Request, ledger: Ledger, secret: str) -> list[Actor]:
+    identity: Identity = request.app.state.identity
+    return admitted_by(ledger, identity.data, secret) if identity.data else []
+
+
 async def _typed(request: Request) -> dict[str, str]:
     """Return the fields of the form, which the route has read within its limits."""
     form = await request.form()
@@ -52,7 +64,12 @@ async def _typed(request: Request) -> dict[str, str]:
 
 @router.get("/{secret}")
 def ask_office(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> Response:
-    """Return the form that asks which office this is."""
+    """Return the form that asks which office this is, or which administrator signs in."""
+    if admins := _administrators(request, ledger, secret):
+        persons = dict.fromkeys(admin.person for admin in admins)
+        return render(
+            request, "sign_in/first_sign_in.html", Page("Vào sổ lần đầu"), persons=persons
+        )
     _expect_unused(request, ledger, secret)
     return _page(request, "office", {"year": str((ledger.today() - _WINDING_UP).year)})
 
@@ -65,7 +82,13 @@ def found(
     typed: Annotated[dict[str, str], Depends(_typed)],
     step: Typed = "",
 ) -> Response:
-    """Propose the bodies of the office; when they come back, found the ledger and sign in."""
+    """Propose the bodies of the office; when they come back, found the ledger and sign in.
+
+    In a founded ledger, invite the chosen administrator instead, which uses the address up.
+    """
+    for admin in _administrators(request, ledger, secret):
+        if admin.person == typed.get("person"):
+            return RedirectResponse(local_accounts.invite(ledger, admin.person, by=admin).path, 303)
     _expect_unused(request, ledger, secret)
     faults = Faults()
     office = checked_name(faults, typed.get("office", ""), "office")

@@ -17,25 +17,15 @@ from api.sign_in.provider import Provider
 from api.sign_in.sessions import BrowserSessions
 from api.sign_in.tokens import Issuer, Keys, Unauthenticated, proven
 from ledger.kernel.actors import ActingPass
-from ledger.kernel.bilingual import both, joined
+from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import marked
 from ledger.ledger import Ledger
-from ledger.office.desk import person_choice
 from ledger.office.desk.local_accounts import LOCAL
 from ledger.questions.organising import accounts
 from ledger.settings import Settings
 
 NO_DEMO = "chỉ bản trình diễn mới cho chọn người; hãy đăng nhập ở cơ quan mình"
 NOT_BEARER = "tiêu đề Authorization phải có dạng «Bearer …»"
-_ANYBODY_HERE = both(
-    "Chưa có tài khoản đăng nhập nào, cũng chưa đặt nơi cấp danh tính (THIDUA_ISSUER): ai dùng "
-    "được trình duyệt trên máy này đều chọn được người để vào sổ. Hãy mời người quản trị đặt mật "
-    "khẩu: "
-    "«thidua account invite NGƯỜI --as NGƯỜI:CƠ_QUAN:ADMIN»",
-    "There is no account and no THIDUA_ISSUER yet, so anybody with a browser on this machine can "
-    "sign in as anybody. Invite the administrator to set a password: «thidua account invite "
-    "PERSON --as PERSON:BODY:ADMIN»",
-)
 _ISSUER_MISSING = (
     "sổ cái này có địa chỉ công khai (THIDUA_PUBLIC_URL) nên không cho chọn người; người quản trị "
     "cần mời từng người đặt mật khẩu («thidua account invite»), hoặc đặt nơi cấp danh tính của cơ "
@@ -49,13 +39,8 @@ _NOT_LINKED = both(
     "tài khoản này chưa gắn với ai trong sổ cái nên chưa có vai trò nào; người quản trị gắn tài "
     "khoản bằng lệnh «thidua person link»",
     "The token names nobody in this ledger, so it has no role. An administrator grants the person "
-    "a role, or links the account with thidua person link.",
-)
-_BY_CODE = (
-    "Tài khoản cơ quan có mã (sub) trùng mã một người trong sổ thì vào sổ được như "
-    "người đó mà không cần gắn. Nếu người dùng tự chọn được mã này (WSO2 trước bản 6.0 dùng "
-    "tên đăng nhập), họ mạo danh được người khác. Hãy gắn từng tài khoản («thidua person link»), "
-    "rồi đặt THIDUA_LINKED_ONLY=1"
+    "a role, and links an identity provider's account with «thidua person link PERSON ACCOUNT --as "
+    "PERSON:BODY:ADMIN», where ACCOUNT is the token's sub.",
 )
 _NO_DEMO_TOKEN = (
     "sổ của cơ quan không nhận thẻ của «thidua token» khi có địa chỉ công khai hoặc qua máy chủ "  # noqa: S105
@@ -96,14 +81,12 @@ class Identity:
         choosing: Choosing | None = None,
         public: str | None = None,
         provider: Provider | None = None,
-        linked_only: bool = False,
         data: Path | None = None,
     ) -> None:
         """Take what recognises people, and the public address of the service if it has one.
 
-        `provider` is where browsers sign in. `linked_only`: an account at the office's issuer is
-        nobody until it is linked, whatever its subject. `data` is the data directory, which has
-        the one-time address of an empty ledger.
+        `provider` is where browsers sign in. `data` is the data directory, which has the hash of
+        the one-time address.
         """
         self.issuers = tuple(issuers)
         self.sessions = sessions
@@ -111,7 +94,6 @@ class Identity:
         self.choosing = choosing or Choosing()
         self.public = public
         self.provider = provider
-        self.linked_only = linked_only
         self.data = data
 
     @property
@@ -119,7 +101,7 @@ class Identity:
         """Return whether browsers reach the service over TLS, directly or through a proxy."""
         return self.public is not None and self.public.startswith("https://")
 
-    def no_choice(self, request: Request, ledger: Ledger | None) -> str:
+    def no_choice(self, request: Request, ledger: Ledger) -> str:
         """Return why a request may not choose a person, in Vietnamese; empty if it may."""
         return self.choosing.refusal(request, ledger) if self.demo else NO_DEMO
 
@@ -127,32 +109,29 @@ class Identity:
         """Return whether the caller's person was chosen, and the choice has ended since."""
         if caller is None or not caller.chosen:
             return False
-        may_have_ended = self.demo is None or self.choosing.trial or self.choosing.barred
-        return bool(may_have_ended) and self.no_choice(request, ledger) != ""
+        choosing = self.choosing
+        may_have_ended = self.demo is None or choosing.trial or choosing.barred
+        if not may_have_ended and choosing.is_demo(ledger):
+            return False
+        return self.no_choice(request, ledger) != ""
 
     def warning(self, ledger: Ledger) -> str:
-        """Return a warning for the operator if somebody could pass for another person."""
-        choosing = self.choosing
-        harmless = self.demo is None or choosing.barred or choosing.is_invented(ledger)
-        harmless = harmless or person_choice.has_ended(ledger)
-        by_code = not self.linked_only and any(not self._is_demo(i.name) for i in self.issuers)
-        by_code = by_code and not accounts.started_by_page(ledger)
-        warnings = ["" if harmless else _ANYBODY_HERE, _BY_CODE if by_code else ""]
-        if choosing.tokens == "ANYWHERE" and not choosing.demo_only(ledger):
-            warnings.append(_FROM_AFAR)
-        return joined("\n", map(marked, filter(None, warnings)))
+        """Return a warning for the operator if the demo's tokens open another ledger from afar."""
+        is_exposed = self.choosing.tokens == "ANYWHERE" and not self.choosing.is_demo(ledger)
+        return marked(_FROM_AFAR) if is_exposed else ""
 
-    def person(
-        self, ledger: Ledger, issuer: str, subject: str, *, in_browser: bool = False
-    ) -> str | None:
-        """Return the person behind an account that an issuer has proven; None if there is none."""
+    def person(self, ledger: Ledger, issuer: str, subject: str) -> str | None:
+        """Return the person to whom a proven account is linked; None if there is none.
+
+        Only the demo's issuer names a person by code: its key is in the data directory. At any
+        other issuer, people may be able to choose their subject.
+        """
         if UNSTORABLE.search(subject):
             return None
-        if self.linked_only and not self._is_demo(issuer):
-            linked = accounts.account_of(ledger, issuer, subject)
-            return linked.person if linked else None
-        behind = accounts.person_in_browser if in_browser else accounts.person_behind
-        return behind(ledger, issuer, subject)
+        if self._is_demo(issuer):
+            return subject if accounts.opens_by_code(ledger, subject) else None
+        linked = accounts.account_of(ledger, issuer, subject)
+        return linked.person if linked else None
 
     def token_holder(
         self, request: Request, ledger: Ledger, issuer: str, subject: str
@@ -249,7 +228,6 @@ def identity(settings: Settings) -> Identity:
         choosing=_choosing(settings),
         public=settings.public_url,
         provider=provider,
-        linked_only=settings.linked_only,
         data=settings.data,
     )
 

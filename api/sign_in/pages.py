@@ -83,7 +83,7 @@ def come_back(request: Request, ledger: Asked) -> Response:
         response = _page(request, ledger, attempt.to, wrong=str(away), status=503)
     else:
         identity: Identity = request.app.state.identity
-        person = identity.person(ledger, *found.subject, in_browser=True)
+        person = identity.person(ledger, *found.subject)
         if person is None:
             account = found.subject.subject
             response = _page(request, ledger, attempt.to, unlinked=account, status=403)

@@ -16,12 +16,13 @@ from ledger.acts.correcting.copied_texts import missed_copies
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.council import Level
 from ledger.cli.console import say
+from ledger.cli.first_sign_in import address_lines, how_to_sign_in
 from ledger.cli.opening import day, recording
 from ledger.cli.pasting import pasteable
 from ledger.cli.writing import name_and_value, role
 from ledger.demo.seeding import share_loaded
 from ledger.journal.erasure import reapply
-from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.bilingual import both, joined, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import DATABASE_AWAY, Ledger
@@ -154,11 +155,13 @@ def init_command(  # noqa: PLR0913, PLR0917 — its options
             bodies=bodies,
             kept_from=day(kept_from),
         )
+        signing_in = how_to_sign_in(ledger, Settings())
     done = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"
     says = f"{done}: {len(receipt.events)} sự kiện; {person} là quản trị của {body}"
     founded = "was founded before" if receipt.again else "is founded"
     say(both(says, f"The ledger {founded}; {person} is the administrator of {body}."))
-    _say_how_to_enter(person, body)
+    for line in signing_in:
+        say(line)
 
 
 def appoint_command(
@@ -223,7 +226,8 @@ def start_command() -> None:
         kept = f"Dữ liệu nằm trong {data}; lệnh khác cho sổ này bắt đầu bằng «{how}»."
         if ledger.journal.head()[0]:
             forget_used(ledger, data)
-            return f"Mở {settings.address} trong trình duyệt để đăng nhập.\n{kept}"
+            usual = [f"Mở {settings.address} trong trình duyệt để đăng nhập."]
+            return joined("\n", [*(address_lines(ledger, settings) or usual), kept])
         return (
             "Sổ còn trống. Mở địa chỉ sau trong trình duyệt để lập sổ. Địa chỉ dùng một lần; đừng "
             f"đưa cho ai:\n\n    {settings.address}{new_address(data)}\n\n{kept}"
@@ -281,7 +285,7 @@ def _show_loaded(share: float) -> None:
 
 
 def _greeting(ledger: Ledger) -> str:
-    """Return how to act in each role."""
+    """Return how to come in; a ledger that nobody can administer gets a one-time address."""
     found = demo.seed_state(ledger)
     if found == "EMPTY":
         return both(
@@ -290,14 +294,21 @@ def _greeting(ledger: Ledger) -> str:
             "The ledger is empty. Fill it with «thidua load», or found it with «thidua init». To "
             "restore a backup, stop the service and run «thidua restore».",
         )
-    if found != "TOLD":
-        where = Settings().public_url or both("địa chỉ trên", "the address above")
-        return both(
-            f"Mở {where} trong trình duyệt để đăng nhập. Chương trình gọi API với khóa ghi sổ "
-            "hoặc thẻ truy cập (Authorization: Bearer …) và Acting-As: ĐƠN_VỊ:VAI_TRÒ.",
-            f"Open {prefer_english(where)} in a browser to sign in. Programs send an acting pass "
-            "or a token (Authorization: Bearer …), and Acting-As: BODY:ROLE.",
+    settings = Settings()
+    first_sign_in = address_lines(ledger, settings)
+    if first_sign_in or found != "TOLD":
+        where = settings.public_url or both("địa chỉ trên", "the address above")
+        usual = both(
+            f"Mở {where} trong trình duyệt để đăng nhập.",
+            f"Open {prefer_english(where)} in a browser to sign in.",
         )
+        programs = both(
+            "Chương trình gọi API với khóa ghi sổ hoặc thẻ truy cập (Authorization: Bearer …) và "
+            "Acting-As: ĐƠN_VỊ:VAI_TRÒ.",
+            "Programs send an acting pass or a token (Authorization: Bearer …), and Acting-As: "
+            "BODY:ROLE.",
+        )
+        return joined("\n", [*(first_sign_in or [usual]), programs])
     return both(
         "Mở địa chỉ trên trong trình duyệt để xem dữ liệu mẫu. Dừng bằng Ctrl+C.\n"
         "Gọi API như một người mẫu: «thidua token p-pa», xem docs/programmer/api.md.",

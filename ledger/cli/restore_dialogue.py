@@ -9,9 +9,11 @@ import typer
 from ledger import demo
 from ledger.acts.administering.log import administrators
 from ledger.cli.console import say
+from ledger.cli.first_sign_in import how_to_sign_in
 from ledger.cli.log import say_new_key
 from ledger.cli.pasting import pasteable, program_name
 from ledger.kernel.actors import Actor
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import DocumentRef
 from ledger.office.desk.local_accounts import known_as, local_accounts, person_called
@@ -80,13 +82,15 @@ def ask_to_go_on(settings: Settings, owner: str, made_at: str, *, lost_key: bool
 
 def how_to_open(settings: Settings, owner: str) -> str:
     """Return where a restored ledger is, and the command that serves it."""
-    if settings.database_url:
-        return "Hãy mở lại dịch vụ."
     with closing(open_ledger(owner, None, pool=1)) as ledger:
         verb = "serve" if demo.seed_state(ledger) in {"BEGUN", "TOLD"} else "start"
+        lines = how_to_sign_in(ledger, settings)
+    signing_in = "".join(f"{in_chosen_language(line)}\n" for line in lines)
+    if settings.database_url:
+        return f"{signing_in}Hãy mở lại dịch vụ."
     command = _command(settings, verb)
     aside = "" if settings.data == office_data_directory() else ", nên phải gõ cả THIDUA_DATA"
-    return f"Sổ nằm trong {settings.data}{aside}. Mở sổ bằng:\n  {command}"
+    return f"{signing_in}Sổ nằm trong {settings.data}{aside}. Mở sổ bằng:\n  {command}"
 
 
 def next_command(settings: Settings, owner: str, command: str = "log succeed") -> str:

@@ -19,6 +19,7 @@ from typing import Literal, NamedTuple
 
 from ledger.acts.policy import LEDGER_INIT
 from ledger.aggregates.issued_regulation import IssuedRegulation
+from ledger.aggregates.season import Season
 from ledger.demo import (
     award_procedure,
     awards,
@@ -85,8 +86,14 @@ def seed_state(ledger: Ledger) -> SeedState:
 
 
 def demo_only(ledger: Ledger) -> bool:
-    """Tell whether a ledger has only the demo's seasons, and tables that its visitors kept."""
+    """Tell whether a ledger has only the demo's seasons, and tables that its visitors kept.
+
+    An office could give its council the demo's name, so the first season must be the seeder's too.
+    """
     if seed_state(ledger) not in {"BEGUN", "TOLD"}:
+        return False
+    season_events = ledger.journal.history(Season.stream_id(SEASON))
+    if not season_events or not (season_events[0].command or "").startswith(f"{PREFIX}."):
         return False
     with ledger.glancing() as connection:
         rows = connection.execute(

@@ -14,6 +14,7 @@ from ledger import cli
 from tests.acts.conftest import HEAD, STANDING, A, member
 from tests.acts.test_computing import B, C, computing, locked, submit  # noqa: F401 — a fixture
 from tests.opening import KEY
+from tests.pages.conftest import begin_session
 
 
 @pytest.fixture
@@ -69,7 +70,7 @@ def test_the_page_of_a_card_shows_the_exact_value_the_leader_and_what_waits(move
     app = create_app(office.stand.ledger, Identity([], BrowserSessions(), issuer))
     client = TestClient(app)
     headers = {"Accept": "text/html", "Origin": "http://testserver"}
-    client.post("/", data={"person": STANDING.person}, headers=headers)
+    begin_session(client, STANDING.person)
 
     def page(unit):
         found = client.get(f"/seasons/2024/units/{unit}/scorecard", headers=headers)

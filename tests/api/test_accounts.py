@@ -13,7 +13,6 @@ from ledger.journal.erasure import reapply
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import fields_with
-from ledger.questions.organising.accounts import person_behind
 from tests.api.office import AUDIENCE, FIRST
 from tests.api.test_identity import ISSUER, KEY, NOW, Fixed, token
 from tests.audit.verification.without_log import check_ledger
@@ -68,8 +67,8 @@ def test_an_account_is_a_person_only_while_an_administrator_has_it_linked(office
     assert "thidua person link" in refused.json()["detail"]
     office.done(link(office))
     assert signed_in(office).status_code == 200
-    assert person_behind(office.ledger, ISSUER, ADDRESS) == "p-donvi"
-    assert person_behind(office.ledger, "https://khac.example", ADDRESS) is None
+    assert office.people.identity.person(office.ledger, ISSUER, ADDRESS) == "p-donvi"
+    assert office.people.identity.person(office.ledger, "https://khac.example", ADDRESS) is None
     office.done(unlink(office))
     assert signed_in(office).status_code == 403
     assert rows(office) == []
@@ -81,13 +80,14 @@ def test_nobody_but_an_administrator_links_accounts(office, acting):
     assert unlink(office, acting=acting).status_code == 403
 
 
-def test_a_subject_that_is_not_linked_is_the_person_of_that_code_if_the_ledger_knows_one(office):
-    assert signed_in(office, "p-thanhtra").status_code == 200
-    assert signed_in(office, "p-laai").status_code == 403
-    office.done(link(office, "p-thanhtra"))
-    assert signed_in(office).status_code == 200
-    assert signed_in(office, "p-thanhtra").status_code == 403
-    assert office.get(EVENTS, "p-thanhtra").status_code == 200  # another issuer's subject
+@pytest.mark.parametrize("code", ["p-thanhtra", "p-admin"])
+def test_a_subject_that_equals_a_persons_code_is_nobody_until_it_is_linked(office, code):
+    refused = signed_in(office, code)
+    assert refused.status_code == 403
+    assert "thidua person link" in refused.json()["detail"]
+    assert office.get(EVENTS, code).status_code == 200  # the data directory's key names a person
+    office.done(link(office, code, code))
+    assert signed_in(office, code).status_code == 200
 
 
 def test_no_event_command_or_refusal_holds_the_account(office):

@@ -10,6 +10,7 @@ from api.sign_in.cookies import own_cookies
 from api.sign_in.entrance import callback
 from api.sign_in.identity import Identity, identity
 from api.sign_in.sessions import BrowserSessions
+from ledger.office.desk import person_choice
 from tests.api.test_identity import ISSUER, settings
 
 HERE = "http://127.0.0.1:8000"
@@ -46,8 +47,8 @@ def choose(client, **headers):
 
 
 @pytest.mark.parametrize("address", [HERE, "http://localhost:8000", "http://[::1]:8000"])
-def test_whoever_sits_at_this_machine_chooses_a_person(visitor, address):
-    client = visitor(address)
+def test_whoever_sits_at_this_machine_chooses_a_person_of_the_demo(visitor, address):
+    client = visitor(address, demo_only=True)
     assert "Chọn một người" in client.get("/").text
     assert choose(client, Origin=address).status_code == 303
     assert client.get(EVENTS).status_code == 200
@@ -56,14 +57,14 @@ def test_whoever_sits_at_this_machine_chooses_a_person(visitor, address):
 @pytest.mark.parametrize(
     ("given", "demo_only", "warned"),
     [
-        ({}, False, True),
+        ({}, False, False),
         ({}, True, False),
         ({"public_url": PUBLIC}, False, False),
         ({"demo": True, "issuer": "demo"}, False, True),
         ({"demo": True, "issuer": "demo"}, True, False),
     ],
 )
-def test_whoever_starts_a_ledger_in_which_people_are_chosen_is_warned(
+def test_whoever_lets_the_demos_tokens_open_another_ledger_from_afar_is_warned(
     fresh, tmp_path, given, demo_only, warned
 ):
     people = identity(settings(tmp_path, **given))
@@ -86,9 +87,10 @@ PROXIED = {
 
 @pytest.mark.parametrize("headers", PROXIED.values(), ids=PROXIED.keys())
 def test_through_a_proxy_nobody_chooses_a_person_and_the_page_says_what_is_missing(
-    visitor, headers
+    visitor, headers, monkeypatch
 ):
-    client = visitor()
+    monkeypatch.setattr(person_choice, "kept_on_trial", lambda _: {"2026"})  # a visitor's table
+    client = visitor(demo_only=True)
     refused = choose(client, **headers)
     assert (refused.status_code, "set-cookie" in refused.headers) == (403, False)
     page = client.get("/", headers=headers)
@@ -201,11 +203,20 @@ def test_a_page_of_the_public_address_is_our_own_whatever_the_proxy_calls_us(
 
 
 def test_a_person_who_was_chosen_is_nobody_once_an_issuer_is_named(visitor):
-    chosen = visitor()
+    chosen = visitor(demo_only=True)
     assert choose(chosen).status_code == 303
     assert chosen.get(EVENTS).status_code == 200
     visitor(**ISSUED)
     assert chosen.get(EVENTS).status_code == 401
+
+
+def test_in_another_ledger_nobody_is_chosen_and_an_earlier_choice_is_nobody(visitor, served):
+    client = visitor()
+    assert "p-thanhtra" not in client.get("/").text + client.get("/sign-in").text
+    refused = choose(client)
+    assert (refused.status_code, "địa chỉ dùng một lần" in refused.text) == (403, True)
+    client.cookies.set("thidua-session", served[1].sessions.begin("p-thanhtra", chosen=True))
+    assert client.get(EVENTS).status_code == 401
 
 
 def test_a_trial_that_ended_signs_nobody_out_who_has_an_account(visitor, served):

@@ -314,7 +314,7 @@ def test_where_a_public_address_was_served_nobody_is_chosen_any_more_without_it(
             "THIDUA_APP_KEY": KEY.text(), "THIDUA_DATA": str(tmp_path),
         }  # fmt: skip
         with subprocess.Popen(
-            [PYTHON, "-c", PROGRAM],
+            [PYTHON, "-c", PROGRAM.replace("Settings())", "Settings(), demo_only=lambda _: True)")],
             env={**os.environ, **given, **more}, stdout=subprocess.PIPE, text=True,
         ) as process:  # fmt: skip
             address = process.stdout.readline().split()[-1]

@@ -181,9 +181,7 @@ def at_the_session(open_page):  # noqa: F811
     """Open a browser as the council's secretary."""
 
     def opened(**how):
-        page = open_page(signed_in=False, **how)
-        page.click("button[name=person][value='p-hoi-dong']")
-        return page
+        return open_page(person="p-hoi-dong", **how)
 
     return opened
 

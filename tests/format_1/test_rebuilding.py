@@ -17,6 +17,7 @@ from ledger.operations.bootstrap import keyring, log_view, open_ledger, prepare,
 from ledger.settings import Settings
 from tests.api.office import People
 from tests.format_1.test_opening import HEAD
+from tests.pages.conftest import begin_session
 
 SECRET = "x" * 43
 GIVEN = {
@@ -68,7 +69,7 @@ def opened(stored):
     ):
         put(ledger, name, path, ACTIONS[name].body(**given), by=CLERK)
     client = TestClient(create_app(ledger, PEOPLE.identity), raise_server_exceptions=False)
-    client.post("/", data={"person": "p-thanh-tra"}, headers=HTML)
+    begin_session(client, "p-thanh-tra")
     try:
         yield client, ledger, stored.owner
     finally:

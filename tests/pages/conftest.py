@@ -13,7 +13,7 @@ from starlette.testclient import TestClient
 from api.app import create_app
 from api.sign_in.demo_issuer import DemoIssuer
 from api.sign_in.identity import Identity
-from api.sign_in.sessions import BrowserSessions
+from api.sign_in.sessions import COOKIE, BrowserSessions
 from ledger.ledger import Ledger
 from tests.conftest import Stand, built, standing
 from tests.opening import open_ledger
@@ -37,14 +37,27 @@ class Visit:
         return Read(response)
 
     def sign_in(self, person: str = "p-003") -> Read:
-        response = self.client.post("/", data={"person": person}, headers=HTML)
-        assert response.status_code == 200, response.text
-        return Read(response)
+        """Give the browser a session, as a password would, and return the start page."""
+        begin_session(self.client, person)
+        return self.read("/")
+
+
+def begin_session(client: TestClient, person: str) -> None:
+    """Replace a client's session by one of a person."""
+    client.cookies.delete(COOKIE)
+    client.cookies.set(COOKIE, client.app.state.identity.sessions.begin(person))
 
 
 def application(ledger: Ledger, *, demo: bool = True) -> FastAPI:
     issuer = DemoIssuer(OKPKey.generate_key("Ed25519"), "thidua-ledger") if demo else None
     return create_app(ledger, Identity([], BrowserSessions(), issuer))
+
+
+def as_demo(app: FastAPI) -> FastAPI:
+    """Return the application, taking its ledger for the demo, where persons are chosen."""
+    identity = app.state.identity
+    identity.choosing = identity.choosing._replace(demo_only=lambda _: True)
+    return app
 
 
 def with_story(postgres: str, empty: str) -> str:

@@ -11,8 +11,9 @@ import pytest
 import uvicorn
 from starlette.datastructures import MutableHeaders
 
+from api.sign_in.sessions import COOKIE
 from tests.pages.axe import violations
-from tests.pages.clicks import clicks_wait_for_the_whole_page, follow, from_menu
+from tests.pages.clicks import clicks_wait_for_the_whole_page, from_menu
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -67,13 +68,26 @@ def address(app) -> Iterator[str]:
     yield from serving(app)
 
 
+_SERVED = {}
+"""The applications that are being served, by address."""
+
+
+def begin_session(context, address, person):
+    """Give a browser a session at a served application, as a password would."""
+    session = _SERVED[address].state.identity.sessions.begin(person)
+    context.add_cookies([{"name": COOKIE, "value": session, "url": address, "httpOnly": True}])
+
+
 def serving(app) -> Iterator[str]:
     listening = socket.create_server(("127.0.0.1", 0))
     listening.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     server = uvicorn.Server(uvicorn.Config(_with_lasting_assets(app), log_level="error"))
     running = threading.Thread(target=server.run, kwargs={"sockets": [listening]})
     running.start()
-    yield f"http://127.0.0.1:{listening.getsockname()[1]}"
+    address = f"http://127.0.0.1:{listening.getsockname()[1]}"
+    _SERVED[address] = app
+    yield address
+    del _SERVED[address]
     server.should_exit = True
     running.join()
     listening.close()
@@ -114,9 +128,9 @@ def open_page(browser, address):
             "response",
             lambda r: complaints.append(r.url) if r.status >= 400 and "/static/" in r.url else None,
         )
-        page.goto("/")
         if signed_in:
-            follow(page, f"button[name=person][value='{person}']")
+            begin_session(context, address, person)
+        page.goto("/")
         return page
 
     yield opened
@@ -143,7 +157,7 @@ def test_from_the_door_to_an_event_by_clicks_and_without_scripts(open_page):
     page.click("text=Xem theo mốc")
     assert "as_of=50" in page.url
     from_menu(page, "Đăng xuất")
-    assert "Vào xem sổ cái" in page.inner_text("main")
+    assert "Anh/chị chưa đăng nhập" in page.inner_text("main")
     page.goto(CARD)
     assert "Anh/chị chưa đăng nhập" in page.inner_text("main")
 

@@ -5,6 +5,7 @@ from datetime import date
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import pytest
+from starlette.testclient import TestClient
 
 from api.pages.starting.start import groups
 from ledger.journal.server.replication import NotReplicated
@@ -16,6 +17,8 @@ from ledger.questions.organising.directory import (
     RoleListed,
     SeasonListed,
 )
+from tests.pages.conftest import HTML, Visit, application, as_demo
+from tests.pages.reading import Read
 from tests.pages.stage import HOSTILE
 
 STANDINGS = "/seasons/2024/clusters/C1/standings"
@@ -26,14 +29,24 @@ CARD = f"{OF_A}/scorecard"
 FIGURE = re.compile(r"^[+−]?\d{1,3}(\.\d{3})*,\d\d$")
 
 
-def test_the_start_page_is_open_and_says_who_may_come_in(stranger):
-    page = stranger.read("/")
-    assert page.main.one("h1").text == "Sổ cái thi đua"
+@pytest.fixture(scope="module")
+def demo_app(told):
+    return as_demo(application(told.ledger))
+
+
+@pytest.fixture
+def visitor(told, demo_app):
+    """Somebody without a session, where persons can be chosen."""
+    return Visit(told.ledger, demo_app, TestClient(demo_app, raise_server_exceptions=False))
+
+
+def test_the_start_page_is_open_and_says_who_may_come_in(visitor):
+    page = visitor.read("/")
+    assert page.main.one("h1").text == "Mỗi số điểm đều rõ: ai chấm, khi nào, vì sao"
     assert {b.attributes["value"] for b in page.main.all("button", name="person")} >= {
         "p-003",
         "p-011",
     }
-    assert STANDINGS in page.links
     assert "Phường An Bình Cụm trưởng Cụm thi đua số 1" in page.main.text
 
 
@@ -58,52 +71,48 @@ def test_a_block_is_led_by_a_block_s_head_and_a_cluster_by_a_cluster_s():
         assert sorted(seat.leads for seat in seats) == sorted(said)
 
 
-def test_every_other_page_asks_who_is_there_and_says_how_to_come_in(stranger):
+def test_every_other_page_asks_who_is_there_and_says_how_to_come_in(visitor):
     for path in (STANDINGS, CARD, "/events/1", "/clauses/B.I", "/nowhere"):
-        page = stranger.read(path, 401)
+        page = visitor.read(path, 401)
         assert "chọn một người" in page.main.text
         assert "p-003" in [b.attributes.get("value") for b in page.main.all("button")]
 
 
-def test_whoever_signs_in_on_the_way_to_a_page_comes_to_it(stranger):
-    page = stranger.read(f"{CARD}?valid_on=2024-12-20", 401)
+def test_whoever_signs_in_on_the_way_to_a_page_comes_to_it(visitor):
+    page = visitor.read(f"{CARD}?valid_on=2024-12-20", 401)
     fields = {f.attributes["name"]: f.attributes["value"] for f in page.main.all("input")}
     headers = {"Accept": "text/html", "Origin": "http://testserver"}
-    entered = stranger.client.post("/", data={**fields, "person": "p-003"}, headers=headers)
+    entered = visitor.client.post("/", data={**fields, "person": "p-003"}, headers=headers)
     assert entered.status_code == 200
     assert (entered.url.path, entered.url.query) == (CARD, b"valid_on=2024-12-20")
 
 
-def test_signing_in_begins_a_session_no_script_can_read_and_signing_out_ends_it(stranger):
-    page = stranger.sign_in("p-003")
+def test_signing_in_begins_a_session_no_script_can_read_and_signing_out_ends_it(visitor):
+    page = Read(visitor.client.post("/", data={"person": "p-003"}, headers=HTML))
     cookie = page.response.history[0].headers["set-cookie"]
     assert "HttpOnly" in cookie
     assert "SameSite=lax" in cookie
     assert STANDINGS in page.links
-    stranger.client.post("/", data={"leave": "1"}, headers={"Origin": "http://testserver"})
-    stranger.read(STANDINGS, 401)
+    visitor.client.post("/", data={"leave": "1"}, headers={"Origin": "http://testserver"})
+    visitor.read(STANDINGS, 401)
 
 
 @pytest.mark.parametrize(
     "headers", [{"Origin": "https://elsewhere.example"}, {"Sec-Fetch-Site": "cross-site"}]
 )
-def test_nobody_is_signed_in_from_another_site(stranger, headers):
-    answer = stranger.client.post("/", data={"person": "p-003"}, headers=headers)
+def test_nobody_is_signed_in_from_another_site(visitor, headers):
+    answer = visitor.client.post("/", data={"person": "p-003"}, headers=headers)
     assert answer.status_code == 403
     assert "set-cookie" not in answer.headers
 
 
-def test_only_a_person_of_the_ledger_can_be_chosen(stranger):
-    answer = stranger.client.post("/", data={"person": "p-999"}, headers={"Accept": "text/html"})
+def test_only_a_person_of_the_ledger_can_be_chosen(visitor):
+    answer = visitor.client.post("/", data={"person": "p-999"}, headers={"Accept": "text/html"})
     assert answer.status_code == 422
     assert "set-cookie" not in answer.headers
 
 
 def test_outside_the_demo_nobody_can_be_chosen(told):
-    from starlette.testclient import TestClient  # noqa: PLC0415 — this test alone makes its own
-
-    from tests.pages.conftest import application  # noqa: PLC0415
-
     client = TestClient(application(told.ledger, demo=False))
     assert "/sign-in" in client.get("/").text
     door = client.get("/sign-in")

@@ -15,7 +15,7 @@ from ledger.questions.organising.body import body
 from tests import server
 from tests.conftest import Stand
 from tests.opening import open_ledger
-from tests.pages.conftest import Visit, application, with_story
+from tests.pages.conftest import Visit, application, begin_session, with_story
 
 NAME = "Đặng Thị Ước"
 CARD = "/seasons/2024/units/PB/scorecard"
@@ -162,7 +162,7 @@ def test_who_led_a_cluster_stands_on_its_page_on_the_unit_s_and_on_the_person_s(
 def test_programs_find_the_same_things_and_see_names_by_the_same_rule(place):
     client = TestClient(application(place.ledger))
     for person, sees in (("p-003", True), ("p-011", False)):
-        client.post("/", data={"person": person}, headers={"Origin": "http://testserver"})
+        begin_session(client, person)
         found = client.get("/v1/search", params={"q": "phuong bac son"}).json()
         assert [hit["code"] for hit in found["hits"][0]["found"]] == ["PB"]
         assert (NAME in client.get("/v1/search", params={"q": "dang thi uoc"}).text) is sees

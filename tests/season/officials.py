@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from datetime import date
 
 from tests.pages.clicks import board_of, clicks_wait_for_the_whole_page
+from tests.pages.test_browser import begin_session
 
 CHECK = "Kiểm tra trước khi ghi vào sổ"
 ROLES = {
@@ -18,7 +19,7 @@ class Offices:
     """The browsers of a season's officials: one for each person, with a tab for each role."""
 
     def __init__(self, browser, address, ledger, clusters):
-        self.clusters, self._ledger = clusters, ledger
+        self.clusters, self._ledger, self._address = clusters, ledger, address
         self._opened = lambda: browser.new_context(
             base_url=address,
             viewport={"width": 1100, "height": 900},
@@ -49,10 +50,14 @@ class Offices:
         ).new_page()
         clicks_wait_for_the_whole_page(page)
         page.on("pageerror", lambda error: self.complaints.append(str(error)))
-        page.goto("/")
         if not known:
-            page.click(f"button[name=person][value='p-{body}']")
+            self.sign_in(body)
+        page.goto("/")
         return page
+
+    def sign_in(self, body):
+        """Give a person's browser a new session."""
+        begin_session(self._browsers[body], self._address, f"p-{body}")
 
     def close(self, body):
         """Close a person's browser, with every tab in it."""

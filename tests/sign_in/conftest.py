@@ -35,7 +35,7 @@ def ledger(office):
 
 @pytest.fixture
 def pages(ledger):
-    """The application with its pages, where persons can be chosen as long as there is no account."""
+    """The application with its pages."""
     issuer = DemoIssuer(OKPKey.generate_key("Ed25519"), "thidua-ledger")
     return create_app(ledger, Identity([], BrowserSessions(), issuer))
 

@@ -15,7 +15,7 @@ from ledger.kernel.actors import Actor, Role
 from ledger.office.desk import local_accounts
 from ledger.operations.first_start.address import new_address
 from ledger.operations.first_start.checklist import checklist
-from ledger.questions.organising.accounts import person_behind, person_in_browser
+from ledger.questions.organising.accounts import opens_by_code
 from ledger.questions.organising.directory import bodies_of_kinds, people
 from tests.office.desk.test_ward_journey import FOUNDED
 from tests.pages.clerk import Clerk
@@ -112,8 +112,7 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
     admin = Actor(person=first.person, body="THUONG-TRUC", role=Role.ADMIN)
     role = ACTIONS["role.grant"].body(body="TM", role="MEMBER", from_day="2026-01-01")
     put(ledger, "role.grant", {"person": "co.mai"}, role, by=admin)
-    assert person_behind(ledger, "https://dangnhap.example.vn", "co.mai") is None
-    assert person_in_browser(ledger, "https://dangnhap.example.vn", "co.mai") is None
+    assert not opens_by_code(ledger, "co.mai")
     assert checklist(ledger).missing["people"]
     local_accounts.invite(ledger, "co.mai", by=admin)
     assert "còn 2 việc" in clerk.open("/")

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.pages.conftest import begin_session
 from tests.pages.reading import Read
 
 
@@ -11,7 +12,7 @@ def signed_in(browser_of):
 
     def opened(person):
         browser = browser_of()
-        assert browser.post("/", data={"person": person}).status_code == 200
+        begin_session(browser, person)
         return browser
 
     return opened

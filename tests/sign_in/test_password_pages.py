@@ -4,6 +4,7 @@ import pytest
 
 from ledger.office.desk import local_accounts, one_time_codes, sessions
 from ledger.office.desk.guesses import FREE
+from tests.pages.conftest import as_demo
 from tests.pages.reading import Read
 from tests.sign_in.conftest import ADMIN
 from tests.sign_in.test_local_accounts import OTHER, PASSWORD, opened
@@ -171,7 +172,8 @@ def test_a_key_stays_while_its_code_is_mistyped(ledger, browser_of):
     assert one_time_codes.read_key(key)
 
 
-def test_with_the_first_account_nobody_is_chosen_any_more(ledger, browser_of):
+def test_with_the_first_account_nobody_is_chosen_in_the_demo_any_more(ledger, pages, browser_of):
+    as_demo(pages)
     browser = browser_of("127.0.0.1")
     assert browser.post("/", data={"person": "p-admin"}).status_code == 200
     others = browser.post(DESK, data={"person": "p-donvi"})

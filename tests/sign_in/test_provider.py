@@ -12,6 +12,7 @@ from starlette.testclient import TestClient
 
 from api.app import create_app
 from api.sign_in.identity import identity
+from tests.api.test_accounts import link
 from tests.api.test_identity import settings
 from tests.pages.clicks import from_menu
 from tests.pages.test_browser import browser as chromium  # noqa: F401 — a fixture
@@ -62,8 +63,10 @@ CONFIDENTIAL = {"client_secret": SECRET}
 
 
 @pytest.fixture
-def service(ledger, tmp_path, request):
-    made = Service(ledger, tmp_path, getattr(request, "param", PUBLIC))
+def service(office, tmp_path, request):
+    made = Service(office.ledger, tmp_path, getattr(request, "param", PUBLIC))
+    (issuer,) = made.app.state.identity.issuers
+    office.done(link(office, "p-thanhtra", "p-thanhtra", issuer=issuer.name))
     yield made
     made.stop()
 

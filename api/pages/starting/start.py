@@ -102,7 +102,6 @@ def start(request: Request, ledger: Asked) -> Response:
     known = directory(ledger) if at.roles or demo else None
     listed = people(ledger) if demo else ()
     names = names_now(ledger) if known else {}
-    fictional = demo and identity.choosing.demo_only(ledger)
     seats = groups(listed, known, names) if demo and known else ()
     damages: list[Damaged] = []
 
@@ -114,7 +113,7 @@ def start(request: Request, ledger: Asked) -> Response:
             damages.append(damage)
             return None
 
-    if fictional and not caller and (shown := unless_damaged(lambda: showcase(ledger))):
+    if demo and not caller and (shown := unless_damaged(lambda: showcase(ledger))):
         page = Page("Trang đầu")
         return render(
             request, "doors.html", page, answer=known, names=names, groups=seats, shown=shown
@@ -150,7 +149,6 @@ def start(request: Request, ledger: Asked) -> Response:
         answer=known,
         names=names,
         demo=demo,
-        fictional=fictional,
         closed="" if identity.demo is None or ever_linked(ledger) else closed,
         reads=bool(at.roles),
         checks_at=desk(checking_role(at.roles)) if at.roles else "",

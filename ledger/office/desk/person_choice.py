@@ -8,7 +8,7 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.accounts import ever_linked
 
 TRIAL = "trial-keep-"
-"""Command id prefix of a table that a visitor of the open demo kept; that ends no trial."""
+"""Command id prefix of a table that a visitor of the demo kept; that ends no trial."""
 
 _END = "insert into desk.choice_ended default values on conflict do nothing"
 _ENDED = "select from desk.choice_ended"
@@ -30,7 +30,7 @@ def has_ended(ledger: Ledger) -> bool:
 
 
 def kept_on_trial(ledger: Ledger) -> set[str]:
-    """Return the seasons that visitors of an open demo made of their own tables."""
+    """Return the seasons that visitors of the demo made of their own tables."""
     seasons = ledger.journal.below(Season.stream_prefix()).items()
     return {
         Season.part(s, "season") for s, past in seasons if (past[0].command or "").startswith(TRIAL)

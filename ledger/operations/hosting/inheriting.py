@@ -23,10 +23,7 @@ OF_SERVICE = {"host", "port", "workers", "pg_bin", "notify_socket", "watchdog", 
 DERIVED = {"ledgers", "data", "database_url", "public_url"}
 """The service's values say where the ledgers are; each ledger's are worked out from its listing."""
 _MAIL = {"smtp", "smtp_user", "smtp_password", "mail_file"}
-INHERITED = {
-    *_MAIL, "mail_from", "tsa", "tsa_roots", "certificates", "reports", "linked_only",
-    "monitor_secret",
-}  # fmt: skip
+INHERITED = {*_MAIL, "mail_from", "tsa", "tsa_roots", "certificates", "reports", "monitor_secret"}
 """The operator's values hold unless a ledger has its own."""
 
 APPOINTMENT = "witness.toml"
@@ -74,7 +71,6 @@ def settings_for(service: Settings, server: str, listing: Listing, data: Path) -
         "database_url": for_database(server, listing.database),
         "public_url": _address(service, listing.host),
         "issuer": LOCAL,
-        "linked_only": True,  # else an issuer's account opens every ledger that has its code
         "reports_consent": True,
         "witness": _appointment(service),
         "audience": f"thidua-ledger/{listing.name}",

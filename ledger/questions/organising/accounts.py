@@ -16,42 +16,10 @@ STARTED = "ledger.start"
 """The command that founded a ledger from its first page."""
 
 
-def person_behind(ledger: Ledger, issuer: str, subject: str) -> str | None:
-    """Return the person behind an account; None if the ledger knows no such person.
-
-    An account that is linked to nobody is the person whose code is its subject, if the ledger knows
-    that person and has linked no account at this issuer to them. On a ledger that began with its
-    first page it is nobody.
-    """
-    if not ledger.kept.cached("ever linked", lambda: ever_linked(ledger)):
-        return subject if is_known(ledger, subject) else None
-    with ledger.glancing() as connection:
-        found = accounts_about(connection, issuer, subject)
-    linked = _linked(ledger, found)
-    for account in linked:
-        if (account.issuer, account.subject) == (issuer, subject):
-            return account.person
-    if any(account.issuer == issuer for account in linked) or not is_known(ledger, subject):
-        return None
-    return None if started_by_page(ledger) else subject
-
-
-def person_in_browser(ledger: Ledger, issuer: str, subject: str) -> str | None:
-    """Return the person for whom an account may begin a session; None if it must be linked first.
-
-    Some providers send the user name as the subject, and people may choose that. So a subject that
-    only equals a code never opens an administrator's account, nor one that has a password or link.
-    """
-    if linked := account_of(ledger, issuer, subject):
-        return linked.person
-    if not is_known(ledger, subject) or accounts_of(ledger, subject) or started_by_page(ledger):
-        return None
-    today = ledger.today()
-    administers = any(
-        binding.what.role is Role.ADMIN and binding.overlaps(today, None)
-        for binding in roles_of(ledger, subject).bindings
-    )
-    return None if administers else subject
+def opens_by_code(ledger: Ledger, person: str) -> bool:
+    """Return whether `thidua token` can name this person; never if the first page was used."""
+    has_accounts = ledger.kept.cached("ever linked", lambda: ever_linked(ledger))
+    return is_known(ledger, person) and not (has_accounts and started_by_page(ledger))
 
 
 def account_of(ledger: Ledger, issuer: str, subject: str) -> IssuerAccount | None:

@@ -355,11 +355,14 @@ def test_every_click_of_a_double_click_leads_to_the_season_which_is_recorded_onc
 
 
 @pytest.mark.slow
-def test_a_table_that_a_visitor_keeps_does_not_end_the_open_demo(postgres, template):
+@pytest.mark.parametrize(
+    "how", [{"trial": True, "barred": "như trong Compose"}, {}], ids=["open to all", "local"]
+)
+def test_a_table_that_a_visitor_keeps_does_not_end_the_demo(postgres, template, how):
     with whole_demo(postgres, template) as ledger:
         app = demo_application(ledger)
         identity = app.state.identity
-        identity.choosing = identity.choosing._replace(trial=True, barred="như trong Compose")
+        identity.choosing = identity.choosing._replace(**how)
         clerk = Keeper(TestClient(app))
         clerk.client.post("/", data={"person": "p-noi-vu"})
         clerk.keep(TOTALS.format(96, 96).replace("2026", "2024").replace("trường học", "Hoa"))

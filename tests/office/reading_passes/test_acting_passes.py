@@ -17,7 +17,7 @@ from ledger.office.reading_passes.overview import own_passes
 from ledger.office.reading_passes.secret import PREFIX, issue_acting
 from ledger.settings import FIRST_START
 from tests.acts.conftest import ADMIN, COUNCIL, FIRST, HEAD, OFFICE, PAPER, STANDING, A, actor
-from tests.pages.conftest import application
+from tests.pages.conftest import application, as_demo
 
 PAGE = "/acting-passes"
 DAY = timedelta(days=1)
@@ -34,7 +34,8 @@ def program(office, by, secret=None, **how):
     ledger = office.stand.ledger
     secret = secret or issue_acting(ledger, uuid4().hex, by=by, **how).secret
     headers = {"Authorization": f"Bearer {secret}", "Acting-As": f"{by.body}:{by.role}"}
-    return TestClient(application(ledger), headers=headers, follow_redirects=False)
+    app = as_demo(application(ledger)) if how.get("on_trial") else application(ledger)
+    return TestClient(app, headers=headers, follow_redirects=False)
 
 
 def post(client, path, status=201, **body):

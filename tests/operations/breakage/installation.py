@@ -124,15 +124,16 @@ class Installation:
             "THIDUA_ISSUER": self._issuer.name,
             "THIDUA_JWKS": str(keys),
             "THIDUA_AUDIENCE": AUDIENCE,
-            "THIDUA_LINKED_ONLY": "false",
         }
         init = "init", f"{ADMIN}:PNV", "--from", "2024-01-01"
+        link = "person", "link", ADMIN, ADMIN, "--as", f"{ADMIN}:PNV:ADMIN"
         if self.many:
             self._environment["THIDUA_LEDGERS"] = str(self._shared)
             own = [f"--set={variable}={value}" for variable, value in signing_in.items()]
             commands = []
             for name in self.names:
                 commands += [("ledgers", "add", name, *own), ("--ledger", name, *init)]
+                commands.append(("--ledger", name, *link))
             commands.append(("ledgers", "witness", invitation))
         else:
             self._environment |= signing_in | {
@@ -140,7 +141,7 @@ class Installation:
                 "THIDUA_SHARED": str(self._shared),
                 "THIDUA_WITNESS": invitation,
             }
-            commands = [("keys", "new"), init]
+            commands = [("keys", "new"), init, link]
         for words in commands:
             done = self.thidua(*words)
             assert done.returncode == 0, done.stdout + done.stderr

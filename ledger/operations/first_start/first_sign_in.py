@@ -1,0 +1,61 @@
+"""The one-time address at which an administrator of a founded ledger gets the first password.
+
+A ledger that commands have filled has an administrator, but no account. Each start prints a new
+address until an administrator can sign in. Its hash is in a file of the data directory, where all
+processes of the service find it.
+"""
+
+import secrets
+from hashlib import sha256
+from pathlib import Path
+
+from ledger.acts.administering.log import administrators
+from ledger.kernel import durable
+from ledger.kernel.actors import Actor
+from ledger.ledger import Ledger
+from ledger.office.desk import local_accounts
+from ledger.operations.first_start.address import PATH
+from ledger.questions.organising.accounts import accounts_of
+
+_FILE = "first-sign-in"
+
+
+def locked_out(ledger: Ledger) -> list[Actor]:
+    """Return today's administrators if none of them has a password or an issuer's account."""
+    admins = list(administrators(ledger))
+    for admin in admins:
+        local = local_accounts.own(ledger, admin.person)
+        issuers = {account.issuer for account in accounts_of(ledger, admin.person)}
+        if (local and local.ready) or issuers - {local_accounts.LOCAL}:
+            return []
+    return admins
+
+
+def renew_address(ledger: Ledger, data: Path) -> str | None:
+    """End the last address and return the path of a new one; None if nobody is locked out."""
+    admins = locked_out(ledger)
+    if not admins:
+        (data / _FILE).unlink(missing_ok=True)
+        return None
+    secret = secrets.token_urlsafe(32)
+    data.mkdir(parents=True, exist_ok=True)
+    durable.replace(data / _FILE, _hash(ledger, admins, secret), mode=0o600)
+    return f"{PATH}/{secret}"
+
+
+def admitted_by(ledger: Ledger, data: Path, secret: str) -> list[Actor]:
+    """Return the administrators whom a secret lets in; none if it is wrong or was used."""
+    try:
+        stored = (data / _FILE).read_bytes()
+    except FileNotFoundError:
+        return []
+    admins = locked_out(ledger)
+    return admins if secrets.compare_digest(stored, _hash(ledger, admins, secret)) else []
+
+
+def _hash(ledger: Ledger, admins: list[Actor], secret: str) -> bytes:
+    """Hash the secret with the administrators' accounts, so that any invitation to one ends it."""
+    marks = sorted(
+        account.mark for admin in admins for account in accounts_of(ledger, admin.person)
+    )
+    return sha256(repr((marks, secret)).encode()).hexdigest().encode()
