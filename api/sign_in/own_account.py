@@ -1,8 +1,8 @@
 """The page on which somebody changes their own password, and switches one-time codes on or off."""
 
-from typing import Any
+from typing import Annotated, Any
 
-from fastapi import APIRouter
+from fastapi import APIRouter, Form
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
@@ -16,11 +16,16 @@ from ledger.kernel.refusals import Refused
 from ledger.ledger import Ledger
 from ledger.office.desk import letters, local_accounts, one_time_codes
 from ledger.office.desk.guesses import TooSoon
+from ledger.office.reading_passes.overview import own_passes, revoke_own
 
 router = APIRouter(prefix="/account", include_in_schema=False, route_class=Route)
 
 _DONE = {
     "password": "Đã đổi mật khẩu. Các phiên khác của anh/chị đã kết thúc.",
+    "password-and-passes": (
+        "Đã đổi mật khẩu. Các phiên khác của anh/chị đã kết thúc; các khóa ghi sổ mà anh/chị không "
+        "chọn giữ đã bị thu hồi."
+    ),
     "codes": "Đã bật mã xác thực: đăng nhập cần cả mật khẩu và mã. Các phiên khác đã kết thúc.",
     "email": "Đã lưu địa chỉ thư.",
     "letters": "Từ nay anh/chị lại nhận thư nhắc việc.",
@@ -43,13 +48,21 @@ def change(
     now: Typed = "",
     password: Typed = "",
     again: Typed = "",
+    keep: Annotated[tuple[int, ...], Form()] = (),
 ) -> Response:
-    """Change the password; every other session of the person ends."""
+    """Change the password; the person's other sessions end, and all acting passes but `keep`.
+
+    Whoever knew the old password could issue a pass, even after this form was drawn. So the passes
+    are read once the sessions have ended.
+    """
     try:
         local_accounts.change_password(ledger, by.person, now=now, password=password, again=again)
     except (Refused, TooSoon) as answer:
-        return _page(request, ledger, by.person, form="password", answer=answer)
-    return enter(request, by.person, "/account?done=password")
+        return _page(request, ledger, by.person, form="password", answer=answer, keep=keep)
+    ending = [row for row in own_passes(ledger, by.person) if row.valid and row.number not in keep]
+    for row in ending:
+        revoke_own(ledger, row.number, by.person)
+    return enter(request, by.person, f"/account?done=password{'-and-passes' if ending else ''}")
 
 
 @router.post("/email")
@@ -91,7 +104,7 @@ def codes(
     return enter(request, by.person, f"/account?done={'no-' if off else ''}codes")
 
 
-def _page(
+def _page(  # noqa: PLR0913 — what each of its forms gives back
     request: Request,
     ledger: Ledger,
     person: str,
@@ -101,12 +114,15 @@ def _page(
     answer: Refused | TooSoon | None = None,
     key: bytes | None = None,
     email: str | None = None,
+    keep: tuple[int, ...] = (),
 ) -> Response:
     account = local_accounts.own(ledger, person)
     key = key or one_time_codes.new_key()
     given: dict[str, Any] = {"account": account, "done": done, "form": form, "faults": {}}
     given["email"] = local_accounts.email_of(ledger, person) if email is None else email
     given["gets_letters"] = person not in letters.without_letters(ledger)
+    given["passes"] = [row for row in own_passes(ledger, person) if row.valid]
+    given["keep"] = keep
     if isinstance(answer, Refused):
         given["faults"] = faults_of(answer)
     elif answer:
