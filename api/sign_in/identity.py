@@ -37,7 +37,7 @@ _NOT_A_TRIAL = (
 )
 _NOT_LINKED = both(
     "tài khoản này chưa gắn với ai trong sổ cái nên chưa có vai trò nào; người quản trị gắn tài "
-    "khoản bằng lệnh «thidua person link»",
+    "khoản bằng lệnh «thidua person link NGƯỜI MÃ_TÀI_KHOẢN --as NGƯỜI:CƠ_QUAN:ADMIN»",
     "The token names nobody in this ledger, so it has no role. An administrator grants the person "
     "a role, and links an identity provider's account with «thidua person link PERSON ACCOUNT --as "
     "PERSON:BODY:ADMIN», where ACCOUNT is the token's sub.",

@@ -25,6 +25,7 @@ from ledger.cli.console import (
     say_faults,
     text_of,
 )
+from ledger.cli.first_sign_in import how_to_sign_in
 from ledger.cli.opening import As, Json, actor, day, opened, recording
 from ledger.demo import write_example
 from ledger.journal.journal import Receipt
@@ -41,6 +42,7 @@ from ledger.office.season_files import season_load
 from ledger.office.season_files.comparing import compare_summary
 from ledger.questions.answer import event_view
 from ledger.questions.organising.clauses import cite_refusal
+from ledger.settings import Settings
 from ledger.tables.answers import Answers, parse_choices
 from ledger.tables.limits import READ_BYTES
 
@@ -267,12 +269,15 @@ def season_load_command(  # noqa: PLR0913, PLR0917 — its options
             answers=Answers(decimal, dates, str(year) if year else None, unit, chosen),
             correcting=correct,
         )  # fmt: skip
+        signing_in = [] if json else how_to_sign_in(ledger, Settings())
     report = {
         "season": summary.season, "again": summary.again, "counts": summary.counts,
         "notices": summary.notices, "remarks": summary.remarks,
         "totals": [{"name": name, "total": str(total)} for name, total in summary.totals],
     }  # fmt: skip
     say(dumps(report, ensure_ascii=False) if json else summary.words())
+    for line in signing_in:
+        say(line)
 
 
 @season.command("compare")

@@ -102,7 +102,6 @@ def _administrator(hat: Hat) -> None:
 def _rows(request: Request, ledger: Ledger) -> list[AccountRow]:
     on, known = ledger.today(), local_accounts.local_accounts(ledger)
     identity: Identity = request.app.state.identity
-    # On other ledgers a token may name a person by code, which a password would end.
     by_password = started_by_page(ledger) and not identity.provider
     linked = {account.person for account in linked_accounts(ledger)}
     return [

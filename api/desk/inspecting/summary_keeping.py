@@ -66,9 +66,8 @@ def _record_once(request: Request, ledger: Ledger, hat: Hat, id_: str, seen: str
 
 
 def _is_trial(request: Request, ledger: Ledger) -> bool:
-    """Tell whether a visitor asks, in a demo that is open to all."""
-    choosing = request.app.state.identity.choosing
-    return bool(choosing.trial and caller_of(request).chosen and choosing.demo_only(ledger))
+    """Tell whether a visitor of the demo asks, who chose a person without credentials."""
+    return caller_of(request).chosen and request.app.state.identity.choosing.is_demo(ledger)
 
 
 class _Keeping:
