@@ -45,9 +45,7 @@ from ledger.operations.health import ServiceHealth
 
 _SAYS = (
     "Sổ cái thi đua: mỗi việc là một POST lên đối tượng của nó; mỗi câu hỏi là một GET, "
-    "trả lời theo as_of (đã biết đến đâu) và valid_on (tính đến ngày nào). "
-    "Tham số bị bỏ qua được nêu ở tiêu đề Ledger-Ignored-Parameters; gửi Prefer: handling=strict "
-    "thì yêu cầu có tham số đó bị từ chối."
+    "trả lời theo as_of (đã biết đến đâu) và valid_on (tính đến ngày nào)."
 )
 VERSION = "1"
 

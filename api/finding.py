@@ -7,7 +7,7 @@ from starlette.routing import BaseRoute, Match, Route, Router
 from starlette.types import Receive, Scope, Send
 
 from api.heavy_work import in_turn
-from api.parameters import naming_ignored
+from api.parameters import check_parameters
 
 _ANY = "{}"
 
@@ -50,7 +50,8 @@ class FoundByPath:
                 match, child = route.matches(scope)
                 if match is Match.FULL:
                     scope.update(child)
-                    await in_turn(route, scope, receive, naming_ignored(route, scope, send))
+                    check_parameters(route, scope)
+                    await in_turn(route, scope, receive, send)
                     return
                 if match is Match.PARTIAL:
                     allowed |= route.methods or set()
@@ -58,7 +59,7 @@ class FoundByPath:
                 allowed |= {"HEAD"} if "GET" in allowed else set()
                 raise HTTPException(405, headers={"Allow": ", ".join(sorted(allowed))})
             if left := next((r for r in self._left if r.matches(scope)[0] is Match.FULL), None):
-                send = naming_ignored(left, scope, send)
+                check_parameters(left, scope)
         await self._otherwise(scope, receive, send)
 
 

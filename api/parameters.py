@@ -1,67 +1,48 @@
-"""Query parameters that a route does not use, such as a misspelt `asof`.
+"""Refuse query parameters that a route does not take, such as `validon` or `dry_run`.
 
-Without them a request asks another question, so the answer names them. With the header
-`Prefer: handling=strict` (RFC 7240, 4.4) the request is refused instead.
+Ignoring one would answer another question than was asked, or record what was meant as a trial.
+Pages are different: links to them pick up parameters such as `utm_source` on the way, so a page
+refuses only what looks like a misspelt `as_of` or `valid_on`.
 """
 
 from collections.abc import Collection, Mapping, Sequence
+from difflib import get_close_matches
+from functools import lru_cache
 from typing import get_origin
-from urllib.parse import quote
-from urllib.request import parse_http_list
 
 from fastapi.dependencies.utils import get_flat_params
 from fastapi.params import Query
 from fastapi.routing import APIRoute
-from starlette.datastructures import Headers, MutableHeaders, QueryParams
+from starlette.datastructures import QueryParams
 from starlette.routing import BaseRoute
-from starlette.types import Message, Scope, Send
+from starlette.types import Scope
 
 from api.problems import NotServed, field_problem, pointer
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import plain
 from ledger.kernel.refusals import Fault, together
 
-IGNORED = "Ledger-Ignored-Parameters"
-_NAME_SHOWN, _NAMES_SHOWN = 40, 10
+_TIME_PARAMETERS = ("as_of", "valid_on")
+_NAME_SHOWN = 40
+_SIMILARITY = 0.7
 
 
-def is_strict(prefer: str) -> bool:
-    """Tell whether a header Prefer asks to refuse what would be ignored.
-
-    Of several preferences for `handling`, the first counts (RFC 7240, 2).
-
-    >>> is_strict('wait=5, handling="strict"'), is_strict("handling=lenient")
-    (True, False)
-    """
-    for preference in parse_http_list(prefer.lower()):
-        name, _, value = preference.partition(";")[0].partition("=")
-        if name.strip() == "handling":
-            return value.strip() in {"strict", '"strict"'}
-    return False
-
-
-def naming_ignored(route: BaseRoute, scope: Scope, send: Send) -> Send:
-    """Return a `send` that names what a route of the API ignores. NotServed: it is strict (422).
-
-    Of a parameter that takes one value and is given several, all but the last are ignored.
-    """
-    if not (scope["query_string"] and isinstance(route, APIRoute) and route.include_in_schema):
-        return send
-    query, taken = QueryParams(scope["query_string"]), _taken(route)
-    unknown = [name for name in query if name and name not in taken]
-    twice = [n for n, is_list in taken.items() if not is_list and len({*query.getlist(n)}) > 1]
-    if not (unknown or twice):
-        return send
-    if is_strict(",".join(Headers(scope=scope).getlist("prefer"))):
-        raise not_taken("địa chỉ này", unknown, twice, taken)
-
-    async def naming(message: Message) -> None:
-        if message["type"] == "http.response.start":
-            headers = MutableHeaders(scope=message)
-            headers.setdefault(IGNORED, listed([*unknown, *twice]))  # a feed may name more
-            headers.add_vary_header("Prefer")
-        await send(message)
-
-    return naming
+def check_parameters(route: BaseRoute, scope: Scope) -> None:
+    """Raise NotServed (422) for an unknown parameter, or two values of one that takes only one."""
+    if not (scope["query_string"] and isinstance(route, APIRoute)):
+        return
+    query = QueryParams(scope["query_string"])
+    if route.include_in_schema:
+        taken = _taken(route)
+        unknown = [name for name in query if name not in taken]
+        twice = [n for n, is_list in taken.items() if not is_list and len({*query.getlist(n)}) > 1]
+        if unknown or twice:
+            raise not_taken("địa chỉ này", unknown, twice, taken)
+    elif misspelt := [name for name in query if _is_misspelt_time(name[:_NAME_SHOWN])]:
+        taken = _taken(route)
+        unknown = [name for name in misspelt if name not in taken]
+        if unknown and (times := [name for name in _TIME_PARAMETERS if name in taken]):
+            raise not_taken("trang này", unknown, (), times)
 
 
 def _taken(route: APIRoute) -> Mapping[str, bool]:
@@ -73,9 +54,15 @@ def _taken(route: APIRoute) -> Mapping[str, bool]:
     }
 
 
-def listed(names: Sequence[str]) -> str:
-    """Return names as the value of the header that tells them."""
-    return ", ".join(quote(name[:_NAME_SHOWN], safe="") for name in names[:_NAMES_SHOWN])
+@lru_cache
+def _is_misspelt_time(name: str) -> bool:
+    return _nearest(name, _TIME_PARAMETERS) not in {None, name}
+
+
+def _nearest(name: str, known: Collection[str]) -> str | None:
+    return next(
+        iter(get_close_matches(name.lower().replace("-", "_"), known, 1, _SIMILARITY)), None
+    )
 
 
 def not_taken(
@@ -83,10 +70,9 @@ def not_taken(
 ) -> NotServed:
     """Return the refusal of parameters that `what` does not take, or takes only once (422)."""
     errors = [
-        field_problem(
-            Fault(f"{what} không nhận tham số {name}", code="not-taken", expected=tuple(accepted)),
-            pointer(("query", name)),
-        ).model_copy(update={"expected": tuple(accepted)})  # programs read it even if it is empty
+        field_problem(_unknown(what, name, accepted), pointer(("query", name))).model_copy(
+            update={"expected": tuple(accepted)}  # programs read it even if it is empty
+        )
         for name in dict.fromkeys(name[:_NAME_SHOWN] for name in unknown)
     ]
     errors += [
@@ -96,3 +82,10 @@ def not_taken(
     names = ", ".join(accepted) or "không có"
     says = f"{together([error.says for error in errors])}; các tham số được nhận: {names}"
     return NotServed(422, says, errors=errors)
+
+
+def _unknown(what: str, name: str, accepted: Collection[str]) -> Fault:
+    says, english = f"{what} không nhận tham số {name}", f"There is no parameter {name} here."
+    if nearest := _nearest(name, accepted):
+        says, english = f"{says} (gần giống: {nearest})", f"{english} Did you mean {nearest}?"
+    return Fault(both(says, english), code="not-taken", expected=tuple(accepted))

@@ -91,7 +91,7 @@ def add_up(card: str) -> None:
 address, file = sys.argv[1:]
 db = sqlite3.connect(file)
 db.executescript(TABLES)
-headers = {"Authorization": f"Bearer {os.environ['THIDUA_TOKEN']}", "Prefer": "handling=strict"}
+headers = {"Authorization": f"Bearer {os.environ['THIDUA_TOKEN']}"}
 trusted = ssl.create_default_context()  # the system's authorities, or those in SSL_CERT_FILE
 http = httpx2.Client(base_url=address, headers=headers, timeout=60, verify=trusted, trust_env=False)
 wait = 0

@@ -38,7 +38,6 @@ def served() -> Iterator[httpx2.Client]:
             if not (ready := service.stdout and service.stdout.readline().decode()):
                 raise SystemExit(f"The service did not start: {log.read_text()}")
             with httpx2.Client(base_url=ready.split()[-1], timeout=60, trust_env=False) as client:
-                client.headers["Prefer"] = "handling=strict"  # refuse a misspelt parameter
                 yield client
         finally:
             service.terminate()

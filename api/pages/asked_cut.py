@@ -44,12 +44,17 @@ def asked_cut(request: Request, problem: Problem) -> AskedCut | None:
         for name in _FIELDS
         if error.pointer == f"/query/{name}"
     }
+    refused = {
+        e.pointer.removeprefix("/query/") for e in problem.errors or () if e.code == "not-taken"
+    }
     return AskedCut(
         request.url.path,
         as_of,
         valid_on,
         faults,
-        tuple((name, value) for name, value in query.multi_items() if name not in _FIELDS),
+        tuple(
+            (name, value) for name, value in query.multi_items() if name not in {*_FIELDS, *refused}
+        ),
         as_of if problem.status == 404 and not valid_on and _day(as_of) else "",  # noqa: PLR2004
     )
 

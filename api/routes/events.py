@@ -15,11 +15,9 @@ from api.asking import Asked, AskedFor, QueryCut, Sees, link_next, marked, reade
 from api.bodies import Route
 from api.contract import NEXT, READ, errors, headers
 from api.heavy_work import FOLLOWING, STOPPING, following
-from api.parameters import is_strict
 from api.routes.acts import WAIT_SECONDS
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.notifications import POLL_SECONDS
-from ledger.kernel.refusals import Refused
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.questions.inspecting import history as histories
@@ -100,17 +98,11 @@ async def awaited_events(  # noqa: PLR0913 — each is a parameter of the addres
     To follow the journal, send each answer's `resume` with the same filters. 409 means that the
     ledger no longer has what was read: read again from the beginning.
 
-    An `after` beyond the journal's end gives an empty page whose `resume` goes on from that end;
-    with `Prefer: handling=strict` it is refused (422).
+    An `after` beyond the journal's end is refused (422).
 
     A filter also lets through what voids, restores, respells or erases one of its events.
     Each event's `effect` says which version of a fact begins or ends to count.
     """
-    # With a token, such a position is a sign of a restore, and the token's check answers 409.
-    if after and resume is None and is_strict(",".join(request.headers.getlist("prefer"))):
-        head, _ = await run_in_threadpool(ledger.journal.head)
-        if after > head:
-            raise Refused(f"sổ cái chưa có sự kiện số {after}, mới đến số {head}", field="after")
     ask = partial(events, ledger, response, cut, limit=limit, only=only, facts=facts, to=to)
     if not wait or cut.as_of is not None:  # nothing is added to the past
         return await run_in_threadpool(ask, after=after, resume=resume)
@@ -125,9 +117,6 @@ async def awaited_events(  # noqa: PLR0913 — each is a parameter of the addres
                 response.headers["Retry-After"] = str(_RETRY_SECONDS)
                 return page
             if not await _moved(request, ledger, page.as_of.position, until):
-                return page
-            if after > page.as_of.position:
-                # The new events may lie before `after`. This page's token does not skip them.
                 return page
             after, resume = 0, page.resume
 

@@ -15,7 +15,7 @@ from starlette.responses import Response, StreamingResponse
 
 from api.asking import Asked, AsOf, api_router, link_next, marked
 from api.contract import NEXT, errors, headers
-from api.parameters import IGNORED, is_strict, listed, not_taken
+from api.parameters import not_taken
 from api.problems import NotServed, field_problem
 from ledger.exports.reporting.feed_descriptions import (
     FeedList,
@@ -46,14 +46,11 @@ OLDER_LINES = "application/x-ndjson"
 """An older media type for JSON Lines. Clients that ask for it get it as the content type."""
 FORMS = (JSON, LINES, CSV)
 """The supported media types; the first is the default."""
-LENIENT = BY_DAY
-"""Feeds that ignore unknown parameters, which clients may be sending. Other feeds reject them."""
 RESUME = "Ledger-Resume"
 _HEADERS = {
     "Link": NEXT,
     RESUME: "mã đọc tiếp, để gửi lại trong resume; không có khi hỏi với valid_on, và ở luồng "
     "findings, overrides, results, quotas",
-    IGNORED: f"các tham số bị bỏ qua, ở luồng {', '.join(sorted(LENIENT))}; luồng khác từ chối",
 }
 
 
@@ -154,23 +151,23 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
         IsoDay | None,
         Query(
             description="Toàn bộ các dòng như lúc hết ngày này, ở luồng findings, overrides, "
-            f"results, {', '.join(sorted(BY_DAY))}. Khi đó {', '.join(FOLLOWING)} bị bỏ qua."
+            f"results, {', '.join(sorted(BY_DAY))}. Không dùng cùng {', '.join(FOLLOWING)}."
         ),
     ] = None,
     live: Annotated[
-        bool, Query(description="Bỏ các dòng đã xóa; không dùng khi đọc tiếp.")
+        bool, Query(description="Không báo các dòng bị xóa trong lúc đang lật trang.")
     ] = False,
     unverified: Annotated[
         bool, Query(description="Vẫn lấy số liệu khi sổ không qua kiểm chứng.")
     ] = False,
     sent: Annotated[QueryParams | None, Depends(_sent)] = None,
-    prefer: Annotated[list[str] | None, Header(include_in_schema=False)] = None,
 ) -> Response:
     """Return a feed's next rows in order of last change, and the point in time they reflect.
 
-    The last page has no `next`; send its `resume` token to get later changes. A removed row is
-    returned as its key and `deleted`. If a point in time was requested, every page reflects it. 409
-    means that the ledger no longer has the history that was read: start again from the beginning.
+    The last page has no `next`; send its `resume` token to get later changes. A row that was
+    removed since the reader began is returned as its key and `deleted`. If a point in time was
+    requested, every page reflects it. 409 means that the ledger no longer has the history that was
+    read, or that an upgrade has changed the feed's definition: start again from the beginning.
     423 means that the ledger has failed an integrity check: keep the rows already read, and wait
     for the repair.
 
@@ -185,7 +182,7 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
         feed.value, season, cluster, as_of, valid_on, after or None, resume, cursor, limit, live,
         unverified,
     )  # fmt: skip
-    ignored = _ignored(sent or QueryParams(), asked, strict=is_strict(",".join(prefer or ())))
+    _check_parameters(sent or QueryParams(), asked)
     form = _form(format, accept, comma=decimal == "comma")
     if form.media_type != JSON and limit is None and cursor is None:
         response = _whole(ledger, asked, form, _media(form, accept))
@@ -205,42 +202,17 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
             query = {name: value for name, value in kept.items() if value is not None}
             link_next(response, f"/v1/feeds/{feed.value}", **query)
     response.headers["Vary"] = "Accept"
-    if ignored:
-        response.headers[IGNORED] = listed(ignored)
     return response
 
 
-def _ignored(query: QueryParams, asked: FeedRequest, *, strict: bool) -> list[str]:
-    """Return the names of the query parameters that this feed request ignores.
-
-    These are unknown parameters of a lenient feed, and incremental-read parameters in a snapshot
-    request (`valid_on`). Raises NotServed (422) if a filter is repeated, if a feed that is not
-    lenient gets an unknown parameter, or if `strict` is set and anything would be ignored.
-    """
+def _check_parameters(query: QueryParams, asked: FeedRequest) -> None:
+    """Raise NotServed (422) for parameters of the route that this request has no use for."""
     accepted = (*asked.accepted, "format", "decimal")
-    if asked.after is None:  # generated clients send the default, 0, to every feed
-        query = QueryParams([pair for pair in query.multi_items() if pair[0] != "after"])
-    what = f"luồng {asked.name}"
-    unknown = expect_known(query, accepted, what, lenient=asked.name in LENIENT)
-    ignored = [*unknown, *(name for name in FOLLOWING if asked.is_snapshot and name in query)]
-    if ignored and strict:
-        raise not_taken(what, ignored, (), [name for name in accepted if name not in ignored])
-    return ignored
-
-
-def expect_known(
-    query: QueryParams, accepted: tuple[str, ...], what: str, *, lenient: bool = False
-) -> list[str]:
-    """Validate the names of query parameters, and return the unknown ones.
-
-    Raises NotServed (422) if `season` or `cluster` is repeated or, unless `lenient`, if a parameter
-    is unknown. `what` names the resource in the error message.
-    """
-    unknown = [name for name in query if name and name not in accepted]
-    twice = [n for n in ("season", "cluster") if n in accepted and len(query.getlist(n)) > 1]
-    if twice or (unknown and not lenient):
-        raise not_taken(what, [] if lenient else unknown, twice, accepted)
-    return unknown
+    unused = [name for name in query if name not in accepted]
+    if asked.after is None and "after" in unused:  # generated clients send 0 to every feed
+        unused.remove("after")
+    if unused:
+        raise not_taken(f"luồng {asked.name}", unused, (), accepted)
 
 
 def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:

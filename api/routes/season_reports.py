@@ -3,13 +3,13 @@
 from enum import StrEnum
 from typing import Annotated, Literal
 
-from fastapi import Query, Request
+from fastapi import Query
 from starlette.responses import Response
 
 from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import errors
 from api.downloads import download
-from api.routes.feeds import expect_csv, expect_known
+from api.routes.feeds import expect_csv
 from api.routes.units import Season
 from ledger.exports.season_reports.files import report_csv, report_sheet
 from ledger.exports.season_reports.query import REPORTS, SeasonReport, season_report
@@ -36,7 +36,6 @@ ReportName = StrEnum("ReportName", {name.upper(): name for name in REPORTS})  # 
     },
 )
 def one_report(
-    request: Request,
     ledger: Asked,
     season: Season,
     report: ReportName,
@@ -51,7 +50,6 @@ def one_report(
     ] = "point",
 ) -> Response:
     """Return a report's table. Decimal commas mean a CSV, as they do for feeds."""
-    expect_known(request.query_params, ("format", "decimal", *cut._fields), f"bảng {report.value}")
     comma = decimal == "comma"
     form = format or ("csv" if comma else "json")
     if comma:

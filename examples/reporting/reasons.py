@@ -17,7 +17,7 @@ from typing import Any
 import httpx2
 
 ADDRESS, SEASON = sys.argv[1:]
-HEADERS = {"Authorization": f"Bearer {os.environ['THIDUA_TOKEN']}", "Prefer": "handling=strict"}
+HEADERS = {"Authorization": f"Bearer {os.environ['THIDUA_TOKEN']}"}
 COLUMNS = ("unit", "criterion", "from_points", "to_points", "event")
 
 
@@ -38,7 +38,7 @@ def scorecard_events() -> Iterator[dict[str, Any]]:
 
 
 # The feed is read first, so that the journal has every event that it names.
-changes = get("/v1/feeds/changes", season=SEASON, live="true", format="jsonl").splitlines()
+changes = get("/v1/feeds/changes", season=SEASON, format="jsonl").splitlines()
 events = {event["position"]: event for event in scorecard_events()}
 table = csv.writer(sys.stdout)
 table.writerow([*COLUMNS, "reason", "documents"])

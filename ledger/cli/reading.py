@@ -499,7 +499,9 @@ def feed_command(  # noqa: PLR0913 — each is an option
         Literal["point", "comma"],
         typer.Option(help="comma: CSV có dấu phẩy thập phân và dấu chấm phẩy."),
     ] = "point",
-    live: Annotated[bool, typer.Option("--live", help="Bỏ các dòng đã xóa.")] = False,
+    live: Annotated[
+        bool, typer.Option("--live", help="Không báo các dòng bị xóa trong lúc đang lật trang.")
+    ] = False,
     unverified: Annotated[
         bool, typer.Option("--unverified", help="Vẫn lấy số liệu khi sổ không qua kiểm chứng.")
     ] = False,

@@ -227,7 +227,9 @@ def test_a_disagreement_whose_raising_was_an_error_is_in_no_feed(office):
     began = raised(office)
     office.put("dispute.escalate", HEAD, reason="chưa thống nhất", **YK)
     gone = office.put(DECLARE, member(A), position=began, reason="nhầm").position
-    assert [row["stage"] for row in feed(office.stand.ledger, "disagreements").rows] == [None]
+    assert feed(office.stand.ledger, "disagreements").rows == ()
+    [row] = feed(office.stand.ledger, "disagreements", after=began).rows
+    assert (row["stage"], row["deleted"]) == (None, True)
     office.put(DECLARE, member(A), position=gone, reason="không nhầm")
     assert [row["stage"] for row in feed(office.stand.ledger, "disagreements").rows] == [
         "ESCALATED"

@@ -219,7 +219,7 @@ def test_a_rating_cancelled_and_a_ground_entered_in_error_are_told(office):
 
 
 @pytest.mark.parametrize(
-    "cursor", ["WzEsImFcdTAwMDAiLCJiIiwiYyJd", "WzEsIlx1ZDgwMCIsImIiLCJjIl0", "x"]
+    "cursor", ["WzEsImFcdTAwMDAiLCJiIiwiYyIsMV0", "WzEsIlx1ZDgwMCIsImIiLCJjIiwxXQ", "x"]
 )
 def test_a_cursor_that_no_feed_gave_out_is_refused(office, cursor):
     with pytest.raises(Refused):

@@ -86,7 +86,7 @@ class Consumer:
         assert self.held["disagreements"].keys() == self.keys("dispute", "stage")
         assert self.held["awards"].keys() == self.keys("award", "status")
         head = self.ledger.journal.head()[0]
-        self.known[head] = {name: [*feed(self.ledger, name).rows] for name in LAST}
+        self.known[head] = {name: [*feed(self.ledger, name, after=1).rows] for name in LAST}
 
     def select(self, query: str) -> list[tuple[Any, ...]]:
         with self.ledger.reading() as connection:
@@ -190,7 +190,9 @@ def as_it_was(office: Followed) -> None:
     known = office.__dict__["consumer"].known
     for position, feeds in known.items():
         for name, rows in feeds.items():
-            assert whole(office.stand.ledger, name, as_of=position) == rows, (name, position)
+            present = [row for row in rows if not row["deleted"]]
+            assert whole(office.stand.ledger, name, as_of=position) == present, (name, position)
+            assert whole(office.stand.ledger, name, as_of=position, after=1) == rows
             after = rows[len(rows) // 2]["position"] if rows else 0
             rest = [row for row in rows if row["position"] > after]
             assert whole(office.stand.ledger, name, as_of=position, after=after) == rest

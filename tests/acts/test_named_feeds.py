@@ -218,10 +218,10 @@ def test_a_cut_counts_once_for_its_author_and_from_the_points_that_are_left(offi
         ("ADJUSTMENT", HEAD_UNIT, STANDING.body, slip),
     ]
 
-    ledger, asked = office.stand.ledger, FeedRequest("changes", live=True)
-    assert [row["deleted"] for row in feed(ledger, "changes").rows] == [True, True, False]
+    ledger, asked = office.stand.ledger, FeedRequest("changes")
+    assert [row["deleted"] for row in feed(ledger, "changes", after=1).rows] == [True, True, False]
     page = read_page(ledger, asked)
     with read_whole(ledger, asked) as whole:
         assert [*whole.rows] == [*page.rows] == live(office, "changes")
     with pytest.raises(Refused, match="bỏ live"):
-        read_page(ledger, asked._replace(resume=page.resume))
+        read_page(ledger, asked._replace(resume=page.resume, live=True))

@@ -8,7 +8,7 @@ import json
 import pytest
 from jsonschema import Draft202012Validator
 
-from api.routes.feeds import IGNORED, LENIENT, RESUME
+from api.routes.feeds import RESUME
 from ledger.exports.reporting.feed_requests import SERVED
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
 from tests.api.office import ADJUSTED, CARD, HEAD
@@ -58,15 +58,11 @@ def test_only_numbers_get_a_comma_and_no_cell_is_a_formula():
 
 
 @pytest.mark.parametrize("feed", SERVED)
-def test_an_unknown_parameter_is_refused_or_named(reviewed, feed):
+def test_an_unknown_parameter_is_refused(reviewed, feed):
     response = reviewed.get(f"/v1/feeds/{feed}?năm=2024&unit=PX03&season=2024")
-    if feed in LENIENT:
-        assert (response.status_code, response.headers[IGNORED]) == (200, "n%C4%83m, unit")
-        assert IGNORED not in reviewed.get(f"/v1/feeds/{feed}?season=2024").headers
-    else:
-        assert response.status_code == 422
-        assert [e["pointer"] for e in response.json()["errors"]] == ["/query/năm", "/query/unit"]
-        assert "được nhận: season, cluster" in response.json()["detail"]
+    assert response.status_code == 422
+    assert [e["pointer"] for e in response.json()["errors"]] == ["/query/năm", "/query/unit"]
+    assert {"season", "cluster"} <= {*response.json()["errors"][0]["expected"]}
 
 
 @pytest.mark.parametrize(
@@ -87,19 +83,24 @@ def test_parameters_that_do_not_go_together_are_refused(reviewed, address, field
     assert [e["pointer"] for e in response.json()["errors"]] == [f"/query/{field}"]
 
 
-def test_a_day_gives_all_its_rows_whatever_stands_beside_it(reviewed):
+def test_a_day_gives_all_its_rows_and_is_not_read_in_parts(reviewed):
     first = reviewed.get(f"{SCORES}?limit=1").json()
-    beside = f"after=3&resume={first['resume']}&cursor={first['next']}&limit=1&live=true&x=1"
-    response = reviewed.get(f"{SCORES}?valid_on=2024-12-31&{beside}")
+    beside = f"after=3&resume={first['resume']}&cursor={first['next']}&limit=1"
+    refused = reviewed.get(f"{SCORES}?valid_on=2024-12-31&{beside}")
+    assert [e["pointer"] for e in refused.json()["errors"]] == [
+        f"/query/{name}" for name in ("after", "resume", "cursor", "limit")
+    ]
+    response = reviewed.get(f"{SCORES}?valid_on=2024-12-31")
     assert criteria(response) == criteria(reviewed.get(SCORES))
-    assert response.headers[IGNORED] == "x, after, resume, cursor, limit"
     assert (RESUME in response.headers, response.links) == (False, {})
     assert criteria(reviewed.get(f"{SCORES}?valid_on=2023-12-31")) == []
 
 
 def test_a_position_beyond_the_head_is_a_conflict(reviewed):
     beyond = reviewed.head + 1
-    cursor = base64.urlsafe_b64encode(json.dumps([beyond, "2024", "PX03", "I.1"]).encode()).decode()
+    cursor = base64.urlsafe_b64encode(
+        json.dumps([beyond, "2024", "PX03", "I.1", 1]).encode()
+    ).decode()
     for query in (f"after={beyond}", f"after={beyond}&format=csv", f"cursor={cursor}"):
         response = reviewed.get(f"{SCORES}?{query}")
         assert (response.status_code, AGAIN in response.json()["detail"]) == (409, True)
@@ -151,7 +152,9 @@ def test_findings_are_those_of_the_day_with_names(reviewed, cluster, path):
     counts = []
     for day in ("valid_on=2024-06-30", "season=2024", "valid_on=2025-03-01"):
         page = reviewed.get(f"{FINDINGS}?{day}{cluster}").json()
-        told = reviewed.get(f"/v1/seasons/2024{path}/findings?{day}").json()
+        told = reviewed.get(
+            f"/v1/seasons/2024{path}/findings?{day.removeprefix('season=2024')}"
+        ).json()
         same = ("finding", "cluster", "unit", "arose_on", "cured_on")
         assert [[row[c] for c in same] for row in page["rows"]] == [
             [finding[c] for c in same] for finding in told["findings"]

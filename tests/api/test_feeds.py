@@ -172,8 +172,9 @@ def test_a_form_that_is_not_there_is_406(reviewed, accept):
         "cursor=%C4%91",
         "cursor=bnVsbA",
         "cursor=WzFd",
-        "cursor=WyIxIiwiYSIsImIiLCJjIl0",
-        "cursor=WzFlOTksImEiLCJiIiwiYyJd",
+        "cursor=WyIxIiwiYSIsImIiLCJjIiwxXQ",
+        "cursor=WzFlOTksImEiLCJiIiwiYyIsMV0",
+        "cursor=WzEsImEiLCJiIiwiYyIsIjEiXQ",
     ],
 )
 def test_a_page_that_was_never_given_out_is_refused(reviewed, query):

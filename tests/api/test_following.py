@@ -26,6 +26,7 @@ from ledger.journal.checked_reads import forget_events
 from ledger.journal.journal import Act
 from ledger.journal.mapper import Mandate, decode_whole
 from ledger.kernel.events import TOPICS
+from ledger.kernel.refusals import Refused
 from ledger.log.view import LogView
 from ledger.proofs.signing.signatures import verify
 from ledger.public import version_of
@@ -43,7 +44,6 @@ CLERK = "p-thuongtruc:TT:STANDING_BODY"
 STREAM, ADJUSTMENT = "scorecard/2024/PX03", "scorecard.criterion-adjusted.v1"
 PAPER = {"printed": "QĐ 9/QĐ-HĐ"}
 PATIENCE = 60
-STRICT = {"Prefer": "handling=strict"}
 
 
 def page(web, query="", person="p-thanhtra"):
@@ -187,21 +187,13 @@ def test_a_token_goes_on_where_its_page_ended_with_the_same_filter(review):
         assert review.get(f"/v1/events?{query}").status_code == 422
 
 
-@pytest.mark.parametrize("wait", [0, 1])
-def test_a_position_beyond_the_end_gives_a_token_that_goes_on_from_the_end(review, wait):
-    beyond = review.get(f"/v1/events?after={review.head + 1}&wait={wait}")
-    token = beyond.json()["resume"]
-    assert (beyond.json()["events"], beyond.headers["Ledger-Resume"]) == ([], token)
-    assert events(review.ledger, after=review.head + 1).resume == token
-    position = adjust(review, "385", "390")
-    assert positions(review, f"resume={token}") == [position]
-
-
-def test_a_strict_reader_is_refused_a_position_beyond_the_end(reviewed):
-    assert reviewed.get(f"/v1/events?after={reviewed.head}", **STRICT).status_code == 200
-    assert reviewed.get(f"/v1/events?after={reviewed.head}&as_of=1", **STRICT).status_code == 200
+def test_a_position_beyond_the_end_is_refused(reviewed):
+    with pytest.raises(Refused, match="chưa có sự kiện"):
+        events(reviewed.ledger, after=reviewed.head + 1)
+    assert reviewed.get(f"/v1/events?after={reviewed.head}").status_code == 200
+    assert reviewed.get(f"/v1/events?after={reviewed.head}&as_of=1").status_code == 200
     for wait in 0, 20:
-        refused = reviewed.get(f"/v1/events?after={reviewed.head + 1}&wait={wait}", **STRICT)
+        refused = reviewed.get(f"/v1/events?after={reviewed.head + 1}&wait={wait}")
         assert refused.status_code == 422
         assert refused.json()["errors"][0]["pointer"] == "/query/after"
 
@@ -238,7 +230,7 @@ def test_a_token_of_a_history_that_a_restore_took_away_is_a_conflict(opening):
     with opening() as restored:
         assert restored.get(f"/v1/events?resume={token}&wait=20").status_code == 409
         linked = f"/v1/events?after={lost_head}&resume={token}"
-        assert restored.get(linked, **STRICT).status_code == 409
+        assert restored.get(linked).status_code == 409
         restored.in_review()
         assert restored.get(f"/v1/events?resume={token}").status_code == 409
         assert len(page(restored, f"resume={shared}")["events"]) == 2
@@ -388,13 +380,6 @@ def test_whoever_hangs_up_while_waiting_frees_the_slot(
     assert review.ledger.journal.head()[0] == review.head + (who == "act")
 
 
-def test_a_reader_that_waits_beyond_the_end_misses_nothing_recorded_meanwhile(review, monkeypatch):
-    with waiting_readers(review, monkeypatch, 1, f"after={review.head + 5}") as (_, [answer]):
-        position = adjust(review, "385", "390")
-        empty = answer.result().json()
-    assert (empty["events"], positions(review, f"resume={empty['resume']}")) == ([], [position])
-
-
 def test_a_reader_whose_time_is_up_gets_an_empty_page_and_its_token(reviewed):
     token = page(reviewed)["resume"]
     told = page(reviewed, f"resume={token}&wait=1")
@@ -417,7 +402,7 @@ def example(web, address, file):
     def agrees(total):
         head = web.ledger.journal.head()[0]
         told = next(t for t in map(json.loads, process.stdout) if t["position"] == head)
-        rows = web.get("/v1/feeds/standings?live=true").json()["rows"]
+        rows = web.get("/v1/feeds/standings").json()["rows"]
         totals = {f"scorecard/2024/{r['unit']}": r["figure"] for r in rows if r["figure"]}
         assert told["totals"] == totals == {STREAM: total}
 

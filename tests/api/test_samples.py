@@ -36,7 +36,7 @@ def empty(stand, people, app):
 def send(web, step, acting=None, **changed):
     body = {name: value for name, value in (step["value"] | changed).items() if value is not None}
     acting = f"demo:{acting or step['x-acting-as']}"
-    return web.post(step["x-path"], body, acting, prefer="handling=strict")
+    return web.post(step["x-path"], body, acting)
 
 
 def faults(response):

@@ -121,4 +121,4 @@ def test_a_unit_that_never_had_a_place_has_lost_no_award(inspector):
 
 def test_the_reports_link_to_the_feeds(inspector):
     links = inspector.read("/seasons/2024/reports").links
-    assert "/v1/feeds/results?season=2024&live=true&decimal=comma" in links
+    assert "/v1/feeds/results?season=2024&decimal=comma" in links

@@ -30,6 +30,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.office.desk import local_accounts
+from ledger.questions.reporting.feeds import FEEDS
 from tests.acts.conftest import INSPECTOR, OWN, STANDING
 from tests.format_2.conftest import kept, opened, seated, stored, upgraded  # noqa: F401 — fixtures
 from tests.office.desk.test_recording import confirm
@@ -92,6 +93,10 @@ def changed_answers(ledger, kept_in):
     then = json.loads(kept("answers.json", kept_in))
     client = seated(application(ledger, demo=False), ledger, INSPECTOR.person).client
     now = {address: client.get(address).json() for address in then}
+    for name, shape in FEEDS.items():
+        if feed := then.get(f"/v1/feeds/{name}"):  # tokens and deleted rows are for who resumes
+            feed.pop("resume", None)
+            feed["rows"] = [row for row in feed["rows"] if not shape.is_deleted(row)]
     if findings := then.get(_FINDINGS):  # the season may gain findings; a verdict may not
         now[_FINDINGS]["findings"] = [
             new

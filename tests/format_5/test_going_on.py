@@ -7,7 +7,7 @@ import pytest
 
 from ledger.aggregates.dispute import Dispute
 from ledger.exports.reporting.feed_requests import FeedRequest, read_page
-from ledger.questions.reporting.feeds import FEEDS
+from ledger.kernel.refusals import Conflict
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, Office
 from tests.conftest import Stand
 from tests.exports.reporting.reading import copied, fed
@@ -47,15 +47,5 @@ def test_its_drafts_its_correction_and_its_disagreement_go_on(
     assert copied(stored.owner, LOG) == fed(ledger)
     pages = json.loads(kept("answers.json", kept_in))
     for name in ("scores", "standings", "eligibility", "disagreements", "awards", "changes"):
-        old, shape = pages[f"/v1/feeds/{name}"], FEEDS[name]
-        later, whole = (
-            read_page(ledger, FeedRequest(name, resume=r)).rows for r in (old["resume"], None)
-        )
-        followed, fresh = (
-            {
-                (*map(r.get, shape.columns[: shape.key]),): [r[c] for c in old["rows"][0]]
-                for r in rows
-            }
-            for rows in ((*old["rows"], *later), whole)
-        )
-        assert followed == fresh, name
+        with pytest.raises(Conflict, match="đọc lại từ đầu"):  # its token names no definition
+            read_page(ledger, FeedRequest(name, resume=pages[f"/v1/feeds/{name}"]["resume"]))

@@ -49,7 +49,7 @@ def data_package() -> dict[str, Any]:
     resources = [
         {
             "name": name, "title": shape.title, "description": f"{shape.title}. {shape.meaning}",
-            "path": f"{name}?format=csv&live=true", "format": "csv", "encoding": "utf-8",
+            "path": f"{name}?format=csv", "format": "csv", "encoding": "utf-8",
             "incremental": bool(shape.select),
             "schema": {
                 "fields": [_field(column) for column in shape.declared],
@@ -108,8 +108,7 @@ def _property(column: FeedColumn) -> dict[str, Any]:
 
 
 def _about(shape: Feed) -> str:
-    deleted = " Bỏ các dòng có `deleted`, hoặc đọc với `live=true`." if shape.select else ""
-    return f"{shape.meaning.removesuffix('.')}.{deleted}"
+    return f"{shape.meaning.removesuffix('.')}."
 
 
 def feeds_page(say: Translate = described) -> str:

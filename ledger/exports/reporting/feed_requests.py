@@ -7,10 +7,12 @@ from typing import NamedTuple
 
 from ledger.exports.reporting.overrides_feed import OVERRIDES, override_rows
 from ledger.journal.checked_reads import Damaged
-from ledger.kernel.refusals import Faults, Refused, Unknown
+from ledger.kernel.bilingual import both
+from ledger.kernel.refusals import Conflict, Faults, Refused, Unknown
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
 from ledger.questions.organising.directory import directory
+from ledger.questions.reporting.feed_definitions.catalogue import VERSIONS
 from ledger.questions.reporting.feed_definitions.declaration import Feed
 from ledger.questions.reporting.feed_tokens import ResumeToken, masked, reached, subject_of
 from ledger.questions.reporting.feeds import (
@@ -59,7 +61,7 @@ class FeedRequest(NamedTuple):
     cursor: str | None = None
     limit: int | None = None
     live: bool = False
-    """Leave out deleted rows."""
+    """Do not report rows that are deleted during a paged download; the reader only appends."""
     unverified: bool = False
     """Give rows although the ledger has failed a check."""
 
@@ -74,12 +76,12 @@ class FeedRequest(NamedTuple):
     def accepted(self) -> tuple[str, ...]:
         """Return the names of the parameters that this feed takes."""
         day = ("valid_on",) if self.name in {*_SNAPSHOTS, *BY_DAY} else ()
-        parts = () if self.name in _SNAPSHOTS else FOLLOWING
+        parts = () if self.is_snapshot else FOLLOWING
         return ("season", "cluster", "as_of", *day, *parts, "live", "unverified")
 
     @property
     def is_snapshot(self) -> bool:
-        """Tell whether the answer is all rows at once, whatever `FOLLOWING` say."""
+        """Tell whether the answer is all rows at once, without pages or a token."""
         return self.name in _SNAPSHOTS or self.valid_on is not None
 
 
@@ -92,7 +94,8 @@ def read_page(ledger: Ledger, asked: FeedRequest) -> FeedPage:
     """Return a page with its resume token; a snapshot is one page.
 
     Unknown: no such feed, season or cluster. Refused: a parameter does not fit. Conflict: what the
-    reader has read is not, or no longer, this ledger's history. Damaged: as by `feed`.
+    reader has read is not, or no longer, this ledger's history, or was read under another
+    definition of the feed. Damaged: as by `feed`.
     """
     if asked.is_snapshot:
         with read_whole(ledger, asked) as whole:
@@ -130,8 +133,7 @@ def read_whole(ledger: Ledger, asked: FeedRequest) -> Iterator[WholeFeed]:
         ledger, asked.name, after=after, as_of=asked.as_of,
         season=asked.season, cluster=asked.cluster, valid_on=asked.valid_on,
     ) as whole:  # fmt: skip
-        live = asked.live or asked.is_snapshot
-        yield whole._replace(rows=(r for r in whole.rows if not (live and r["deleted"])))
+        yield whole
 
 
 def _snapshot(ledger: Ledger, asked: FeedRequest) -> list[FeedRow]:
@@ -168,7 +170,8 @@ def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | Non
 def _token(ledger: Ledger, asked: FeedRequest, position: int) -> ResumeToken:
     with ledger.glancing() as connection:
         mark = reached(ledger, connection, position, "as_of")
-    return ResumeToken(_subject(asked), position, position, masked(mark, _mask(ledger)))
+    mark = masked(mark, _mask(ledger))
+    return ResumeToken(_subject(asked), position, position, mark, version=VERSIONS[asked.name])
 
 
 def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
@@ -178,7 +181,7 @@ def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
         fits = value is None or name == "name" or name in asked.accepted
         says = f"luồng «{title}» không nhận {name}; nhận: {', '.join(asked.accepted)}"
         faults.check(fits, says, field=name)
-    follows = (asked.after or asked.resume) and asked.cursor is None and not asked.is_snapshot
+    follows = (asked.after or asked.resume) and asked.cursor is None
     says = "khi đọc tiếp thì bỏ live, để biết dòng nào đã bị xóa"
     faults.check(not (asked.live and follows), says, field="live")
     faults.refuse()
@@ -194,6 +197,13 @@ def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
         token = ResumeToken.checked(
             ledger, connection, asked.resume, _subject(asked), _mask(ledger)
         )
+    if token.version != VERSIONS[asked.name]:
+        says = both(
+            "cách tính của luồng này đã đổi khi nâng cấp; hãy bỏ các dòng đã lấy và đọc lại từ đầu",
+            "An upgrade has changed this feed's definition. Drop your copy, and read it again"
+            " without a token.",
+        )
+        raise Conflict(says, field="resume")
     return token.after, token.cursor if asked.cursor is None else asked.cursor
 
 

@@ -242,7 +242,7 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
     are dated after `valid_on`.
 
     Raises:
-        Refused: A filter or the token is invalid for this request.
+        Refused: A filter or the token is invalid, or `after` is beyond the journal's end.
         Conflict: The token was issued for a different history of the journal.
     """
     given = (stream, stream_prefix, topic)
@@ -252,6 +252,12 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
     subject = subject_of("events", None, None, *map(sorted, only), str(valid_on))
     # The token must not point beyond the journal's end, or before what the client has read.
     seen = cut.position if after <= cut.position else min(after, ledger.journal.head()[0])
+    if after > seen and resume is None:  # with a token it is a sign of a restore, and a Conflict
+        says = both(
+            f"sổ cái chưa có sự kiện số {after}, mới đến số {seen}",
+            f"There is no event {after} yet. The last one is {seen}.",
+        )
+        raise Refused(says, field="after")
     with ledger.glancing() as connection:
         # Take the mark before reading, so the next request detects a history changed meanwhile.
         mark = reached(ledger, connection, seen, "as_of")

@@ -17,7 +17,9 @@ from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 
 _WRITTEN = re.compile(
-    r"([0-9a-f]{8})\.([0-9]{1,19})\.([0-9]{1,19})\.((?:[0-9a-f]{64})?)(?:\.([\w-]+))?", re.ASCII
+    r"([0-9a-f]{8})(?:v([0-9]{1,9}))?\.([0-9]{1,19})\.([0-9]{1,19})\.((?:[0-9a-f]{64})?)"
+    r"(?:\.([\w-]+))?",
+    re.ASCII,
 )
 _AGAIN = "có thể sổ đã được khôi phục từ bản sao lưu; hãy bỏ các dòng đã lấy và đọc lại từ đầu"
 
@@ -26,6 +28,7 @@ class ResumeToken(NamedTuple):
     """All rows up to `after` were read, and those up to `cursor` where a page was not the last.
 
     `subject` stands for the feed and its filters. `mark` is the hash of the entry at `seen`.
+    `version` is that of the feed's definition; a token for events has none.
     """
 
     subject: str
@@ -33,9 +36,11 @@ class ResumeToken(NamedTuple):
     seen: int
     mark: bytes
     cursor: str | None = None
+    version: int | None = None
 
     def __str__(self) -> str:
-        text = f"{self.subject}.{self.after}.{self.seen}.{self.mark.hex()}"
+        version = "" if self.version is None else f"v{self.version}"
+        text = f"{self.subject}{version}.{self.after}.{self.seen}.{self.mark.hex()}"
         return f"{text}.{self.cursor}" if self.cursor else text
 
     @classmethod
@@ -48,9 +53,17 @@ class ResumeToken(NamedTuple):
         or was made with another `mask`.
         """
         parts = _WRITTEN.fullmatch(text)
-        if not parts or not int(parts[2]) <= int(parts[3]) <= LAST_POSITION:
+        if not parts or not int(parts[3]) <= int(parts[4]) <= LAST_POSITION:
             raise Refused("mã đọc tiếp không hợp lệ; hãy gửi nguyên mã đã nhận", field="resume")
-        token = cls(parts[1], int(parts[2]), int(parts[3]), bytes.fromhex(parts[4]), parts[5])
+        named, version, after, seen, mark, cursor = parts.groups()
+        token = cls(
+            named,
+            int(after),
+            int(seen),
+            bytes.fromhex(mark),
+            cursor,
+            int(version) if version else None,
+        )
         if token.subject != subject:
             says = "mã đọc tiếp này là của luồng khác, hoặc của năm thi đua, cụm, khối, bộ lọc khác"
             raise Refused(f"{says}; hãy hỏi như lần trước, hoặc bỏ mã", field="resume")

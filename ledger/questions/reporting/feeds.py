@@ -3,13 +3,14 @@
 Each row has the position of the last event that changed any of its columns, and rows are ordered by
 (position, key). All events are appended under one lock, so a client that has read up to a row has
 every earlier change. A row that changes again appears again further on. A deleted row appears with
-its key only. For a past point in time, the feed has the rows and positions of that time.
+its key only, and only if it was deleted after the client began to read. For a past point in time,
+the feed has the rows and positions of that time.
 """
 
 import base64
 import binascii
 import json
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from datetime import date
 from functools import cache
@@ -99,8 +100,8 @@ def feed(  # noqa: PLR0913 — all but two are optional
 ) -> FeedPage:
     """Return a page of a feed's rows that changed after the position `after`, or after `cursor`.
 
-    `cursor` is the previous page's `next`. With `cluster`, a row that has left that cluster is
-    returned as deleted.
+    `cursor` is the previous page's `next`. A first download has no deleted rows, except on later
+    pages those that were deleted meanwhile. With `cluster`, a row that left it is deleted too.
 
     Raises:
         Unknown: There is no such feed, season or cluster.
@@ -113,19 +114,39 @@ def feed(  # noqa: PLR0913 — all but two are optional
     if not unverified:
         ledger.expect_verified()
     limit = min(max(limit, 1), LIMIT_MAX)
-    begun, key = _read(cursor, shape) if cursor is not None else (after, [])
+    begun, key, started = _read(cursor, shape) if cursor is not None else (after, [], None)
     with _selecting(ledger, shape, as_of, season, cluster) as (connection, among, at):
         reached(ledger, connection, begun, "after" if cursor is None else "cursor")
-        with connection.cursor(row_factory=dict_row) as selected:
-            _select(selected, shape, among, begun, key, limit + 1)
-            rows = selected.fetchall()
-        shown = _finished(ledger, connection, shape, rows[:limit], among)
+        if started is None:
+            started = _started_at(after, at)
+        shown: list[FeedRow] = []
+        size = limit
+        while True:  # some feeds know only in Python that a row is deleted, so SQL cannot skip it
+            with connection.cursor(row_factory=dict_row) as selected:
+                _select(selected, shape, among, begun, key, size + 1)
+                rows = selected.fetchall()
+            shown += _for_reader(_finished(ledger, connection, shape, rows[:size], among), started)
+            if len(shown) >= limit or len(rows) <= size:
+                break
+            begun, *key = _sort_key(shape, rows[size - 1])
+            size = LIMIT
+    has_more = len(rows) > size or len(shown) > limit
     return FeedPage(
         as_of=cut_view(at),
         feed=name,
-        rows=tuple(shown),
-        next=_written(shape, rows[limit - 1]) if len(rows) > limit else None,
+        rows=tuple(shown[:limit]),
+        next=_written(shape, shown[limit - 1], started) if has_more else None,
     )
+
+
+def _started_at(after: int, at: AsOf) -> int:
+    """Return the position from which a reader may hold rows; `at` is that of its first answer."""
+    return after if after > 0 else at.position
+
+
+def _for_reader(rows: Iterable[Selected], started: int) -> Iterator[FeedRow]:
+    """Leave out the rows that were already deleted when the reader started."""
+    return (row for row in rows if not row["deleted"] or row["position"] > started)
 
 
 @contextmanager
@@ -149,7 +170,7 @@ def whole_feed(
     with _selecting(ledger, shape, as_of, season, cluster, valid_on) as (connection, among, at):
         reached(ledger, connection, after, "after")
         with closing(_each(ledger, connection, shape, among, after)) as rows:
-            yield WholeFeed(at, shape.columns, rows)
+            yield WholeFeed(at, shape.columns, _for_reader(rows, _started_at(after, at)))
 
 
 def moved_rows(
@@ -325,23 +346,27 @@ def _filled(
     return filled
 
 
-def _written(shape: Feed, row: FeedRow) -> str:
-    """Encode a row's position and key as a page cursor."""
-    place = [row[name] for name in ("position", *shape.columns[: shape.key])]
+def _sort_key(shape: Feed, row: Selected) -> list[Any]:
+    return [row[name] for name in ("position", *shape.columns[: shape.key])]
+
+
+def _written(shape: Feed, row: FeedRow, started: int) -> str:
+    """Encode a page cursor: a row's position and key, and the position where the reader started."""
+    place = [*_sort_key(shape, row), started]
     text = json.dumps(place, separators=(",", ":"), ensure_ascii=False)
     return base64.urlsafe_b64encode(text.encode()).decode().rstrip("=")
 
 
-def _read(cursor: str, shape: Feed) -> tuple[int, list[str | int]]:
-    """Decode a page cursor into a position and a key. Raises `Refused` if it is malformed."""
+def _read(cursor: str, shape: Feed) -> tuple[int, list[str | int], int | None]:
+    """Decode a page cursor into its three parts. Raises `Refused` if it is malformed."""
     try:
         parts = json.loads(base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4)))
     except (ValueError, binascii.Error):
         parts = None
     sound = (
         isinstance(parts, list)
-        and len(parts) == shape.key + 1
-        and all(map(_fits, parts, (POSITION, *shape.declared)))
+        and len(parts) == shape.key + 2
+        and all(map(_fits, parts, (POSITION, *shape.declared[: shape.key], POSITION)))
     )
     if not sound:
         raise Refused(
@@ -351,7 +376,7 @@ def _read(cursor: str, shape: Feed) -> tuple[int, list[str | int]]:
             ),
             field="cursor",
         )
-    return parts[0], parts[1:]
+    return parts[0], parts[1:-1], parts[-1]
 
 
 def _fits(part: object, column: FeedColumn) -> bool:

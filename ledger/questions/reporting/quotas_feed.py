@@ -38,7 +38,7 @@ def quota_rows(
 ) -> Iterator[FeedRow]:
     """Yield the quotas of the rows of the feed `clusters`. Unknown: no such season or cluster."""
     with whole_feed(ledger, "clusters", as_of=as_of, season=season, cluster=cluster) as whole:
-        clusters = {(str(r["season"]), r["cluster"]): r for r in whole.rows if not r["deleted"]}
+        clusters = {(str(r["season"]), r["cluster"]): r for r in whole.rows}
     read = ledger.reckoning(ledger.cut(whole.at.position, valid_on)[0])
     for code in sorted({code for code, _ in clusters}):
         rules = ledger.regulations.of(read.state(Season, code), valid_on or ledger.today())

@@ -25,3 +25,25 @@ FEEDS: dict[str, Feed] = {
     "facts": FACTS,
     "complaints": COMPLAINTS,
 }
+
+VERSIONS = {
+    "scores": 1,
+    "standings": 1,
+    "eligibility": 1,
+    "disagreements": 1,
+    "awards": 1,
+    "units": 1,
+    "clusters": 1,
+    "criteria": 1,
+    "changes": 1,
+    "reprimands": 1,
+    "ballots": 1,
+    "facts": 1,
+    "complaints": 1,
+}
+"""The version of each feed's definition, which its resume tokens name.
+
+Raise it whenever the same events give other rows or columns than before, also through a change of a
+fold or a rule. Readers who resume then get a Conflict, and start afresh.
+`tests/golden/test_feed_versions.py` notices such a change in the stored ledgers.
+"""
