@@ -55,7 +55,8 @@ def served(app):
     ("target", "status"),
     [
         ("http://so-cai.example/healthz", b"200"),
-        ("HTTPS://so-cai.example:8000/healthz?x=1", b"200"),
+        ("HTTPS://so-cai.example:8000/healthz", b"200"),
+        ("http://so-cai.example/healthz?x=1", b"422"),
         ("http://so-cai.example/v1/events", b"401"),
         ("http://so-cai.example/healthz/../v1/events", b"401"),
         ("http://so-cai.example%2Fhealthz", b"404"),
