@@ -8,7 +8,6 @@ A passed verification clears only the failures from before it began. A missing k
 rollback, `--policy` and `--pin` give no verdict.
 """
 
-import fcntl
 import os
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
@@ -19,6 +18,7 @@ from typing import Literal, NamedTuple
 
 from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
+from ledger.kernel import durable
 from ledger.kernel.bilingual import both, extended
 from ledger.kernel.values import viet_moment
 
@@ -132,19 +132,15 @@ class VerdictFile:
         """Add lines, which are on disk when this returns. Raises OSError."""
         if self.path is None or not lines:
             return
-        with self.path.open("ab") as file:
-            fcntl.flock(file, fcntl.LOCK_EX)  # appending is not atomic on NFS
-            for line in lines:
-                text = line.model_dump_json(
-                    include={"at", *line.model_fields_set}, exclude_none=True
-                )
-                file.write(f"{text}\n".encode())
-            file.flush()
-            os.fsync(file.fileno())
-            # The service must be able to extend a file that root's command has created.
-            with suppress(OSError):
-                directory = self.path.parent.stat()
-                os.fchown(file.fileno(), directory.st_uid, directory.st_gid)
+        texts = (
+            line.model_dump_json(include={"at", *line.model_fields_set}, exclude_none=True)
+            for line in lines
+        )
+        durable.append_lines(self.path, "".join(f"{text}\n" for text in texts).encode())
+        # The service must be able to extend a file that root's command has created.
+        with suppress(OSError):
+            directory = self.path.parent.stat()
+            os.chown(self.path, directory.st_uid, directory.st_gid, follow_symlinks=False)
         self.read()
 
 
@@ -171,4 +167,4 @@ def _folded(content: bytes) -> LedgerVerdict:
     losses, findings = frozenset(ruling.losses), frozenset(ruling.findings)
     accepted = losses | findings
     still_open = {line.subject: line for line in failures.values() if line.subject not in accepted}
-    return LedgerVerdict(still_open, losses, findings, repaired_at, offset)
+    return LedgerVerdict(still_open, losses, findings, repaired_at, len(content))

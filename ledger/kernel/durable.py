@@ -106,6 +106,17 @@ def write_first(file: Path, content: bytes, *, mode: int = 0o644) -> bool:
     return True
 
 
+def append_lines(file: Path, lines: bytes) -> None:
+    """Add lines to a file durably. A last line that a crash left unfinished is ended first."""
+    with file.open("a+b") as opened:
+        fcntl.flock(opened, fcntl.LOCK_EX)  # appending is not atomic on NFS
+        size = os.fstat(opened.fileno()).st_size
+        is_torn = size and os.pread(opened.fileno(), 1, size - 1) != b"\n"
+        opened.write(b"\n" + lines if is_torn else lines)
+        opened.flush()
+        os.fsync(opened.fileno())
+
+
 def rename_new(draft: Path, file: Path) -> None:
     """Rename the finished temporary file `draft` to `file`, without ever overwriting.
 

@@ -37,8 +37,7 @@ def raise_alarm(directory: Path, alarm: Alarm, at: str) -> None:
     """Write an alarm to `alarm.json`, where everyone looks, and to the list (`alarms.jsonl`)."""
     record = {"at": at, "code": alarm.code, "position": alarm.position, "words": alarm.words}
     line = json.dumps(record, ensure_ascii=False)
-    with (directory / "alarms.jsonl").open("a", encoding="utf-8") as listed:
-        listed.write(f"{line}\n")
+    durable.append_lines(directory / "alarms.jsonl", f"{line}\n".encode())
     durable.replace(directory / "alarm.json", f"{line}\n".encode())
 
 

@@ -1,6 +1,5 @@
 """Delivery (gửi thư): hand the letters of the queue to the office's mail server, or to a file."""
 
-import os
 import smtplib
 import ssl
 import threading
@@ -16,6 +15,7 @@ from pathlib import Path
 from typing import NamedTuple, Protocol, Self
 from urllib.parse import quote, urlsplit
 
+from ledger.kernel import durable
 from ledger.kernel.system_errors import in_words, why
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import DATABASE_AWAY, Ledger
@@ -142,10 +142,7 @@ class MailFile(NamedTuple):
     def hand_over(self, message: EmailMessage) -> None:
         """Append the letter as people read it; a new file is its owner's alone, for invitations."""
         self.path.touch(0o600)
-        with self.path.open("ab") as file:
-            file.write(message.as_bytes(policy=_IN_A_FILE) + b"\n\n")
-            file.flush()
-            os.fsync(file.fileno())
+        durable.append_lines(self.path, message.as_bytes(policy=_IN_A_FILE) + b"\n\n")
 
 
 class Mail(NamedTuple):
