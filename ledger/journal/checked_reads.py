@@ -33,7 +33,14 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, viet_stream
 from ledger.kernel.values import LAST_POSITION
 from ledger.proofs.merkle.tree import leaf_hash
-from ledger.proofs.signing.entry import commits_to, leaf_linked, oid_of, place_in_stream
+from ledger.proofs.signing.entry import (
+    KEY_AT,
+    KEY_DIGITS,
+    commits_to,
+    leaf_linked,
+    oid_of,
+    place_in_stream,
+)
 
 CACHED_EVENTS = 16_384
 """For all ledgers of a process together. There is room for a season of 600 units."""
@@ -90,6 +97,13 @@ class Damaged(Exception):
         self.subject, self.position = subject, position
 
 
+class UnknownSigner(Damaged):
+    """An event cannot be checked, because this host has neither its leaf nor its signer's key.
+
+    The key may be a forger's or merely missing, so the read is refused without a verdict.
+    """
+
+
 OnDamage = Callable[[Damaged], None]
 """Is called for a damaged stream. If it returns, the stream is left out."""
 Histories = Iterator[tuple[str, list[AnyRecorded]]]
@@ -100,7 +114,7 @@ class OutsideEvidence:
 
     def vouches(self, _connection: Connection[Any], _position: int, _entry: bytes) -> bool | None:
         """Return whether the entry at a position is genuine; None if that cannot be checked."""
-        return None
+        return True
 
     def logged_leaf(self, _position: int) -> bytes | None:
         """Return the leaf that the log has published for a position; None if it has none."""
@@ -412,8 +426,19 @@ class CheckedReads:
     def _accepts(
         self, connection: Connection[Any], stream: str, position: int, entry: bytes
     ) -> bool:
-        """Return whether nothing outside the database contradicts an entry, and remember it."""
-        if self.outside.vouches(connection, position, entry) is False:
+        """Return whether an entry is genuine, and remember it. Raises UnknownSigner."""
+        is_genuine = self.outside.vouches(connection, position, entry)
+        if is_genuine is None:
+            key = entry[KEY_AT : KEY_AT + KEY_DIGITS].decode("ascii", "replace")
+            says = both(
+                f"sự kiện số {position} ký bằng khóa {key}, mà máy này thiếu khóa công khai đó: "
+                "nếu là khóa của sổ thì chép các tệp app*.vkey vào thư mục khóa, nếu không thì sự "
+                "kiện là giả",
+                f"Event {position} is signed by the key {key}, which this host lacks. If it is the "
+                "ledger's, copy the files app*.vkey to the key directory; if not, it is a forgery.",
+            )
+            raise UnknownSigner(says, stream, position)
+        if not is_genuine:
             return False
         self._accepted[stream] = entry
         return True

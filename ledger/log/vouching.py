@@ -1,7 +1,7 @@
 """Confirm stored entries by what the database's owner cannot change: the log and the public keys.
 
-A host may lack either. Then some checks are impossible, which is never taken for a forgery: the
-read is served, and the health report says what was not checked (ADR 21).
+A host may lack either. An entry that neither confirms is refused, but not taken for a forgery. The
+health report says which checks are impossible (ADR 21).
 """
 
 import os
@@ -71,9 +71,11 @@ class Vouching(OutsideEvidence):
         if self.is_current(connection):
             if logged := self.logged_leaf(position):
                 return logged == leaf
-            # The database alone must not make a stranger's key pass for a missing one.
-            if position > self._size() and self._knows_last_signer():
-                return self._is_promised(position, leaf)
+            if 0 < self._size() < position:
+                is_promised = self._is_promised(position, leaf)
+                # The database alone must not make a stranger's key pass for a missing one.
+                if is_promised or self._knows_last_signer():
+                    return is_promised
         self._unchecked_position = position
         return None
 
@@ -233,8 +235,8 @@ class Vouching(OutsideEvidence):
 
 _UNSIGNED = "chưa đối chiếu sự kiện nào, vì sổ chưa có mục ký («thidua log begin»)"
 _KEY_MISSING = (
-    "có sự kiện chưa đối chiếu được chữ ký, vì thư mục khóa của máy này thiếu khóa công khai "
-    "(app*.vkey) đã ký sự kiện đó"
+    "có sự kiện không đọc được, vì thư mục khóa của máy này thiếu khóa công khai (app*.vkey) đã ký "
+    "sự kiện đó"
 )
 _LOG_MISSING = (
     "chưa đối chiếu được các sự kiện cuối của mỗi chuỗi có bị xóa không, vì máy này không đọc được "

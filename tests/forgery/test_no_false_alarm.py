@@ -1,10 +1,11 @@
-"""A sound ledger stays readable and gets no verdict, whatever its age and whatever its host has."""
+"""A sound ledger gets no verdict, whatever its age; a host reads what its log or keys confirm."""
 
 import shutil
 
 import psycopg
 import pytest
 
+from ledger.journal.checked_reads import UnknownSigner
 from ledger.journal.damage_scan import all_damage
 from ledger.journal.verdict import FILE_NAME
 from ledger.operations.backup.files import unpack
@@ -67,24 +68,38 @@ def test_no_stored_format_raises_an_alarm_on_any_host(
         for n, (name, (lacking, unchecked)) in enumerate(HOSTS.items()):
             place = host(stored, tmp_path / str(n), lacking)
             damages, found = read_everything(place)
-            assert damages == [], name
+            assert all(isinstance(damage, UnknownSigner) for damage in damages), name
+            assert not damages or unchecked is None or "signatures" in unchecked, name
             assert unchecked is None or found == unchecked, name
             assert thidua(place, "backup", place.data / "so.backup")[0] == 0, name  # it verifies
             assert not (place.data / FILE_NAME).exists(), name
 
 
-def test_a_missing_key_is_told_and_gives_no_verdict_although_verify_reports_it(
+def test_a_missing_key_is_named_and_gives_no_verdict_although_verify_reports_it(
     place, thidua, tmp_path
 ):
+    old_keys = [*place.data.glob("keys/app-*.vkey")]
     place = host(place, tmp_path / "host", ("log", "keys/app-*"))
-    assert "897,50" in thidua(place, "explain", "2024", "PX07")[1]
+    status, printed, complained = thidua(place, "explain", "2024", "PX07")
+    assert (status, printed) == (2, "")
+    assert any(key.read_text().split("+")[1] in complained for key in old_keys)
     assert "thiếu khóa công khai" in thidua(place, "log", "status")[1]
-    assert [thidua(place, "verify")[0], thidua(place, "rebuild")[0]] == [1, 0]
+    assert [thidua(place, "verify")[0], thidua(place, "rebuild")[0]] == [1, 2]
     assert verdict(place).code is None
     FORGERIES["read-model row"].commit(place.owner)  # the missing key hides nothing else
     assert (thidua(place, "verify")[0], verdict(place).code) == (1, "failed")
-    thidua(place, "rebuild")
-    assert (thidua(place, "verify")[0], verdict(place).code) == (1, None)
+    for key in old_keys:
+        shutil.copy(key, place.data / "keys")
+    assert thidua(place, "rebuild")[0] == 0
+    assert (thidua(place, "verify")[0], verdict(place).code) == (SOUND, None)
+    assert "897,50" in thidua(place, "explain", "2024", "PX07")[1]
+
+
+def test_a_host_that_can_check_nothing_serves_no_event_of_a_strangers_key(place, thidua, tmp_path):
+    FORGERIES["event and entry by a stranger's key"].commit(place.owner)
+    place = host(place, tmp_path / "host", ("log", "keys"))
+    status, printed, complained = thidua(place, "event", "106")
+    assert (status, printed, "thiếu khóa công khai" in complained) == (2, "", True)
 
 
 @pytest.mark.parametrize("lacking", ["log", "keys"])

@@ -38,8 +38,10 @@ def replaced(spoiled):
 
 
 def follow(logged, key, **how):
-    """Record two events with another key."""
-    ring = Keyring(Path("/nonexistent"), {APP: key.text()})
+    """Record two events with another key, on a host that also has the first public key."""
+    (folder := logged.directory.with_name("host-keys")).mkdir(exist_ok=True)
+    (folder / "app-first.vkey").write_text(KEY.vkey)
+    ring = Keyring(folder, {APP: key.text()})
     with closing(bootstrap.open_ledger(logged.stand.service, ring, pool=1, **how)) as ledger:
         for _ in range(2):
             ledger.journal.decide(Unit, "unit/U1", rename, under=UNDER)

@@ -11,7 +11,12 @@ from ledger.settings import Settings
 
 
 def read_check(log: LogView | None, keys: Keyring | None) -> CheckedReads:
-    """Return the check for a host with this log and these keys; without a log it has no verdict."""
+    """Return the check for a host with this log and these keys; without a log it has no verdict.
+
+    A caller that passes neither gets events that are compared only with the database's entries.
+    """
+    if log is None and keys is None:
+        return CheckedReads()
     verdicts = VerdictFile(first_of(log.directory).parent if log else None)
     return CheckedReads(Vouching(log, keys.known_apps if keys else tuple), verdicts)
 

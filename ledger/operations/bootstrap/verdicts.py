@@ -10,7 +10,7 @@ from ledger.audit.evidence.findings import FORKED, TAMPERED
 from ledger.audit.verification import Discrepancy, Request, VerificationResult, verify_ledger
 from ledger.audit.verification.finding import SIGNED, TIMES
 from ledger.audit.verification.verifier import NOT_REBUILT, UNCOMPARED, Report
-from ledger.journal.checked_reads import CheckedReads
+from ledger.journal.checked_reads import CheckedReads, UnknownSigner
 from ledger.journal.damage_scan import all_damage
 from ledger.journal.known_keys import signers
 from ledger.journal.migrations import EditedMigration, unfinished
@@ -115,7 +115,8 @@ def _scan(checked: CheckedReads, owner: str) -> dict[str, Discrepancy]:
             damages = all_damage(checked, connection)
     except (psycopg.ProgrammingError, psycopg.DataError, TypeError, ValueError, LookupError):
         return {}  # the tables themselves were changed, which the verifier has reported
-    return {one.subject: Discrepancy(SIGNED, one.subject, str(one)) for one in damages}
+    proven = [damage for damage in damages if not isinstance(damage, UnknownSigner)]
+    return {one.subject: Discrepancy(SIGNED, one.subject, str(one)) for one in proven}
 
 
 def _despite_missing_keys(request: Request, result: VerificationResult) -> VerificationResult:
