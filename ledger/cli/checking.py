@@ -1,13 +1,14 @@
 """The command that checks an office's summary (soát bảng tổng hợp); it needs no ledger."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from json import dumps
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
-from ledger.cli.console import complain, content_of, expect_writable, say
+from ledger.cli.console import complain, content_of, say
+from ledger.cli.output_files import Replace, write_files
 from ledger.cli.screen import All, is_brief, show
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.office.summary_check.awards import typed_award, typed_rules
@@ -50,14 +51,14 @@ def check_command(
     ] = None,
     json: Annotated[bool, typer.Option("--json", help="In kết quả dạng JSON.")] = False,
     whole: All = False,
+    *,
+    replace: Replace = False,
 ) -> None:
     """Soát bảng tổng hợp điểm: phép cộng, thứ hạng, đề nghị khen thưởng; không cần sổ cái.
 
     Hai bản của một bảng thì ghi bản trước lên trước. Mã thoát: 0 nếu không có gì sai, 1 nếu có ô
     sai, khác bản trước hoặc còn câu hỏi, 2 nếu không đọc được.
     """
-    if under and awards:
-        raise typer.BadParameter("chỉ dùng --regulation hoặc --award")
     is_apart = len({file.name for file in files}) == len(files)
     contents = {
         file.name if is_apart else str(file): content_of(file, READ_BYTES) for file in files
@@ -70,7 +71,7 @@ def check_command(
     except (Invalid, Unknown) as unreadable:
         complain(unreadable.says)
         raise typer.Exit(_UNREADABLE) from None
-    written = [*_noted(notes, results, contents)] if notes else []
+    written = _write_notes(notes, results, contents, replace=replace) if notes else []
     if json:
         say(dumps({"files": [*map(_as_json, results)]}, ensure_ascii=False))
     else:
@@ -96,20 +97,22 @@ def _regulation(named: str) -> Regulation:
     raise Invalid(f"tệp quy định còn lỗi; xem bằng: thidua regulation check {named}")
 
 
-def _noted(
-    directory: Path, results: Sequence[CheckedSummary], contents: dict[str, bytes]
-) -> Iterator[str]:
-    """Write a copy of each file with its notes, and yield a line that says so."""
+def _write_notes(
+    directory: Path, results: Sequence[CheckedSummary], contents: dict[str, bytes], *, replace: bool
+) -> list[str]:
+    """Write a copy of each file with its notes, and return the lines that say so."""
     from ledger.tables.noted import APART, with_notes  # noqa: PLC0415 — openpyxl is slow to load
 
+    copies, lines = dict[Path, bytes](), []
     for n, checked in enumerate(results, 1):
         notes = notes_on(checked.file, results)
         name, content, is_copy = with_notes(checked.file, contents[checked.file], notes)
-        file = directory / (name if Path(checked.file).name == checked.file else f"{n}-{name}")
-        expect_writable(file)
-        directory.mkdir(parents=True, exist_ok=True)
-        file.write_bytes(content)
-        yield f"{'Bản có ghi chú' if is_copy else APART}: {file}"
+        is_distinct = Path(checked.file).name == checked.file and directory / name not in copies
+        file = directory / (name if is_distinct else f"{n}-{name}")
+        copies[file] = content
+        lines.append(f"{'Bản có ghi chú' if is_copy else APART}: {file}")
+    write_files(copies, replace=replace)
+    return lines
 
 
 def _say(results: Sequence[CheckedSummary], written: Sequence[str], *, brief: bool) -> None:

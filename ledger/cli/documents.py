@@ -5,14 +5,12 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.console import expect_writable, say, say_faults, text_of
+from ledger.cli.console import say, say_faults, text_of
 from ledger.cli.opening import AsOf, Cluster, Season, ValidOn, actor, day, moment, opened
+from ledger.cli.output_files import Out, Replace, write_files
 from ledger.exports.documents.kinds import PaperKind
-from ledger.kernel.durable import replace
 from ledger.kernel.json_input import FaultyInput, judged
 from ledger.kernel.refusals import Refused
-
-Out = Annotated[Path | None, typer.Option("--out", help="Ghi vào tệp nào.")]
 
 
 def register(app: typer.Typer) -> None:
@@ -45,6 +43,8 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
     who: Annotated[
         str | None, typer.Option("--as", help="Người sẽ ghi việc đó: NGƯỜI:ĐƠN_VỊ:VAI_TRÒ.")
     ] = None,
+    *,
+    replace: Replace = False,
 ) -> None:
     """Ghi dự thảo một văn bản, biểu mẫu ra tệp PDF hoặc Word."""
     from ledger.exports.documents.drawing import WantedPaper  # noqa: PLC0415
@@ -56,8 +56,6 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
 
     if word and not kind.trait.word:
         raise Refused(f"{kind.trait.viet} chỉ có bản PDF")
-    if bool(act) != bool(who) or (act and (as_of or valid_on)):
-        raise typer.BadParameter("--act đi cùng --as, và không dùng với --as-of, --valid-on")
     try:
         sheet = judged(citing(kind), text_of(act)) if act else None
     except FaultyInput as faulty:
@@ -72,11 +70,19 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
         paper = drawn.paper(wanted)
         body = written(paper) if word else printed(paper, drawn.at)
     ending = "docx" if word else "pdf"
-    _write(out or Path(f"{plain_name(f'{kind.trait.viet} {about}')}.{ending}"), body)
+    file = out or Path(f"{plain_name(f'{kind.trait.viet} {season} {about}')}.{ending}")
+    write_files({file: body}, replace=replace)
+    say(f"đã ghi {file}")
 
 
 def meeting_papers_command(
-    season: Season, cluster: Cluster, out: Out = None, as_of: AsOf = None, valid_on: ValidOn = None
+    season: Season,
+    cluster: Cluster,
+    out: Out = None,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    *,
+    replace: Replace = False,
 ) -> None:
     """Ghi cả bộ hồ sơ họp của một cụm, khối ra một tệp zip."""
     from ledger.exports.documents.folder import meeting_folder, plain_name  # noqa: PLC0415
@@ -85,10 +91,6 @@ def meeting_papers_command(
     with opened() as ledger:
         drawn = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
         body = meeting_folder(drawn, cluster)
-    _write(out or Path(f"{plain_name(f'Hồ sơ họp {season} {cluster}')}.zip"), body)
-
-
-def _write(file: Path, body: bytes) -> None:
-    expect_writable(file, made=False)
-    replace(file, body)
+    file = out or Path(f"{plain_name(f'Hồ sơ họp {season} {cluster}')}.zip")
+    write_files({file: body}, replace=replace)
     say(f"đã ghi {file}")

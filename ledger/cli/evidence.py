@@ -9,21 +9,19 @@ import typer
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.audit.evidence.account import report_of
-from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.bundle import bundle, made_at
 from ledger.audit.evidence.glossary import glossary
-from ledger.audit.evidence.manifest import MANIFEST, Manifest
 from ledger.audit.evidence.verifier import Outside, verified
-from ledger.audit.evidence.zip import unpacked
 from ledger.cli.console import complain, say
 from ledger.cli.in_english.verdicts import bundle_said
 from ledger.cli.language import is_english
 from ledger.cli.opening import Season, actor, opened, recording
+from ledger.cli.output_files import Out, Replace, expect_free, write_files
 from ledger.cli.pasting import pasteable
-from ledger.kernel import durable
 from ledger.kernel.system_errors import in_words
 from ledger.ledger import Ledger
+from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import log_view
-from ledger.proofs.merkle.reading import MalformedText
 from ledger.questions.inspecting.proof import awaited
 from ledger.settings import Settings
 
@@ -75,7 +73,7 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
     made: Annotated[
         int | None, typer.Option("--made", min=1, help="Cắt lại gói đã lập ở sự kiện này.")
     ] = None,
-    out: Annotated[Path | None, typer.Option("--out", help="Ghi vào tệp nào.")] = None,
+    out: Out = None,
     key: Annotated[
         str | None, typer.Option("--key", help="Mã lệnh; lặp lại cùng mã thì không ghi hai lần.")
     ] = None,
@@ -83,14 +81,16 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
         int,
         typer.Option("--wait", min=0, max=600, help="Chờ nhân chứng nhiều nhất bao nhiêu giây."),
     ] = WAIT_SECONDS,
+    *,
+    replace: Replace = False,
 ) -> None:
     """Lập gói chứng cứ về điểm của một đơn vị, hoặc về một ý kiến khác nhau, và ghi ra tệp zip."""
     with recording() if made is None else opened() as ledger:
         if made is None:
             if who is None:
                 raise typer.BadParameter("phải nêu --as NGƯỜI:CƠ_QUAN:VAI_TRÒ, hoặc --made SỐ")
-            if out is not None and key is None and out.exists():
-                raise typer.BadParameter(f"{out} đã có; hãy nêu --out khác, hoặc --made SỐ")
+            if out is not None and key is None:  # a repeated command finds its own file
+                expect_free([out], replace=replace)
             request = {"season": season, "unit": unit, "dispute": dispute, "reason": reason}
             fields = {name: value for name, value in request.items() if value is not None}
             body = ACTIONS["evidence-bundle.make"].body.model_validate(
@@ -99,10 +99,14 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
             put_as = actor(who, ledger)
             made = put(ledger, "evidence-bundle.make", {}, body, by=put_as, command=key).position
             say(f"đã ghi việc lập gói: sự kiện số {made}")
-        file = out or Path(f"goi-chung-cu-{made}.zip")
+        elif (its_season := made_at(ledger, made).facts.season) != season:
+            raise typer.BadParameter(f"gói số {made} thuộc năm {its_season}, không phải {season}")
+        file = out or Path(f"goi-chung-cu-{season}-{made}.zip")
         again = pasteable("bundle", season, "--made", str(made))
         try:
-            _cut(ledger, made, file, wait, again)
+            _cut(ledger, made, file, wait, again, replace=replace)
+        except CannotRun as error:
+            _complain(f"{error}. Việc lập gói đã ghi vào sổ, không mất gì; cắt lại bằng: {again}")
         except OSError as error:
             _complain(
                 f"hệ điều hành không cho: {in_words(error)}. Việc lập gói đã ghi vào sổ, không mất "
@@ -110,29 +114,14 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
             )
 
 
-def _cut(ledger: Ledger, made: int, file: Path, wait: int, again: str) -> None:
-    """Write a bundle to a file atomically; never replace a different bundle."""
+def _cut(ledger: Ledger, made: int, file: Path, wait: int, again: str, *, replace: bool) -> None:
+    """Write a bundle to a file, once a checkpoint covers it."""
     proof = awaited(ledger, made, wait)
     if proof.size is None:
         _complain(f"{proof.says} Gói cắt sau được bằng: {again}")
     content = bundle(ledger, made)
-    try:
-        durable.place(file, content, over=lambda there: _making(there) == _making(content))
-    except durable.Differs:
-        _complain(
-            f"{file} đã có và không phải bản cắt của gói này, nên được giữ nguyên. Việc lập gói đã "
-            f"ghi; cắt vào tệp khác bằng: {again} --out TỆP"
-        )
+    write_files({file: content}, replace=replace)
     say(f"đã ghi {file}: {len(content)} byte. {proof.says}")
-
-
-def _making(content: bytes) -> tuple[str, int] | None:
-    """Return the log and the event that made a bundle; None if the file is no bundle."""
-    try:
-        manifest = Manifest.parse(unpacked(content)[MANIFEST])
-    except (MalformedText, KeyError):
-        return None
-    return manifest.origin, manifest.made
 
 
 def _complain(says: str) -> NoReturn:

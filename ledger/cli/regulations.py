@@ -14,6 +14,7 @@ import typer
 from ledger.acts.organising.regulations import other_digest
 from ledger.cli.console import complain, content_of, end_with_json, expect_writable, say, say_json
 from ledger.cli.opening import As, Json, actor, day, opened, recording
+from ledger.cli.output_files import Replace, write_files
 from ledger.cli.pasting import pasteable
 from ledger.cli.screen import All, is_brief, show
 from ledger.cli.writing import record_act
@@ -55,11 +56,11 @@ def copy_command(
     ],
     file: Annotated[Path, typer.Argument(metavar="TỆP", help="Tệp mới.")],
     new_id: Annotated[str | None, typer.Option("--id", help="Mã của bản chép.")] = None,
+    *,
+    replace: Replace = False,
 ) -> None:
     """Chép một ví dụ, một quy định kèm chương trình hoặc đã ban hành ra tệp mới để sửa."""
     expect_writable(file, made=False)
-    if file.exists():
-        raise typer.BadParameter(f"đã có tệp «{file}»; hãy chọn tên khác")
     text = examples().get(source)
     if text is None and source not in SHIPPED:
         with opened() as ledger:
@@ -69,7 +70,7 @@ def copy_command(
                 raise Unknown(f"{unknown.says}, {', '.join(examples())}") from None
     own = code(new_id or f"{source[:55]}-ban-chep")
     rules = from_text(text) if text else regulation(source)
-    file.write_bytes(copy_of(rules, text, own).encode())
+    write_files({file: copy_of(rules, text, own).encode()}, replace=replace)
     command = pasteable("regulation", "check", str(file))
     if is_brief():
         say(f"Đã ghi {file}, mã {own}.\nSửa xong thì kiểm tra:\n  {command}")

@@ -11,7 +11,7 @@ import typer
 from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, TAMPERED, VERDICTS
 from ledger.audit.verification import Request, VerificationResult, verify_ledger
 from ledger.audit.verification.finding import SIGNED
-from ledger.cli.console import complain, expect_writable, say
+from ledger.cli.console import complain, say
 from ledger.cli.evidence import (
     Bundle,
     Consistency,
@@ -24,14 +24,15 @@ from ledger.cli.evidence import (
 )
 from ledger.cli.in_english.verdicts import verification_said
 from ledger.cli.language import is_english
+from ledger.cli.output_files import Replace, expect_free, write_files
 from ledger.cli.screen import All, is_brief, show
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
 from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.chosen_language import marked, message_of
-from ledger.kernel.durable import replace
 from ledger.kernel.system_errors import in_words
 from ledger.kernel.values import counted
+from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import addresses, keyring
 from ledger.operations.bootstrap.verdicts import verify_and_note
 from ledger.operations.bootstrap.verification_request import verification_request
@@ -49,12 +50,7 @@ Save = Annotated[
 NoSignatures = Annotated[
     bool, typer.Option("--no-signatures", help="Sổ: không kiểm tra chữ ký của ứng dụng.")
 ]
-Quick = Annotated[
-    bool,
-    typer.Option(
-        "--quick", help="Sổ: chỉ đếm và đọc các sự kiện cuối; bỏ qua --policy, --pin và --since."
-    ),
-]
+Quick = Annotated[bool, typer.Option("--quick", help="Sổ: chỉ đếm và đọc các sự kiện cuối.")]
 Json = Annotated[
     bool,
     typer.Option(
@@ -92,6 +88,7 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
     *,
     whole: All = False,
     account: WithAccount = False,
+    replace: Replace = False,
 ) -> None:
     """Kiểm chứng sổ cái, hoặc một gói, một bộ chứng cứ (GÓI; không cần sổ).
 
@@ -101,7 +98,8 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
     if bundle is not None:
         verify_bundle(bundle, policy, pin, consistency, tsa, max_age, json=json, account=account)
     if save is not None:
-        expect_writable(save)
+        replace = replace or (since is not None and since.resolve() == save.resolve())
+        expect_free([save], replace=replace)
     settings = Settings()
     try:
         with addresses(settings, there=True, despite_damage=True) as where:
@@ -129,9 +127,16 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
         _say(found, json=json)
     if not json:
         _say_verdict(settings, found, is_own=not (policy or pin))
-    if save and found.newest and found.code in {SOUND, ERASED}:
-        replace(save, found.newest.bytes())
+    if save and found.code in {SOUND, ERASED}:
+        _save_checkpoint(save, found, replace=replace)
     raise typer.Exit(found.code)
+
+
+def _save_checkpoint(file: Path, result: VerificationResult, *, replace: bool) -> None:
+    if result.newest is None:
+        says = f"chưa ghi {file}: nhật ký chưa công bố điểm kiểm nào"
+        raise CannotRun(both(says, f"{file} was not written: the log has no checkpoint yet."))
+    write_files({file: result.newest.bytes()}, replace=replace)
 
 
 def _verify(

@@ -84,12 +84,12 @@ def witness_command(
         settings = settings.model_copy(update={"ledgers": None})
     file, keys = witness_file(log_directory(settings)), keyring(settings)
     secret = secret_file(log_directory(settings))
-    if invite is None and (called is not None or independent):
-        raise CannotRun("--called và --independent chỉ đi cùng --invite")
     if logs is None and invite is None and not (is_there(secret) or clock_is_right):
         raise CannotRun("cần --logs, hoặc in lời mời trước bằng «thidua witness --invite ĐỊA_CHỈ»")
     known = [] if logs is None else _logs(content_of(logs), str(logs))
     key = _key(keys, file, name)
+    if name not in {None, key.name}:
+        raise CannotRun(f"--name: nhân chứng ở đây đã có tên {key.name}, không đổi được")
     if begin and not is_there(file):
         Witness.begin(file)
     witness = Witness(file, key, known, posix_seconds, complain)

@@ -1,24 +1,17 @@
 """Commands that write workbooks (bảng tính) for offices."""
 
-from collections.abc import Mapping
-from functools import partial
-from operator import eq
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
-from ledger.cli.console import complain, expect_writable, say
+from ledger.cli.console import expect_writable, say
 from ledger.cli.opening import AsOf, Season, ValidOn, day, moment, opened
+from ledger.cli.output_files import Out, Replace, write_files
 from ledger.exports.workbooks.results import cluster_results, season_results
 from ledger.exports.workbooks.self_score_form import self_score_form
 from ledger.exports.workbooks.sheet import workbook
-from ledger.kernel import durable
 from ledger.questions.scoring.standings import standings
-
-Out = Annotated[
-    Path | None, typer.Option("--out", help="Ghi vào tệp nào; tệp đã có thì không bị ghi đè.")
-]
 
 
 def register(app: typer.Typer) -> None:
@@ -35,6 +28,8 @@ def results_command(
     out: Out = None,
     as_of: AsOf = None,
     valid_on: ValidOn = None,
+    *,
+    replace: Replace = False,
 ) -> None:
     """Ghi kết quả ra bảng tính Excel: xếp hạng, điểm từng tiêu chí, điều chỉnh, khen thưởng."""
     file = out or Path(
@@ -47,7 +42,7 @@ def results_command(
             found = season_results(ledger, season, as_of=at, valid_on=on)
         else:
             found = cluster_results(ledger, season, cluster, as_of=at, valid_on=on)
-    write_workbooks({file: found.workbook()})
+    write_files({file: found.workbook()}, replace=replace)
     say(f"đã ghi {file}, đến hết sự kiện số {found.as_of.position}")
 
 
@@ -60,6 +55,8 @@ def form_command(
         str | None, typer.Option("--cluster", help="Mọi đơn vị của cụm, khối này.")
     ] = None,
     out: Annotated[Path, typer.Option("--out", help="Ghi vào thư mục nào.")] = Path(),
+    *,
+    replace: Replace = False,
 ) -> None:
     """Ghi phiếu tự chấm điểm để các đơn vị điền bằng Excel, mỗi đơn vị một tệp."""
     if not units and cluster is None:
@@ -74,25 +71,6 @@ def form_command(
         of = form.criteria
         file = out / f"phieu-tu-cham-{of.season}-{of.unit}.xlsx"
         files[file] = workbook([form], of.as_of)
-    write_workbooks(files)
+    write_files(files, replace=replace)
     for form, file in zip(forms, files, strict=True):
         say(f"đã ghi {file}: {form.unit_name}")
-
-
-def write_workbooks(files: Mapping[Path, bytes]) -> None:
-    """Write files; if others are in their places, write none, name them all and exit with 2."""
-    taken = [file for file, new in files.items() if file.exists() and not _is_same(file, new)]
-    if taken:
-        names = ", ".join(map(str, taken))
-        complain(f"{names} đã có với nội dung khác, nên không ghi gì; hãy nêu --out khác")
-        raise typer.Exit(2)
-    try:
-        for file, content in files.items():
-            durable.place(file, content, over=partial(eq, content))
-    except durable.Differs as taken_since:
-        complain(str(taken_since))
-        raise typer.Exit(2) from None
-
-
-def _is_same(file: Path, content: bytes) -> bool:
-    return file.is_file() and file.read_bytes() == content

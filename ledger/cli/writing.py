@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from json import dumps
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Annotated, Any, Literal
 
 import typer
@@ -27,6 +28,7 @@ from ledger.cli.console import (
 )
 from ledger.cli.first_sign_in import how_to_sign_in
 from ledger.cli.opening import As, Json, actor, day, opened, recording
+from ledger.cli.output_files import write_files
 from ledger.demo import write_example
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
@@ -103,6 +105,9 @@ def act_command(
     path = dict(name_and_value(given) for given in where or [])
     if missing := [p for p in ACTIONS[name].parameters if p not in path]:
         raise typer.BadParameter(f"thiếu --in {missing[0]}=…")
+    if len(where or ()) > len(ACTIONS[name].parameters):
+        accepted = ", ".join(ACTIONS[name].parameters) or "không có gì"
+        raise typer.BadParameter(f"thừa --in; việc {name} nhận, mỗi tên một lần: {accepted}")
     text = text_of(file)
     try:
         body = judged(ACTIONS[name].body, text)
@@ -312,11 +317,11 @@ def season_sample_command(
     expect_writable(directory / "x")
     if directory.exists() and any(directory.iterdir()):
         raise typer.BadParameter(f"«{directory}» đã có tệp; hãy chọn một thư mục trống")
-    if flat and excel:
-        raise typer.BadParameter(
-            both("chỉ dùng một trong --flat và --excel", "Give --flat or --excel, not both.")
-        )
-    write_example(directory, excel=excel, flat=flat)
+    with TemporaryDirectory() as scratch:
+        write_example(Path(scratch), excel=excel, flat=flat)
+        made = [file for file in Path(scratch).rglob("*") if file.is_file()]
+        files = {directory / file.relative_to(scratch): file.read_bytes() for file in made}
+    write_files(files, replace=False)
     names = ", ".join(sorted(file.name for file in directory.iterdir()))
     say(both(f"đã ghi {names}", f"Wrote {names}"))
 

@@ -100,8 +100,6 @@ def findings_command(
     whole: All = False,
 ) -> None:
     """Những việc chưa đúng quy định trong năm, của một cụm, khối, hoặc của một đơn vị."""
-    if cluster is not None and unit is not None:
-        raise typer.BadParameter("chỉ nêu một trong hai: --cluster hoặc --unit")
     at, on = moment(as_of), day(valid_on)
     with opened() as ledger:
         if cluster is not None:

@@ -47,15 +47,13 @@ def test_a_bundle_is_made_cut_and_verified(thidua, review, published, tmp_path):
     assert thidua(review, "verify", file)[0] == 2
 
 
-def test_a_bundle_takes_the_place_of_nothing_but_an_earlier_cut_of_it(
-    thidua, review, published, tmp_path
-):
+def test_a_bundle_takes_the_place_of_no_other_file_unless_told(thidua, review, published, tmp_path):
     file, other = tmp_path / "b.zip", tmp_path / "bien-ban.zip"
     other.write_bytes(b"x")
     made = ("bundle", "2024", "PX03", *WHO, *WHY, "--wait", "0", "--out")
     head = review.ledger.journal.head()
     status, _, complained_of = thidua(review, *made, other)
-    assert (status, "đã có; hãy nêu --out khác" in complained_of) == (2, True)
+    assert (status, "--replace" in complained_of) == (2, True)
     assert review.ledger.journal.head() == head  # refused before anything was recorded
     first, second = (thidua(review, *made, file)[1].split()[-1] for _ in range(2))
     published.publish()
@@ -65,8 +63,12 @@ def test_a_bundle_takes_the_place_of_nothing_but_an_earlier_cut_of_it(
     content = file.read_bytes()
     for position, kept in ((second, file), (first, other), (first, tmp_path)):
         status, _, complained_of = thidua(review, *recut, position, "--out", kept)
-        assert (status, "giữ nguyên" in complained_of, "--made" in complained_of) == (2, True, True)
+        assert (status, str(kept) in complained_of, "--made" in complained_of) == (2, True, True)
     assert (file.read_bytes(), other.read_bytes()) == (content, b"x")
+    assert thidua(review, *recut, first, "--out", other, "--replace")[0] == 0
+    assert other.read_bytes() == content
+    status, _, complained_of = thidua(review, "bundle", "2023", "--made", first, "--out", file)
+    assert (status, "thuộc năm 2024" in complained_of) == (2, True)
 
 
 def test_a_bundle_that_cannot_be_written_is_made_all_the_same(thidua, review, published, tmp_path):

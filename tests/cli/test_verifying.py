@@ -36,7 +36,7 @@ def test_a_nightly_run_goes_on_from_the_checkpoint_the_last_one_saved(thidua, lo
     logged.record(1)
     logged.stand.journal.head()
     kept = saved.read_bytes()
-    assert thidua(logged, "verify", "--save", saved)[0] == 1
+    assert thidua(logged, "verify", "--save", saved, "--replace")[0] == 1
     assert saved.read_bytes() == kept
 
 
@@ -101,3 +101,22 @@ def test_a_table_that_is_gone_decides_nothing(thidua, logged, monkeypatch):
     assert (status, printed) == (2, "")
     assert told.startswith("không kiểm tra được: ")
     assert "Traceback" not in told
+
+
+def test_a_saved_checkpoint_replaces_no_other_file(thidua, logged, tmp_path):
+    (kept := tmp_path / "kept").write_bytes(b"an earlier checkpoint")
+    status, _, complained = thidua(logged, "verify", "--save", kept)
+    assert (status, "--replace" in complained) == (2, True)
+    assert kept.read_bytes() == b"an earlier checkpoint"
+
+
+def test_a_pin_that_is_not_there_is_not_passed_over(thidua, logged, tmp_path):
+    status, printed, _ = thidua(logged, "verify", "--pin", tmp_path / "khong-co")
+    assert (status, "khong-co" in printed) == (3, True)
+
+
+def test_without_a_log_neither_pin_nor_save_seems_to_work(thidua, review, tmp_path):
+    (pin := tmp_path / "pin").touch()
+    assert "không có nhật ký" in thidua(review, "verify", "--pin", pin)[1]
+    status, _, complained = thidua(review, "verify", "--save", tmp_path / "saved")
+    assert (status, "chưa ghi" in complained) == (2, True)

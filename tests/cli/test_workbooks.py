@@ -25,7 +25,7 @@ def test_another_file_in_the_place_is_kept(thidua, reviewed, tmp_path):
     file.write_bytes(b"minutes")
     status, _, complains = thidua(reviewed, "results", "2024", "--out", file)
     assert (status, file.read_bytes()) == (2, b"minutes")
-    assert "--out" in complains
+    assert "--replace" in complains
 
 
 def test_every_unit_of_a_cluster_gets_its_form(thidua, reviewed, tmp_path):

@@ -61,7 +61,7 @@ def check_stamp(
     """
     if STAMP not in parts:
         if roots is not None:
-            findings.remark(STAMP, "gói không có dấu thời gian")
+            findings.add(UNDECIDED, STAMP, "gói không có dấu thời gian để kiểm bằng --tsa")
         return
     try:
         stamp = read_stamp(parts[STAMP])

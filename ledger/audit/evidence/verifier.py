@@ -181,6 +181,7 @@ def main(given: Sequence[str] | None = None, words: Glossary | None = None) -> i
         epilog="Mã thoát: 0 đúng; 1 đã bị sửa; 2 không kết luận được; 3 không đáng tin; "
         "4 nhật ký rẽ nhánh hoặc lùi lại; 5 đúng, có phần đã xóa theo quyết định.",
     )
+    asking.register("action", None, _OneValue)
     asking.add_argument("bundle", metavar="GÓI.zip")
     asking.add_argument("--policy", required=True, help="tệp chính sách, lấy từ ngoài gói")
     asking.add_argument("--pin", help="điểm kiểm người kiểm chứng đã giữ từ trước")
@@ -191,12 +192,29 @@ def main(given: Sequence[str] | None = None, words: Glossary | None = None) -> i
     if words:
         asking.add_argument("--account", action="store_true", help="in cả bản tường thuật")
     asked = asking.parse_args(given)
+    if asked.consistency is not None and asked.pin is None:
+        asking.error("--consistency chỉ dùng cùng --pin")
     outside = Outside(asked.policy, asked.pin, asked.consistency, asked.tsa)
     findings = verified(asked.bundle, outside, asked.max_age, int(time.time()))
     sys.stdout.write(
         report_of(findings, words if words and asked.account else None, as_json=asked.json)
     )
     return findings.code
+
+
+class _OneValue(argparse.Action):
+    """Stores an option's value, and refuses a second one, which would hide the first."""
+
+    def __call__(
+        self,
+        parser: argparse.ArgumentParser,
+        namespace: argparse.Namespace,
+        values: object,
+        option_string: str | None = None,
+    ) -> None:
+        if getattr(namespace, self.dest) is not None:
+            parser.error(f"{option_string} chỉ nhận một giá trị")
+        setattr(namespace, self.dest, values)
 
 
 class Outside(NamedTuple):

@@ -82,6 +82,13 @@ def read_kept_checkpoints(
             )
     elif published is None:
         _nothing_published(known, view)
+    for pin in pins:
+        if policy is None or not is_there(pin):
+            says = both(
+                "chưa đối chiếu được: không có tệp này, hoặc ở đây không có nhật ký",
+                "Not compared: there is no such file, or this host has no log.",
+            )
+            known.findings.append(Discrepancy(TRUST, f"điểm kiểm {pin}", says))
     pinned = [(f"điểm kiểm {pin}", _note(known, pin, str(pin))) for pin in pins]
     for who, note in [("điểm kiểm đã công bố", published), *pinned]:
         if note is None or policy is None:

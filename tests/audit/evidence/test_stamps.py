@@ -79,10 +79,11 @@ def test_a_witness_whose_clock_is_a_minute_ahead_makes_no_stamp_wrong(tsa):  # n
     assert found.code == 0, found.text()
 
 
-def test_roots_without_a_stamp_are_told(stamped, tsa):  # noqa: F811
+def test_roots_without_a_stamp_leave_the_bundle_undecided(stamped, tsa):  # noqa: F811
     world, parts, _ = stamped
     found = world.check(repacked(parts), tsa=(tsa / "ca.crt").read_bytes())
-    assert (found.code, "gói không có dấu thời gian" in found.text()) == (0, True)
+    assert (found.code, "gói không có dấu thời gian" in found.text()) == (2, True)
+    assert world.check(repacked(parts)).code == 0
 
 
 @pytest.mark.parametrize("tsr", [b"\x30", b"\x30\x80", b"\x30\x84\xff", b"\x30\x00", b"x" * 99])

@@ -1,0 +1,50 @@
+"""The one way in which commands write files for their user: whole, and over nothing unless told.
+
+Only a backup is too large for it, and is streamed under the same rule (`backup.taking.new_file`).
+"""
+
+from collections.abc import Iterable, Mapping
+from functools import partial
+from operator import eq
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from ledger.cli.console import expect_writable
+from ledger.kernel import durable
+from ledger.kernel.bilingual import both
+from ledger.log.alarm import CannotRun
+
+Out = Annotated[Path | None, typer.Option("--out", help="Ghi vào tệp nào.")]
+Replace = Annotated[bool, typer.Option("--replace", help="Thay tệp đã có cùng tên.")]
+
+
+def write_files(files: Mapping[Path, bytes], *, replace: bool) -> None:
+    """Write files atomically. CannotRun: a name is taken by other content; none was written."""
+    changed = [f for f, content in files.items() if not (f.is_file() and f.read_bytes() == content)]
+    expect_free(changed, replace=replace)
+    for file, content in files.items():
+        try:
+            durable.place(file, content, over=(lambda _: True) if replace else partial(eq, content))
+        except durable.Differs as taken_meanwhile:
+            raise CannotRun(str(taken_meanwhile)) from None
+
+
+def expect_free(files: Iterable[Path], *, replace: bool) -> None:
+    """Check that files can be written without a loss. CannotRun names all that are in the way."""
+    taken = []
+    for file in files:
+        expect_writable(file)
+        if file.exists() and not file.is_file():
+            says = f"{file} không phải là tệp; hãy chọn tên khác"
+            raise CannotRun(both(says, f"{file} is not a regular file. Choose another name."))
+        if file.exists() and not replace:
+            taken.append(str(file))
+    if names := ", ".join(taken):
+        raise CannotRun(
+            both(
+                f"đã có tệp {names}; chọn tên khác, hoặc thêm --replace để thay nó",
+                f"Already there: {names}. Choose another name, or add --replace.",
+            )
+        )
