@@ -37,7 +37,7 @@ def test_the_whole_guide_accepts_the_demo_season_and_no_edit_of_it(tmp_path):
         if tsa:
             wake()
             serving.stamped(int(made))
-            serving.thidua(*bundle, "--made", made, into=folder)
+            serving.thidua(*bundle, "--made", made, "--replace", into=folder)
             shutil.copy(tsa["THIDUA_TSA_ROOTS"], folder / "tsa.pem")
         (folder / "policy").write_text(serving.thidua("policy", into=folder), "utf-8")
         guide.lend(folder)
