@@ -517,6 +517,8 @@ def feed_command(  # noqa: PLR0913 — each is an option
         name, season, cluster, moment(as_of), day(valid_on), after or None, resume, cursor, limit,
         live, unverified,
     )  # fmt: skip
+    if resume_file and asked.is_snapshot:
+        raise typer.BadParameter("bảng này chỉ đọc được cả lượt", param_hint="--resume-file")
     with opened() as ledger:
         if limit is None and cursor is None and not json:
             with read_whole(ledger, asked) as whole:

@@ -70,8 +70,8 @@ def record_command(
         raise typer.BadParameter("--attach chỉ dùng khi ghi một tệp")
     signed = paper_file(attach) if attach else None
     tables = [path for path in paths if path.suffix.lower() != ".toml"]
-    if (attach or choose) and not tables:
-        raise typer.BadParameter("--attach và --choose không dùng cho tệp .toml")
+    if (attach or choose or correct) and not tables:
+        raise typer.BadParameter("--attach, --choose và --correct không dùng cho tệp .toml")
     reason = {REASON: correct or ""} | ({SEVERAL: "1"} if tables[1:] else {})
     files: list[tuple[Path, WholeFile | list[ActEntry]]] = [
         (path, WholeFile(path.name, content_of(path, READ_BYTES), reason | answers))

@@ -234,7 +234,8 @@ class Keyring:
         """
         (new,) = self.waiting()
         if APP in self.given:
-            durable.write_first(self.folder / f"{APP}-{new.k}.vkey", f"{new.vkey}\n".encode())
+            for key in self.app(), new:  # old events need the old one when the variable changes
+                durable.write_first(self.folder / f"{APP}-{key.k}.vkey", f"{key.vkey}\n".encode())
             return
         if is_there(self.file(APP)):
             old = AppKey.parse(self.file(APP).read_text("utf-8").strip())
