@@ -6,7 +6,7 @@ from fastapi import Depends, Path
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Acting, Asked, IdempotencyKey, api_router
+from api.asking import Acting, Asked, By, IdempotencyKey, api_router
 from api.bodies import content, expect_type
 from api.contract import errors, headers
 from api.problems import NotServed
@@ -15,6 +15,7 @@ from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import Value
 from ledger.office.desk.paper_files import FILE_BYTES, KINDS, ZIP, is_of_kind
 from ledger.questions.inspecting.signatures import SignaturesView, file_signatures
+from ledger.questions.inspecting.withheld_files import expect_not_withheld
 
 _MAIN_PARTS = {b"word/document": "docx", b"xl/workbook": "xlsx", b"opendocument.spreadsheet": "ods"}
 """What tells the kinds of zip files apart; a zip file has its names uncompressed."""
@@ -32,6 +33,17 @@ class FileKept(Value):
     media_type: str
     bytes: int
     again: bool
+
+
+def _readable(
+    ledger: Asked, caller: By, sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$")]
+) -> str:
+    expect_not_withheld(ledger, sha256, caller.person)
+    return sha256
+
+
+ReadableFile = Annotated[str, Depends(_readable)]
+"""The SHA-256 in the path, unless an erasure withholds that file from the caller."""
 
 
 async def _paper(request: Request) -> tuple[str, bytes]:
@@ -114,8 +126,11 @@ def keep(
         **errors(403, 404, 422),
     },
 )
-def kept(ledger: Asked, sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$")]) -> Response:
-    """Return a file as a download; a browser must not display it."""
+def kept(ledger: Asked, sha256: ReadableFile) -> Response:
+    """Return a file as a download; a browser must not display it.
+
+    Only inspectors get a file that an erased event cites (403).
+    """
     media_type, body = ledger.file(sha256)
     name = f"{sha256[:16]}.{KINDS[media_type][0]}"
     plain = "; charset=utf-8" if media_type == "text/plain" else ""
@@ -135,8 +150,6 @@ def kept(ledger: Asked, sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$")]) 
     summary="Chữ ký số của một văn bản đính kèm",
     responses=errors(403, 404, 422),
 )
-def signatures(
-    ledger: Asked, sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$")]
-) -> SignaturesView:
+def signatures(ledger: Asked, sha256: ReadableFile) -> SignaturesView:
     """Return whether a file's signatures hold, by today's certificates, and who signed when."""
     return file_signatures(ledger, sha256)

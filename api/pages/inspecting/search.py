@@ -9,6 +9,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, Sees, page_router
 from api.pages.rendering import CutAsked, Page, render
+from api.routes.files import ReadableFile
 from ledger.aggregates.name_register import ERASED
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Code
@@ -124,9 +125,7 @@ def document_page(
 
 
 @router.get("/files/{sha256}")
-def file_page(
-    request: Request, ledger: Asked, sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$")]
-) -> Response:
+def file_page(request: Request, ledger: Asked, sha256: ReadableFile) -> Response:
     """Return the verdict on a file's signatures, and who cites it."""
     return render(
         request,

@@ -18,6 +18,7 @@ from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.terms import CouncilCode, LegalBasis
+from ledger.questions.inspecting.withheld_files import files_cited
 
 APPROVES = (COUNCIL, STANDING_BODY, INSPECTOR)
 """The roles in which a second person may approve an order."""
@@ -52,7 +53,8 @@ def order_erasure(
 
     The order also names every event into which an act copied these texts. Events and figures
     remain. A second person must approve the order, in a role that they hold on that day: of the
-    council, of its standing body, or as an inspector.
+    council, of its standing body, or as an inspector. From then on, only inspectors get the files
+    that these events cite; the receipt names them.
     """
     desk.faults.once(map(str, positions), field="positions")
     ledger, on = desk.ledger, desk.mandate.on
@@ -80,6 +82,10 @@ def order_erasure(
     )
     receipt = desk.record([order], relies_on=read, beside=[(_CORRECTING_DRAFTS, ([*positions],))])
     also = [f"xóa cả ở sự kiện số {', '.join(map(str, own))}, vì có cùng lời đó"] if own else []
+    also += (
+        f"từ nay chỉ thanh tra mở được tệp của «{title}», mã SHA-256 {file}"
+        for file, title in files_cited(ledger, ledger.journal.chosen(positions)).items()
+    )
     return receipt._replace(notices=(*receipt.notices, *also, *missed_copies(ledger, positions)))
 
 

@@ -18,6 +18,7 @@ from ledger.projections.papers import every_paper
 from ledger.proofs.paper_signatures.report import PdfReport
 from ledger.proofs.paper_signatures.verdicts import FileSignatures, verdict_on
 from ledger.questions.answer import voiders
+from ledger.questions.inspecting.withheld_files import withheld_files
 
 AsIssued = Literal["SAME", "DIFFERENT", "NOT_COMPARABLE"]
 AS_ISSUED: dict[AsIssued, str] = {
@@ -67,7 +68,7 @@ class CitedPdf(NamedTuple):
 
 def file_signatures(ledger: Ledger, file: str) -> SignaturesView:
     """Return the verdict on a stored file; only a PDF can be read. Unknown: there is none."""
-    if not ledger.unkept([file]) and (answer := signatures_of(ledger, [file]).get(file)):
+    if not ledger.unkept([file]) and (answer := _verdicts(ledger, [file]).get(file)):
         return answer
     media_type, body = ledger.file(file)
     is_scan = media_type.startswith(("image/", "text/"))
@@ -77,7 +78,15 @@ def file_signatures(ledger: Ledger, file: str) -> SignaturesView:
 
 
 def signatures_of(ledger: Ledger, files: Iterable[str | None]) -> dict[str, SignaturesView]:
-    """Return the verdicts on those of some files that are PDFs."""
+    """Return the verdicts on those of some files that are PDFs; of a withheld one, no signer."""
+    verdicts = _verdicts(ledger, files)
+    if signed := {file for file, verdict in verdicts.items() if verdict.signatures}:
+        for file in signed & withheld_files(ledger):
+            verdicts[file] = verdicts[file].model_copy(update={"signatures": (), "notes": ()})
+    return verdicts
+
+
+def _verdicts(ledger: Ledger, files: Iterable[str | None]) -> dict[str, SignaturesView]:
     if not (wanted := [*{*filter(None, files)}]):
         return {}
     with ledger.glancing() as connection:

@@ -1,0 +1,60 @@
+"""Files that are withheld after a lawful erasure (tệp bị giữ lại).
+
+The file that an event came from usually has the sentence that was erased from the event. The file
+and its hash stay as evidence, but only inspectors get it. This follows from the recorded orders
+alone, so it holds for every order, whenever it was recorded.
+"""
+
+from collections.abc import Iterable
+
+from ledger.aggregates.erasure_register import ErasureOrdered, ErasureRegister
+from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import NotAllowed
+from ledger.ledger import Ledger
+from ledger.projections.papers import every_paper
+from ledger.questions.organising.directory import usable_roles
+
+_VERSIONS = (
+    "select unnest(replaced || signed || sha256) from desk.papers"
+    " where (replaced || signed || sha256) && %s::text[]"
+)
+"""All files of a paper that the ledger issued: unsigned, signed, and signed copies it replaced."""
+
+
+def files_cited(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[str, str]:
+    """Return the stored files of the events' documents: each SHA-256 with its document's title."""
+    papers = (paper for event in events for paper in every_paper(event.facts, event.source))
+    titles = {file: p.printed for p in papers for file in (p.file, p.sha256) if file}
+    missing = ledger.unkept([*titles]) if titles else ()
+    return {file: title for file, title in titles.items() if file not in missing}
+
+
+def withheld_files(ledger: Ledger) -> set[str]:
+    """Return the SHA-256 of every file that only inspectors may get."""
+    erased = ledger.kept.cached("erased positions", lambda: _erased_positions(ledger))
+    if not (cited := erased and files_cited(ledger, ledger.journal.chosen(erased))):
+        return set()
+    with ledger.glancing() as connection:
+        versions = connection.execute(_VERSIONS, ([*cited],)).fetchall()
+    return {*cited, *(file for (file,) in versions if file)}
+
+
+def _erased_positions(ledger: Ledger) -> list[int]:
+    registers = ledger.journal.below(ErasureRegister.stream_prefix()).values()
+    orders = (event.facts for history in registers for event in history)
+    return sorted(at for o in orders if isinstance(o, ErasureOrdered) for at in o.positions)
+
+
+def expect_not_withheld(ledger: Ledger, file: str, person: str) -> None:
+    """Raise NotAllowed if the file is withheld and the person is no inspector today."""
+    if file in withheld_files(ledger) and not any(
+        held.role is Role.INSPECTOR for held in usable_roles(ledger, person, ledger.today())
+    ):
+        raise NotAllowed(
+            both(
+                "tệp này kèm một sự kiện đã bị xóa theo luật, nên chỉ thanh tra mở được",
+                "An event that was erased by law cites this file, so only inspectors get it.",
+            )
+        )

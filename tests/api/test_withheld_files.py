@@ -1,0 +1,40 @@
+"""The file that an erased event cites goes to inspectors only."""
+
+from hashlib import sha256
+
+from tests.api.office import ADJUSTED, CARD, HEAD
+
+COUNCIL = "p-hoidong:HD:COUNCIL"
+SENTENCE = "ông Mẫu ở tổ 7 nộp chậm"
+APPROVER = {"person": "p-thanhtra", "body": "TT", "role": "INSPECTOR"}
+
+
+def kept(web, text):
+    headers = {**web.writing(HEAD), "Content-Type": "text/plain"}
+    assert web.client.post("/v1/files", content=text.encode(), headers=headers).status_code == 201
+    return sha256(text.encode()).hexdigest()
+
+
+def test_after_an_erasure_only_inspectors_get_the_file_that_the_event_cites(review):
+    file, original, other = (kept(review, text) for text in (SENTENCE, f"{SENTENCE}.", "khác"))
+    paper = {"printed": "Biên bản số 5/BB-CTĐ", "file": file, "sha256": original}
+    change = {**ADJUSTED, "reason": SENTENCE, "documents": [paper]}
+    position = review.done(review.post(f"{CARD}/adjustments", change, HEAD)).json()["position"]
+    addresses = [f"/v1/files/{file}{part}" for part in ("", "/signatures")]
+    addresses += [f"/v1/files/{original}"]
+
+    def statuses(person):
+        return {review.get(address, person).status_code for address in addresses}
+
+    assert statuses("p-truong") == {200}
+    decision = {"printed": "QĐ 9/QĐ-HĐ", "file": other}
+    order = {"positions": [position], "law": "Điều 14", "document": decision, "approver": APPROVER}
+    receipt = review.done(review.post("/v1/councils/HD/erasures", order, COUNCIL)).json()
+
+    assert statuses("p-truong") == statuses("p-hoidong") == {403}
+    assert statuses("p-thanhtra") == {200}
+    assert review.get(addresses[0], "p-thanhtra").text == SENTENCE
+    assert review.get(f"/v1/files/{other}", "p-truong").status_code == 200
+    assert file in review.get(f"/v1/events/{position}", "p-truong").text
+    notices = " ".join(receipt["notices"])
+    assert [one in notices for one in (file, original, other)] == [True, True, False]
