@@ -1,6 +1,5 @@
 """Demo: the season's files (thư mục mẫu) in an office's format."""
 
-import csv
 import shutil
 from collections.abc import Iterable, Sequence
 from pathlib import Path
@@ -8,6 +7,7 @@ from tempfile import TemporaryDirectory
 
 from ledger.demo.figures import self_scored
 from ledger.demo.places import ALL, CLUSTERS, COUNCIL, DECISION, SEASON
+from ledger.kernel.csv_cells import csv_lines
 from ledger.office.season_files.files import SEASON as SEASON_TOML
 from ledger.office.season_files.files import read_files
 from ledger.office.season_files.sheets_to_fill import to_fill
@@ -105,7 +105,4 @@ def _self_scores() -> Iterable[Sequence[object]]:
 
 
 def _table(path: Path, header: Sequence[str], rows: Iterable[Sequence[object]]) -> None:
-    with path.open("w", encoding="utf-8", newline="") as file:
-        table = csv.writer(file, lineterminator="\n")
-        table.writerow(header)
-        table.writerows(rows)
+    path.write_text("".join(csv_lines([header, *rows], line_end="\n")), "utf-8", newline="")

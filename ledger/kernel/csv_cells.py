@@ -1,16 +1,20 @@
-"""Escape CSV cells (ô), so that a spreadsheet does not run them as formulas.
+"""Write CSV, with its cells (ô) escaped so that a spreadsheet does not run them as formulas.
 
 A spreadsheet treats a cell that begins with certain characters as a formula. A document number such
 as «=1+1/QĐ-UBND» would then be evaluated on the reader's machine (OWASP, CSV Injection). An
 apostrophe before the character makes it text. Where the Windows list separator is a semicolon,
 Excel splits rows at semicolons and at every line break, so text after these is escaped too.
 
-Only CSV for people is escaped. A program that asks for CSV by `Accept` gets the exact text.
+Any CSV may end up in a spreadsheet, so all of it is escaped. JSON has the exact text.
 """
+
+import csv
+from collections.abc import Iterable, Iterator
+from io import StringIO
 
 from ledger.kernel import patterns as re
 
-_NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?")
+_NUMBER = re.compile(r"-?[0-9]+([.,][0-9]+)?")
 _FORMULA = re.compile(r"((?:^|[;\t\r\n])\s*)(?=[=+\-@＝＋－＠])")
 
 
@@ -27,9 +31,26 @@ def as_text(cell: str) -> str:
 
 
 def with_comma(cell: str) -> str:
-    """Format a numeric CSV cell with a decimal comma. Escape any other cell with `as_text`.
+    """Format a numeric CSV cell with a decimal comma. Any other cell is unchanged.
 
-    >>> with_comma("57.50"), with_comma("-5.00"), with_comma("-1.5+2")
-    ('57,50', '-5,00', "'-1.5+2")
+    >>> with_comma("57.50"), with_comma("-5.00"), with_comma("1.5+2")
+    ('57,50', '-5,00', '1.5+2')
     """
-    return cell.replace(".", ",") if _NUMBER.fullmatch(cell) else as_text(cell)
+    return cell.replace(".", ",") if _NUMBER.fullmatch(cell) else cell
+
+
+def csv_lines(
+    rows: Iterable[Iterable[object]], delimiter: str = ",", line_end: str = "\r\n"
+) -> Iterator[str]:
+    """Yield each row as a line of CSV (RFC 4180) in which no cell is a formula.
+
+    >>> [*csv_lines([("=1+1", -5, "-5,00", None)], ";", "")]
+    ["'=1+1;-5;-5,00;"]
+    """
+    line = StringIO()
+    writer = csv.writer(line, delimiter=delimiter)
+    for row in rows:
+        writer.writerow([as_text(cell) if isinstance(cell, str) else cell for cell in row])
+        yield line.getvalue().removesuffix("\r\n") + line_end
+        line.seek(0)
+        line.truncate()

@@ -144,9 +144,8 @@ def test_a_fault_on_the_way_is_an_error_and_never_half_a_file(season, monkeypatc
         (None, ""),
     ],
 )
-def test_for_people_no_cell_is_a_formula_and_a_number_stays_one(cell, shown):
-    for people, wanted in ((True, shown), (False, shown.removeprefix("'"))):
-        form = feed_files.FeedFormat(CSV, for_people=people)
-        text = "".join(feed_files.text_of(form, ("a", "b"), [{"a": cell, "b": 1}]))
-        rows = list(csv.reader(io.StringIO(text.removeprefix("\ufeff"), newline="")))
-        assert rows == [["a", "b"], [wanted, "1"]]
+def test_no_cell_is_a_formula_and_a_number_stays_one(cell, shown):
+    form = feed_files.FeedFormat(CSV)
+    text = "".join(feed_files.text_of(form, ("a", "b"), [{"a": cell, "b": 1}]))
+    rows = list(csv.reader(io.StringIO(text.removeprefix("\ufeff"), newline="")))
+    assert rows == [["a", "b"], [shown, "1"]]

@@ -44,7 +44,7 @@ def report_csv(name: str, rows: Iterable[ReportRow], *, comma: bool = False) -> 
     columns = _columns(name)
     decimals = {c for c, (kind, _) in columns.items() if Decimal in {kind, *get_args(kind)}}
     plain = ({column: _plain(getattr(row, column)) for column in columns} for row in rows)
-    form = FeedFormat("text/csv", for_people=True, comma=comma)
+    form = FeedFormat("text/csv", comma=comma)
     return "".join(text_of(form, tuple(columns), plain, decimals)).encode()
 
 

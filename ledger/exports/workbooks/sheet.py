@@ -1,9 +1,7 @@
 """Write tables as a workbook (XLSX) or as CSV: one row a thing, one column a fact about it."""
 
-import csv
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
-from io import StringIO
 from typing import NamedTuple
 
 from ledger.exports.workbooks.book import (
@@ -16,7 +14,7 @@ from ledger.exports.workbooks.book import (
     print_on_a4,
     set_height,
 )
-from ledger.kernel.csv_cells import as_text
+from ledger.kernel.csv_cells import csv_lines
 from ledger.kernel.values import VIETNAM
 from ledger.questions.answer import CutView
 
@@ -86,11 +84,9 @@ def csv_text(sheet: Tab) -> bytes:
 
     Text that a spreadsheet would take for a formula gets an apostrophe before it.
     """
-    written = StringIO(newline="")
-    writer = csv.writer(written)
-    writer.writerow(column.name for column in sheet.columns)
-    writer.writerows([_plain(cell) for cell in row] for row in sheet.rows)
-    return written.getvalue().encode("utf-8-sig")  # without the mark Excel spoils the accents
+    headings = [column.name for column in sheet.columns]
+    lines = csv_lines([headings, *(map(_plain, row) for row in sheet.rows)])
+    return "".join(lines).encode("utf-8-sig")  # without the mark Excel spoils the accents
 
 
 def _plain(cell: Cell) -> str:
@@ -101,7 +97,5 @@ def _plain(cell: Cell) -> str:
             return cell.astimezone(VIETNAM).isoformat(timespec="seconds")
         case date():
             return cell.isoformat()
-        case str():
-            return as_text(cell)
         case _:
             return str(cell)

@@ -1,13 +1,12 @@
 """A feed as a file: CSV or JSON Lines, written row by row."""
 
-import csv
-import io
 import json
 import tempfile
 from collections.abc import Container, Iterable, Iterator
+from itertools import chain
 from typing import IO, NamedTuple
 
-from ledger.kernel.csv_cells import as_text, with_comma
+from ledger.kernel.csv_cells import csv_lines, with_comma
 from ledger.questions.reporting.feeds import FeedRow
 
 IN_MEMORY = 1024 * 1024
@@ -16,10 +15,9 @@ _CHUNK = 64 * 1024
 
 
 class FeedFormat(NamedTuple):
-    """What a feed is written as; for people no cell of a CSV begins as a formula does."""
+    """What a feed is written as."""
 
     media_type: str
-    for_people: bool = False
     comma: bool = False
     """A CSV has decimal commas and semicolons, for a spreadsheet with Vietnamese settings."""
 
@@ -52,19 +50,10 @@ def text_of(
         for row in rows:
             yield json.dumps(row, ensure_ascii=False) + "\n"
         return
-    out = io.StringIO()
-    writer = csv.writer(out, delimiter=";" if form.comma else ",")
-    out.write("\ufeff")
-    writer.writerow(columns)
-    cell = _for_people if form.for_people else _exact
-    cells = [(c, _with_comma if form.comma and c in decimals else cell) for c in columns]
-    for row in rows:
-        writer.writerow([written(row[column]) for column, written in cells])
-        if out.tell() >= _CHUNK:
-            yield out.getvalue()
-            out.seek(0)
-            out.truncate()
-    yield out.getvalue()
+    with_commas = {column for column in columns if form.comma and column in decimals}
+    cells = ([_cell(row[c], comma=c in with_commas) for c in columns] for row in rows)
+    yield "\ufeff"
+    yield from csv_lines(chain([columns], cells), ";" if form.comma else ",")
 
 
 def kept_file(parts: Iterable[str]) -> KeptFile:
@@ -81,14 +70,7 @@ def kept_file(parts: Iterable[str]) -> KeptFile:
     return KeptFile(file, length)
 
 
-def _exact(value: str | int | bool | None) -> str | int | None:  # noqa: FBT001 — a cell
-    return str(value).lower() if isinstance(value, bool) else value
-
-
-def _for_people(value: str | int | bool | None) -> str | int | None:  # noqa: FBT001 — a cell
-    cell = _exact(value)
-    return as_text(cell) if isinstance(cell, str) else cell
-
-
-def _with_comma(value: str | int | bool | None) -> str | int | None:  # noqa: FBT001 — a cell
-    return with_comma(value) if isinstance(value, str) else _exact(value)
+def _cell(value: object, *, comma: bool) -> object:
+    if isinstance(value, bool):
+        return str(value).lower()
+    return with_comma(value) if comma and isinstance(value, str) else value
