@@ -1,6 +1,8 @@
 """Commands that back up a whole ledger to one file, and restore it."""
 
+import os
 import shutil
+import stat
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -486,6 +488,9 @@ def _origin(keys: Keyring) -> str | None:
 @contextmanager
 def _written(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
     if file == PIPE:
+        with suppress(OSError):  # the file is another account's, or its disk keeps no modes
+            if stat.S_ISREG(os.fstat(output := sys.stdout.fileno()).st_mode):
+                os.fchmod(output, 0o600)  # the shell made it, usually readable by everybody
         yield sys.stdout.buffer
         sys.stdout.buffer.flush()
     else:

@@ -87,13 +87,15 @@ def test_compose_accepts_the_use_and_the_service_starts_with_what_it_yields(fold
         return written.replace("/var/lib/thidua", f"{folder}/volume").replace(":8000/", f":{port}/")
 
     (folder / "volume").mkdir()
+    (folder / "NƠI_GIỮ_KHÓA").mkdir()
     services, image = json.loads(here(config))["services"], re.findall(r"(\w+)=(\S+)", here(IMAGE))
     ours = {"PATH": f"{Path(sys.executable).parent}:/bin", "HOST": "127.0.0.1", "PORT": str(port)}
     keys, ledger = (dict(image) | services[s]["environment"] | ours for s in ("keys", "ledger"))
     with ExitStack() as stack:
         for command in re.findall(r"docker compose ([^#\n]+)", text):
             if not command.startswith("up"):
-                subprocess.run(command.partition(" ledger ")[2].split(), env=ledger, check=True)
+                inside = here(command.partition(" ledger ")[2]).removesuffix(")")
+                subprocess.run(["sh", "-c", inside], cwd=folder, env=ledger, check=True)
                 continue
             stack.enter_context(database(folder, postgres, services["database"]["environment"]))
             subprocess.run(services["keys"]["command"], env=keys, check=True)
