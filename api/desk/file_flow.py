@@ -40,6 +40,7 @@ from ledger.office.desk.office_files import (
 from ledger.office.filling.filled_form import DEFAULT
 from ledger.office.filling.inbox import GLANCE, read_with, tell_waiting
 from ledger.office.filling.recognising import UNITS
+from ledger.office.filling.table_papers import KEEPS, keeping_offer
 from ledger.questions.organising.directory import names_now
 from ledger.tables.answers import Answers, Preview, answered
 from ledger.tables.candidates import NO, YES, name_asked
@@ -207,6 +208,8 @@ class FileFlow(ABC):
         papers = {one.name for one in asked if one.kind == "upload"}
         kept = {one.name for one in asked} - papers
         answers |= {name: value.strip() for name, value in sent.typed if name in kept}
+        if answers.get(KEEPS) and keeping_offer({}, self.preview).value:
+            del answers[KEEPS]  # a preset tick is no consent to columns that are left unread later
         explain(ledger, file, answers, file.meanings)
         new = {k: v for k, v in answers.items() - file.answers.items() if v != NO}
         tell_waiting(ledger, file, {name: new[k] for k, name in self._names_asked() if k in new})

@@ -43,7 +43,7 @@ from ledger.office.filling.recognising import (
     FileGlance,
 )
 from ledger.office.filling.self_scores import ONE
-from ledger.office.filling.table_papers import as_paper, from_heads
+from ledger.office.filling.table_papers import as_letter, from_heads
 from ledger.questions.organising.directory import council_of, names_now
 
 router = page_router("/desk/{hat}")
@@ -119,7 +119,7 @@ def _by_hand(ledger: Ledger, hat: Hat, file: DroppedFile, act: str) -> str:
     filled = {**file.place, "on_behalf_of": issuer or file.place.get("unit", "")}
     is_councils = act in {proposals.BALLOT, proposals.ACT} and is_minutes(head)
     kept = office_file(ledger, file.id, hat.actor)
-    if kept and is_councils and as_paper(kept):  # an act in its name needs the paper's file
+    if kept and is_councils and as_letter(kept):  # an act in its name needs the paper's file
         filled["on_behalf_of"] = council_of(ledger, choices.season)
     lines = paragraphs(kept) if kept else head.lines
     if act == DISAGREEMENT and (begun := disagreement_begun(ledger, file.place)):

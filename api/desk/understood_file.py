@@ -214,7 +214,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
         """Lead to the check of the plan's first act. The file waits until the last is recorded."""
         ledger, file, (act, place, typed, paper) = self.ledger, self.file, self.plan.acts[0]
         sent = uploads.listed(ledger, self.holder)
-        copy = as_paper(file) if file.answers.get(KEEPS, "1") else None
+        copy = as_paper(file) if self.keeping.value else None
         stays = [field for field in typed if field[0] != f"{paper}.file" or not (sent or copy)]
         form = forms.keep(
             ledger, by=file.by, act=act, place=place, typed=[*stays, (ON_PAGE, file.id)],

@@ -370,3 +370,17 @@ def test_changed_lines_are_read_under_their_everyday_headings(run, tmp_path, lin
     assert "thành 430,00" in (said := run("record", file, *AS))
     assert "3 trên 4" in said
     assert "Lấn vỉa hè" in run("explain", "2024", "SEN", "I.2")
+
+
+@pytest.mark.parametrize("keeps", [0, 1])
+def test_a_file_with_an_unread_column_is_kept_only_after_a_question(run, stand, tmp_path, keeps):
+    office, title, header, *rows = PAPERS[0].read_text("utf-8").splitlines()
+    lines = [office, title, f"{header},Điện thoại", *(f"{row},0900 000 001" for row in rows)]
+    (file := tmp_path / "a.csv").write_text("\n".join(lines), "utf-8")
+    before = stored(stand)
+    asked = run("record", file, *AS, status=1)
+    assert "cột «Điện thoại»" in asked
+    assert "--choose keeps_file=1 | 0" in asked
+    assert stored(stand) == before
+    run("record", file, *AS, "--choose", f"keeps_file={keeps}")
+    assert stored(stand)[1] == before[1] + keeps

@@ -20,7 +20,7 @@ from ledger.office.filling import proposals, reprimands
 from ledger.office.filling.council_minutes import attendance_in, day_held
 from ledger.office.filling.inbox import DroppedFile, letters_cited, letters_miscited
 from ledger.office.filling.recognising import DISAGREEMENT, POSITION
-from ledger.office.filling.table_papers import KEEPS, as_paper
+from ledger.office.filling.table_papers import KEEPS, as_letter
 from ledger.questions.organising.directory import council_of, names_now
 from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.paper_head import TableHead
@@ -71,7 +71,7 @@ def letter_in(ledger: Ledger, hat: Hat, given: Mapping[str, str]) -> list[SentFi
     field, _, id_ = given.get(LETTER, "").partition(":")
     is_named = _UPLOAD.fullmatch(field) and id_.isalnum()
     file = office_file(ledger, id_, hat.actor) if is_named else None
-    return [paper] if file and (paper := as_paper(file, field)) else []
+    return [paper] if file and (paper := as_letter(file, field)) else []
 
 
 def is_of_letter(ledger: Ledger, hat: Hat, sent: Sent) -> bool:
@@ -104,7 +104,7 @@ def keep_letters(ledger: Ledger, form: Form, unwanted: str) -> None:
         has_file |= any(kept.field == field for kept in uploads.listed(ledger, form))
         if field == unwanted:
             explain(ledger, file, {**file.answers, KEEPS: ""}, file.meanings)
-        elif file.answers.get(KEEPS, "1") and not has_file and (copy := as_paper(file)):
+        elif file.answers.get(KEEPS, "1") and not has_file and (copy := as_letter(file)):
             uploads.keep(ledger, form, field, copy.name, copy.kind, copy.body)
 
 

@@ -49,6 +49,8 @@ def answer(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -
     flow = CheckedFile.of(ledger, hat, CHECK, id)
     ours = ((name, value) for name, value in sent.typed if name.startswith(_ANSWERS))
     said = {**flow.file.answers, **{name: value.replace("\0", "").strip() for name, value in ours}}
+    if said.get(KEEPS) and keeping_offer({}, flow.preview).value:
+        del said[KEEPS]  # a preset tick is no consent to columns that are left unread later
     explain(ledger, flow.file, said, flow.file.meanings)
     return RedirectResponse(f"{flow.address}/keep?preview", 303)
 
@@ -77,7 +79,8 @@ class _Keeping:
         expect_clerk(hat, "giữ bảng làm năm thi đua")
         self.flow = flow = CheckedFile.of(ledger, hat, CHECK, id_)
         file, self.rulings = flow.file, rulings_said(flow.preview)
-        self.paper = as_paper(file) if keeping_offer(file.answers).value else None
+        self.offer = keeping_offer(file.answers, flow.preview)
+        self.paper = as_paper(file) if self.offer.value else None
         faults, self.plan = flow.faults, None
         for checked in flow.results[-1:]:
             wrong = (finding.at for finding in checked.findings if finding.kind in _TO_SETTLE)
@@ -95,7 +98,7 @@ class _Keeping:
     def shown(self, request: Request, *, checks: bool, moved: bool = False) -> Response:
         flow, plan = self.flow, self.plan
         fields = [*plan.fields.values()] if plan else []
-        fields += [keeping_offer(flow.file.answers)] if fields and as_paper(flow.file) else []
+        fields += [self.offer] if fields and as_paper(flow.file) else []
         rules = plan.new_rules if plan else None
         is_preview = checks or not fields
         return render(

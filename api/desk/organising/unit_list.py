@@ -121,7 +121,7 @@ class _UnitList(FileFlow):
         # A kept file cannot be erased, so a list with persons is not kept (ADR 14).
         has_persons = any(row["person"] or row["email"] for row in table.rows)
         self.own = None if signed or has_persons else as_paper(file, "document.upload")
-        self.kept = self.own if keeping_offer(said).value else None
+        self.kept = self.own if keeping_offer(said, self.preview).value else None
         copy = signed.sha256 if signed else self.kept and sha256(self.kept.body).hexdigest()
         appointer = said.get("appointer", "")
         terms = ListTerms(day, document, certificate, signed_on, copy, issuer, appointer)
@@ -150,7 +150,7 @@ class _UnitList(FileFlow):
             FormField("from_day", "day", "Từ ngày", since, required=True, value=day),
             FormField("document", "line", "Văn bản chia cụm, khối", hint, value=line),
             FormField("document.upload", "upload", "Bản đã ký", value=name, values=("", read)),
-            *([keeping_offer(self.file.answers)] if self.own else ()),
+            *([keeping_offer(self.file.answers, self.preview)] if self.own else ()),
             *([appointer] if self.changes.appoints else ()),
             FormField("certificate", "line", shared, value=terms.certificate),
         ]

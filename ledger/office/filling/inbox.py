@@ -370,7 +370,12 @@ def as_one_file(files: Sequence[OfficeFile]) -> Sheets:
     opened = [open_sheets(file.name, file.content, most_rows=MOST_ROWS_SHOWN) for file in files]
     if len(opened) == 1:
         return opened[0]
-    sheets = (replace(s, name=f"{s.name} ({one.file})") for one in opened for s in one.visible)
+    sheets = (
+        replace(sheet, name=f"{sheet.name} ({one.file})")
+        for one in opened
+        for sheet in one.sheets
+        if sheet.name != MARKS
+    )
     remarks = (f"{one.file}: {says}" for one in opened for says in one.remarks)
     return Sheets("Các bảng tự chấm", (*sheets, *_marks(opened[0])), tuple(remarks))
 

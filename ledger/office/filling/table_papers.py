@@ -15,9 +15,12 @@ from ledger.office.filling.authorship import AUTHOR, author_read, party_kind
 from ledger.office.filling.council_minutes import day_held
 from ledger.office.filling.stated_days import days_stated
 from ledger.questions.organising.issuers import issuer_name
+from ledger.tables.answers import Preview
 from ledger.tables.paper_head import TableHead
+from ledger.tables.unread import unread_parts
 
 KEEPS = "keeps_file"
+_SPREADSHEETS = (".csv", ".ods", ".xls", ".xlsx")
 
 
 def from_heads(
@@ -77,8 +80,21 @@ def as_paper(file: OfficeFile, field: str = "") -> SentFile | None:
     return None if paper.fault else paper
 
 
-def keeping_offer(answers: Mapping[str, str]) -> FormField:
-    """Return the check box by which a table's file stays with its entry, ticked at first."""
+def as_letter(file: OfficeFile, field: str = "") -> SentFile | None:
+    """Return a waiting file as the copy of a paper that is typed by hand.
+
+    None for a spreadsheet: none of its columns was read, so only the clerk may attach it.
+    """
+    return None if file.name.lower().endswith(_SPREADSHEETS) else as_paper(file, field)
+
+
+def keeping_offer(answers: Mapping[str, str], preview: Preview | None) -> FormField:
+    """Return the check box by which a table's file stays with its entry.
+
+    It is ticked at first only if all that the file holds was read, as `preview` shows.
+    """
     says = "Lưu tệp này kèm văn bản, nếu có ghi tên văn bản. "
     says += "Tệp đã lưu thì người đọc sổ mở được, và không xóa được"
-    return FormField(KEEPS, "offer", says, value=answers.get(KEEPS, "1"))
+    if unread := unread_parts(preview) if preview else []:
+        says += f". Sổ không đọc {', '.join(unread)}: nếu ở đó có dữ liệu cá nhân thì đừng lưu"
+    return FormField(KEEPS, "offer", says, value=answers.get(KEEPS, "" if unread else "1"))

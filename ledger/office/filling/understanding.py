@@ -148,7 +148,7 @@ class UnderstoodTable:
 
     def read(self, answers: Answers) -> None:
         """Read the table, and fill the form with it."""
-        ledger, file = self.ledger, self.file
+        ledger, file, self._preview = self.ledger, self.file, answers.preview
         self.kind, self.action = KINDS[file.act], ACTIONS[file.act]
         self.choices = Choices(ledger, file.by, self.action, file.place)
         is_listed = any(sheet.marks.listed for sheet in self.sheets.visible)
@@ -193,6 +193,11 @@ class UnderstoodTable:
             differing = [says for says in self.table.remarks if is_doubt(says)]
             self.form.doubts = [*differing, *self.form.doubts]
             self.table.remarks = [r for r in self.table.remarks if r not in differing]
+
+    @property
+    def keeping(self) -> FormField:
+        """Return the question whether the file is kept, with its answer so far."""
+        return keeping_offer(self.file.answers, self._preview)
 
     @property
     def plan_noted(self) -> dict[str, str]:
@@ -240,7 +245,7 @@ class UnderstoodTable:
             found.append(FormField(name, "offer", says, value=ticked))
         cites = form.papers or any(one.kind == "upload" for one in found)
         if cites and any(map(as_paper, self.files)):
-            found.append(keeping_offer(self.file.answers))
+            found.append(self.keeping)
         # Only the clerk is asked for the day: others mostly record an act on the day they do it.
         asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
         return [

@@ -189,7 +189,7 @@ class WholeFile(UnderstoodTable):
         """Return the acts that the plan has, then the one that the file's own form makes."""
         steps = []
         for act, place, typed, paper in self.plan.acts:
-            copy = signed or (as_paper(self.file) if self._answers.get(KEEPS, "1") == "1" else None)
+            copy = signed or (as_paper(self.file) if paper and self._keeps_file() else None)
             papers = [copy._replace(field=f"{paper}.upload")] if copy and paper else []
             body = self._body(act, typed, papers)
             own = self.before._replace(act=act, place=place, typed=typed)
@@ -321,12 +321,20 @@ class WholeFile(UnderstoodTable):
             elif not (is_of_table or is_general or taken.get(name) == value):
                 yield f"tệp này không có lựa chọn {name}={value}"
 
+    def _keeps_file(self) -> bool:
+        """Tell whether to keep the file. Invalid: it has unread parts, and nobody has decided."""
+        offer = self.keeping
+        if not offer.value and KEEPS not in self._answers and as_paper(self.file):
+            self._refuse(self._stray_answers(), [offer])
+        return offer.value == "1"
+
     def _copies(
         self, typed: Mapping[str, str], asked: Sequence[FormField], signed: SentFile | None
     ) -> list[SentFile]:
         """Return the files to store: the signed copy, or else the table's own."""
         if signed is None:
-            return self.papers(typed, asked) if self._answers.get(KEEPS, "1") == "1" else []
+            papers = self.papers(typed, asked)
+            return papers if papers and self._keeps_file() else []
         for one in asked:
             if one.kind == "upload" and typed.get(one.name.replace(".upload", ".printed")):
                 return [signed._replace(field=one.name)]

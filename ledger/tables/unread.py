@@ -1,0 +1,42 @@
+"""Find what a file holds beside what was read from it (phần chưa đọc).
+
+A kept file can be opened by every reader of the ledger, and is never deleted. Nobody has checked
+the columns and sheets that were not read, and they often hold names, telephones and addresses.
+"""
+
+from collections.abc import Iterator
+
+from ledger.kernel import patterns as re
+from ledger.tables.answers import Preview
+from ledger.tables.cells import words
+from ledger.tables.printed_forms import MARKS
+from ledger.tables.sheets import Sheet, letters
+
+_NUMBERING_OR_POINTS = re.compile(r"\W*(?:(?:\d{1,3}|[IVX]+|\w)(?:[.,]\d{1,2})*|1[.,]?000)?\W*")
+"""A cell such as «12», «II.1», «a)» or «-2,5», which says nothing about a person."""
+
+
+def unread_parts(preview: Preview) -> list[str]:
+    """Return the Vietnamese names of the filled columns and sheets that were not read."""
+    sheets = (s for s in preview.sheets.values() if s.name != MARKS and not s.marks.is_prose)
+    return [*dict.fromkeys(part for sheet in sheets for part in _unread_in(sheet))]
+
+
+def _unread_in(sheet: Sheet) -> Iterator[str]:
+    grid = sheet.grid
+    lines = [row for row in sheet.rows if grid.role(row.number)[0] == "line"]
+    if not lines:
+        if sheet.rows:
+            yield f"trang «{sheet.name}»" if sheet.name else "cả bảng"
+        return
+    filled = {
+        column
+        for row in lines
+        for column, cell in enumerate(row.cells or ())
+        if column not in grid.meanings and not _NUMBERING_OR_POINTS.fullmatch(words(cell))
+    }
+    header = [row.cells or () for row in sheet.rows if row.number in grid.header_rows]
+    for column in sorted(filled):
+        headings = (words(cells[column]) for cells in header if column < len(cells))
+        heading = next(filter(None, headings), "")
+        yield f"cột «{heading}»" if heading else f"cột {letters(column)}"

@@ -1,0 +1,28 @@
+"""A table with filled columns that were not read is kept only if the clerk says so."""
+
+import pytest
+
+from tests.acts.conftest import STANDING
+from tests.office.desk.test_inbox import dropped
+from tests.office.desk.test_office_files import workbook
+
+HEAD = [("Đảng ủy Mẫu",), ("(Kèm theo Quyết định số 88-QĐ/ĐU ngày 08/11/2024)",)]
+HEADINGS = "TT", "Tên chi bộ", "Xếp loại", "Điện thoại"
+RATED = 1, "Chi bộ Phường PX01", "Hoàn thành tốt nhiệm vụ"
+
+
+@pytest.mark.parametrize(
+    ("telephone", "ticks", "is_kept"),
+    [("0900 000 001", {}, False), ("0900 000 001", {"keeps_file": "1"}, True), ("", {}, True)],
+)
+def test_the_box_is_not_ticked_for_a_file_with_an_unread_column(
+    office, at_desk, telephone, ticks, is_kept
+):
+    book = workbook(*HEAD, HEADINGS, (*RATED, telephone))
+    clerk = dropped(browser := at_desk(STANDING.person), **{"a.xlsx": book})
+    assert ("Sổ không đọc cột «Điện thoại»" in clerk.click("Xếp loại tổ chức đảng: a")) == bool(
+        telephone
+    )
+    clerk.press("Đưa vào phiếu", {"on_behalf_of": "QU", **ticks})
+    clerk.press("Ghi vào sổ")
+    assert bool(browser.ledger.journal.at(browser.recorded).facts.document.file) is is_kept
