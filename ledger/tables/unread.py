@@ -9,11 +9,20 @@ from collections.abc import Iterator
 from ledger.kernel import patterns as re
 from ledger.tables.answers import Preview
 from ledger.tables.cells import words
+from ledger.tables.headings import plain
 from ledger.tables.printed_forms import MARKS
+from ledger.tables.self_scores import FORM
 from ledger.tables.sheets import Sheet, letters
 
 _NUMBERING_OR_POINTS = re.compile(r"\W*(?:(?:\d{1,3}|[IVX]+|\w)(?:[.,]\d{1,2})*|1[.,]?000)?\W*")
 """A cell such as «12», «II.1», «a)» or «-2,5», which says nothing about a person."""
+_IMPERSONAL = {
+    "don vi",
+    "ten don vi",
+    *(plain(heading) for heading in FORM["name"] if "tieu ch" in plain(heading)),
+    *(plain(heading) for column in ("max", "bonus", "penalty") for heading in FORM[column]),
+}
+"""Headings of the columns that only repeat a unit's name, or a criterion's name and points."""
 
 
 def unread_parts(preview: Preview) -> list[str]:
@@ -39,4 +48,5 @@ def _unread_in(sheet: Sheet) -> Iterator[str]:
     for column in sorted(filled):
         headings = (words(cells[column]) for cells in header if column < len(cells))
         heading = next(filter(None, headings), "")
-        yield f"cột «{heading}»" if heading else f"cột {letters(column)}"
+        if plain(heading) not in _IMPERSONAL:
+            yield f"cột «{heading}»" if heading else f"cột {letters(column)}"
