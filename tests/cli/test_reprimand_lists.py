@@ -55,7 +55,7 @@ def listing(rows, answers={}):  # noqa: B006
 
 
 def send(stand, *rows, **answers):
-    return listing(rows, answers).record(stand.ledger, CLERK)
+    return listing(rows, {"keeps_file": "1", **answers}).record(stand.ledger, CLERK)
 
 
 def asked(stand, *rows, **answers):

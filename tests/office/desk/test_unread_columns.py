@@ -2,6 +2,7 @@
 
 import pytest
 
+from ledger.office.desk.office_files import keep_file
 from tests.acts.conftest import STANDING
 from tests.office.desk.test_inbox import dropped
 from tests.office.desk.test_office_files import workbook
@@ -26,3 +27,13 @@ def test_the_box_is_not_ticked_for_a_file_with_an_unread_column(
     clerk.press("Đưa vào phiếu", {"on_behalf_of": "QU", **ticks})
     clerk.press("Ghi vào sổ")
     assert bool(browser.ledger.journal.at(browser.recorded).facts.document.file) is is_kept
+
+
+@pytest.mark.parametrize(("name", "is_attached"), [("a.csv", False), ("a.txt", True)])
+def test_a_spreadsheet_is_not_attached_to_a_form_that_is_typed_by_hand(
+    office, at_desk, name, is_attached
+):
+    browser = at_desk(STANDING.person)
+    id_ = keep_file(browser.ledger, by=STANDING, act="", place={}, name=name, content=b"a,b")
+    form = f"/desk/PNV:STANDING_BODY/acts/unit.register?_letter=document.upload:{id_}"
+    assert (name in browser.read(form).main.text) is is_attached
