@@ -65,7 +65,7 @@ class Format(StrEnum):
 _FORMS_ASKED = {
     Format.JSON: FeedFormat(JSON),
     Format.JSONL: FeedFormat(LINES),
-    Format.CSV: FeedFormat(CSV, for_people=True),
+    Format.CSV: FeedFormat(CSV),
 }
 
 FeedName = StrEnum("FeedName", {name.upper(): name for name in SERVED})  # type: ignore[misc]
@@ -223,7 +223,7 @@ def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:
     if not comma:
         return _FORMS_ASKED[named] if named else FeedFormat(chosen(accept))
     expect_csv(named)
-    return FeedFormat(CSV, for_people=True, comma=True)
+    return FeedFormat(CSV, comma=True)
 
 
 def expect_csv(named: str | None) -> None:

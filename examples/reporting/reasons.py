@@ -7,7 +7,6 @@ not notice an erasure. The journal needs a token or an acting pass, not a readin
 THIDUA_TOKEN=… python reasons.py http://127.0.0.1:8000 2024
 """
 
-import csv
 import json
 import os
 import sys
@@ -15,6 +14,8 @@ from collections.abc import Iterator
 from typing import Any
 
 import httpx2
+
+from ledger.kernel.csv_cells import csv_lines
 
 ADDRESS, SEASON = sys.argv[1:]
 HEADERS = {"Authorization": f"Bearer {os.environ['THIDUA_TOKEN']}"}
@@ -40,10 +41,10 @@ def scorecard_events() -> Iterator[dict[str, Any]]:
 # The feed is read first, so that the journal has every event that it names.
 changes = get("/v1/feeds/changes", season=SEASON, format="jsonl").splitlines()
 events = {event["position"]: event for event in scorecard_events()}
-table = csv.writer(sys.stdout)
-table.writerow([*COLUMNS, "reason", "documents"])
+rows = [[*COLUMNS, "reason", "documents"]]
 for change in map(json.loads, changes):
     event = events[change["event"]]
     reason = "(erased)" if event["erased"] else event["reason"]
     titles = "; ".join(document["printed"] for document in event["documents"])
-    table.writerow([*(change[column] for column in COLUMNS), reason, titles])
+    rows.append([*(change[column] for column in COLUMNS), reason, titles])
+sys.stdout.writelines(csv_lines(rows))  # a reason such as «=1+1» must not become a formula

@@ -28,6 +28,7 @@ from ledger.exports.reporting.feed_requests import (
     resume_after,
 )
 from ledger.kernel import durable
+from ledger.kernel.csv_cells import csv_lines
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import corrections_of, corrections_said, replacement
@@ -508,7 +509,7 @@ def feed_command(  # noqa: PLR0913 — each is an option
 ) -> None:
     """Các dòng của một bảng đọc đã thay đổi sau một vị trí."""
     comma = decimal == "comma"
-    form = FeedFormat("text/csv", for_people=True, comma=comma) if csv or comma else None
+    form = FeedFormat("text/csv", comma=comma) if csv or comma else None
     if form and json:
         raise typer.BadParameter("không dùng cùng --csv, --decimal comma", param_hint="--json")
     if resume is None and resume_file and resume_file.exists():
@@ -547,8 +548,8 @@ def _say_rows(asked: FeedRequest, rows: Iterable[FeedRow], form: FeedFormat | No
         return
     if sys.stdout.isatty():
         say("\t".join(asked.shape.columns))
-    for row in rows:
-        say("\t".join("" if value is None else str(value) for value in row.values()))
+    for line in csv_lines((row.values() for row in rows), "\t", line_end=""):
+        say(line)
 
 
 def assess_command(

@@ -52,7 +52,7 @@ def test_a_program_may_send_its_after_again_with_the_link_to_the_next_page(revie
 
 def test_only_numbers_get_a_comma_and_no_cell_is_a_formula():
     row = {"code": "1.2", "points": "-1.20", "text": "=1;2", "none": None}
-    form = FeedFormat("text/csv", for_people=True, comma=True)
+    form = FeedFormat("text/csv", comma=True)
     text = "".join(text_of(form, tuple(row), [row], {"points", "none"}))
     assert text == '\ufeffcode;points;text;none\r\n1.2;-1,20;"\'=1;2";\r\n'
 
