@@ -15,7 +15,7 @@ from ledger.acts.rights import ADMIN, LEADS, STANDING_BODY, Behalf, Right, grant
 from ledger.acts.scope import Scope, is_author, resolve, stands
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council
-from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.role_binding import Held, RoleBinding
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.bilingual import both, extended
 from ledger.kernel.refusals import NotAllowed, Refused
@@ -408,8 +408,16 @@ def must_work_there(ledger: Ledger, by: Actor) -> None:
     """Refuse an author who has no role of their body any more, whatever day the act is dated.
 
     Otherwise a former official could still record acts of the days on which they had one.
+    A role that was ended at once is lost for all days, even if its holder keeps another one there.
     """
-    roles = ledger.state(RoleBinding, by.person)
+    roles, role = ledger.state(RoleBinding, by.person), Held(by.body, granted_role(by.role))
+    if role in roles.ended_at_once and role not in roles.held(ledger.today()):
+        raise NotAllowed(
+            both(
+                f"vai trò {role.role.viet} của {by.body} đã kết thúc, nên không ghi thêm được",
+                f"The role {role.role.value} of {by.body} was ended, also for acts of other days.",
+            )
+        )
     if not any(held.body == by.body for held in roles.held(ledger.today())):
         raise NotAllowed(
             both(

@@ -9,10 +9,10 @@ deputy (A.I.2). What was done in a role stays valid after the role ends. Stream:
 
 from dataclasses import dataclass, field, replace
 from datetime import date
-from typing import Annotated, NamedTuple, Self
+from typing import Annotated, Any, Literal, NamedTuple, Self
 
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, CodeOf, NeverChosen
@@ -78,7 +78,10 @@ class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
 
 
 class RoleEnded(Event, topic="role.ended.v1", called="thôi vai trò"):
-    """The person may no longer act in a role; `to_day` was the last day."""
+    """The person may no longer act in a role; `to_day` was the last day.
+
+    With `at_once`, the role ended during `to_day`, so nothing more can be recorded on that day.
+    """
 
     identity = ("body", "role")
     sets = ()
@@ -88,10 +91,16 @@ class RoleEnded(Event, topic="role.ended.v1", called="thôi vai trò"):
     role: RoleOfPerson
     to_day: ToDay
     reason: StatedText = None
+    at_once: Annotated[Literal[True] | None, Called("Kết thúc ngay")] = None
+
+    def asked(self) -> dict[str, Any]:
+        """Reconstruct the command's arguments. An ending at once named no last day."""
+        return super().asked() | ({"to_day": None} if self.at_once else {})
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Kết thúc vai trò {self.role.viet} của {self.body} sau ngày {viet_day(self.to_day)}"
+        when = f"{'ngay trong' if self.at_once else 'sau'} ngày {viet_day(self.to_day)}"
+        return f"Kết thúc vai trò {self.role.viet} của {self.body} {when}"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the unit that the person left, or nothing if the role is not MEMBER."""
@@ -122,6 +131,7 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
     """One person's roles by date."""
 
     bindings: Bindings[Held] = field(default_factory=Bindings)
+    ended_at_once: frozenset[Held] = frozenset()
 
     def held(self, on: date) -> tuple[Held, ...]:
         """Return the person's (organisation, role) pairs on a date, in the order of recording."""
@@ -171,17 +181,30 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
             body=body, role=role, from_day=from_day, to_day=to_day, document=document
         )
 
-    def end(self, body: str, role: Role, *, to_day: date, reason: str | None = None) -> RoleEnded:
-        """End the person's role in an organisation, with `to_day` as its last day.
+    def end(
+        self,
+        body: str,
+        role: Role,
+        *,
+        to_day: date,
+        at_once: bool = False,
+        reason: str | None = None,
+    ) -> RoleEnded:
+        """End the person's role in an organisation after `to_day`, or `at_once` on that day.
 
         Raises Refused if the person does not hold the role on that date, or it already ends then.
         """
-        if not self.bindings.running(Held(body, role), to_day):
-            raise Refused(
+        held = Held(body, role)
+        if not (held in self.held(to_day) if at_once else self.bindings.running(held, to_day)):
+            says = both(
                 f"ngày {viet_day(to_day)} người này không đang giữ vai trò {role.viet} của {body}",
-                field="to_day",
+                f"On {to_day} this person has no role {role.value} of {body} that could be ended.",
             )
-        return RoleEnded(body=body, role=role, to_day=to_day, reason=reason)
+            hint = both("; muốn kết thúc ngay thì bỏ trống ngày", "Omit to_day to end a role now.")
+            raise Refused(says if at_once else extended(says, after=hint), field="to_day")
+        return RoleEnded(
+            body=body, role=role, to_day=to_day, reason=reason, at_once=at_once or None
+        )
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Apply one event and return the new state."""
@@ -189,6 +212,10 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
             case RoleGranted() as e:
                 held = Held(e.body, e.role)
                 return replace(self, bindings=self.bindings.bound(held, e.from_day, e.to_day))
+            case RoleEnded(at_once=True) as e:
+                held = Held(e.body, e.role)
+                bindings = self.bindings.cut_before(held, e.to_day)
+                return replace(self, bindings=bindings, ended_at_once=self.ended_at_once | {held})
             case RoleEnded() as e:
                 held = Held(e.body, e.role)
                 return replace(self, bindings=self.bindings.cut(held, e.to_day))

@@ -7,7 +7,7 @@ not ended but declared entered in error.
 
 from collections.abc import Hashable, Iterator
 from dataclasses import dataclass, replace
-from datetime import date
+from datetime import date, timedelta
 from typing import Generic, TypeVar
 
 from ledger.kernel.bilingual import both
@@ -64,6 +64,18 @@ class Bindings(Generic[What]):
             tuple(
                 replace(b, to_day=to_day, ended=True) if b.what == what and b.covers(to_day) else b
                 for b in self.rows
+            )
+        )
+
+    def cut_before(self, what: What, day: date) -> "Bindings[What]":
+        """End the binding of `what` that covers a day just before it; drop it if it began then."""
+        return Bindings(
+            tuple(
+                replace(b, to_day=day - timedelta(days=1), ended=True)
+                if b.what == what and b.covers(day)
+                else b
+                for b in self.rows
+                if (b.what, b.from_day) != (what, day)
             )
         )
 

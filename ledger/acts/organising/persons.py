@@ -10,9 +10,9 @@ from ledger.acts.rights import ADMIN
 from ledger.aggregates.role_binding import ALSO_OF_UNITS, BodyOfRole, RoleBinding, RoleOfPerson
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
-from ledger.kernel.fields import NEW_CODE
+from ledger.kernel.fields import NEW_CODE, Called
 from ledger.kernel.terms import Document, FromDay, ReasonText, ToDay
-from ledger.kernel.values import Code
+from ledger.kernel.values import Code, EffectiveDay
 
 ROLES = RoleBinding.stream_template
 
@@ -62,14 +62,18 @@ def end(
     *,
     body: BodyOfRole,
     role: RoleOfPerson,
-    to_day: ToDay,
+    to_day: Annotated[
+        EffectiveDay | None,
+        Called("Đến hết ngày", "Ngày cuối giữ vai trò; bỏ trống là kết thúc ngay.", "2024-12-31"),
+    ] = None,
     reason: ReasonText | None = None,
 ) -> Receipt:
-    """End a role after its last day."""
+    """End a role after its last day, or without one at once. What was done in it stays valid."""
+    last_day = to_day or desk.mandate.on
     ending = Act(
         RoleBinding,
         ROLES.format(person=person),
-        lambda r: r.end(body, role, to_day=to_day, reason=reason),
+        lambda r: r.end(body, role, to_day=last_day, at_once=to_day is None, reason=reason),
     )
     relies_on = keep_administrator(desk, ending, "to_day") if role is Role.ADMIN else None
     return desk.record([ending], relies_on=relies_on)
