@@ -37,6 +37,7 @@ from ledger.aggregates.conduct.terms import (
     WhoReviewed,
 )
 from ledger.journal.journal import Receipt
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import Event
 from ledger.kernel.terms import (
     AsOfDay,
@@ -50,7 +51,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code
+from ledger.kernel.values import Code, fold_marks, viet_day
 from ledger.rulebook.regulation import FormOfDiscipline, OutcomeOfCase, StageOfCase
 
 CONDUCT = Conduct.stream_template
@@ -62,6 +63,25 @@ EXCLUSION = clause_about("conduct.exclude")
 def on_record(desk: Desk, season: str, unit: str, decision: Callable[[Conduct], Event]) -> Receipt:
     """Record a decision that may affect the awards of a unit."""
     return desk.on(Conduct, season, unit).decide(decision)
+
+
+def _naming_others(
+    desk: Desk, season: str, unit: str, inspection: str, receipt: Receipt
+) -> Receipt:
+    """Add to the receipt of a step on one inspection which others still defer the unit's awards."""
+    record = desk.ledger.state(Conduct, season, unit)
+    notices = (
+        both(
+            f"Đơn vị {unit} còn cuộc {other.code} của {other.body} từ {viet_day(other.opened_on)} "
+            f"chưa {'khắc phục xong' if other.awaits_remediation else 'có kết luận'}; "
+            f"nếu ghi trùng thì bỏ sự kiện số {other.positions[0]} ở «Sửa sai»",
+            f"Inspection {other.code} of {unit} is still open. If it was entered twice, void event "
+            f"{other.positions[0]}.",
+        )
+        for other in record.inspections.values()
+        if other.code != inspection and other.counts and other.may_be_excepted
+    )
+    return receipt._replace(notices=(*receipt.notices, *notices))
 
 
 @act(
@@ -90,7 +110,18 @@ def open_inspection(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Record that a body began an inspection, a check or an audit of the unit."""
     named_in_words(desk, body, "body", under=DEFERRAL)
-    return on_record(
+    twins = [
+        both(
+            f"Đã có cuộc {other.code} của {other.body} từ cùng ngày {viet_day(other.opened_on)}; "
+            f"nếu ghi trùng thì bỏ {code} ở «Sửa sai»",
+            f"Inspection {other.code} has the same body and first day. If {code} repeats it, void "
+            "this event.",
+        )
+        for other in desk.state(Conduct, Conduct.stream_id(season, unit)).inspections.values()
+        if other.counts and other.opened_on == (opened_on or desk.mandate.on)
+        if fold_marks(other.body) == fold_marks(body)
+    ]
+    receipt = on_record(
         desk,
         season,
         unit,
@@ -104,6 +135,7 @@ def open_inspection(  # noqa: PLR0913 — each is a field of the body
             subject=subject,
         ),
     )
+    return receipt._replace(notices=(*receipt.notices, *twins))
 
 
 @act(
@@ -127,7 +159,7 @@ def conclude_inspection(
     conclusion: Conclusion | None = None,
 ) -> Receipt:
     """Record the conclusion of an open inspection."""
-    return on_record(
+    receipt = on_record(
         desk,
         season,
         unit,
@@ -135,6 +167,7 @@ def conclude_inspection(
             inspection, outcome, document=document, conclusion=conclusion
         ),
     )
+    return _naming_others(desk, season, unit, inspection, receipt)
 
 
 @act(
@@ -156,9 +189,10 @@ def complete_remediation(
     document: Paper = None,
 ) -> Receipt:
     """Record that a conclusion or recommendation was remedied in full."""
-    return on_record(
+    receipt = on_record(
         desk, season, unit, lambda c: c.complete_remediation(inspection, document=document)
     )
+    return _naming_others(desk, season, unit, inspection, receipt)
 
 
 @act(
@@ -183,7 +217,7 @@ def approve_exception(
 ) -> Receipt:
     """Record the competent authority's exception for one ground."""
     named_in_words(desk, authority, "authority", under=DEFERRAL)
-    return on_record(
+    receipt = on_record(
         desk,
         season,
         unit,
@@ -191,6 +225,7 @@ def approve_exception(
             inspection, authority=authority, document=document, reason=reason
         ),
     )
+    return _naming_others(desk, season, unit, inspection, receipt)
 
 
 @act(
