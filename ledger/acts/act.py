@@ -36,7 +36,7 @@ from ledger.journal.journal import Act, Decided, Mandate, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
-from ledger.kernel.events import State, viet_stream
+from ledger.kernel.events import AnyRecorded, State, viet_stream
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Conflict, Faults, Moved, Refused, Stale, Unknown, WrongStage
 from ledger.kernel.topics import clause_about
@@ -98,6 +98,8 @@ class Desk(ActContext):
     """Whether to raise `BehindLaterStep` if a decision depends on points set at a later date."""
     inserts: bool = False
     """Whether the command sees scorecards as of its effective date, without later events."""
+    appended: Sequence[AnyRecorded] = ()
+    """With `inserts`, the events that the command would record on today's scorecards, if any."""
     _cards: dict[str, int] = field(default_factory=dict, init=False)
     """The version of each scorecard read so far. Empty in a copy, as for a sub-command or retry."""
 

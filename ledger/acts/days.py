@@ -15,7 +15,7 @@ from typing import Annotated, Any, NamedTuple, TypeVar, Union, get_args, get_ori
 from pydantic import BaseModel
 
 from ledger.acts.judging import events_of
-from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed, Scorecard
 from ledger.aggregates.scorecard.movements import starts_from
 from ledger.journal.journal import Decided, Mandate
 from ledger.kernel.actors import Role
@@ -133,6 +133,19 @@ def is_later(step: AnyRecorded, day: date) -> bool:
     return step.facts.nature != "DERIVED" and (stated_day(step) or day) > day
 
 
+def later_reprimands(event: Event, past: Sequence[AnyRecorded], day: date) -> list[AnyRecorded]:
+    """Return the reprimands of later days, stated or not, from whose points a reprimand starts.
+
+    The list is empty if any other later step set the criterion, since its points may or may not
+    include this reprimand.
+    """
+    kinds = ReprimandApplied, ReprimandReversed
+    if not isinstance(event, kinds):
+        return []
+    later = [step for step in past if step.on > day and starts_from(event, step.facts)]
+    return later if all(isinstance(step.facts, kinds) for step in later) else []
+
+
 def not_behind(
     decision: Callable[[S], Decided | Sequence[Decided]], on: date
 ) -> Callable[[S], Decided | Sequence[Decided]]:
@@ -141,8 +154,10 @@ def not_behind(
     def decide(card: S) -> Decided | Sequence[Decided]:
         decided = decision(card)
         later = [r.facts for r in card.past if r.on > on and is_later(r, on)]
-        if any(starts_from(event, step) for step in later for event in events_of(decided)):
-            raise BehindLaterStep
+        for event in events_of(decided):
+            is_behind = any(starts_from(event, step) for step in later)
+            if is_behind or later_reprimands(event, card.past, on):
+                raise BehindLaterStep
         return decided
 
     return decide

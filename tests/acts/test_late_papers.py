@@ -208,17 +208,20 @@ def test_no_head_changes_a_locked_card(office, by):
     assert shape(clerk) == before  # law 5
 
 
-def test_a_deputy_appends_behind_the_heads_step(office):
+def test_a_deputy_appends_behind_the_heads_deduction_only_on_request(office):
     clerk = typed(office, REVIEW, LARGE, by=HEAD)
-    assert len(clerk.type(SMALL, DEPUTY).events) == 1
+    with pytest.raises(Refused, match=r"03/12/2024 sẽ sai.*Chỉ Thường trực"):
+        clerk.type(SMALL, DEPUTY)
+    assert len(clerk.type(SMALL, DEPUTY, late=False).events) == 1
 
 
-def test_a_head_appends_where_it_would_have_to_copy_the_councils_decision(office):
+def test_a_head_is_refused_where_it_would_have_to_copy_the_councils_decision(office):
     decision = Paper("decision", december(3), {(A, "I.3"): "-4"})
     clerk = Clerk(office, [*PAPERS, decision])
     for one in (REVIEW, LARGE, decision):
         clerk.type(one, HEAD, **{"late": False} if one is decision else {})
-    assert len(clerk.type(SMALL, HEAD).events) == 1
+    with pytest.raises(Refused, match=r"sẽ sai.*Chỉ Thường trực"):
+        clerk.type(SMALL, HEAD)
 
 
 def test_a_review_behind_the_minutes_shows_as_late_and_accuses_nobody(office):

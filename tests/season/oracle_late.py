@@ -16,6 +16,7 @@ from tests.season.oracle_figures import card_of, point
 
 COMPUTED = {"line recomputed", "recomputation flagged"}
 _OF_A_LINE = {"scored", "adjusted", "reprimand applied", "reprimand reversed", "line recomputed"}
+_OF_A_REPRIMAND = ("reprimand applied", "reprimand reversed")
 _OF_THE_TOTAL = {"review completed", "agreed", "verified"}
 _FINAL = {"notified", "agreed", "verified", "card closed"}
 ABOVE = {"STANDING_BODY", "COUNCIL"}
@@ -71,6 +72,24 @@ def on_its_day(history: list[Fact], later: list[Fact], act: Put) -> tuple[list[F
         if opened != then and (again := judge(opened, act)).facts:
             return opened, again
     return then, judged
+
+
+def by_amount(act: Put, today: Judged) -> Put:
+    """Return a reprimand that gives its points from today's figure as one that gives its amount."""
+    moves = of(today.facts, *_OF_A_REPRIMAND) if act.name.endswith("-reprimand") else ()
+    if today.objections or not moves or act.body.get("points") is None or moves[0]["seen"] is None:
+        return act
+    amount = act.body.get("amount") or abs(moves[0]["seen"] - moves[0]["points"])
+    return replace(act, body=act.body | {"amount": amount, "points": None, "seen": None})
+
+
+def is_behind_reprimands(facts: list[Fact], later: list[Fact]) -> bool:
+    """Tell whether a reprimand follows later ones on its line, so that it cannot be appended."""
+    return any(
+        new["stream"] == old["stream"] and _lines(new) & _lines(old)
+        for new in of(facts, *_OF_A_REPRIMAND)
+        for old in of(later, *_OF_A_REPRIMAND)
+    )
 
 
 def may_insert(act: Put, later: list[Fact]) -> bool:

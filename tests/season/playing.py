@@ -31,7 +31,15 @@ from tests.season.oracle import Judged, Put, judge
 from tests.season.oracle_computing import recomputed
 from tests.season.oracle_facts import Fact, counting, quorate
 from tests.season.oracle_figures import card_of, total
-from tests.season.oracle_late import COMPUTED, later_facts, may_insert, on_its_day, points_after
+from tests.season.oracle_late import (
+    COMPUTED,
+    by_amount,
+    is_behind_reprimands,
+    later_facts,
+    may_insert,
+    on_its_day,
+    points_after,
+)
 from tests.season.world import founding, setting_up
 
 UNIT_LIST = "unit-list"
@@ -149,7 +157,7 @@ def rehearse_late(
 ) -> None:
     """Expect that a paper goes before some later facts if it must, and only if it may."""
     events, kind, clause, says = told(rehearsing(ledger), act)
-    then, judged = on_its_day(history, later, act)
+    then, judged = on_its_day(history, later, by_amount(act, today))
     cards = {
         f["stream"]: f["card"] for f in judged.facts if f["what"] not in COMPUTED and "card" in f
     }
@@ -158,7 +166,7 @@ def rehearse_late(
     if kind:
         is_cited = any(type(act.body.get(k)) in {dict, list} and act.body[k] for k in _PAPERS)
         is_due = is_possible and is_cited and kind != 412 and "không còn ghi được" not in says
-        if is_due or not today.objections:
+        if is_due or not (today.objections or is_behind_reprimands(today.facts, later)):
             raise DisagreementError(f"refused {kind} {clause} «{says}», the oracle accepts: {act}")
     elif not any(map(is_inserted, events)):
         same(f"objections to the appended {act}", [], today.objections)
