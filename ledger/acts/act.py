@@ -394,10 +394,10 @@ class _Body(Value):
 
 _DAY_PASSED = Annotated[
     PastDay | None,
-    Called("Ngày", "Ngày của việc, không sau hôm nay; bỏ trống là hôm nay.", "2024-12-05"),
+    Called("Ngày", "Không sau hôm nay; bỏ trống là ngày của văn bản, hoặc hôm nay.", "2024-12-05"),
 ]
 _DAY_AHEAD = Annotated[
-    EffectiveDay | None, Called("Ngày", "Ngày của việc; bỏ trống là hôm nay.", "2024-12-05")
+    EffectiveDay | None, Called("Ngày", "Bỏ trống là ngày của văn bản, hoặc hôm nay.", "2024-12-05")
 ]
 
 _REPRESENTED = Called("Với tư cách", "Vai trò của nơi được ghi thay.", "HEAD")

@@ -31,6 +31,7 @@ from ledger.acts.correcting.late_papers import as_copied, at_its_day
 from ledger.acts.correcting.replaying import renumbered
 from ledger.acts.damaged_texts import damaged_texts
 from ledger.acts.days import after, ahead
+from ledger.acts.default_day import with_default_day
 from ledger.acts.faults import lacking, placed
 from ledger.acts.judging import Judging, Sound, judging
 from ledger.acts.kept_files import unkept_files
@@ -41,7 +42,7 @@ from ledger.acts.steps import holders
 from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import Actor
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.fields import fields_with
 from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, NotAllowed, Refused, Stale
 from ledger.ledger import Ledger
@@ -98,15 +99,24 @@ def put(
     if first := ledger.journal.first_answer(mandate, content):
         return _with_own_events_first(first)
     where, body = _with_current_positions(ledger, action.located(path), body)
+    body, day_notice = with_default_day(ledger, name, where, body)
+    if day_notice:
+        mandate = replace(mandate, on=vars(body)["on"], dated=True)
     fields = {name: value for name, value in body if name not in ENVELOPE}
     request = _Request(action, where, body, fields, version)
     try:
         receipt = _submit(request, Desk(ledger, mandate, Scope(), content))
-    except LedgerError:
+    except LedgerError as answer:
         # The same command may have been recorded in the meantime.
         if first := ledger.journal.first_answer(mandate, content):
             return _with_own_events_first(first)
+        if day_notice and (isinstance(answer, NotAllowed) or answer.field == "on"):
+            *others, last = answer.errors
+            says = extended(last.says, after=extended(day_notice, before=". "))
+            answer.tell([*others, last._replace(says=says)])
         raise
+    if day_notice:
+        receipt = receipt._replace(notices=(*receipt.notices, day_notice))
     if not ledger.journal.has_read_models:  # Notices need read models; a series has none.
         return receipt
     receipt = receipt._replace(notices=(*receipt.notices, *notices_on(ledger, receipt.events)))

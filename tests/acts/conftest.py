@@ -138,7 +138,13 @@ class Office:
         version: int | None = None,
         **given: Any,
     ) -> Receipt:
-        """Put an act; what its path does not name is its body."""
+        """Put an act; what its path does not name is its body.
+
+        A voiding takes only the named event unless `along` is given, so that tests can set up what
+        stays behind. `test_defaults.py` tests the act's own default.
+        """
+        if act == "event.declare-error":
+            given.setdefault("along", "NOTHING")
         action = ACTIONS[act]
         path = {name: str(given.pop(name)) for name in action.parameters}
         body = action.body.model_validate({"on": on, **given} if on else given)

@@ -45,7 +45,7 @@ TRANSFERS = [
 def reorganised(office: Office, by=STANDING, **changes):
     told = {
         "transfers": TRANSFERS, "new": NEW, "continuing": [C], "to_day": LAST, "document": NQ,
-        **changes,
+        "end_memberships": False, **changes,
     }  # fmt: skip
     return office.put("unit.reorganise", by, LAST, **told)
 
@@ -53,7 +53,7 @@ def reorganised(office: Office, by=STANDING, **changes):
 def refused(office: Office, kind=Refused, by=STANDING, **changes):
     told = {
         "transfers": TRANSFERS, "new": NEW, "continuing": [C], "to_day": LAST, "document": NQ,
-        **changes,
+        "end_memberships": False, **changes,
     }  # fmt: skip
     return office.refused(kind, "unit.reorganise", by, on=LAST, **told)
 
@@ -280,6 +280,7 @@ def test_a_reorganisation_ends_nothing_else_and_lists_what_stands_open(office):
     office.put(
         "unit.reorganise", STANDING, date(2024, 6, 30), to_day="2024-06-30", document=PAPER,
         transfers=[{"predecessor": HEAD_UNIT, "successor": "PM1"}], new=NEW[:1],
+        end_memberships=False,
     )  # fmt: skip
     told = unit_lineage(office.stand.ledger, "PM1")
     (ended,) = [o for o in told.organisations if o.code == HEAD_UNIT]
@@ -319,8 +320,9 @@ def test_a_reorganisation_ends_nothing_else_and_lists_what_stands_open(office):
 
 def test_what_ends_with_the_unit_is_not_open_and_one_day_more_is(office):
     office.put("cluster.leave", CITY, cluster="C1", unit=A, to_day="2024-07-01", document=PAPER)
-    office.put("unit.dissolve", STANDING, unit=A, to_day="2024-06-30", document=PAPER)
-    office.put("unit.dissolve", STANDING, unit=B, to_day="2024-06-30", document=PAPER)
+    ending = {"to_day": "2024-06-30", "document": PAPER, "end_memberships": False}
+    office.put("unit.dissolve", STANDING, unit=A, **ending)
+    office.put("unit.dissolve", STANDING, unit=B, **ending)
     office.put("cluster.leave", CITY, cluster="C1", unit=B, to_day="2024-06-30", document=PAPER)
     for code, kinds in ((A, {"MEMBERSHIP", "COVERAGE", "ROLE"}), (B, {"COVERAGE", "ROLE"})):
         (told,) = unit_lineage(office.stand.ledger, code).organisations
@@ -447,10 +449,13 @@ def test_on_request_the_units_that_end_leave_their_cluster_and_its_lead(office, 
     }
 
 
-def test_a_dissolved_unit_leaves_its_cluster_on_request_only(office):
+def test_a_dissolved_unit_leaves_its_cluster_unless_told_not_to(office):
     ending = {"to_day": LAST, "document": NQ}
-    assert len(office.put("unit.dissolve", STANDING, unit=A, **ending).events) == 1
-    events = office.put("unit.dissolve", STANDING, unit=B, end_memberships=True, **ending).events
+    assert (
+        len(office.put("unit.dissolve", STANDING, unit=A, end_memberships=False, **ending).events)
+        == 1
+    )
+    events = office.put("unit.dissolve", STANDING, unit=B, **ending).events
     assert [e.topic for e in events] == ["unit.dissolved.v1", "cluster.member-left.v1"]
     answer = office.refused(
         Refused, "unit.dissolve", STANDING, unit=C, to_day=LAST, end_memberships=True

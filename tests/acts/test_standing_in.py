@@ -177,7 +177,7 @@ def test_the_heads_lock_and_conflict_hold_for_the_clerk(office):
     office.agreed(A)
     office.refused(
         Refused, "scorecard.adjust", STANDING, documents=[PAPER], **CHANGE, **FOR_HEAD,
-        **office.of(A),
+        on="2024-12-22", **office.of(A),
     )  # fmt: skip
     office.reviewing(HEAD_UNIT)
     assert adjusted(office, HEAD_UNIT).facts.conflict == "OWN_UNIT"

@@ -298,7 +298,7 @@ def test_fewer_than_three_sessions_are_found_once_the_year_is_over(office):
 def test_a_unit_that_ended_and_is_a_member_still_is_found_until_the_city_lets_it_leave(office):
     ended = office.put(
         "unit.dissolve", STANDING, date(2024, 6, 20), unit=A, to_day="2024-06-30",
-        successors=[UNITS[3]], document=PAPER,
+        successors=[UNITS[3]], document=PAPER, end_memberships=False,
     )  # fmt: skip
     assert found(office, "ENDED_MEMBER", date(2024, 6, 30)) == []
     (finding,) = found(office, "ENDED_MEMBER", date(2024, 7, 1))

@@ -31,7 +31,7 @@ from tests.conftest import Stand
 AUDIENCE = "thidua-ledger"
 CARD = "/v1/seasons/2024/units/PX03/scorecard"
 FIRST, TODAY = date(2024, 1, 1), date(2024, 12, 20)
-PAPER = DocumentRef(printed="Quyết định số 12/QĐ-UBND ngày 01/01/2024")
+PAPER = DocumentRef(printed="Quyết định số 12/QĐ-UBND")
 UNITS = ("PX01", "PX02", "PX03")
 LEAVES = (("I.1", "400", "quantitative"), ("I.2", "600", "graded"), ("P.1", "20", "penalty"))
 HELD = {

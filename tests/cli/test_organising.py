@@ -29,7 +29,7 @@ def split(web):
             {"predecessor": "PX03", "successor": "PM1", "part": "khu A"},
             {"predecessor": "PX03", "successor": "PX02", "part": "khu B"},
         ],
-        new=[{"code": "PM1", "name": "Phường Mới", "kind": "WARD"}],
+        new=[{"code": "PM1", "name": "Phường Mới", "kind": "WARD"}], end_memberships=False,
     )  # fmt: skip
     of_cluster = {"cluster": "C1"}
     done(

@@ -238,7 +238,7 @@ class Federation:
         reprimand = {"code": "VB1", "document": PAPER | dated, "kind": "PHE_BINH", "units": [A]}
         foreign = {"code": "VB2", "document": {"printed": "Văn bản số 3/TLĐ"} | dated}
         self.put(
-            "reprimand.forward", SECRETARIAT, month="2026-11",
+            "reprimand.forward", SECRETARIAT, month="2026-11", on=date(2026, 11, 27),
             documents=[reprimand, reprimand | foreign | {"issued_by_district": False}],
         )  # fmt: skip
         for unit, level in ((A, "EXCELLENT"), (B, "EXCELLENT"), (C, "GOOD"), (D, "NOT_COMPLETED")):

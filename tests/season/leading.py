@@ -82,7 +82,7 @@ def organisation(s: Any) -> Put | None:  # noqa: C901, PLR0911, PLR0912 — one 
         return Put("cluster.end-delegation", path, body, member(head or members[0], "HEAD"), day)
     if what == "end-unit":
         heirs = s.rng.sample(s.units, s.one(0, 1, 2))
-        body = {"to_day": later, "successors": heirs, "document": paper}
+        body = {"to_day": later, "successors": heirs, "document": paper, "end_memberships": False}
         return Put("unit.dissolve", {"unit": s.unit()}, body, actor("PNV"), day)
     if what == "standing":
         if standing_body(s.known, later) and s.rng.random() < 0.8:
@@ -115,4 +115,5 @@ def error(s: Any) -> Put | None:
     declared = [f for f in chosen if f["what"] == "entered in error"]
     target: Fact = s.rng.choice(declared if declared and s.rng.random() < 0.5 else chosen)
     by = recorder(target) if s.rng.random() < 0.6 else s.one(actor("HD"), actor("PNV"))
-    return Put("event.declare-error", {"position": target["at"]}, {"reason": "ghi nhầm"}, by, s.day)
+    body = {"reason": "ghi nhầm", "along": "NOTHING"}
+    return Put("event.declare-error", {"position": target["at"]}, body, by, s.day)

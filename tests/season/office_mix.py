@@ -119,7 +119,7 @@ class OfficeClerk(Clerk):
             {"batch": batch, "document": d["code"]} for d in body["documents"]
         ]
         path = {"season": season, "batch": batch}
-        return Put(FORWARD, path, body | _only(form, *_ENTERED), form.by, None)
+        return Put(FORWARD, path, body | _only(form, *_ENTERED), form.by, self.ledger.today())
 
 
 _ENTERED = ("on_behalf_of", "represented", "source")

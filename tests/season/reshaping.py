@@ -85,6 +85,8 @@ def reorganise(s: Any) -> Put:
     if s.rng.random() > 0.06:
         more = {"kind": "OTHER"} if kind == "body" else {}
         body["new"] = [{"code": begins, "name": f"Tổ chức {begins}", **more}]
+    if kind == "unit":
+        body["end_memberships"] = False  # the oracle ends memberships by `cluster.leave` only
     if part and s.rng.random() < 0.8:
         body["continuing"] = s.one(old, old[:1])
     return Put(f"{kind}.reorganise", {}, body, by_registry(s, "UBTP"), s.day)

@@ -86,7 +86,12 @@ def test_a_load_flags_the_award_and_gives_a_finding_and_a_strong_signal(granted,
     assert strengths(granted) == ["STRONG"]
 
     granted.put(
-        "event.declare-error", {"position": flag.position}, actor("HD"), LATER, reason="nhầm"
+        "event.declare-error",
+        {"position": flag.position},
+        actor("HD"),
+        LATER,
+        reason="nhầm",
+        along="NOTHING",
     )
     assert moved(granted) == []
 

@@ -78,7 +78,7 @@ class Papers(Season):
     def error(self) -> Put:
         late = [f for f in self.history if f["stream"].startswith("reprimand/")]
         target = self.one(*late)
-        told = {"reason": "ghi nhầm"}
+        told = {"reason": "ghi nhầm", "along": "NOTHING"}
         return Put("event.declare-error", {"position": target["at"]}, told, actor("HD"), self.day)
 
 

@@ -60,7 +60,7 @@ class Cases(Season):
         of_cases = [f for f in self.history if f["stream"].startswith("conduct/")]
         declared = [f for f in of_cases if f["what"] == "entered in error"]
         target = self.rng.choice(declared if declared and self.coin() else of_cases)
-        told = {"reason": "ghi nhầm"}
+        told = {"reason": "ghi nhầm", "along": "NOTHING"}
         position = {"position": target["at"]}
         return Put("event.declare-error", position, told, actor("HD"), self.day)
 

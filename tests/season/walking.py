@@ -255,7 +255,7 @@ class Walk:
         author = self.ledger.journal.at(position).by
         wanted = ("ADMIN",) if self.ledger.journal.at(position).stream[:5] == "role/" else _ABOVE
         above = [by for by in roles_today(self.ledger) if by.role in wanted]
-        body = {"reason": "ghi nhầm"} | ({"along": along} if along else {})
+        body = {"reason": "ghi nhầm"} | {"along": along or "NOTHING"}
         day = self.season.day if self.season else None
         acts = [
             Put(DECLARE, {"position": position}, body, (by.person, by.body, by.role.value), day)
@@ -313,7 +313,7 @@ class Walk:
         return None
 
     def _recorded(self, act: Put) -> list[AnyRecorded]:
-        if self.history and "along" not in act.body:
+        if self.history and act.body.get("along", "NOTHING") == "NOTHING":
             events = to_both(self.ledger, self.history, act)
         elif (events := told(self.ledger, act)[0]) and self.history:
             follow_correction(self.history, act, events)

@@ -18,7 +18,7 @@ from api.desk.forms.slips import slip
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.falling import Along, Falling, falling
+from ledger.acts.correcting.falling import Along, Falling, falling, usual_along
 from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.spellings import name_given
 from ledger.acts.judging import rehearsing
@@ -117,8 +117,8 @@ def show(
     if wants_form and (form := _form(ledger, hat, named, whole="whole" in asked)):
         form = form._replace(typed=_as_offered(form.typed, asked, named))
         return slip(request, ledger, hat, form, Filled(form.typed))
-    is_part = ("whole" in asked or named.causation or named.inserted_at) and not named.corrects
-    likely: Along = "ACT" if is_part or isinstance(named.facts, EnteredInError) else "DEPENDENT"
+    is_part = ("whole" in asked or named.causation) and not named.corrects
+    likely: Along = "ACT" if is_part else usual_along(named)
     filled = Filled([("name", asked.get("name", ""))])
     return _page(request, ledger, hat, named, along or likely, filled)
 

@@ -12,6 +12,7 @@ from api.desk.disagreements.ending_form import missing_order, two_motions
 from api.desk.forms.made_codes import with_code
 from api.desk.forms.sheets import SHEETS
 from ledger.acts.act import ACTIONS
+from ledger.acts.default_day import paper_day, session_day
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.rehearsal import NotRehearsed, Rehearsal, rehearse
 from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScored
@@ -26,8 +27,6 @@ from ledger.office.desk.days import (
     DaySaid,
     batches_of,
     day_said,
-    paper_day,
-    session_day,
     with_paper_day,
 )
 from ledger.office.desk.fields import SEEN
@@ -128,7 +127,8 @@ def _at_the_day(
         or Filled(typed).value(DAY).strip()
     ):
         return found.faults
-    held, paper = session_day(ledger, form, found.body), paper_day(form.act, found.body)
+    held = session_day(ledger, form.act, form.place, found.body)
+    paper = paper_day(form.act, found.body)
     if (taken := held or (paper.day if paper else None)) is None:
         return found.faults
     today = _attempt(ledger, form, [*typed, (DAY, viet_day(ledger.today()))], uploads)
@@ -164,7 +164,8 @@ def whole_body(ledger: Ledger, form: Form, typed: Typed, uploads: Sequence[Uploa
     """
     wrong = wrong_entry(ledger, typed)
     body = body_from(form, with_code(ledger, form.act, typed), uploads, wrong)
-    held = None if Filled(typed).value(DAY).strip() else session_day(ledger, form, body)
+    has_day = Filled(typed).value(DAY).strip()
+    held = None if has_day else session_day(ledger, form.act, form.place, body)
     if held and held != (dict(body)[DAY] or ledger.today()) and not (wrong and wrong.has_own_day):
         body = body.model_copy(update={DAY: held})
     then = wrong.before if wrong else ledger

@@ -9,7 +9,7 @@ from ledger.acts.act import Desk, act
 from ledger.acts.administering.administrators import keep_administrator
 from ledger.acts.awarding.shared_cases import case_meant, falls_with, missed, records_of
 from ledger.acts.correcting.depending import depending
-from ledger.acts.correcting.falling import Along, Falling, falling, obstacles
+from ledger.acts.correcting.falling import Along, Falling, falling, obstacles, usual_along
 from ledger.acts.correcting.replaying import (
     Past,
     borne_on,
@@ -73,18 +73,20 @@ FINAL = {kind: state.final for kind, state in STREAMS.items() if state.final}
 SAYS, MAY = "Tuyên bố sự kiện ghi nhầm", (RECORDER, COUNCIL, REGISTRY, ADMIN_OF_ROLES)
 _ABOVE = "Thường trực Hội đồng TĐKT"
 AlongWith = Annotated[
-    Along, Called("Phạm vi", "Những việc cùng được tuyên bố ghi nhầm.", "DEPENDENT")
+    Along | None,
+    Called("Phạm vi", "Những việc cùng bị bỏ; bỏ trống là cả những việc dựa vào nó.", "DEPENDENT"),
 ]
 
 
 @act("event.declare-error", "events/{position}/errors", says=SAYS, may=MAY, entering="NEVER")
 def declare_error(
-    desk: Desk, position: Position, *, reason: Reason = None, along: AlongWith = "NOTHING"
+    desk: Desk, position: Position, *, reason: Reason = None, along: AlongWith = None
 ) -> Receipt:
     """Declare an event entered in error; it may itself be such a declaration.
 
-    With `along`, all that rests on the event, or on its whole act, is declared an error too, or
-    nothing is: the author must be allowed each, and no decision falls with something else.
+    All that rests on the event is declared an error too, or nothing is: the author must be allowed
+    each, and no decision falls with something else. A declaration or a late document is taken back
+    with its whole act. `along` chooses otherwise: the whole act, or the event alone.
     What stays and still depends on the event is listed in the result.
 
     After the cluster has locked a card, only the council and its standing body may do so. A case on
@@ -93,10 +95,11 @@ def declare_error(
     review in the same act. Only the council and its standing body may declare such a flag an error,
     whoever caused it.
 
-    A body may restore its own event that another voided, with what fell along, but only with
-    `along`: nothing else checks that the event can stand again.
+    A body may restore its own event that another voided, with what fell along, but not that event
+    alone: nothing else checks that the event can stand again.
     """
     by, named = desk.mandate.by, desk.ledger.journal.at(position)
+    along = along or usual_along(named)
     is_recorder = (named.by.body, named.by.role) == (by.body, by.role)
     if along == "NOTHING" and not (is_recorder or by.role in {*ABOVE_THE_LOCK, Role.ADMIN}):
         raise NotAllowed("muốn khôi phục việc bị nơi khác bỏ, hãy chọn phạm vi cả lần ghi")

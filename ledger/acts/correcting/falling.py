@@ -82,6 +82,15 @@ class Falling(NamedTuple):
         return [*self.meant, *(self.events[position] for position in sorted(self.along))]
 
 
+def usual_along(named: AnyRecorded) -> Along:
+    """Return what is voided with an event unless the author chooses: what depends on it.
+
+    A voiding or a late document is undone as a whole, so that all that it voided counts again.
+    """
+    is_late = named.inserted_at and not named.corrects
+    return "ACT" if is_late or isinstance(named.facts, EnteredInError) else "DEPENDENT"
+
+
 def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     """Return what falls with an event, or with its whole act. Unknown: there is no such event."""
     named = ledger.journal.at(position)

@@ -345,9 +345,9 @@ def dissolve_unit(
     to_day: ToDay,
     successors: Successors = (),
     document: Paper = None,
-    end_memberships: EndsMemberships = False,
+    end_memberships: EndsMemberships = True,
 ) -> Receipt:
-    """Dissolve a unit, naming its successors; it leaves its cluster only with `end_memberships`."""
+    """Dissolve a unit, naming its successors; by default it also leaves its cluster."""
     registered_units(desk, successors, "successors")
     dissolving = Act(
         Unit,

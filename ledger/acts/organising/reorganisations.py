@@ -2,11 +2,10 @@
 
 Each predecessor and each successor gets an event in its own stream, in one transaction; all but the
 first name the first as their cause. Nothing moves to the successors. Units that end leave their
-clusters if the author says so; roles and scorecards are ended by separate acts, and
+clusters by default; roles and scorecards are ended by separate acts, and
 `ledger.questions.organising.lineage` lists what is still open.
 
-`end_memberships` is false by default, so that older programs record what they always did; the forms
-have it ticked. It needs the right to `cluster.leave` in each cluster. A membership that begins
+Ending memberships needs the right to `cluster.leave` in each cluster. A membership that begins
 after the unit's last day cannot be ended, and a notice names it.
 """
 
@@ -104,12 +103,12 @@ def reorganise_units(
     new: NewUnits = (),
     continuing: Continuing = (),
     document: Paper = None,
-    end_memberships: EndsMemberships = False,
+    end_memberships: EndsMemberships = True,
 ) -> Receipt:
     """Let other units succeed these after a last day; those in `continuing` give up a part only.
 
     A standing body reorganises the units of its own council only; the City does so across councils.
-    With `end_memberships`, the units that end also leave their clusters.
+    Unless `end_memberships` is false, the units that end also leave their clusters.
     """
     paper = _paper(desk, document, MEMBERS)
     starts = {n.code: _beginning_unit(n, to_day + ONE_DAY, paper) for n in new}

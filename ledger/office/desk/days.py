@@ -1,8 +1,4 @@
-"""The day of an act on the desk (ngày của việc): as typed, else its paper's, else today.
-
-A vote and the council's roll take their session's day rather than their paper's.
-The API has no such rule: there an act without a day is today's.
-"""
+"""How a form shows and asks for the day of its act; the rule is in `ledger.acts.default_day`."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -12,11 +8,10 @@ from typing import Any, NamedTuple
 from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.acts.default_day import OWN_DAYS, own_days, paper_day, recorded_papers, session_day
 from ledger.kernel import patterns as re
-from ledger.kernel.fields import plain
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import DocumentRef, viet_day
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Form, Typed
@@ -24,48 +19,6 @@ from ledger.office.desk.paper_lines import details_in
 from ledger.questions.working_year.board import boards
 
 DAY = "on"
-_PAPERS = ("source", "replacement", "letter", "recall", "minutes", "document", "certificate")
-"""Fields for the paper that an act records, the strongest first. Lists of papers are evidence."""
-_OWN_DAYS = ("sent_on", "held_on", "adopted_on", "registered_on", "received_on")
-"""Fields that say when a duty was met."""
-_MINUTES = re.compile(r"(?i)biên bản (?!.*(?:kiểm tra|thanh tra|vi phạm|làm việc))")
-"""Among the papers that a review cites, the minutes of its own meeting."""
-
-
-class PaperDay(NamedTuple):
-    """The day that an act takes from a paper, and that paper as it is printed."""
-
-    day: date
-    paper: str
-
-
-def recorded_papers(act: str) -> tuple[str, ...]:
-    """Return the fields of an act whose paper gives its day, the strongest first.
-
-    A paper that is received was signed on another day than that of its receipt.
-
-    >>> recorded_papers("paper.recall")[-1], "document" in recorded_papers("complaint.receive")
-    ('recall', False)
-    >>> "document" in recorded_papers("scorecard.apply-reprimand")  # the code of a paper
-    False
-    """
-    fields = ACTIONS[act].body.model_fields
-    cites = ACTIONS[act].offer.done_now or "received_on" in fields or act.startswith("paper.")
-    papers = {name for name, field in fields.items() if plain(field.annotation) is DocumentRef}
-    return tuple(name for name in _PAPERS if name in papers and not (cites and name == "document"))
-
-
-def paper_day(act: str, body: BaseModel) -> PaperDay | None:
-    """Return the day of the paper that an act records; of a batch of papers, the last one's."""
-    papers: list[DocumentRef | None] = [getattr(body, name) for name in recorded_papers(act)]
-    if act == "cluster.adjust":
-        cited, has_table = dict(body)["documents"], dict(body)["table"]
-        papers += cited[:1] if has_table else [p for p in cited if _MINUTES.match(p.printed)]
-    rows = dict(body).get("documents" if act == "reprimand.forward" else "papers", ())
-    if all(batch := [one.document for one in rows]):
-        batch.sort(key=lambda paper: paper.date or date.min, reverse=True)
-        papers += batch
-    return next((PaperDay(p.date, p.printed) for p in papers if p and p.date), None)
 
 
 def with_paper_day(act: str, body: BaseModel) -> BaseModel:
@@ -73,19 +26,7 @@ def with_paper_day(act: str, body: BaseModel) -> BaseModel:
     given = dict(body)
     if given[DAY] or (taken := paper_day(act, body)) is None:
         return body
-    return body.model_copy(update={DAY: max([taken.day, *_own_days(body)])})
-
-
-def session_day(ledger: Ledger, form: Form, body: BaseModel) -> date | None:
-    """Return the day of the session whose roll a form records, or at which its vote was taken."""
-    given = dict(body)
-    if form.act.endswith(".record-ballot") and given["meeting"]:
-        return ledger.state(Meeting, form.place["season"], given["meeting"]).held_on
-    return (
-        given["held_on"]
-        if form.act == "meeting.hold" and given["kind"] is MeetingKind.COUNCIL
-        else None
-    )
+    return body.model_copy(update={DAY: taken.act_day})
 
 
 def without_days_derived(act: str, typed: Typed) -> Typed:
@@ -110,8 +51,8 @@ def without_days_derived(act: str, typed: Typed) -> Typed:
         if {"-".join(day.split("/")[:0:-1]) for day in batch} == {given.get("month")}:
             derived.add("month")
     fields = ACTIONS[act].body.model_fields
-    optional = [n for n in (DAY, *_OWN_DAYS) if n in given and not fields[n].is_required()]
-    if days and all(given[name] == days[0] for name in (DAY, *_OWN_DAYS) if name in given):
+    optional = [n for n in (DAY, *OWN_DAYS) if n in given and not fields[n].is_required()]
+    if days and all(given[name] == days[0] for name in (DAY, *OWN_DAYS) if name in given):
         derived.update(optional)
     if (
         act == "meeting.hold"
@@ -125,10 +66,6 @@ def without_days_derived(act: str, typed: Typed) -> Typed:
 def _same(stored: str, read: str) -> bool:
     """Tell whether two details agree; a line may write a day without its leading zeros."""
     return [p.lstrip("0") for p in stored.split("/")] == [p.lstrip("0") for p in read.split("/")]
-
-
-def _own_days(body: BaseModel) -> list[date]:
-    return [day for name in _OWN_DAYS if (day := getattr(body, name, None))]
 
 
 def batches_of(act: str, given: Mapping[str, Any]) -> dict[str, Any]:
@@ -207,9 +144,13 @@ def day_said(ledger: Ledger, form: Form, body: BaseModel) -> DaySaid:
     """Return what the check page says of a form's day."""
     day, taken = dict(body)[DAY], paper_day(form.act, body)
     if day is None:
-        missed = None if _own_days(body) else overdue(ledger, form)
+        missed = None if own_days(body) else overdue(ledger, form)
         return DaySaid(ledger.today(), "là hôm nay, vì phiếu không ghi ngày", missed)
-    origin = "là ngày của phiên họp" if day == session_day(ledger, form, body) else "như đã nhập"
+    origin = (
+        "là ngày của phiên họp"
+        if day == session_day(ledger, form.act, form.place, body)
+        else "như đã nhập"
+    )
     if taken is None or taken.day == day:
         return DaySaid(day, f"theo «{taken.paper}»" if taken else origin)
     return DaySaid(day, f"{origin}; văn bản đề ngày {viet_day(taken.day)}")

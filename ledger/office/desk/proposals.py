@@ -98,8 +98,6 @@ def _known(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[
     if "body" in fields and names_something(fields["body"]) is None and choices.own_name:
         yield "body", choices.own_name
     yield from _of_meeting(fields, choices)
-    if "end_memberships" in fields:
-        yield "end_memberships", "1"
     if "addressees" in fields and names_something(fields["addressees"]) and choices.own_cluster:
         yield from (("addressees", unit) for unit in choices.names("unit"))
     elif choices.act == "dispute.notify":

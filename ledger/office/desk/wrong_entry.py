@@ -7,6 +7,7 @@ from pydantic import BaseModel
 
 from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.replaying import Past
+from ledger.acts.default_day import paper_day
 from ledger.acts.scope import named_by_stream
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.role_binding import RoleBinding
@@ -14,7 +15,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, successors
 from ledger.kernel.values import DocumentRef, position_written
 from ledger.ledger import Ledger
-from ledger.office.desk.days import paper_day, with_paper_day
+from ledger.office.desk.days import with_paper_day
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.paper_lines import with_details_read
 

@@ -405,7 +405,12 @@ class SummarySeason:
                 code, right = wrong.facts.criterion, card.stated[wrong.facts.criterion]
                 is_only = sum(e.facts.criterion == code for e in steps) == 1
                 if right == wrong.facts.before or (is_only and right == first.get(code)):
-                    self.series.put("event.declare-error", position=wrong.position, reason=reason)
+                    self.series.put(
+                        "event.declare-error",
+                        position=wrong.position,
+                        reason=reason,
+                        along="DEPENDENT",
+                    )
                 elif right != wrong.facts.after:
                     self._replace("cluster.adjust", wrong, {code: right}, reason)
         elif card.stated:

@@ -497,6 +497,7 @@ def test_the_council_returns_what_a_withdrawn_reprimand_had_cost(desk, points, o
             lines=[line],
             document=document,
             reason="xét",
+            on="2024-12-24",
             **desk.of(A),
         )
 

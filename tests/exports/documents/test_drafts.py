@@ -30,7 +30,7 @@ __all__ = ["at_desk", "heard", "office", "stand", "thidua"]
 
 KNOWN = {"season": "2024", "cluster": "C1", "dispute": "YK-01", "unit": A}
 MERIT, FLAG = "LOCAL_MERIT", "CITY_FLAG"
-SIGNED = {"printed": "Văn bản số 9/VB ngày 26/12/2024"}
+SIGNED = {"printed": "Văn bản số 9/VB"}
 BALLOT = {
     "level": FLAG, "members": 4, "present": 4, "meeting": "HD-23",
     "results": [{"unit": A, "in_favour": 3, "against": 1}],

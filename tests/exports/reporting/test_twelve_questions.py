@@ -154,7 +154,7 @@ def go_on(ledger):
     [applied] = (
         r.application for r in reprimands_in(ledger.reckoning(), "2024", ["PM03"]) if r.application
     )
-    record("event.declare-error", position=applied.position, reason="ghi nhầm")
+    record("event.declare-error", position=applied.position, reason="ghi nhầm", along="NOTHING")
     record("dispute.reopen", SECRETARY, season="2024", dispute="YK-01", reason="tình tiết mới")
     agreed = {"season": "NAM-NAY", "dispute": "YK-03", "outcome": "trừ ít hơn", "source": PAPER}
     agreed |= {"on_behalf_of": "PC", "represented": "HEAD"}

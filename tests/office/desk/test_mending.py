@@ -60,14 +60,14 @@ def test_a_correction_that_is_sent_twice_records_once(office, at_desk):
         assert clerk.recorded == head + 1
 
 
-def test_a_merger_opens_with_its_own_rows_and_an_empty_box_stays_empty(office, at_desk):
+def test_a_merger_opens_with_its_own_rows_and_a_no_stays_a_no(office, at_desk):
     *_, heir, merged = UNITS
     made = office.put(
         "unit.reorganise", STANDING, to_day=date(2024, 7, 1), document=PAPER,
-        transfers=[{"predecessor": merged, "successor": heir}],
+        transfers=[{"predecessor": merged, "successor": heir}], end_memberships=False,
     )  # fmt: skip
     form = mend(at_desk(STANDING.person), made.events[0].position, "whole=1").main
-    assert "checked" not in form.one("input", name="end_memberships").attributes
+    assert "checked" in form.one("input", name="end_memberships", value="0").attributes
     rows = [s for s in form.all("select") if s.attributes["name"].endswith(".predecessor")]
     chosen = [
         o.attributes["value"] for s in rows for o in s.all("option") if "selected" in o.attributes

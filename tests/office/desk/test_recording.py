@@ -376,4 +376,4 @@ def test_a_unit_that_may_be_there_already_is_recorded_only_with_the_box_ticked(c
 @pytest.mark.parametrize("act", ["unit.dissolve?unit=PX01", "unit.reorganise"])
 def test_the_form_that_ends_a_unit_proposes_to_end_its_membership(clerk, act):
     form = clerk.read(f"{DESK}/acts/{act}").main
-    assert "checked" in form.one("input", name="end_memberships").attributes
+    assert "checked" in form.one("input", name="end_memberships", value="1").attributes

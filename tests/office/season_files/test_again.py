@@ -287,6 +287,7 @@ def test_what_was_declared_in_error_is_recorded_anew_from_the_files(founded, dir
     ):
         acted(
             founded, "event.declare-error", {"position": position(founded, stream, topic)},
+            along="NOTHING",
             reason="ghi nhầm",
         )  # fmt: skip
     again = load(

@@ -1,0 +1,122 @@
+"""The day of an act that states none (ngày của việc): that of its document, or else today.
+
+A vote and the council's roll take their session's day rather than their document's. `put` applies
+this to every new act. The forms use the same functions to show the day before it is recorded.
+"""
+
+from collections.abc import Mapping
+from datetime import date
+from typing import Any, NamedTuple
+
+from pydantic import BaseModel
+
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.meeting import Meeting, MeetingKind
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
+from ledger.kernel.fields import plain
+from ledger.kernel.values import DocumentRef, printed_day, viet_day
+from ledger.ledger import Ledger
+
+_PAPERS = ("source", "replacement", "letter", "recall", "minutes", "document", "certificate")
+"""Fields for the paper that an act records, the strongest first. Lists of papers are evidence."""
+OWN_DAYS = ("sent_on", "held_on", "adopted_on", "registered_on", "received_on")
+"""Fields that say when a duty was met."""
+_MINUTES = re.compile(r"(?i)biên bản (?!.*(?:kiểm tra|thanh tra|vi phạm|làm việc))")
+"""Among the papers that a review cites, the minutes of its own meeting."""
+
+
+class PaperDay(NamedTuple):
+    """The day that an act takes from a paper, and that paper as it is printed."""
+
+    day: date
+    paper: str
+    act_day: date
+    """The paper's day, or a later day on which the request says that it was sent."""
+
+
+def recorded_papers(act: str) -> tuple[str, ...]:
+    """Return the fields of an act whose paper gives its day, the strongest first.
+
+    A paper that is received was signed on another day than that of its receipt.
+
+    >>> recorded_papers("paper.recall")[-1], "document" in recorded_papers("complaint.receive")
+    ('recall', False)
+    >>> "document" in recorded_papers("scorecard.apply-reprimand")  # the code of a paper
+    False
+    """
+    fields = ACTIONS[act].body.model_fields
+    cites = ACTIONS[act].offer.done_now or "received_on" in fields or act.startswith("paper.")
+    papers = {name for name, field in fields.items() if plain(field.annotation) is DocumentRef}
+    return tuple(name for name in _PAPERS if name in papers and not (cites and name == "document"))
+
+
+def paper_day(act: str, body: BaseModel, *, reads_titles: bool = False) -> PaperDay | None:
+    """Return the day of the paper that an act records; of a batch of papers, the last one's.
+
+    With `reads_titles`, a paper without `date` has the day in its title. Forms copy it.
+    """
+
+    def day_of(paper: DocumentRef) -> date | None:
+        return paper.date or (printed_day(paper.printed) if reads_titles else None)
+
+    papers: list[DocumentRef | None] = [getattr(body, name) for name in recorded_papers(act)]
+    if act == "cluster.adjust":
+        cited, has_table = dict(body)["documents"], dict(body)["table"]
+        papers += cited[:1] if has_table else [p for p in cited if _MINUTES.match(p.printed)]
+    rows = dict(body).get("documents" if act == "reprimand.forward" else "papers", ())
+    if all(batch := [one.document for one in rows]):
+        batch.sort(key=lambda paper: day_of(paper) or date.min, reverse=True)
+        papers += batch
+    for paper in filter(None, papers):
+        if day := day_of(paper):
+            return PaperDay(day, paper.printed, max([day, *own_days(body)]))
+    return None
+
+
+def own_days(body: BaseModel) -> list[date]:
+    """Return the days on which a request says that a duty was met."""
+    return [day for name in OWN_DAYS if (day := getattr(body, name, None))]
+
+
+def session_day(ledger: Ledger, act: str, place: Mapping[str, Any], body: BaseModel) -> date | None:
+    """Return the day of the session whose roll an act records, or at which its vote was taken."""
+    given = dict(body)
+    if act.endswith(".record-ballot") and given["meeting"]:
+        return ledger.state(Meeting, place["season"], given["meeting"]).held_on
+    is_roll = act == "meeting.hold" and given["kind"] is MeetingKind.COUNCIL
+    return given["held_on"] if is_roll else None
+
+
+def with_default_day(
+    ledger: Ledger, act: str, place: Mapping[str, Any], body: BaseModel
+) -> tuple[BaseModel, str | None]:
+    """Return a request with the day of its session or document in `on`, and a notice of that.
+
+    The request is unchanged, and the notice None, if it has a day or nothing gives one. So is a
+    correction, which keeps the day of the entry that it replaces.
+    """
+    given, today = dict(body), ledger.today()
+    if given["on"] or given.get("corrects"):
+        return body, None
+    paper, held = paper_day(act, body, reads_titles=True), session_day(ledger, act, place, body)
+    if held and (paper or held != today):
+        day, origin, english = held, "phiên họp", "its session"
+    elif paper:
+        day, origin, english = paper.act_day, f"«{paper.paper}»", f"«{paper.paper}»"
+    else:
+        return body, None
+    if day > today and day > ledger.latest_day():  # A date field with this day is refused later.
+        return body, None
+    changes: dict[str, Any] = {"on": day}
+    if (
+        act == "reprimand.forward"
+        and given["documents"]
+        and not (given["sent_on"] or given["source"])
+    ):
+        # The day of the last reprimand does not prove that the batch was sent in time.
+        changes["assumed"] = (*dict.fromkeys([*given["assumed"], "sent_on"]),)
+    return body.model_copy(update=changes), both(
+        f"Ngày của việc là {viet_day(day)}, theo {origin}",
+        f"The act is dated {day}, after {english}. Send on to give another day.",
+    )
