@@ -136,12 +136,18 @@ def test_an_older_paper_is_refused_but_not_one_of_the_same_day(office, before, o
     [(assess("GOOD"), dec(16)),
      (entry("conduct.withdraw-replacement", COUNCIL, replacement="TD-G"), dec(17)),
      (assess("EXCELLENT"), dec(2))],
-    [(forward(paper(dec(1)), paper(dec(2))), dec(3)), (deduct(1), dec(16)), (deduct(0), dec(5))],
     [(adjust("70"), dec(16)), (adjust("60"), dec(16))],
-], ids=["equal", "undated", "official", "cancelled", "withdrawn", "reprimands", "same day"])  # fmt: skip
+], ids=["equal", "undated", "official", "cancelled", "withdrawn", "same day"])  # fmt: skip
 def test_what_overrules_nothing_is_accepted_without_a_word(office, steps):
     enter(office, Office.reviewing, *steps[:-1])
     assert noticed(office, *steps[-1]) == conflicts(office) == ()
+
+
+def test_an_older_reprimand_goes_in_at_its_day_without_a_conflict(office):
+    forwarded = forward(paper(dec(1)), paper(dec(2))), dec(3)
+    enter(office, Office.reviewing, forwarded, (deduct(1), dec(16)))
+    [notice] = noticed(office, deduct(0), dec(5))
+    assert ("đúng ngày 05/12/2024" in notice, conflicts(office)) == (True, ())
 
 
 def test_replacing_an_entry_without_a_day_gets_only_a_notice(office):
@@ -198,9 +204,9 @@ CASES = {
             [Office.reviewing, (adjust("70"), dec(16)), (adjust("60"), dec(15))], adjust("60")),
         "a rating's document": Case([RATED, LOWERED, (RAISE.but(document=paper(dec(19))), dec(21))]),
         "a grant's document": Case([
-            RATED, (GRANT, JANUARY), (CANCEL, FEBRUARY), (GRANT.but(document=paper(JANUARY)), None)]),
+            RATED, (GRANT, JANUARY), (CANCEL, FEBRUARY), (GRANT.but(document=paper(JANUARY)), TODAY)]),
         "a guidance's document": Case(
-            [RATED, (guide(3), dec(16)), (guide(1).but(document=paper(dec(2))), None)]),
+            [RATED, (guide(3), dec(16)), (guide(1).but(document=paper(dec(2))), TODAY)]),
     },
     "RATING_CONFLICT": {
         "certified though covered": Case(
@@ -323,7 +329,8 @@ def test_a_rating_is_of_its_year_and_conduct_also_of_the_next(office):
         (date(2025, 1, 1), 1, 0), (date(2025, 12, 31), 1, 0), (date(2026, 1, 1), 1, 1),
     ):  # fmt: skip
         both = rate("GOOD", "CU", as_of=day), discipline(document=paper(day))
-        assert [len(one.rehearse(office).notices) for one in both] == [rating, conduct], day
+        notices = [len(one.rehearse(office, TODAY).notices) for one in both]
+        assert notices == [rating, conduct], day
 
 
 @pytest.mark.parametrize("signs", [True, False])

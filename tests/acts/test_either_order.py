@@ -294,8 +294,8 @@ THINGS = {
     ], {
         "criterion-scored": Row("B WS IS WS SS", SCORE),
         "criterion-adjusted": Row("WF F F WF S", adjust("41"), adjust("52"), [SCORE]),
-        "reprimand-applied": Row("WF F = W= S", deduct(2), deduct(3), [SCORE]),
-        "reprimand-reversed": Row("WS FS =S = SS", give_back(0), give_back(1), [
+        "reprimand-applied": Row("WF F I WI S", deduct(2), deduct(3), [SCORE]),
+        "reprimand-reversed": Row("WS FS IS I SS", give_back(0), give_back(1), [
             SCORE, deduct(0), deduct(1), WITHDRAW, WITHDRAW.but(code="VB1")]),
         "council-score-determined": Row(
             "WF F F WF F", locking(determine("43")), locking(determine("54")), [SCORE]),

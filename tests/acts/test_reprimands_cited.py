@@ -42,7 +42,7 @@ def by_the_head(office) -> int:
 def by_the_council(office) -> int:
     office.agreed(A)
     return office.put(
-        "scorecard.determine", COUNCIL, document=ref(), reason="bị phê bình",
+        "scorecard.determine", COUNCIL, document=ref(), reason="bị phê bình", on="2024-12-23",
         lines=[{"criterion": "P.1", "points": "-5", "seen": "0"}], **office.of(A),
     ).position  # fmt: skip
 
