@@ -349,7 +349,9 @@ def role_end(
     body: Annotated[str, typer.Argument(metavar="ĐƠN_VỊ")],
     what: Annotated[str, typer.Argument(metavar="VAI_TRÒ")],
     who: As,
-    to_day: Annotated[str, typer.Option("--to", help="Ngày cuối giữ vai trò.")],
+    to_day: Annotated[
+        str | None, typer.Option("--to", help="Ngày cuối giữ vai trò; bỏ trống là kết thúc ngay.")
+    ] = None,
     reason: Annotated[str | None, typer.Option(help="Lý do.")] = None,
 ) -> None:
     """Kết thúc vai trò của một người."""

@@ -75,7 +75,8 @@ def correct(web, position, points, seen):
 
 
 def void(web, position, acting=HEAD):
-    return record(web, f"/v1/events/{position}/errors", {"reason": "ghi nhầm"}, acting)
+    body = {"reason": "ghi nhầm", "along": "NOTHING"}
+    return record(web, f"/v1/events/{position}/errors", body, acting)
 
 
 def discipline(web, unit="PX03"):

@@ -3,9 +3,10 @@
 from collections.abc import Iterable, Mapping, Sequence
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.default_day import recorded_papers
 from ledger.kernel.values import printed_day, viet_day
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import DAY, recorded_papers
+from ledger.office.desk.days import DAY
 from ledger.office.desk.form_fields import FormField
 from ledger.office.desk.forms import Typed
 from ledger.office.desk.office_files import OfficeFile

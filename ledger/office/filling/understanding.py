@@ -7,6 +7,7 @@ from datetime import date
 from functools import cached_property
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.default_day import recorded_papers
 from ledger.acts.organising.new_codes import code_from_name
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.season import Season
@@ -15,7 +16,7 @@ from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.office.desk import uploads
 from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import DAY, recorded_papers, with_day_explained
+from ledger.office.desk.days import DAY, with_day_explained
 from ledger.office.desk.fields import drawn
 from ledger.office.desk.form_fields import Filled, FormField, every
 from ledger.office.desk.forms import Form, Typed, with_values
