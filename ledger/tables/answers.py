@@ -4,6 +4,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from ledger.kernel.bilingual import both
+from ledger.kernel.refusals import Invalid
 from ledger.tables.faults import FileFault
 from ledger.tables.grids import SheetGrid
 from ledger.tables.questions import CHOICE, QUESTIONS, RULING, RowConfirmation
@@ -20,8 +22,21 @@ class Preview:
 
 
 def parse_choices(choices: Iterable[str] | None) -> tuple[tuple[str, str], ...]:
-    """Convert the values of `--choose`, each `QUESTION=ANSWER`, to `Answers.chosen`."""
-    return tuple(sorted(choice.partition("=")[::2] for choice in choices or ()))
+    """Convert the values of `--choose`, each `QUESTION=ANSWER`, to `Answers.chosen`.
+
+    Raises Invalid for one that can answer no question, and for two answers to one question.
+    """
+    chosen: dict[str, str] = {}
+    for choice in choices or ():
+        key, _, answer = choice.partition("=")
+        if not (key.startswith((CHOICE, RULING)) and answer):
+            says = f"--choose {choice}: không có câu hỏi này; hãy chép CÂU_HỎI=TRẢ_LỜI từ lời báo lỗi"
+            english = f"--choose {choice} answers no question. Copy QUESTION=ANSWER from the fault."
+            raise Invalid(both(says, english))
+        if chosen.setdefault(key, answer) != answer:
+            says = f"--choose {key} chỉ nhận một câu trả lời"
+            raise Invalid(both(says, f"--choose {key} takes only one answer."))
+    return tuple(sorted(chosen.items()))
 
 
 class Answers(NamedTuple):

@@ -9,6 +9,8 @@ from ledger import cli
 from ledger.audit.evidence.verifier import main as stand_alone
 from ledger.cli.option_rules import ENABLES, EXCLUDES, StrictCommand
 from ledger.cli.program import program
+from ledger.kernel.refusals import Invalid
+from ledger.tables.answers import parse_choices
 
 REFUSED = [
     ("verify --quick --pin x", "--pin không dùng cùng --quick"),
@@ -81,3 +83,11 @@ def test_the_stand_alone_verifier_ignores_no_option(capsys, options, says):
     with pytest.raises(SystemExit) as ended:
         stand_alone(["b.zip", "--policy", "policy", *options.split()])
     assert (ended.value.code, says in capsys.readouterr().err) == (2, True)
+
+
+@pytest.mark.parametrize(
+    "choices", [["anyway=co"], ["chon-doi-tong"], ["chon-doi-tong=co", "chon-doi-tong=khong"]]
+)
+def test_an_answer_that_no_question_could_take_is_refused(choices):
+    with pytest.raises(Invalid, match="--choose"):
+        parse_choices(choices)
