@@ -23,6 +23,7 @@ from starlette.routing import Route
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from api.problems import NotServed
+from ledger.journal.writers import IDLE_THREAD
 from ledger.kernel import patterns as re
 from ledger.office.desk.uploads import READING_TURN
 
@@ -192,6 +193,7 @@ async def in_turn(route: Route, scope: Scope, receive: Receive, send: Send) -> N
     keeps nobody waiting.
     """
     queue = queue_of(scope["method"], route.path)
+    IDLE_THREAD.set(only_waiting)  # each request has its own context
     if queue is None:
         before = READING_TURN.set(_turn_in_thread)
         try:

@@ -4,7 +4,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from copy import copy
 from datetime import date, datetime
-from functools import partial
+from functools import cache, partial
 from hashlib import sha256
 from pathlib import Path
 from typing import Any, NamedTuple, Self, TypeVar
@@ -29,6 +29,7 @@ from ledger.journal.reckoning import Reckoning
 from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder
 from ledger.journal.regulations import Regulations
 from ledger.journal.server.postgres import HOLD_TABLES
+from ledger.journal.writers import LIMIT_LOCK_WAIT
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, State, standing
@@ -101,6 +102,7 @@ class Ledger:
         """
         if self.checked.verdicts.read().failures:
             raise Damaged("sổ không qua kiểm chứng, nên tạm ngừng xuất số liệu và văn bản")
+        self.kept.expect_complete()
 
     def latest_day(self) -> date:
         """Return today's date by the later of two clocks, the service's and the database's.
@@ -163,7 +165,8 @@ class Ledger:
         cut = cut or self.cut(None)[0]
         # The journal of a rehearsal or a correction shows other events than are stored.
         memory = self.kept.memory_at(cut.position) if type(self.journal) is Journal else None
-        return Reckoning(self.journal, self.regulations, cut, memory)
+        expect_complete = cache(self.kept.expect_complete)
+        return Reckoning(self.journal, self.regulations, cut, memory, expect_complete)
 
     def histories(
         self,
@@ -277,7 +280,8 @@ class Ledger:
         keyed = Command(by.person, command, fingerprint(content))
         while self.journal.first_answer(mandate, content) is None:
             try:
-                with self._recorder.connection() as connection:
+                with self._recorder.writing() as connection, connection.transaction():
+                    connection.execute(f"select {LIMIT_LOCK_WAIT}")
                     return document_files.store_file(connection, body, media_type, keyed)
             except CommandTaken:
                 continue  # the same command was sent twice at once, and the other one was first

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
+from functools import partial
 from operator import attrgetter
 
 from ledger.aggregates.body import Body
@@ -21,7 +22,7 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.projections.directory import Membership, belongs_to, memberships
+from ledger.projections.directory import Membership, belongs_to
 from ledger.questions.answer import no_season
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.regulation import regulation as shipped
@@ -311,22 +312,14 @@ def cluster_of(ledger: Ledger, unit: str, on: date, season: Season | None) -> st
     its last one in the season; only clusters of the season's council count. If a unit moves after
     the season, that season's matters stay with the old cluster.
     """
-    if not ledger.journal.has_read_models:
-        known = [
-            Membership(code, unit, b.from_day, b.to_day)
-            for code, cluster in ledger.states(Cluster).items()
-            for b in cluster.members
-            if b.what == unit and (season is None or cluster.council == season.council)
-        ]
-        return belongs_to(sorted(known, key=attrgetter("from_day")), on, season)
-    with ledger.reading() as connection:
-        known = memberships(connection, unit)
-        if season is not None:
-            of_council = {
-                code
-                for (code,) in connection.execute(
-                    "select cluster from reading.cluster where council = %s", (season.council,)
-                )
-            }
-            known = [m for m in known if m.cluster in of_council]
-    return belongs_to(known, on, season)
+    # Rights and stored verdicts depend on this, so it is not taken from a read model.
+    head, _ = ledger.journal.head()  # this request may have recorded since the cache was checked
+    clusters = ledger.remembered("clusters", partial(ledger.states, Cluster), at=head)
+    known = [
+        Membership(code, unit, binding.from_day, binding.to_day)
+        for code, cluster in clusters.items()
+        if season is None or cluster.council == season.council
+        for binding in cluster.memberships
+        if binding.what == unit
+    ]
+    return belongs_to(sorted(known, key=attrgetter("from_day")), on, season)

@@ -16,6 +16,7 @@ from ledger.journal.inserting import Command, PositionSpan, insert
 from ledger.journal.mapper import Stored
 from ledger.journal.recorder import LedgerRecorder
 from ledger.journal.statements import write_together
+from ledger.journal.writers import LIMIT_LOCK_WAIT
 from ledger.kernel.events import AnyRecorded
 from ledger.proofs.merkle.reading import base64_of
 from ledger.proofs.merkle.tree import Frontier
@@ -40,7 +41,8 @@ def begin_entries(
     """
     entries = recorder.entries
     entries.ready()
-    with recorder.connection() as connection, connection.transaction():
+    with recorder.writing() as connection, connection.transaction():
+        connection.execute(f"select {LIMIT_LOCK_WAIT}")
         cursor = connection.cursor(row_factory=tuple_row)
         cursor.execute(
             "select head, at, exists (select from ledger.entries) from ledger.advance(1)"

@@ -1,5 +1,6 @@
 """Find all damage that a read would refuse, for commands that must report or mend all of it."""
 
+from collections.abc import Sequence
 from typing import Any
 
 from psycopg import Connection
@@ -14,14 +15,26 @@ _FOLDED_STREAMS = "select distinct stream from reading.event"
 _LISTED = 10
 
 
-def damaged_events(checked: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
-    """Return the damaged streams and the missing events. The connection is in a transaction."""
+def damaged_events(
+    checked: CheckedReads, connection: Connection[Any], streams: Sequence[str] | None = None
+) -> list[Damaged]:
+    """Return the damaged ones of `streams` (None: of all), and all missing events.
+
+    The connection is in a transaction.
+    """
     damages: list[Damaged] = []
+    where, params = ("", ()) if streams is None else ("where originator_id = any(%s)", (streams,))
     with connection.cursor(name="scan", binary=True) as cursor:
         cursor.itersize = BATCH_EVENTS
-        cursor.execute(WITH_ENTRIES + "order by originator_id, originator_version")
+        cursor.execute(f"{WITH_ENTRIES} {where} order by originator_id, originator_version", params)
         for _ in checked.histories(connection, cursor, damages.append):
             pass
+    return damages + deleted_events(checked, connection)
+
+
+def deleted_events(checked: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
+    """Return the streams that are known to have lost all events, and the missing positions."""
+    damages: list[Damaged] = []
     gaps: list[Damaged] = []
     checked.expect_no_gaps(connection, on_damage=gaps.append)
     for stream in _deleted_streams(checked, connection) if gaps else ():

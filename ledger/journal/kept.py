@@ -26,6 +26,7 @@ from warnings import warn
 
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.name_register import NameRegister
+from ledger.journal.deletions import DELETION_MARK, Deletions
 from ledger.journal.reads import ANY, all_under, changed_by, note, traced
 from ledger.journal.reckoning import ReckonedMemory
 from ledger.journal.recorder import LedgerRecorder
@@ -50,7 +51,8 @@ _TABLES: dict[str, Collection[str]] = {
 }
 """For each table that is not a read model, the streams whose events change it."""
 _SINCE = (
-    "select notification_id, originator_id, salt, originator_version from ledger.events"
+    "select notification_id, originator_id, salt, originator_version,"
+    f" (select {DELETION_MARK}) from ledger.events"
     " where notification_id between (select %s::bigint) and (select position from ledger.head)"
     f" order by notification_id desc limit {_FAR + 1}"
 )
@@ -102,6 +104,7 @@ class Kept:
     def __init__(self, recorder: LedgerRecorder) -> None:
         """Start with an empty cache."""
         self._recorder = recorder
+        self._deletions = Deletions(recorder)
         self._lock = Lock()
         self._looked, self._verdict_length = 0.0, 0
         self._cache = _Cache(-1, -1, (-1, None))
@@ -127,11 +130,16 @@ class Kept:
             rows = connection.execute(_SINCE, (known,), prepare=True).fetchall()
             if known > 0 and not rows:  # the head has gone back
                 rows = connection.execute(_SINCE, (0,), prepare=True).fetchall()
-        upto, _, salt, _ = rows[0] if rows else (0, "", None, 0)
+        upto, _, salt, _, deletion_mark = rows[0] if rows else (0, "", None, 0, None)
+        if deletion_mark:
+            self._deletions.observe(deletion_mark)
+        if recorder.checked.verdicts.last.length != length:  # it has found a gap
+            self.look()
+            return
         is_other = known > 0 and not (rows and rows[-1][2] == mark)  # or too far back to check
         changes = {
             position: changed_by(stream, is_first=version == 1)
-            for position, stream, _, version in reversed(rows)
+            for position, stream, _, version, _ in reversed(rows)
             if position > known > -1
         }
         changed = set[str]().union(*changes.values())
@@ -152,6 +160,15 @@ class Kept:
                     cache.head = upto, salt
             self._looked = max(self._looked, looked)
         self.go_on()
+
+    def expect_complete(self, recount_for: object = None) -> None:
+        """Raise Damaged if events were deleted. After `look`, this usually needs no statement.
+
+        Whatever stores or prints a verdict passes `recount_for`: see `Deletions.expect_none`.
+        """
+        if recount_for is None and _LOOKED.get() is not self:
+            self._deletions.read_mark()
+        self._deletions.expect_none(recount_for)
 
     def head_since(self, since: float) -> int:
         """Return the event store's last position, as read after the monotonic time `since`.

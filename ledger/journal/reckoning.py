@@ -70,8 +70,13 @@ class Reckoning:
         regulations: Regulations,
         cut: Cut,
         memory: ReckonedMemory | None = None,
+        expect_complete: Callable[[], None] = lambda: None,
     ) -> None:
-        """Take a memory that knows the changes up to the cut; without one, nothing is shared."""
+        """Take a memory that knows the changes up to the cut; without one, nothing is shared.
+
+        Rankings and verdicts call `expect_complete`, which raises Damaged if events were deleted.
+        """
+        self.expect_complete = expect_complete
         self.regulations, self.valid_on = regulations, cut.valid_on
         self._journal, self.cut = journal, cut
         self._memory = memory or ReckonedMemory(cut.position)
@@ -93,7 +98,9 @@ class Reckoning:
 
         Call it outside reckoned functions: what the other reckoning reads is not recorded here.
         """
-        other = Reckoning(self._journal, self.regulations, self.cut, self._memory)
+        other = Reckoning(
+            self._journal, self.regulations, self.cut, self._memory, self.expect_complete
+        )
         other._results = self._results
         for event in coming:
             other._coming[event.stream] += (event,)

@@ -1,17 +1,20 @@
 """Verify ledgers from time to time while they are served: no read sees a changed read model.
 
-The work is done by a child process of the lowest priority, one ledger after the other. What it
+The work is done by a child process of the lowest priority, one ledger after the other. It stays
+between rounds, since starting it costs about as much as verifying a district's ledger. What it
 finds reaches the service through each ledger's verdict (ADR 21).
 """
 
 import json
 import os
-import subprocess
+import selectors
 import sys
 import threading
 import time
 from collections.abc import Callable, Iterable
-from functools import cache
+from contextlib import suppress
+from pathlib import Path
+from subprocess import PIPE, Popen
 from typing import Self
 
 from ledger.journal.migrations import shipped, unfinished
@@ -25,26 +28,18 @@ from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.tables import stale
 from ledger.settings import Settings
 
-LEAST_REST_SECONDS = 600.0
-REST_FACTOR = 100
-"""The pause is so many times the duration of the last round, which bounds the load at 1 %."""
+ROUND_SECONDS = 60.0
+"""The least time from the beginning of one round of all ledgers to that of the next."""
+REST_FACTOR = 19
+"""After each ledger, the pause is so many times the work, so all share a twentieth of a core."""
 _LOWEST_PRIORITY = 19
 
 Ledgers = Callable[[], Iterable[tuple[Settings, str]]]
 """Returns the settings and the owner's address of each ledger that the service has prepared."""
 
 
-def rest_after(seconds: float) -> float:
-    """Return the pause after a round of verifications.
-
-    >>> rest_after(2), rest_after(120)
-    (600.0, 12000)
-    """
-    return max(LEAST_REST_SECONDS, REST_FACTOR * seconds)
-
-
 class BackgroundVerification:
-    """Within a `with` block, a thread starts a round after each pause. It begins with a pause."""
+    """Within a `with` block, a thread has every ledger verified in turn, beginning at once."""
 
     def __init__(self, ledgers: Ledgers) -> None:
         self._ledgers = ledgers
@@ -52,7 +47,7 @@ class BackgroundVerification:
         self._thread = threading.Thread(target=self._run, name="verification", daemon=True)
 
     def __enter__(self) -> Self:
-        _release()  # before an upgrade can replace the files
+        self._release = _release()  # before an upgrade can replace the files
         self._thread.start()
         return self
 
@@ -61,51 +56,79 @@ class BackgroundVerification:
         self._thread.join(timeout=2)
 
     def _run(self) -> None:
-        seconds = 0.0
-        while not self._stopping.wait(rest_after(seconds)):
-            began = time.monotonic()
+        while not self._stopping.is_set():
+            if not [*self._ledgers()]:  # a service of many ledgers has yet to prepare one
+                self._stopping.wait(1)
+                continue
+            command = [sys.executable, "-P", "-m", __name__, self._release]
             try:
-                self.run_round()
+                with Popen(command, stdin=PIPE, stdout=PIPE, start_new_session=True) as child:  # noqa: S603 — our own module
+                    try:
+                        self._run_rounds(child)
+                    finally:
+                        child.kill()
             except OSError as error:
                 warn(f"chưa tự kiểm chứng được: {trouble_of(error)}")
-            seconds = time.monotonic() - began
+            self._stopping.wait(ROUND_SECONDS)
 
-    def run_round(self) -> None:
-        """Verify every ledger once, or until the block ends."""
-        ledgers = [(settings.model_dump(mode="json"), owner) for settings, owner in self._ledgers()]
-        command = [sys.executable, "-P", "-m", __name__, _release()]
-        with subprocess.Popen(command, stdin=subprocess.PIPE, start_new_session=True) as child:  # noqa: S603 — our own module
-            if child.stdin:  # the addresses have passwords, so they are not on the command line
-                with child.stdin as pipe:
-                    pipe.write(json.dumps(ledgers).encode())
-            while child.poll() is None and not self._stopping.wait(0.5):
-                pass
-            child.kill()
+    def _run_rounds(self, child: Popen[bytes]) -> None:
+        """Give the child one ledger after the other, until it or the block ends."""
+        while child.stdin and child.stdout and not self._stopping.is_set():
+            next_round = time.monotonic() + ROUND_SECONDS
+            for settings, owner in self._ledgers():
+                # The addresses have passwords, so they are not on the command line.
+                child.stdin.write(json.dumps([settings.model_dump(mode="json"), owner]).encode())
+                child.stdin.write(b"\n")
+                child.stdin.flush()
+                with selectors.DefaultSelector() as reply:
+                    reply.register(child.stdout, selectors.EVENT_READ)
+                    while not reply.select(timeout=0.5):
+                        if self._stopping.is_set():
+                            return
+                seconds = child.stdout.readline()
+                if not seconds or self._stopping.wait(REST_FACTOR * float(seconds)):
+                    return
+            self._stopping.wait(next_round - time.monotonic())
 
 
-@cache
 def _release() -> str:
-    """Return what identifies the tables that this process's code expects."""
+    """Return what identifies the tables that the installed code expects."""
     return f"{len(shipped())}-{definition()}"
 
 
-def _verify_all(release_of_service: str) -> None:
+def _working_seconds() -> float:
+    """Return a clock that stops while this thread waits for a processor.
+
+    Unlike the process's CPU time, it includes PostgreSQL's work. Unlike the wall clock, it does not
+    make a verification seem costly because the machine was busy.
+    """
+    with suppress(OSError):
+        return time.monotonic() - int(Path("/proc/self/schedstat").read_text().split()[1]) / 1e9
+    return time.monotonic()
+
+
+def _verify_on_request(release_of_service: str) -> None:
+    """Verify the ledger on each line of standard input, and reply with the seconds it took."""
     os.nice(_LOWEST_PRIORITY)
-    ledgers = json.load(sys.stdin)
-    if release_of_service != _release():
-        warn("chưa tự kiểm chứng được: chương trình đã được thay, hãy khởi động lại dịch vụ")
-        return
-    for fields, owner in ledgers:
+    troubles: dict[Path, str | None] = {}
+    for line in sys.stdin:
+        began, trouble = _working_seconds(), None
+        fields, owner = json.loads(line)
         settings = Settings(**fields)
         with speaking_of(settings.data.name):
             try:
-                _verify(settings, owner)
+                _verify(settings, owner, release_of_service)
             except Exception as error:  # noqa: BLE001 — one ledger must not stop the others
-                cause = error if isinstance(error, NotVerified) else trouble_of(error)
-                warn(settings.without_secrets(f"chưa tự kiểm chứng được: {cause}"))
+                trouble = str(error) if isinstance(error, NotVerified) else trouble_of(error)
+                if trouble != troubles.get(settings.data):
+                    warn(settings.without_secrets(f"chưa tự kiểm chứng được: {trouble}"))
+        troubles[settings.data] = trouble
+        os.write(sys.stdout.fileno(), f"{_working_seconds() - began}\n".encode())
 
 
-def _verify(settings: Settings, owner: str) -> None:
+def _verify(settings: Settings, owner: str, release_of_service: str) -> None:
+    if release_of_service != _release():
+        raise NotVerified("chương trình đã được thay, hãy khởi động lại dịch vụ")
     # The service has prepared these tables, and they could not be compared if they seemed outdated.
     with connect(owner) as connection:
         if unfinished(connection) or stale(connection, PROJECTIONS):
@@ -115,4 +138,5 @@ def _verify(settings: Settings, owner: str) -> None:
 
 
 if __name__ == "__main__":
-    _verify_all(sys.argv[1])
+    with suppress(BrokenPipeError):  # the service was killed
+        _verify_on_request(sys.argv[1])

@@ -55,10 +55,16 @@ _OUT_OF_SCOPE = """
     delete from pg_temp.events where notification_id > (select position from ledger.head);
     delete from pg_temp.entries where position > (select position from ledger.head);
     delete from pg_temp.erasable where position > (select position from ledger.head);
-    delete from pg_temp.stream_keys where stream not in (select originator_id from pg_temp.events);
-    delete from pg_temp.commands where (person, id) in (select person, id from ledger.commands);
+    delete from pg_temp.stream_keys
+     where not exists (select from pg_temp.events where originator_id = stream);
 """
-"""Events beyond the head are for `thidua restore`. Commands are not signed, so none is replaced."""
+"""Events beyond the head are for `thidua restore`."""
+_NEEDLESS_COMMANDS = """
+    delete from pg_temp.commands where (person, id) in (select person, id from ledger.commands);
+    delete from pg_temp.commands
+     where not exists (select from pg_temp.events where notification_id between first and last);
+"""
+"""Commands are not signed, so none is replaced, and one comes back only with its events."""
 _POSITIONS = """
     select notification_id from pg_temp.events union select position from pg_temp.entries
     union select notification_id from ledger.events join pg_temp.stream_keys
@@ -72,15 +78,23 @@ _COLUMNS = """
 """
 _ERASURE_EVENTS = f"{PLAIN} where topic = '{ErasureOrdered.topic}' order by notification_id"
 _WITHHOLD_TEXTS = """
-    with gone as (delete from pg_temp.erasable
-                   where position not in (select position from ledger.erasable) returning position)
-    select count(*) from gone where position not in (select position from ledger.erasures)
+    with gone as (
+        delete from pg_temp.erasable old
+         where not exists (select from ledger.erasable live where live.position = old.position)
+        returning position)
+    select count(*) from gone
+     where not exists (select from ledger.erasures e where e.position = gone.position)
 """
 _UNNAMED_FILES = """
-    delete from pg_temp.files f where sha256 not in (select sha256 from ledger.files)
-       and not exists (select from ledger.commands where file = f.sha256)
-       and not exists (select from desk.papers p where f.sha256 in (p.sha256, p.signed))
-       and not exists (select from ledger.events where position(f.sha256::bytea in state) > 0)
+    delete from pg_temp.files where sha256 in (
+        select sha256 from pg_temp.files
+        except select sha256 from ledger.files
+        except select file from ledger.commands
+        except select file from pg_temp.commands
+        except select unnest(array[sha256, signed]) from desk.papers
+        except select (regexp_matches(encode(state, 'escape'), '[0-9a-f]{64}', 'g'))[1]
+          from (select state from ledger.events union all select state from pg_temp.events) events
+         where exists (select from pg_temp.files))
 """
 
 
@@ -109,7 +123,8 @@ def repair(settings: Settings, owner: str, backup: Backup) -> Repair:
         try:
             _load(connection, backup)
             is_behind = bool(missing_events(settings, owner))
-            displaced, withheld = _put_back(connection, trial, is_behind=is_behind)
+            damaged = [damage.subject for damage in damaged_events(trial, connection)]
+            displaced, withheld = _put_back(connection, trial, damaged, is_behind=is_behind)
         except (Damaged, IntegrityError, DataError) as fault:
             why = fault if isinstance(fault, Damaged) else "có dòng không khớp với sổ"
             raise CannotRun(
@@ -177,7 +192,7 @@ def accept_losses(
 def _load(connection: Connection[Any], backup: Backup) -> None:
     """Copy the backup's rows into temporary tables, and keep those that differ from the live ones.
 
-    This takes the append lock, which is held until the commit.
+    People go on recording meanwhile: what they append is not in the backup.
     """
     for table in _KEYS:
         connection.execute(f"create temporary table {table} (like ledger.{table})")
@@ -188,7 +203,8 @@ def _load(connection: Connection[Any], backup: Backup) -> None:
             with connection.cursor() as cursor, cursor.copy(statement) as copy:
                 for piece in data:
                     copy.write(piece)
-    connection.execute("select from ledger.head for update")
+    analyse = "analyze " + ", ".join(f"pg_temp.{table}" for table in _KEYS)
+    connection.execute(analyse)  # autovacuum does not see temporary tables
     connection.execute(_OUT_OF_SCOPE)
     for table in "events", "entries", "stream_keys", "erasable", "files":
         key, row = _KEYS[table], "{}.body" if table == "files" else "{}.*"
@@ -197,21 +213,29 @@ def _load(connection: Connection[Any], backup: Backup) -> None:
             f" where live.{key} = old.{key}"
             f" and ({row.format('live')}) is not distinct from ({row.format('old')})"
         )
+    connection.execute("create index on pg_temp.events (notification_id)")
+    connection.execute(_NEEDLESS_COMMANDS)
+    connection.execute(_UNNAMED_FILES)
+    connection.execute(analyse)
 
 
 def _put_back(
-    connection: Connection[Any], trial: CheckedReads, *, is_behind: bool
+    connection: Connection[Any], trial: CheckedReads, damaged: Sequence[str], *, is_behind: bool
 ) -> tuple[list[str], int]:
     """Replace the differing rows and check them; `is_behind`: the ledger lacks its last events.
 
-    Returns the displaced rows as lines of JSON, and `Repair.withheld`.
+    This takes the append lock until the commit, so it reads only the streams that it changes and
+    those that were `damaged`. Returns the displaced rows as lines of JSON, and `Repair.withheld`.
     """
     positions = sorted(position for (position,) in connection.execute(_POSITIONS))
     _expect_better_entries(connection, trial)
-    connection.execute(
-        "delete from pg_temp.commands where not exists"
-        " (select from pg_temp.events where notification_id between first and last)"
-    )
+    for address, content in connection.execute("select sha256, body from pg_temp.files"):
+        trial.expect_file(address, content)
+    changed = connection.execute("select distinct originator_id from pg_temp.events")
+    streams = [*damaged, *(stream for (stream,) in changed)]
+
+    connection.execute("select from ledger.head for update")
+    connection.execute(_NEEDLESS_COMMANDS)  # an id may have been used since the comparison
     for table in _KEYS:
         connection.execute(f"alter table ledger.{table} disable trigger user")
     displaced = [
@@ -221,7 +245,7 @@ def _put_back(
     ]
     _expect_signed(connection, trial, positions)
 
-    is_sound, withheld = not (is_behind or damaged_events(trial, connection)), 0
+    is_sound, withheld = not (is_behind or damaged_events(trial, connection, streams)), 0
     if is_sound:  # the orders are taken from checked events, as their view can be replaced
         orders = trial.events(connection, connection.execute(_ERASURE_EVENTS).fetchall())
         erased = [position for order in orders for position in order.facts.positions]
@@ -235,9 +259,6 @@ def _put_back(
     if len(bound) != connection.execute("select from pg_temp.erasable").rowcount:
         raise Damaged("có phần lời không thuộc sự kiện nào")
 
-    connection.execute(_UNNAMED_FILES)
-    for address, content in connection.execute("select sha256, body from pg_temp.files"):
-        trial.expect_file(address, content)
     displaced += _replace(connection, "files")
     for table in _KEYS:
         connection.execute(f"alter table ledger.{table} enable trigger user")
@@ -282,9 +303,10 @@ def _expect_signed(
 def _replace(connection: Connection[Any], table: str) -> list[str]:
     """Write a temporary table's rows over the live ones; return those as lines of JSON."""
     key = _KEYS[table]
-    differing = f"({key}) in (select {key} from pg_temp.{table})"
+    keys = f"select {key} from pg_temp.{table}"
     if table == "events":  # an event that was moved to another position still holds its version
-        differing += " or state in (select state from pg_temp.events)"
+        keys += f" union select e.{key} from ledger.events e join pg_temp.events using (state)"
+    differing = f"({key}) in ({keys})"
     # The evidence must hold no text that may have to be erased later.
     row = "jsonb_build_object('position', position, 'sha256', encode(sha256(body), 'hex'))"
     row = row if table == "erasable" else "to_jsonb(live)"

@@ -460,6 +460,7 @@ def histories_of(
     read: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace]
 ) -> Histories:
     """Load the events needed to compute the result of these cluster members, by stream id."""
+    read.expect_complete()
     ratings = PartyRating.stream_prefix(season)
     return read.histories(
         [

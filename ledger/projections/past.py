@@ -157,7 +157,7 @@ def _clause(table: Table, rows: Sequence[Sequence[Any]]) -> tuple[str, dict[str,
     """
     held = (
         f"select * from {SCHEMA}.{table.name}"  # noqa: S608 — our own text
-        f" where {_STREAM_OF[table.name]} not in (select originator_id from moved)"
+        f" where not exists (select from moved where originator_id = {_STREAM_OF[table.name]})"
     )
     values: dict[str, Any] = {}
     if rows:

@@ -40,7 +40,7 @@ from tests.server import CLONE
 
 HURRIED = (
     "import ledger.operations.background_verification as b;"
-    f" b.LEAST_REST_SECONDS, b.REST_FACTOR = 0.5, 0; {PROGRAM}"
+    f" b.ROUND_SECONDS, b.REST_FACTOR = 0.5, 0; {PROGRAM}"
 )
 CARD_OF = "/v1/seasons/2024/units/{}/scorecard"
 

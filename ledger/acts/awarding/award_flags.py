@@ -48,6 +48,7 @@ def histories_about(desk: ActContext, season: str, unit: str) -> Histories:
     Ratings that do not exist yet are included without events, so that an act that relies on their
     absence has a concurrency conflict if one is recorded.
     """
+    desk.ledger.kept.expect_complete(recount_for=desk.mandate)
     journal = desk.ledger.journal
     organisations = journal.streams(PartyOrganisation.stream_prefix())
     ratings = {PartyRating.stream_id(season, o.partition("/")[2]) for o in organisations}

@@ -112,6 +112,7 @@ def _record(
     for line in lines:  # read before the grades are worked out, so that no later change is missed
         relies_on = versions(histories_about(desk, season, line.unit)) | relies_on
     day = desk.mandate.on if desk.mandate.dated else None
+    desk.ledger.kept.expect_complete(recount_for=desk.mandate)
     graded = cluster_grades(desk.ledger, season, desk.scope.cluster, decided_on=day)
     before = {unit: one.decided.grade for unit, one in graded.items() if one.decided}
     holders = Counter((before | {line.unit: line.grade for line in lines}).values())

@@ -127,6 +127,7 @@ class Drawing:
         It cites the laws of its own day; while that is open, those of the point in time.
         """
         self._ledger.expect_verified()
+        self._ledger.kept.expect_complete(recount_for=self.as_of)
         day = typed.date or self.valid_on or self.at.astimezone(VIETNAM).date()
         return with_laws_dated(self.content(wanted, typed), day)
 

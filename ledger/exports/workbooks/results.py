@@ -10,7 +10,6 @@ from datetime import date
 from typing import NamedTuple
 
 from ledger.aggregates.award import Award
-from ledger.aggregates.cluster import Cluster
 from ledger.audit.signals.query import signals
 from ledger.exports.workbooks.book import Cell, Drawn
 from ledger.exports.workbooks.criteria_table import CriteriaTable
@@ -21,9 +20,10 @@ from ledger.kernel.values import viet, viet_day, viet_moment
 from ledger.ledger import Ledger
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.projections.history import units_of
+from ledger.projections.rosters import rosters
 from ledger.questions.answer import CutView, Moment, ObjectionView
 from ledger.questions.awarding.award_register import AwardRegister, award_register
-from ledger.questions.awarding.eligibility import eligibilities_at, verdict_words
+from ledger.questions.awarding.eligibility import eligibilities, verdict_words
 from ledger.questions.inspecting.attribution import attribution, objections_at
 from ledger.questions.inspecting.corrected import corrected_figures
 from ledger.questions.inspecting.log_root import made_from
@@ -32,7 +32,6 @@ from ledger.questions.organising.directory import (
     NamesView,
     names_in_season,
     season_called,
-    season_listed,
     short_name,
 )
 from ledger.questions.scoring.card_results import CardResult, PointsChange, card_results
@@ -95,6 +94,7 @@ def _results(
 ) -> Results:
     ledger.expect_verified()
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
+    ledger.kept.expect_complete(recount_for=register.as_of)
     at = register.as_of.position
     clusters = [cluster] if cluster is not None else _clusters(ledger, season, at)
     ranked = [standings(ledger, season, c, as_of=at, valid_on=valid_on) for c in clusters]
@@ -103,14 +103,14 @@ def _results(
         season_called(ledger, season),
         tuple(ranked),
         card_results(ledger, season, units, as_of=at, valid_on=valid_on),
-        names_in_season(ledger, season, as_of, valid_on),
+        names_in_season(ledger, season, at, valid_on),
         _shown(register, valid_on),
         ledger.regulations.by_id(register.regulation),
         whole=cluster is None,
     )
     verdicts = {
         (of.unit, verdict.requested): verdict_words(verdict, of.lowered)
-        for of in eligibilities_at(ledger, season, units, at, as_of=as_of, valid_on=valid_on)
+        for of in eligibilities(ledger, season, units, as_of=at, valid_on=valid_on)
         for verdict in of.verdicts
     }
     corrected = defaultdict(list)
@@ -133,9 +133,7 @@ def _results(
 
 def _clusters(ledger: Ledger, season: str, at: int) -> list[str]:
     """Return the clusters of a season that were known at a position."""
-    known = ledger.journal.streams(Cluster.stream_prefix(), Cut(at))
-    listed = season_listed(ledger, season).clusters
-    return [one.cluster for one in listed if Cluster.stream_id(one.cluster) in known]
+    return [*rosters(ledger.reckoning(Cut(at)), season)]
 
 
 def _shown(register: AwardRegister, valid_on: date | None) -> str:

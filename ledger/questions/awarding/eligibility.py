@@ -314,6 +314,7 @@ def _known(
     from events. Folding the present too would be many times slower (ADR 3). That is done only while
     the ledger is flagged by an integrity check, because stored rows may then be forged or missing.
     """
+    ledger.kept.expect_complete()
     if as_of is None and valid_on is None and not ledger.checked.verdicts.read().code:
         with ledger.glancing() as connection:
             now = known_now(connection, season, units)

@@ -121,6 +121,7 @@ def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster
     `read` may include hypothetical events after `at`. Raises `Unknown` if there is no such season
     or cluster.
     """
+    read.expect_complete()
     streams = [Season.stream_id(season), Cluster.stream_id(cluster), Guidance.stream_id(season)]
     histories, valid_on = read.histories(streams, undated=True), read.valid_on
     year = Season.folded(streams[0], histories[streams[0]])
