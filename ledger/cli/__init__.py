@@ -107,6 +107,7 @@ def _why_not_run(error: Exception) -> str | None:
     from ledger.journal.migrations import EditedMigration  # noqa: PLC0415
     from ledger.journal.server.embedded import ServerUnavailable  # noqa: PLC0415
     from ledger.journal.verdict import with_advice  # noqa: PLC0415
+    from ledger.journal.writers import Busy  # noqa: PLC0415
     from ledger.ledger import DATABASE_AWAY  # noqa: PLC0415
     from ledger.operations.bootstrap import CannotRun, KeyUnusable  # noqa: PLC0415
     from ledger.proofs.merkle.reading import MerkleError  # noqa: PLC0415
@@ -114,7 +115,7 @@ def _why_not_run(error: Exception) -> str | None:
 
     worded = (
         CannotRun, ClockWrong, ServerUnavailable, EditedMigration, KeyUnusable, MerkleError,
-        PromisesBroken, TooSlow,
+        PromisesBroken, TooSlow, Busy,
     )  # fmt: skip
     if isinstance(error, Damaged):
         return with_advice(both(_with_notes(error), english_of(message_of(error))))

@@ -50,8 +50,9 @@ class Deletions:
         is_new_purpose = recount_for is not None and recount_for is not self._purpose
         if is_new_purpose or state != self._state():
             damages, self._purpose = self._count(), recount_for
-        if damages:  # a new exception, since threads share the list
-            raise Damaged(damages[0].args[0], damages[0].subject, damages[0].position)
+        if damages:
+            first = damages[0]
+            self._recorder.checked.refuse(first.args[0], first.subject, first.position)
 
     def _state(self) -> object:
         recorder = self._recorder

@@ -161,12 +161,15 @@ class Kept:
             self._looked = max(self._looked, looked)
         self.go_on()
 
-    def expect_complete(self, recount_for: object = None) -> None:
+    def expect_complete(self, *, recount_for: object = None, mark: str | None = None) -> None:
         """Raise Damaged if events were deleted. After `look`, this usually needs no statement.
 
         Whatever stores or prints a verdict passes `recount_for`: see `Deletions.expect_none`.
+        `mark` is the value of `DELETION_MARK`, if the caller has just read it.
         """
-        if recount_for is None and _LOOKED.get() is not self:
+        if mark:
+            self._deletions.observe(mark)
+        elif recount_for is None and _LOOKED.get() is not self:
             self._deletions.read_mark()
         self._deletions.expect_none(recount_for)
 

@@ -54,31 +54,38 @@ class Writers:
         """Begin with no writer."""
         self._slots = threading.Semaphore(_IN_DATABASE)
         self._thread = threading.local()
-        self._last_success = 0.0
+        self._last_progress = 0.0
 
     @contextmanager
     def admitted(self) -> Iterator[None]:
-        """Hold a slot within the block, unless this thread has one. Busy: no writer gets on."""
+        """Hold a slot within the block, unless this thread has one. Busy: none came free."""
         if getattr(self._thread, "has_slot", False):
             yield
             return
         arrived = monotonic()
         if not self._acquire(_STALLED_SECONDS, since=0.0):
             with IDLE_THREAD.get()() as may_wait:
-                if not (may_wait and self._acquire(LOCK_WAIT_SECONDS, since=arrived)):
+                # A thread that others need waits only while the writers still make progress.
+                seconds, since = (LOCK_WAIT_SECONDS, arrived) if may_wait else (1, 0.0)
+                if not self._acquire(seconds, since):
                     raise Busy
         self._thread.has_slot = True
+        is_progress = True
         try:
             yield
-            self._last_success = monotonic()
+        except Busy:
+            is_progress = False
+            raise
         finally:
+            if is_progress:
+                self._last_progress = monotonic()
             self._thread.has_slot = False
             self._slots.release()
 
     def _acquire(self, seconds: float, since: float) -> bool:
-        """Wait for a slot, until no writer has succeeded for `seconds` after the time `since`."""
+        """Wait for a slot, until no writer has finished for `seconds` after the time `since`."""
         while True:
-            remaining = max(since, self._last_success) + seconds - monotonic()
+            remaining = max(since, self._last_progress) + seconds - monotonic()
             if self._slots.acquire(timeout=max(remaining, 0)):
                 return True
             if remaining <= 0:

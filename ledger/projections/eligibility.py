@@ -29,6 +29,7 @@ from ledger.aggregates.party_rating import PartyRating, Status
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT, TAKES
 from ledger.aggregates.season import Season
+from ledger.journal.deletions import DELETION_MARK
 from ledger.journal.event_rows import BEGINNING
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded, State
@@ -499,13 +500,14 @@ class Now(NamedTuple):
     recorded_at: datetime
     is_disputed: bool = True
     """False if no dispute in the season currently concerns any of the units."""
+    deletion_mark: str | None = None
 
 
 _NO_CARD = (None, None, 0, 0, None, False, None, None)
 _NOW = (
-    "select h.position, coalesce(e.recorded_at, {beginning}),"
+    "select h.position, coalesce(e.recorded_at, {beginning}),"  # noqa: S608
     " exists (select from reading.dispute d where d.season = %(season)s and d.unit {of}),"
-    " k.* from ledger.head h"
+    f" (select {DELETION_MARK}), k.* from ledger.head h"
     " left join ledger.events e on e.notification_id = h.position left join ("
     " select s.unit, s.figure, s.layer, s.rests_on, s.position as moved, null as facts,"
     "  s.scale, s.zero, s.self, s.stage"
@@ -545,7 +547,8 @@ def known_now(
     facts: dict[str, list[tuple[str, int]]] = {}
     marks: dict[str, list[tuple[str, str]]] = {}
     said: set[str] = set()
-    for _, _, _, unit, figure, layer, rests_on, moved, contents, scale, zero, own, stage in rows:
+    for row in rows:
+        unit, figure, layer, rests_on, moved, contents, scale, zero, own, stage = row[4:]
         if contents and layer:  # A `ground_mark` row has its source stream in `layer`.
             marks.setdefault(unit, []).append((layer, contents))
             continue
@@ -565,4 +568,4 @@ def known_now(
             known[unit] = KnownFacts(
                 points, layer, at, moved, about, scale, zero, own, marked, stage
             )
-    return Now(known, *rows[0][:3])
+    return Now(known, *rows[0][:4])

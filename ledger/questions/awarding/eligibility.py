@@ -314,14 +314,15 @@ def _known(
     from events. Folding the present too would be many times slower (ADR 3). That is done only while
     the ledger is flagged by an integrity check, because stored rows may then be forged or missing.
     """
-    ledger.kept.expect_complete()
     if as_of is None and valid_on is None and not ledger.checked.verdicts.read().code:
         with ledger.glancing() as connection:
             now = known_now(connection, season, units)
+        ledger.kept.expect_complete(mark=now.deletion_mark)
         around = _Around(ledger, season, AsOf(now.position, now.recorded_at), None)
         if not now.is_disputed:
             around.referrals = {}  # avoids reading all of the season's disputes
         return now.known, around
+    ledger.kept.expect_complete()
     cut, at = ledger.cut(as_of, valid_on)
     known = {}
     for unit in units:
