@@ -11,6 +11,7 @@ import selectors
 import sys
 import threading
 import time
+from collections import Counter
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from pathlib import Path
@@ -33,6 +34,8 @@ ROUND_SECONDS = 60.0
 REST_FACTOR = 19
 """After each ledger, the pause is so many times the work, so all share a twentieth of a core."""
 _LOWEST_PRIORITY = 19
+_FIRST_WARNING, _WARN_EVERY = 2, 10
+"""In failed rounds in a row. One alone is mostly an outage, which the service reports itself."""
 
 Ledgers = Callable[[], Iterable[tuple[Settings, str]]]
 """Returns the settings and the owner's address of each ledger that the service has prepared."""
@@ -110,19 +113,20 @@ def _working_seconds() -> float:
 def _verify_on_request(release_of_service: str) -> None:
     """Verify the ledger on each line of standard input, and reply with the seconds it took."""
     os.nice(_LOWEST_PRIORITY)
-    troubles: dict[Path, str | None] = {}
+    failures = Counter[Path]()
     for line in sys.stdin:
-        began, trouble = _working_seconds(), None
+        began = _working_seconds()
         fields, owner = json.loads(line)
         settings = Settings(**fields)
         with speaking_of(settings.data.name):
             try:
                 _verify(settings, owner, release_of_service)
+                failures[settings.data] = 0
             except Exception as error:  # noqa: BLE001 — one ledger must not stop the others
-                trouble = str(error) if isinstance(error, NotVerified) else trouble_of(error)
-                if trouble != troubles.get(settings.data):
-                    warn(settings.without_secrets(f"chưa tự kiểm chứng được: {trouble}"))
-        troubles[settings.data] = trouble
+                failures[settings.data] += 1
+                if failures[settings.data] % _WARN_EVERY == _FIRST_WARNING:
+                    cause = error if isinstance(error, NotVerified) else trouble_of(error)
+                    warn(settings.without_secrets(f"chưa tự kiểm chứng được: {cause}"))
         os.write(sys.stdout.fileno(), f"{_working_seconds() - began}\n".encode())
 
 

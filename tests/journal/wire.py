@@ -39,7 +39,8 @@ class Wire:
 
         The settings of a new session name commits too, and are let through.
         """
-        if self.tear_at is None or self.tear_at not in message or b"set_config(" in message:
+        is_new_session = b"set_config('synchronous_commit'" in message
+        if self.tear_at is None or self.tear_at not in message or is_new_session:
             return False
         self.tear_at = None
         self.torn += 1
