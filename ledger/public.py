@@ -25,6 +25,7 @@ from ledger.journal.clock import ClockWrong
 from ledger.journal.journal import Receipt
 from ledger.journal.notifications import HistoryChanged
 from ledger.journal.server.programs import ServerUnavailable
+from ledger.journal.writers import Busy
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Recorded
 from ledger.kernel.json_input import judged
@@ -77,6 +78,7 @@ __all__ = [
     "BatchRunner",
     "BatchView",
     "BundleFindings",
+    "Busy",
     "CannotRun",
     "ClockWrong",
     "Conflict",
