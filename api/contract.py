@@ -24,48 +24,6 @@ Responses = dict[int | str, dict[str, Any]]
 
 _REF = "#/components/schemas/{model}"
 
-_PUBLISHED = {
-    "ledger__aggregates__complaint__events__Matter": "ComplaintMatter",
-    "ledger__aggregates__dispute__events__Matter": "DisputeMatter",
-    "ActAnswer": "Recorded",
-    "AwardProgress": "AwardTold",
-    "ClauseView": "ClauseTold",
-    "ClockView": "ClockTold",
-    "ComplaintView": "ComplaintTold",
-    "ContradictionView": "ContradictionTold",
-    "CutView": "CutTold",
-    "DelegatesView": "UnitCameTold",
-    "DelegationPeriod": "ActingTold",
-    "DisputeView": "DisputeTold",
-    "DutyView": "DutyTold",
-    "EligibilityFindingView": "EligibilityFinding",
-    "EventView": "EventTold",
-    "FileItemView": "ItemTold",
-    "FindingView": "DutyFinding",
-    "FindingsView": "Findings",
-    "GuidanceView": "GuidanceTold",
-    "HearingFileView": "HearingFileTold",
-    "LineView": "LineTold",
-    "LogStateView": "LogTold",
-    "MeetingView": "MeetingTold",
-    "OrganisationView": "OrganisationTold",
-    "OwedBy": "OwedTold",
-    "PaperPlace": "PlaceTold",
-    "ProofView": "ProofTold",
-    "QuotaView": "QuotaTold",
-    "ReprimandApplication": "ApplicationTold",
-    "ReprimandView": "ReprimandTold",
-    "RoundView": "RoundTold",
-    "ScorecardView": "ScorecardTold",
-    "StepCause": "Cause",
-    "UnitOutcome": "Case",
-    "VerdictView": "VerdictTold",
-    "WitnessView": "WitnessTold",
-    "YearView": "YearTold",
-}
-"""Schemas whose names are not those of their classes. Programs that are made from the description
-have these names in their source, so none ever changes."""
-
 
 def errors(*statuses: int) -> Responses:
     """Return the declarations of these problems, for a route's `responses`."""
@@ -129,10 +87,10 @@ def _in_lines(value: object, depth: int) -> str:
 
 
 def _described(app: FastAPI) -> dict[str, Any]:
-    description = get_openapi(
+    original = get_openapi(
         title=app.title, version=app.version, description=app.description, routes=app.routes
     )
-    parts = description.setdefault("components", {})
+    parts = original.setdefault("components", {})
     schemas = parts.setdefault("schemas", {})
     for model in (FieldProblem, ClauseCited, Problem):
         schema = model.model_json_schema(ref_template=_REF)
@@ -157,7 +115,7 @@ def _described(app: FastAPI) -> dict[str, Any]:
             "description": "Mật khẩu là khóa đọc số liệu; tên người dùng ghi gì cũng được.",
         },
     }
-    description = _named(in_english(description))
+    description: dict[str, Any] = in_english(original)
     schemas = description["components"]["schemas"]
     for path, operations in description["paths"].items():
         freely = path in OPEN or path.startswith(OPEN_BELOW)
@@ -177,19 +135,6 @@ def _without_two_bodies(path: str, operations: dict[str, Any]) -> tuple[str, dic
         if (parameter["in"], parameter["name"]) == ("path", "body"):
             parameter["name"], path = "body_code", path.replace("{body}", "{body_code}")
     return path, operations
-
-
-def _named(description: dict[str, Any]) -> dict[str, Any]:
-    """Return a description in which every class has the name that it keeps."""
-    schemas, renamed = description["components"]["schemas"], {}
-    for found, name in _PUBLISHED.items():
-        schemas[name] = {**schemas.pop(found), "title": name}
-        renamed[_REF.format(model=found)] = _REF.format(model=name)
-    written = json.dumps(description)
-    for old, new in renamed.items():
-        written = written.replace(f'"{old}"', f'"{new}"')
-    named: dict[str, Any] = json.loads(written)
-    return named
 
 
 def _complete(operation: dict[str, Any], *, freely: bool) -> None:

@@ -2,10 +2,10 @@
 
 from starlette.responses import Response
 
-from ledger.questions.answer import CutView
+from ledger.questions.answer import CutTold
 
 
-def download(body: bytes, media_type: str, name: str, as_of: CutView | None = None) -> Response:
+def download(body: bytes, media_type: str, name: str, as_of: CutTold | None = None) -> Response:
     """Return a file that the browser saves under a name of plain letters.
 
     `as_of`, the point in time that it shows, goes into the header that every answer has.

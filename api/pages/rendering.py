@@ -67,7 +67,7 @@ from ledger.office.desk.mending import (
 )
 from ledger.office.filling.inbox import DroppedFile, waiting_files
 from ledger.proofs.paper_signatures.verdicts import FAULTY, PAPER_VERDICTS
-from ledger.questions.answer import CutView, EventView
+from ledger.questions.answer import CutTold, EventTold
 from ledger.questions.cuts import IsoDay, WrittenMoment
 from ledger.questions.inspecting.attribution import (
     CONTESTED,
@@ -215,7 +215,7 @@ def render(
         with suppress(Damaged):
             menu = menu_of(request, at_work(ledger, caller.person, ledger.today()))
     cut = getattr(answer, "as_of", None)
-    position = cut.position if isinstance(cut, CutView) else None
+    position = cut.position if isinstance(cut, CutTold) else None
     proof = card.proof if card else None
     if proof is None and position is not None:
         proof = proof_view(request.app.state.ledger, position)
@@ -227,7 +227,7 @@ def render(
     named = {**place, **request.path_params}
     about = tuple(named[name] for name in ("unit", "cluster") if name in named)
     invented = not failed and _is_invented(request)
-    if isinstance(event := getattr(answer, "event", None), EventView):
+    if isinstance(event := getattr(answer, "event", None), EventTold):
         about = _concerned(event)
     _DRAWN.set(_Drawing(page, request.app.state.ledger, season, caller, given, about))
     rules = (
@@ -299,7 +299,7 @@ def _with_objections(drawing: "_Drawing", body: str) -> str:
     return "".join([top, *banners, main])
 
 
-def attribution_of(event: EventView) -> Attribution:
+def attribution_of(event: EventTold) -> Attribution:
     """Return the attribution of an event that the page shows; `render` adds the objections."""
     drawing, behalf = _DRAWN.get(), event.on_behalf_of
     drawing.shown.add(event.position)
@@ -456,7 +456,7 @@ def _linked(clause: str, under: str, says: str) -> Markup:
     return _CLAUSE.format("clause", address(f"/clauses/{clause}"), _query(asked), says)
 
 
-def event_clause(event: EventView, before: str = "") -> Markup:
+def event_clause(event: EventTold, before: str = "") -> Markup:
     """Return the link to an event's clause after some words; nothing if it has none to show."""
     rules = rules_of_clause(_DRAWN.get().ledger, event)
     return before + clause_link(event.clause, rules.id) if rules else Markup()
@@ -506,7 +506,7 @@ def _authority(code: str) -> str:
     return body_name(code, rules_of()) if _DRAWN.get(None) else AUTHORITIES[code]
 
 
-def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
+def sentence_about(event: EventTold, names: Mapping[str, str]) -> str:
     """Return the sentence about an event, with the names of its day in place of codes."""
     if drawing := _DRAWN.get(None):
         drawing.shown.add(event.position)
@@ -518,7 +518,7 @@ def sentence_about(event: EventView, names: Mapping[str, str]) -> str:
     )
 
 
-def _concerned(event: EventView) -> tuple[str, ...]:
+def _concerned(event: EventTold) -> tuple[str, ...]:
     return (*event.stream.split("/")[1:], event.author.body)
 
 
@@ -582,7 +582,7 @@ def reader_inspects() -> bool:
 
 
 def mend_link(
-    event: EventView | int | None, says: str = "Sửa sai", *, whole: bool = False
+    event: EventTold | int | None, says: str = "Sửa sai", *, whole: bool = False
 ) -> Markup:
     """Return the link to the correction of an event, for a reader who may make it; else nothing.
 

@@ -17,7 +17,7 @@ from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.terms import Conflict
 from ledger.projections.card_score import LAYER_FIELDS
-from ledger.questions.answer import EventView
+from ledger.questions.answer import EventTold
 from ledger.questions.awarding.award_register import AWARD_STATUSES
 from ledger.questions.awarding.award_words import AWARDS, RATINGS
 from ledger.questions.awarding.eligibility import fits_lowered, verdict_tone, verdict_words
@@ -54,13 +54,13 @@ PAPER_KINDS: Final = names_of(ReprimandKind)
 CONFLICTS: Final = names_of(Conflict)
 
 
-def is_own_decision(event: EventView) -> bool:
+def is_own_decision(event: EventTold) -> bool:
     """Return whether to warn of a conflict: not for a meeting's choice, a review's end or a cut."""
     is_routine = event.topic == ReviewCompleted.topic or is_clusters_choice(event)
     return bool(event.conflict and not (is_routine or event.is_own_loss))
 
 
-def attributed(event: EventView) -> str:
+def attributed(event: EventTold) -> str:
     """Return an event's sentence, without naming the head for what others did."""
     if event.topic in {SelfScoreMissing.topic, ScorecardReturned.topic, ExplanationAnswered.topic}:
         by = event.author  # `for_officials` chooses between a head's two titles

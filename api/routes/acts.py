@@ -40,7 +40,7 @@ from ledger.ledger import Ledger
 from ledger.log.view import Proven
 from ledger.office.desk.papers import with_outdated
 from ledger.proofs.signing.promises import PromisesBroken
-from ledger.questions.inspecting.proof import ProofView, awaited
+from ledger.questions.inspecting.proof import ProofTold, awaited
 
 WAIT_SECONDS = 20
 """How long a request may wait for witnesses to cosign the log after its events are stored."""
@@ -63,7 +63,7 @@ class EventRecorded(Value):
     says: str
 
 
-class ActAnswer(Value):
+class Recorded(Value):
     """The result of a command; `again` is true if a retried request gets its original result."""
 
     events: tuple[EventRecorded, ...]
@@ -73,7 +73,7 @@ class ActAnswer(Value):
     """Warnings for the author, such as that other events cite an event that was voided."""
     notices_en: tuple[str | None, ...] = ()
     """The notices in English, in the same order; null for one that exists only in Vietnamese."""
-    proof: ProofView | None = None
+    proof: ProofTold | None = None
     """The status of the proof that the events are in the log. Set only for requests with `wait`."""
     tlog_proof: str | None = None
     """The last event's inclusion proof (C2SP tlog-proof), if `wait` was set and it is witnessed."""
@@ -132,12 +132,12 @@ def routes() -> APIRouter:
             dependencies=[] if action.stream else [Depends(no_precondition)],
             openapi_extra=samples_of(action.name),
             status_code=201,
-            response_model=ActAnswer,
+            response_model=Recorded,
             response_description="Đã ghi nhận",
             responses={
                 201: {"headers": _HEADERS},
                 200: {
-                    "model": ActAnswer,
+                    "model": Recorded,
                     "description": "Đã ghi nhận từ trước; đây là câu trả lời đầu",
                     "headers": _HEADERS,
                 },
@@ -157,7 +157,7 @@ _HEADERS = {
 }
 
 
-def _endpoint(action: Action) -> Callable[..., ActAnswer]:
+def _endpoint(action: Action) -> Callable[..., Recorded]:
     """Build the FastAPI endpoint function that submits one command.
 
     Its signature is generated from the command's path parameters, headers and request body, so that
@@ -173,7 +173,7 @@ def _endpoint(action: Action) -> Callable[..., ActAnswer]:
         idempotency_key: IdempotencyKey,
         wait: Wait = None,
         **given: Any,  # noqa: ANN401 — the types come from the command's signature
-    ) -> ActAnswer:
+    ) -> Recorded:
         body, version = given.pop("sent"), given.pop("if_match", None)
         path = {name: str(value) for name, value in given.items()}
         receipt = _put(
@@ -223,12 +223,12 @@ def _endpoint(action: Action) -> Callable[..., ActAnswer]:
     return endpoint
 
 
-def recorded(receipt: Receipt, head: int) -> ActAnswer:
+def recorded(receipt: Receipt, head: int) -> Recorded:
     """Convert a command's receipt into the API response that lists the recorded events.
 
     `head` is the journal's last position, which is reported if the command recorded no events.
     """
-    return ActAnswer(
+    return Recorded(
         events=tuple(
             EventRecorded(
                 position=e.position,
@@ -248,7 +248,7 @@ def recorded(receipt: Receipt, head: int) -> ActAnswer:
     )
 
 
-def _with_awaited_proof(request: Request, ledger: Ledger, answer: ActAnswer) -> ActAnswer:
+def _with_awaited_proof(request: Request, ledger: Ledger, answer: Recorded) -> Recorded:
     """Wait for witnesses to cosign the command's events, and add the proof to the response.
 
     On a timeout, or if the transparency log has stopped, the response reports the proof's status.

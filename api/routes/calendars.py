@@ -18,7 +18,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
 from ledger.questions.awarding.outcome_changes import OutcomeChanges, outcome_changes
 from ledger.questions.working_year import calendar as calendars
-from ledger.questions.working_year.calendar import Calendar, FindingsView
+from ledger.questions.working_year.calendar import Calendar, Findings
 from ledger.questions.working_year.ics_feed import MEDIA_TYPE, changed, ics, ledger_mark, subscriber
 
 router = api_router("/v1/seasons/{season}", "questions")
@@ -63,7 +63,7 @@ def calendar(
 )
 def of_cluster(
     ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
-) -> FindingsView:
+) -> Findings:
     """Return what was not done as the guidance asks, since when, and whether it is mended."""
     answer = calendars.findings_of_cluster(ledger, season, cluster, **cut._asdict())
     return marked(response, answer)
@@ -77,7 +77,7 @@ def of_cluster(
 )
 def of_unit(
     ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor
-) -> FindingsView:
+) -> Findings:
     """Return the findings that concern a unit."""
     answer = calendars.findings_of_unit(ledger, season, unit, **cut._asdict())
     return marked(response, answer)
@@ -89,7 +89,7 @@ def of_unit(
     summary="Những việc chưa đúng quy định trong cả năm thi đua",
     responses=READ,
 )
-def of_season(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> FindingsView:
+def of_season(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> Findings:
     """Return the findings of every cluster of a season."""
     answer = calendars.findings_of_season(ledger, season, **cut._asdict())
     return marked(response, answer)

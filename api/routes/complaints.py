@@ -10,7 +10,7 @@ from api.contract import READ
 from api.routes.units import Season
 from ledger.kernel.values import Code
 from ledger.questions.disagreements import complaint as complaints
-from ledger.questions.disagreements.complaint import ComplaintView
+from ledger.questions.disagreements.complaint import ComplaintTold
 
 router = api_router("/v1/seasons/{season}", "questions")
 
@@ -25,7 +25,7 @@ Complaint = Annotated[Code, Path(description="Mã khiếu nại.", examples=["KN
 )
 def complaint(
     ledger: Asked, response: Response, season: Season, complaint: Complaint, cut: AskedFor
-) -> ComplaintView:
+) -> ComplaintTold:
     """Return a complaint with its deadlines as of the day asked for, or today."""
     answer = complaints.complaint(ledger, season, complaint, **cut._asdict())
     return marked(response, answer)

@@ -10,7 +10,7 @@ from api.contract import READ
 from api.routes.units import Season
 from ledger.kernel.values import Code, Points
 from ledger.questions.disagreements import dispute as disputes
-from ledger.questions.disagreements.dispute import DisputeView, HearingFileView
+from ledger.questions.disagreements.dispute import DisputeTold, HearingFileTold
 from ledger.questions.disagreements.dispute_list import Disputes, StateAsked, TurnAsked
 from ledger.questions.disagreements.dispute_list import disputes as disputes_of_season
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
@@ -50,7 +50,7 @@ def disputes_(
 )
 def dispute(
     ledger: Asked, response: Response, season: Season, dispute: Dispute, cut: AskedFor
-) -> DisputeView:
+) -> DisputeTold:
     """Return a dispute with the history of all its rounds."""
     answer = disputes.dispute(ledger, season, dispute, **cut._asdict())
     return marked(response, answer)
@@ -92,7 +92,7 @@ def hearing_file(
     dispute: Dispute,
     cut: AskedFor,
     round: Annotated[int | None, Query(ge=1, le=10_000, description="Vòng nào.")] = None,  # noqa: A002
-) -> HearingFileView:
+) -> HearingFileTold:
     """Return the case file that was frozen when the dispute was escalated to the council.
 
     The result also compares that snapshot with the journal.

@@ -18,7 +18,7 @@ from api.problems import NotServed
 from ledger.kernel.values import LAST_POSITION
 from ledger.proofs.merkle.reading import LARGEST, MalformedText, MerkleError, base64_of
 from ledger.proofs.merkle.tiles import read_path
-from ledger.questions.inspecting.proof import LogStateView, log_state_view, proof, published_log
+from ledger.questions.inspecting.proof import LogTold, log_state_view, proof, published_log
 from ledger.questions.inspecting.proof import consistency as proven_consistency
 
 R = TypeVar("R")
@@ -120,7 +120,7 @@ def tile(
     summary="Nhật ký minh bạch đang ở đâu",
     responses=errors(403, 404),
 )
-def state(ledger: Asked) -> LogStateView:
+def state(ledger: Asked) -> LogTold:
     """Return the log's progress and witnesses, and why it stopped if it has."""
     return log_state_view(ledger)
 

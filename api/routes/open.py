@@ -17,7 +17,7 @@ from api.problems import RETRY_AFTER_SECONDS, Problem, problem, respond
 from ledger.acts.policy import may_read
 from ledger.kernel.values import Code, Value
 from ledger.operations.health import ServiceHealth
-from ledger.questions.organising.clauses import ClauseView
+from ledger.questions.organising.clauses import ClauseTold
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.rulebook.assessments import AssessmentAnswer, AssessmentRequest, assess_request
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation
@@ -111,7 +111,7 @@ def clause(
     id: Annotated[str, Path(min_length=1, max_length=40, examples=["B.III.1.2-1"])],  # noqa: A002
     regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT,
     issued: _Issued = None,
-) -> ClauseView:
+) -> ClauseTold:
     """Return a clause of a regulation."""
     response.headers["Cache-Control"] = f"{'private' if issued else 'public'}, max-age=3600"
     return clause_of(id, issued or regulation)

@@ -39,7 +39,7 @@ from ledger.questions.scoring import scorecard as scorecards
 from ledger.questions.scoring import standings as places
 from ledger.questions.scoring.comparison import LAST_VERSION, Comparison
 from ledger.questions.scoring.explanation import Explanation
-from ledger.questions.scoring.scorecard import ScorecardView
+from ledger.questions.scoring.scorecard import ScorecardTold
 from ledger.questions.scoring.standings import Standings
 
 router = api_router("/v1/seasons/{season}", "questions")
@@ -77,7 +77,7 @@ NOT_CHANGED: Responses = {304: {"description": "Phiếu chưa thay đổi so v�
     "/units/{unit}/scorecard",
     operation_id="scorecard",
     summary="Phiếu chấm điểm của một đơn vị",
-    response_model=ScorecardView,
+    response_model=ScorecardTold,
     responses={
         200: {"headers": headers(ETag="phiên bản của phiếu, dùng cho If-None-Match và If-Match")},
         **READ,

@@ -6,7 +6,7 @@ from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ
 from api.routes.units import Cluster, Season
 from ledger.questions.working_year import year as years
-from ledger.questions.working_year.year import YearView
+from ledger.questions.working_year.year import YearTold
 
 router = api_router("/v1/seasons/{season}", "questions")
 
@@ -19,7 +19,7 @@ router = api_router("/v1/seasons/{season}", "questions")
 )
 def year(
     ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
-) -> YearView:
+) -> YearTold:
     """Return what a cluster did in a season, each act with its position."""
     answer = years.year(ledger, season, cluster, **cut._asdict())
     return marked(response, answer)

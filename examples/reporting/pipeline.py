@@ -45,7 +45,7 @@ def tables() -> Iterator[Any]:
 
 def is_conflict(error: BaseException | None) -> bool:
     """Return whether an error was caused by a token that the ledger no longer accepts."""
-    if isinstance(error, requests.HTTPError):
+    if isinstance(error, requests.HTTPError) and error.response is not None:
         return error.response.status_code == HTTPStatus.CONFLICT
     return error is not None and is_conflict(error.__cause__)
 

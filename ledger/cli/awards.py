@@ -10,8 +10,8 @@ from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_register import (
-    AwardProgress,
-    QuotaView,
+    AwardTold,
+    QuotaTold,
     award_register,
 )
 from ledger.questions.awarding.award_words import AWARDS
@@ -60,11 +60,11 @@ def awards_command(
     short.say()
 
 
-def _name(row: QuotaView | AwardProgress) -> str:
+def _name(row: QuotaTold | AwardTold) -> str:
     return row.level_name or AWARDS[row.level]
 
 
-def _quota(quota: QuotaView) -> str:
+def _quota(quota: QuotaTold) -> str:
     room = "không nêu số lượng" if quota.quota is None else f"số lượng {quota.quota}"
     over = f", vượt {quota.over}" if quota.over else ""
     tied = f"; {quota.tie_says}: {', '.join(quota.order or quota.tied)}" if quota.tied else ""
@@ -74,7 +74,7 @@ def _quota(quota: QuotaView) -> str:
     )
 
 
-def _award(award: AwardProgress) -> str:
+def _award(award: AwardTold) -> str:
     flagged = "; cần xem xét lại" if award.review_flagged else ""
     late = ", muộn" if award.file_late else ""
     file = f"; hồ sơ {FILE_STATES[award.file]}{late}" if award.file else ""

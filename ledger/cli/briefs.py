@@ -25,7 +25,7 @@ from ledger.questions.awarding.loose_ends import loose_ends
 from ledger.questions.organising.directory import names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials
 from ledger.questions.working_year.calendar import (
-    FindingsView,
+    Findings,
     borne_out,
     unrecorded_duties_said,
     unrecorded_steps,
@@ -58,7 +58,7 @@ def short_signals(
 
 
 def short_findings(
-    ledger: Ledger, answer: FindingsView, as_of: Moment, place: str | None
+    ledger: Ledger, answer: Findings, as_of: Moment, place: str | None
 ) -> ShortAnswer:
     """Return the most harmful findings by topic, a count by kind, and what is not recorded."""
     names = names_in_season(ledger, answer.season, as_of, answer.valid_on)
@@ -111,9 +111,7 @@ def short_awards(ledger: Ledger, answer: AwardRegister, as_of: Moment) -> ShortA
     )
 
 
-def _scope(
-    ledger: Ledger, answer: SignalsView | FindingsView | AwardRegister, place: str = ""
-) -> str:
+def _scope(ledger: Ledger, answer: SignalsView | Findings | AwardRegister, place: str = "") -> str:
     season = season_in_words(ledger, answer.season, "năm" if place else "Năm")
     rules = ledger.regulations.by_id(answer.regulation)
     return f"{place and f'{place}, '}{season}, theo {rules.known_as} ({answer.regulation_status})"

@@ -14,7 +14,7 @@ from ledger.cli.screen import All, ShortAnswer
 from ledger.journal.journal import Cut
 from ledger.kernel.values import viet, viet_day
 from ledger.office.desk.corrected import corrections_of
-from ledger.questions.disagreements.dispute import DisputeView, dispute, hearing_file
+from ledger.questions.disagreements.dispute import DisputeTold, dispute, hearing_file
 from ledger.questions.disagreements.rulings import RulingView, decided_ruling
 from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.clauses import event_clauses, rules_at_hand
@@ -61,7 +61,7 @@ def dispute_command(
         say(f"\nHội đồng đã quyết định, {answer.declined}")
 
 
-def _in_short(answer: DisputeView, ruling: RulingView | None, names: NamesView) -> ShortAnswer:
+def _in_short(answer: DisputeTold, ruling: RulingView | None, names: NamesView) -> ShortAnswer:
     """Return how a disagreement ended or where it stands, and then only what that changed."""
     ending = f"Hội đồng {ruling.outcome_words}" if ruling else answer.stage_name
     if answer.figure is not None and answer.points not in {None, answer.figure}:

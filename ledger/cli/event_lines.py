@@ -7,7 +7,7 @@ from ledger.aggregates.scorecard import Layer
 from ledger.cli.console import say
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import VIETNAM, viet_day
-from ledger.questions.answer import EventView
+from ledger.questions.answer import EventTold
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.plain_words import as_nominated
 from ledger.rulebook.regulation import Regulation
@@ -23,23 +23,23 @@ def layer_said(layer: str, rules: Regulation) -> str:
     return with_last_layer(LAYERS if rules.is_shipped else layer_names(rules.scoring), rules)[layer]
 
 
-def void_mark(event: EventView) -> str:
+def void_mark(event: EventTold) -> str:
     """Return a note that an event was declared entered in error; empty if it was not."""
     return f" [{attribution(event).void}]" if event.voided_by else ""
 
 
-def recording_time(event: EventView) -> str:
+def recording_time(event: EventTold) -> str:
     """Return when an event was first recorded, in Vietnam's time."""
     return f"{event.first_recorded_at.astimezone(VIETNAM):%H:%M:%S %d/%m/%Y}"
 
 
-def say_event(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
+def say_event(event: EventTold, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
     """Print an event and its source; `clauses` are those of `event_clauses`."""
     say(f"{event.position:>7}  {viet_day(event.on)}  {as_nominated(event)}{void_mark(event)}")
     say_source(event, clauses)
 
 
-def say_source(event: EventView, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
+def say_source(event: EventTold, clauses: Mapping[int, str] = _NO_CLAUSES) -> None:
     """Print who did it, when, in which role, under which clause, why and with which documents."""
     papers = "; ".join(d.printed for d in event.documents)
     behalf = event.on_behalf_of
@@ -65,7 +65,7 @@ def say_corrections(corrections: Sequence[str]) -> None:
         say(f"             {says}")
 
 
-def why_erased(event: EventView) -> str:
+def why_erased(event: EventTold) -> str:
     """Return what stands in place of a reason that is gone."""
     if event.erased_by is None:
         return "không còn, mà không có lệnh xóa theo luật: sổ cái đã bị can thiệp"

@@ -10,21 +10,21 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Literal, NamedTuple
 
-from ledger.aggregates.dispute import Dispute, Matter
+from ledger.aggregates.dispute import Dispute, DisputeMatter
 from ledger.journal.checked_reads import Damaged
 from ledger.journal.cut import Cut
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.unit_result import UnitResult, result_on_card
-from ledger.questions.inspecting.proof import ProofView
+from ledger.questions.inspecting.proof import ProofTold
 from ledger.questions.scoring.explanation import (
     Explanation,
     FigureStep,
     LineExplained,
     PostingView,
 )
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.scoring.scorecard import ScaleCut, TotalParts
 
@@ -72,7 +72,7 @@ class DisagreementRow(NamedTuple):
     """A disagreement about the unit that has no result yet."""
 
     code: str
-    matter: Matter
+    matter: DisputeMatter
     claimed: Decimal | None
 
 
@@ -106,7 +106,7 @@ class DueRow(NamedTuple):
 Row = (
     LineExplained | TotalRow | OpenReviewRow | FigureRow | TotalParts | ScaleCut | ResultRow
     | PartyRatingRow | DisagreementRow | PostingRow | StepRow | UnchangedRow | DueRow
-    | ReprimandView | ProofView
+    | ReprimandTold | ProofTold
 )  # fmt: skip
 
 
@@ -196,7 +196,7 @@ def _head(ledger: Ledger, answer: Explanation, line: LineExplained | None) -> It
 
 def _reprimands(
     ledger: Ledger, answer: Explanation, line: LineExplained | None
-) -> Iterator[ReprimandView]:
+) -> Iterator[ReprimandTold]:
     at, day = answer.as_of.position, answer.valid_on
     with suppress(Unknown, Damaged):  # a void opening or a damaged batch; the card can be read
         papers = reprimands(ledger, answer.season, unit=answer.unit, as_of=at, valid_on=day).papers

@@ -9,8 +9,8 @@ from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened
 from ledger.kernel.values import viet_day
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.leadership import (
+    ActingTold,
     ClusterLeadership,
-    DelegationPeriod,
     Term,
     leadership,
 )
@@ -105,7 +105,7 @@ def _say_term(term: Term, *, rotates: bool) -> None:
         say(f"    đơn vị rời cụm, khối sau ngày {viet_day(term.left_on)}")
 
 
-def _say_acting(acting: DelegationPeriod) -> None:
+def _say_acting(acting: ActingTold) -> None:
     only = f", chỉ các việc {', '.join(acting.acts)}" if acting.acts else ""
     early = ", chấm dứt sớm" if acting.ended_early else ""
     say(

@@ -10,7 +10,7 @@ from ledger.cli.score_brief import source_said
 from ledger.cli.screen import All, ShortAnswer
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventView, Moment
+from ledger.questions.answer import EventTold, Moment
 from ledger.questions.awarding.outcome_changes import (
     BASELINES,
     OutcomeChanges,
@@ -107,7 +107,7 @@ def _say_every_act(answer: OutcomeChanges) -> None:
             say(f"      Hệ quả: {act.effect}")
 
 
-def _act_said(event: EventView, rival: str) -> str:
+def _act_said(event: EventTold, rival: str) -> str:
     by = f"{event.author.role_name}, {event.author.body}"
     by += " (Thường trực ghi thay)" if event.represented else ""
     return f"{event.position}, {viet_day(event.on)}, {by}: {rival and f'{rival}: '}{event.says}"

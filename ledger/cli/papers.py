@@ -10,7 +10,7 @@ from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, o
 from ledger.kernel.values import viet, viet_day
 from ledger.projections.reprimand_account import DEDUCTED_BY
 from ledger.questions.scoring.double_effect import double_effect
-from ledger.questions.scoring.reprimand_states import STATES, TURNS, ReprimandView
+from ledger.questions.scoring.reprimand_states import STATES, TURNS, ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.rulebook.unitemised import code_shown
 
@@ -52,7 +52,7 @@ def reprimands_command(
         _say_paper(paper, season)
 
 
-def _say_paper(paper: ReprimandView, season: str) -> None:
+def _say_paper(paper: ReprimandTold, season: str) -> None:
     issued = viet_day(paper.document.date) if paper.document.date else "—"
     turn = f"; {TURNS[paper.turn]} xử lý" if paper.turn else ""
     say(f"{issued}  {paper.unit:<14}{paper.document.printed}: {STATES[paper.state]}{turn}")

@@ -35,9 +35,9 @@ from ledger.office.desk.corrected import corrections_of, corrections_said, repla
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.awarding.award_words import RATINGS
 from ledger.questions.awarding.eligibility import (
-    EligibilityFindingView,
+    EligibilityFinding,
     Lowered,
-    VerdictView,
+    VerdictTold,
     eligibility,
     is_unverified,
     verdict_words,
@@ -52,13 +52,13 @@ from ledger.questions.plain_words import as_nominated, for_officials
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
 from ledger.questions.reporting.feeds import LIMIT_MAX, FeedRow
 from ledger.questions.scoring.comparison import comparison
-from ledger.questions.scoring.scorecard import LayerPoints, ScorecardView, scorecard
+from ledger.questions.scoring.scorecard import LayerPoints, ScorecardTold, scorecard
 from ledger.questions.scoring.standings import Standing, standings
 from ledger.questions.supposing.left_out import Affected
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.supposed_words import changed_units, supposition_said
 from ledger.questions.supposing.what_if import Supposition, what_if
-from ledger.questions.working_year.year import LISTS, MeetingView, year
+from ledger.questions.working_year.year import LISTS, MeetingTold, year
 from ledger.rulebook.assessments import assess_input
 from ledger.rulebook.eligibility import effects_under
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, regulation
@@ -95,7 +95,7 @@ def scorecard_command(
     _say_card(answer, rules, cut_by)
 
 
-def _say_card(answer: ScorecardView, rules: Regulation, cut_by: Regulation) -> None:
+def _say_card(answer: ScorecardTold, rules: Regulation, cut_by: Regulation) -> None:
     """Print a card's lines and totals, in the layers that its regulation has."""
     reviewed = any(line.review not in {None, line.own} for line in answer.lines)
     layers = with_last_layer(layers_under(rules.scoring, reviewed=reviewed), rules)
@@ -192,7 +192,7 @@ def year_command(
         _say_meeting(meeting)
 
 
-def _say_meeting(meeting: MeetingView) -> None:
+def _say_meeting(meeting: MeetingTold) -> None:
     held = f"họp ngày {viet_day(meeting.held_on)}" if meeting.held_on else "chưa họp"
     say(f"{meeting.meeting}: {meeting.kind_name}, {held}")
     for entry in (*meeting.events, *meeting.outcomes):
@@ -287,14 +287,14 @@ def _named(rules: str | Regulation) -> str:
 
 
 def _say_verdict(
-    verdict: VerdictView, rules: Regulation, lowered: Lowered | None = None, *, settled: bool
+    verdict: VerdictTold, rules: Regulation, lowered: Lowered | None = None, *, settled: bool
 ) -> None:
     provisional = " (tạm tính)" if verdict.provisional and not settled else ""
     say(f"{rules.award_label(verdict.requested)}: {verdict_words(verdict, lowered)}{provisional}")
     _say_findings(verdict.findings, rules)
 
 
-def _say_findings(findings: Sequence[EligibilityFindingView], rules: Regulation) -> None:
+def _say_findings(findings: Sequence[EligibilityFinding], rules: Regulation) -> None:
     for found in findings:
         where = ", ".join(map(str, found.positions)) or "—"
         source = f"{rules.cited(found.clause)}; sự kiện {where}"

@@ -28,15 +28,15 @@ from ledger.kernel.code_names import names_of
 from ledger.kernel.values import signed, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import corrections_said
-from ledger.questions.answer import EventView, Moment, ObjectionView
+from ledger.questions.answer import EventTold, Moment, ObjectionView
 from ledger.questions.awarding.result_sentences import result_sentences
 from ledger.questions.awarding.unit_result import UnitResult
 from ledger.questions.inspecting.attribution import attribution
-from ledger.questions.inspecting.proof import ProofView, proof_line
+from ledger.questions.inspecting.proof import ProofTold, proof_line
 from ledger.questions.organising.directory import NamesView, names_in_season, season_in_words
 from ledger.questions.plain_words import for_officials, role_at, with_titles
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, PostingView
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.scorecard import ScaleCut, TotalParts
 from ledger.rulebook.regulation import PartyLevel, Regulation
 from ledger.rulebook.unitemised import code_shown
@@ -109,9 +109,9 @@ class _VietnameseRows:
                 yield f"{postings} lần chấm không làm đổi điểm được tính."
             case DueRow(criterion, points):
                 yield f"Tiêu chí {criterion} tính lại là {viet(points)}, chờ Hội đồng quyết định."
-            case ReprimandView():
+            case ReprimandTold():
                 yield f"Phê bình, nhắc nhở: {row.document.printed}: {row.standing}"
-            case ProofView():
+            case ProofTold():
                 yield f"{proof_line(row)}."
             case _:
                 assert_never(row)
@@ -182,7 +182,7 @@ def _posting_said(row: PostingView, source: str) -> str:
 
 
 def source_said(
-    ledger: Ledger, names: NamesView, event: EventView, objections: Sequence[ObjectionView]
+    ledger: Ledger, names: NamesView, event: EventTold, objections: Sequence[ObjectionView]
 ) -> str:
     """Return on one line whose act an event is, its day and position, and its corrections."""
     by, behalf = event.author, event.on_behalf_of

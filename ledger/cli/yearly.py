@@ -28,7 +28,7 @@ from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All
 from ledger.kernel.values import viet_day
 from ledger.questions.working_year import calendar as calendars
-from ledger.questions.working_year.calendar import DutyView, FindingView
+from ledger.questions.working_year.calendar import DutyFinding, DutyTold
 from ledger.questions.working_year.ics_feed import ics, ledger_mark
 from ledger.rulebook.regulation import Regulation
 from ledger.settings import Settings
@@ -78,7 +78,7 @@ def calendar_command(
         say(_duty(duty, rules))
 
 
-def _duty(duty: DutyView, rules: Regulation) -> str:
+def _duty(duty: DutyTold, rules: Regulation) -> str:
     due = viet_day(duty.due) if duty.due else "—"
     whose = f"{duty.owed_by.role_name} {duty.owed_by.code or ''}".rstrip()
     done = f", ngày {viet_day(duty.done_on)}" if duty.done_on and not duty.day_assumed else ""
@@ -124,7 +124,7 @@ def findings_command(
     short.say()
 
 
-def _finding(finding: FindingView, rules: Regulation) -> str:
+def _finding(finding: DutyFinding, rules: Regulation) -> str:
     where = ", ".join(map(str, finding.positions)) or "—"
     cured = (
         f"; đã khắc phục ngày {viet_day(finding.cured_on)}"

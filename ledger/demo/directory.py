@@ -3,7 +3,6 @@
 import shutil
 from collections.abc import Iterable, Sequence
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 from ledger.demo.figures import self_scored
 from ledger.demo.places import ALL, CLUSTERS, COUNCIL, DECISION, SEASON
@@ -65,12 +64,6 @@ def write(directory: Path, *, self_scores: bool = True) -> Path:
         _self_scores() if self_scores else (),
     )
     return directory
-
-
-def write_workbooks(directory: Path) -> Path:
-    """Write the same files with the tables as workbooks, in which an office goes on writing."""
-    with TemporaryDirectory() as plain:
-        return _as_workbooks(write(Path(plain)), directory)
 
 
 def write_example(directory: Path, *, excel: bool = False, flat: bool = False) -> None:

@@ -40,7 +40,7 @@ Moment = int | date | None
 """A value of `as_of`: a position, a time with a UTC offset, a date (its end), or None for now."""
 
 
-class CutView(Value):
+class CutTold(Value):
     """A result's point in time: the last journal position included, and when it was recorded."""
 
     position: int
@@ -75,7 +75,7 @@ class ObjectionView:
 class Answer(Value):
     """The base class of query results; it holds the point in time that they describe."""
 
-    as_of: CutView
+    as_of: CutTold
     valid_on: date | None = None
     contested: tuple[ObjectionView, ...] = Field(default=(), exclude_if=not_)
     """The objections to the result's events. Empty until `with_objections` adds them."""
@@ -106,7 +106,7 @@ class RevisionView:
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
-class EventView:
+class EventTold:
     """An event for display: what happened, who did it, when, and under which document and clause.
 
     Treat it as immutable. It is not frozen only because a frozen dataclass costs a call per field.
@@ -259,18 +259,18 @@ def recorded_later(
     return RecordedLater(both(says, english), field=field)
 
 
-def cut_view(cut: AsOf) -> CutView:
+def cut_view(cut: AsOf) -> CutTold:
     """Convert a point in time to the form used in query results."""
-    return CutView(position=cut.position, recorded_at=cut.recorded_at)
+    return CutTold(position=cut.position, recorded_at=cut.recorded_at)
 
 
-def event_view(recorded: AnyRecorded, voided_by: int | None = None) -> EventView:
+def event_view(recorded: AnyRecorded, voided_by: int | None = None) -> EventTold:
     """Return an event's display form; `voided_by` is the position of the event that voided it."""
-    return EventView(**view_fields(recorded, voided_by))
+    return EventTold(**view_fields(recorded, voided_by))
 
 
 def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
-    """Return the constructor arguments of an event's `EventView`, in a new dictionary."""
+    """Return the constructor arguments of an event's `EventTold`, in a new dictionary."""
     fields = recorded.__dict__.copy()  # most fields have the same names
     facts: Event = fields.pop("facts")
     own, by = facts.__dict__, fields["by"].__dict__  # the attributes of a model are slow to read
@@ -296,7 +296,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
 
 
 def version_fields(recorded: AnyRecorded, versions: FactVersions) -> dict[str, Any]:
-    """Return the arguments of an event's `EventView`, including its corrections and voiding."""
+    """Return the arguments of an event's `EventTold`, including its corrections and voiding."""
     fields = view_fields(recorded, versions.voiders.get(recorded.position))
     if recorded.corrects or fields["voided_by"]:
         later = None if type(recorded.facts) is EnteredInError else versions.replacement(recorded)
@@ -312,12 +312,12 @@ def version_fields(recorded: AnyRecorded, versions: FactVersions) -> dict[str, A
     return fields
 
 
-def version_view(recorded: AnyRecorded, versions: FactVersions) -> EventView:
+def version_view(recorded: AnyRecorded, versions: FactVersions) -> EventTold:
     """Return an event's display form, including its corrections and whether it was voided."""
-    return EventView(**version_fields(recorded, versions))
+    return EventTold(**version_fields(recorded, versions))
 
 
-def views_at(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[EventView, ...]:
+def views_at(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[EventTold, ...]:
     """Return the display forms of events, with the corrections known at the point in time."""
     versions = FactVersions.around(ledger.journal, events, cut)
     return tuple(version_view(recorded, versions) for recorded in events)

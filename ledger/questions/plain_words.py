@@ -17,7 +17,7 @@ from ledger.kernel import patterns as re
 from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventView
+from ledger.questions.answer import EventTold
 from ledger.questions.organising.directory import NamesView, season_in_words
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
@@ -199,13 +199,13 @@ def role_at(title: str, place: str) -> str:
     return place if title.removesuffix(" TĐKT") in place else f"{title}, {place}"
 
 
-def is_clusters_choice(event: EventView) -> bool:
+def is_clusters_choice(event: EventTold) -> bool:
     """Tell whether an event is a nomination that cites a meeting or a paper."""
     is_nomination = event.topic.startswith("award.nominated.")
     return is_nomination and (bool(event.documents) or event.by_meeting)
 
 
-def as_nominated(event: EventView) -> str:
+def as_nominated(event: EventTold) -> str:
     """Return an event's sentence, without saying that a head nominated itself if its cluster did.
 
     The event's own sentence stays, because hearing files seal findings that quote it.

@@ -85,7 +85,7 @@ Ground = Literal[
 ]
 
 
-class EligibilityFinding(NamedTuple):
+class VerdictFinding(NamedTuple):
     """One reason for a verdict, an approved exception, or a hint; never a rule that was passed.
 
     `rule` is the id (R-nn) of this project's interpretation of the clause; only shipped regulations
@@ -122,7 +122,7 @@ class CaseVerdict(NamedTuple):
     award: str | None
     merit: str | None
     requested_met: bool
-    findings: tuple[EligibilityFinding, ...]
+    findings: tuple[VerdictFinding, ...]
     regulation: str
     provisional: bool
 
@@ -138,7 +138,7 @@ class GradeVerdict(NamedTuple):
     grade: str | None
     by_points: str | None
     pending: bool
-    findings: tuple[EligibilityFinding, ...]
+    findings: tuple[VerdictFinding, ...]
     highest: str | None = None
 
 
@@ -302,7 +302,7 @@ class _Limits(NamedTuple):
 class _Ground(NamedTuple):
     """A finding and the limits that it imposes; for a missing fact, the worst-case limits."""
 
-    finding: EligibilityFinding
+    finding: VerdictFinding
     limits: _Limits
 
 
@@ -353,7 +353,7 @@ class UnitGrounds:
         rung = rules.rank.get(requested)
         if rung is None:
             says = "Quy định không có hình thức khen thưởng này"
-            unknown = EligibilityFinding(None, None, "AWARD", "UNMET", says, "requested")
+            unknown = VerdictFinding(None, None, "AWARD", "UNMET", says, "requested")
             return CaseVerdict("NOT_ELIGIBLE", None, None, False, (unknown,), rules.id, provisional)  # noqa: FBT003 — a field
         merit, award = self._outcome(rung, limits)
         pending = self._pending(rung, merit) if self._missing else []
@@ -432,7 +432,7 @@ class UnitGrounds:
             codes.get(best),
         )
 
-    def against(self, code: str) -> list[EligibilityFinding]:
+    def against(self, code: str) -> list[VerdictFinding]:
         """Return the findings that explain why the unit may not get the award or grade `code`.
 
         If the regulation has awards, `code` is an award and all findings of its verdict are
@@ -463,7 +463,7 @@ class UnitGrounds:
             )
         return max(marks).quantize(Decimal("0.01"), ROUND_CEILING)
 
-    def _zero(self, grade: GradeRule) -> Iterator[EligibilityFinding]:
+    def _zero(self, grade: GradeRule) -> Iterator[VerdictFinding]:
         """Yield a finding if a criterion scored zero and this grade does not allow that."""
         if self.facts.zero and grade.no_zero:
             says = f"Có tiêu chí bị 0 điểm nên không đạt loại «{grade.name}»"
@@ -564,7 +564,7 @@ class UnitGrounds:
 
     # Findings that depend on the request.
 
-    def _deciding(self, outcome: Callable[[_Limits], object]) -> list[EligibilityFinding]:
+    def _deciding(self, outcome: Callable[[_Limits], object]) -> list[VerdictFinding]:
         """Return the findings for the missing facts whose worst case would change `outcome`.
 
         If no single fact would change it but all of them together would, return them all.
@@ -576,7 +576,7 @@ class UnitGrounds:
             deciding = [finding for finding, _ in self._missing]
         return list(dict.fromkeys(deciding))
 
-    def _pending(self, rung: int, merit: str | None) -> list[EligibilityFinding]:
+    def _pending(self, rung: int, merit: str | None) -> list[VerdictFinding]:
         """Return the findings for the missing facts that block a verdict on the requested award.
 
         Shipped regulations report every missing fact, even if the unit gets no award (R-17, R-22).
@@ -586,9 +586,7 @@ class UnitGrounds:
         if self._shipped:
             pending = [finding for finding, _ in self._missing]
             if pending[-1].ground == "PARTY_RATING" and rules.awards[rung].party_least:
-                pending[-1] = EligibilityFinding(
-                    "R-17", rules.cite(PARTY_CONDITION), *pending[-1][2:]
-                )
+                pending[-1] = VerdictFinding("R-17", rules.cite(PARTY_CONDITION), *pending[-1][2:])
             return pending
         if merit is None:
             return []
@@ -598,7 +596,7 @@ class UnitGrounds:
             pending.insert(0, first)
         return pending
 
-    def _tell_grounds(self, rung: int, findings: list[EligibilityFinding]) -> None:
+    def _tell_grounds(self, rung: int, findings: list[VerdictFinding]) -> None:
         """Append to `findings` the collected findings that are relevant to the award at `rung`.
 
         A ceiling is relevant only if it is below that award, and an unmet party rating is not
@@ -615,7 +613,7 @@ class UnitGrounds:
             if bears:
                 findings.append(finding)
 
-    def _too_few_points(self, rung: int) -> list[EligibilityFinding]:
+    def _too_few_points(self, rung: int) -> list[VerdictFinding]:
         """Return a finding if the award at `rung` needs more points (B.III.1.2-1, R-16)."""
         points, awards = self._limits.points, self.rules.awards
         if self._reaches(wanted := awards[rung], points):
@@ -639,7 +637,7 @@ class UnitGrounds:
             asked.append(f"{viet(award.threshold)} điểm{of}")
         return f"{' và '.join(asked)} của {award.name}"
 
-    def _unmet(self, wanted: AwardRule) -> list[EligibilityFinding]:
+    def _unmet(self, wanted: AwardRule) -> list[VerdictFinding]:
         """Return findings for the award's unmet requirements other than points (R-17).
 
         These are the party rating, the organisation that issued it, and required grades or titles.
@@ -660,13 +658,13 @@ class UnitGrounds:
                 found.append(finding._replace(fact="rated_by"))
         return [*found, *self._needed(wanted)] if wanted.needs else found
 
-    def _needed(self, wanted: AwardRule) -> Iterator[EligibilityFinding]:
+    def _needed(self, wanted: AwardRule) -> Iterator[VerdictFinding]:
         """Yield findings for the grade and titles that an award requires and the unit lacks."""
         facts, rules = self.facts, self.rules
         for code in self._lacking(wanted, self._limits):
             if code in rules.rank:
                 says = f"{wanted.name} đòi hỏi có {rules.awards[rules.rank[code]].name} cùng năm"
-                yield EligibilityFinding(None, wanted.clause, "AWARD", "UNMET", says, "requested")
+                yield VerdictFinding(None, wanted.clause, "AWARD", "UNMET", says, "requested")
                 continue
             says = gist = (
                 f"{wanted.name} đòi hỏi loại «{rules.grades[rules.grade_rank[code]].name}»"
@@ -675,7 +673,7 @@ class UnitGrounds:
             if (held := self._grade_held(self._limits)) is not None:
                 how = "được xếp loại" if decided else "tính ra không quá loại"
                 says += f"; đơn vị {how} «{rules.grades[held].name}»"
-            yield EligibilityFinding(
+            yield VerdictFinding(
                 None, wanted.clause, "GRADE", "UNMET", says, "grade", facts.grade_positions, gist
             )
             if not decided:
@@ -683,39 +681,37 @@ class UnitGrounds:
 
     # Findings that apply whichever award is requested.
 
-    def _finding(self, rule: str | None, clause: str | None, *about: Any) -> EligibilityFinding:  # noqa: ANN401 — its other fields
+    def _finding(self, rule: str | None, clause: str | None, *about: Any) -> VerdictFinding:  # noqa: ANN401 — its other fields
         """Build a finding, keeping the R-nn id `rule` only under a shipped regulation."""
-        return EligibilityFinding(rule if self._shipped else None, clause, *about)
+        return VerdictFinding(rule if self._shipped else None, clause, *about)
 
     def _about_points(
         self, clause: str | None, effect: Effect, says: str, fact: str = "points"
-    ) -> EligibilityFinding:
+    ) -> VerdictFinding:
         """Build a finding about the unit's points, linked to the events that set them."""
         rule, positions = "R-16" if self._shipped else None, self.facts.points_positions
-        return EligibilityFinding(rule, clause, "SCORE", effect, says, fact, positions)
+        return VerdictFinding(rule, clause, "SCORE", effect, says, fact, positions)
 
     def _about_party(
         self, rule: str, clause: str | None, effect: Effect, says: str, gist: str = ""
-    ) -> EligibilityFinding:
+    ) -> VerdictFinding:
         """Build a finding about the unit's party rating, linked to the events that set it."""
         read, at = rule if self._shipped else None, self.facts.party_positions
-        return EligibilityFinding(
-            read, clause, "PARTY_RATING", effect, says, "party_rating", at, gist
-        )
+        return VerdictFinding(read, clause, "PARTY_RATING", effect, says, "party_rating", at, gist)
 
     def _sets(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
         """Build the limits that a rule imposes; `ceiling` is an award or grade code, or None."""
         award, grade = (of.get(ceiling or "", 0) for of in (self.rules.rank, self.rules.grade_rank))
         return _Limits(award=award, grade=grade, steps=steps, excluded=excludes)
 
-    def _add(self, finding: EligibilityFinding, sets: _Limits = _NO_LIMITS) -> None:
+    def _add(self, finding: VerdictFinding, sets: _Limits = _NO_LIMITS) -> None:
         """Record a finding, and apply the limits `sets` to the unit."""
         self._known.append(_Ground(finding, sets))
         self._deferred |= finding.effect == "DEFERS"
         if sets is not _NO_LIMITS:
             self._limits = self._limits.together(sets)
 
-    def _close(self, finding: EligibilityFinding, ceiling: str | None, *, excludes: bool) -> None:
+    def _close(self, finding: VerdictFinding, ceiling: str | None, *, excludes: bool) -> None:
         """Record a finding that excludes the unit, caps its award or grade at `ceiling`, or both.
 
         An excluded unit can only have its grade capped. Does nothing if neither applies.
@@ -937,7 +933,7 @@ class UnitGrounds:
             gist = f"thuộc trường hợp «{condition_name(rule)}»"
             says = f"Đơn vị {gist}"
             fact = "no_self_score" if rule.fact else "conditions"
-            finding = EligibilityFinding(
+            finding = VerdictFinding(
                 None,
                 rule.clause,
                 "CONDITION",
@@ -972,7 +968,7 @@ class UnitGrounds:
         gist = f"Loại «{rule.name}» không quá {beyond.number} đơn vị"
         says = f"{gist}; đơn vị "
         says += "ngang điểm với đơn vị khác ở suất cuối" if beyond.tied else "ở ngoài số đó"
-        finding = EligibilityFinding(None, rule.clause, "GRADE", "UNMET", says, "beyond", gist=gist)
+        finding = VerdictFinding(None, rule.clause, "GRADE", "UNMET", says, "beyond", gist=gist)
         if beyond.tied:
             self._missing.append(_Ground(finding._replace(effect="PENDING"), sets))
         else:

@@ -30,7 +30,9 @@ def parse_choices(choices: Iterable[str] | None) -> tuple[tuple[str, str], ...]:
     for choice in choices or ():
         key, _, answer = choice.partition("=")
         if not (key.startswith((CHOICE, RULING)) and answer):
-            says = f"--choose {choice}: không có câu hỏi này; hãy chép CÂU_HỎI=TRẢ_LỜI từ lời báo lỗi"
+            says = (
+                f"--choose {choice}: không có câu hỏi này; hãy chép CÂU_HỎI=TRẢ_LỜI từ lời báo lỗi"
+            )
             english = f"--choose {choice} answers no question. Copy QUESTION=ANSWER from the fault."
             raise Invalid(both(says, english))
         if chosen.setdefault(key, answer) != answer:

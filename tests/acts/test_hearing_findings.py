@@ -19,7 +19,7 @@ REPORTED = date(2024, 12, 22)
 B = UNITS[4]
 
 
-def reported(office: Office) -> questions.HearingFileView:
+def reported(office: Office) -> questions.HearingFileTold:
     """Report a disagreement on A's card; B's card and the year have findings of their own."""
     office.reviewing(B)
     office.put(
@@ -31,7 +31,7 @@ def reported(office: Office) -> questions.HearingFileView:
     return heard(office)
 
 
-def part_of(told: questions.HearingFileView):
+def part_of(told: questions.HearingFileTold):
     assert told.file is not None
     assert told.file.procedure is not None
     return told.file.procedure
@@ -82,7 +82,7 @@ def test_what_is_found_or_cured_after_the_report_does_not_move_the_file(office):
     assert check_ledger(office.stand.owner) == []
 
 
-def frozen_with(office: Office, procedure) -> questions.HearingFileView:
+def frozen_with(office: Office, procedure) -> questions.HearingFileTold:
     """Freeze a file with this part on findings, as another version of the program would have."""
     journal = office.stand.journal
     file, sha256, _ = prepared(STREAM, journal.histories, procedure)

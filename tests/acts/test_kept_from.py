@@ -10,7 +10,7 @@ from ledger.cli.briefs import short_findings
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import VIETNAM
 from ledger.questions.working_year.calendar import (
-    FindingView,
+    DutyFinding,
     borne_out,
     calendar,
     calendars,
@@ -126,7 +126,7 @@ def test_the_terminal_tells_unrecorded_steps_once_for_a_cluster(office):
     ledger = office.stand.ledger
     answer = findings_of_season(ledger, "2024")
     steps = [
-        FindingView(
+        DutyFinding(
             finding=code,
             clause=None,
             rule="",

@@ -13,7 +13,7 @@ import pytest
 import ledger.acts  # noqa: F401 — makes every kind of stream known
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import MemberMove
-from ledger.aggregates.dispute import Ballot, Matter, Vote
+from ledger.aggregates.dispute import Ballot, DisputeMatter, Vote
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.grade import GradeByRules, UnitGrade
 from ledger.aggregates.inquiry import Inquiries
@@ -185,7 +185,7 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
     # Disagreements and complaints
     "Dispute.raise_disagreement": [(
         dispute.dispute(),
-        dispute.raise_(Matter(raised_by="WA", kind="SCORE"), None, claimed=Decimal(1), figure=Decimal(1)),
+        dispute.raise_(DisputeMatter(raised_by="WA", kind="SCORE"), None, claimed=Decimal(1), figure=Decimal(1)),
         "unit A.I.3; criterion A.I.3; claimed A.I.3; reason A.I.3",
     )],
     "Dispute.record_ballot": [(

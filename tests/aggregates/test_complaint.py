@@ -9,13 +9,13 @@ from ledger.aggregates.complaint import (
     ComplaintAccepted,
     ComplaintDecided,
     ComplaintDecisionSent,
+    ComplaintMatter,
     ComplaintReceived,
     ComplaintRefused,
     ComplaintStage,
     ComplaintWithdrawn,
     ComplexityDeclared,
     DialogueHeld,
-    Matter,
     SecondComplaintReceived,
 )
 from ledger.kernel.events import EnteredInError
@@ -26,8 +26,8 @@ from tests.given import at, given, recorded
 
 STREAM = "complaint/2024/KN1"
 PAPER = DocumentRef(printed="Đơn khiếu nại ngày 10/12/2024")
-MATTER = Matter(unit="WA", against=7, complainant="WB")
-OF_PERSON = Matter(unit="WA", against=7)
+MATTER = ComplaintMatter(unit="WA", against=7, complainant="WB")
+OF_PERSON = ComplaintMatter(unit="WA", against=7)
 DAY = date(2024, 12, 10)
 
 RECEIVED = ComplaintReceived(matter=MATTER, received_on=DAY, known_on=DAY, document=PAPER)

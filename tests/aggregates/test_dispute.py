@@ -14,9 +14,9 @@ from ledger.aggregates.dispute import (
     DisagreementReopened,
     DisagreementSettled,
     Dispute,
+    DisputeMatter,
     DisputeStage,
     Effect,
-    Matter,
     OpinionReserved,
     PositionStated,
 )
@@ -27,7 +27,7 @@ from tests.given import given, recorded
 STREAM = "dispute/2024/D1"
 CLAUSE = "A.I.3"
 PAPER = DocumentRef(printed="Quyết định số 80/QĐ-HĐ")
-MATTER = Matter(raised_by="WA", kind="SCORE", unit="WA", criterion="I.3")
+MATTER = DisputeMatter(raised_by="WA", kind="SCORE", unit="WA", criterion="I.3")
 WHY = "có biên bản kiểm tra"
 
 RAISED = DisagreementRaised(matter=MATTER, figure="70.00", claimed="75.00", disputed=41, reason=WHY)
@@ -77,17 +77,17 @@ def test_a_member_disputes_a_figure_and_claims_another():
 
 
 def test_a_member_may_dispute_the_score_of_another_unit_and_both_are_concerned():
-    event = raise_(Matter(raised_by="WB", kind="SCORE", unit="WA", criterion="I.3"))(state())
+    event = raise_(DisputeMatter(raised_by="WB", kind="SCORE", unit="WA", criterion="I.3"))(state())
     assert event.concerns() == ("WB", "WA")
 
 
 @pytest.mark.parametrize(
     "matter",
     [
-        Matter(raised_by="WA", kind="CRITERION", criterion="I.3"),
-        Matter(raised_by="WA", kind="ELIGIBILITY", unit="WB"),
-        Matter(raised_by="WA", kind="RANKING"),
-        Matter(raised_by="WA", kind="RANKING", unit="WB"),
+        DisputeMatter(raised_by="WA", kind="CRITERION", criterion="I.3"),
+        DisputeMatter(raised_by="WA", kind="ELIGIBILITY", unit="WB"),
+        DisputeMatter(raised_by="WA", kind="RANKING"),
+        DisputeMatter(raised_by="WA", kind="RANKING", unit="WB"),
     ],
 )
 def test_a_criterion_a_condition_or_a_rank_may_be_disputed(matter):
@@ -97,10 +97,10 @@ def test_a_criterion_a_condition_or_a_rank_may_be_disputed(matter):
 @pytest.mark.parametrize(
     ("matter", "saying"),
     [
-        (Matter(raised_by="WA", kind="SCORE", criterion="I.3"), "đơn vị"),
-        (Matter(raised_by="WA", kind="SCORE", unit="WA"), "tiêu chí"),
-        (Matter(raised_by="WA", kind="CRITERION"), "tiêu chí"),
-        (Matter(raised_by="WA", kind="ELIGIBILITY"), "đơn vị"),
+        (DisputeMatter(raised_by="WA", kind="SCORE", criterion="I.3"), "đơn vị"),
+        (DisputeMatter(raised_by="WA", kind="SCORE", unit="WA"), "tiêu chí"),
+        (DisputeMatter(raised_by="WA", kind="CRITERION"), "tiêu chí"),
+        (DisputeMatter(raised_by="WA", kind="ELIGIBILITY"), "đơn vị"),
     ],
 )
 def test_a_disagreement_names_what_it_is_about(matter, saying):
@@ -221,7 +221,9 @@ def test_the_standing_body_may_register_what_the_head_did_not_report_and_it_show
 def test_a_head_that_is_a_party_itself_is_accepted_and_shown(raised_by):
     unit = "WA" if raised_by == "WH" else "WH"
     raised = RAISED.model_copy(
-        update={"matter": Matter(raised_by=raised_by, kind="SCORE", unit=unit, criterion="I.3")}
+        update={
+            "matter": DisputeMatter(raised_by=raised_by, kind="SCORE", unit=unit, criterion="I.3")
+        }
     )
     event = escalate("WH")(state(raised))
     assert event.conflict == "OWN_UNIT"
@@ -282,7 +284,7 @@ def test_a_figure_that_stands_moves_no_line():
 
 
 def test_a_condition_may_be_decided_without_moving_points():
-    matter = Matter(raised_by="WA", kind="ELIGIBILITY", unit="WA")
+    matter = DisputeMatter(raised_by="WA", kind="ELIGIBILITY", unit="WA")
     about = [e.model_copy(update={"matter": matter}) for e in TO_COUNCIL]
     assert decide((), outcome="ACCEPTED")(state(*about)).outcome == "ACCEPTED"
 

@@ -9,24 +9,24 @@ from ledger.aggregates.year import DocumentAdopted
 from ledger.cli import awards, reading
 from ledger.exports.reporting.feed_requests import FeedRequest
 from ledger.kernel.values import DocumentRef
-from ledger.questions.awarding.award_register import AwardProgress, QuotaView
+from ledger.questions.awarding.award_register import AwardTold, QuotaTold
 
 
 def test_a_quota_says_how_many_and_by_how_many_too_many():
-    told = QuotaView(
+    told = QuotaTold(
         cluster="C1", level="CITY_FLAG", quota=2, nominated=4, proposed=3, granted=1, over=2
     )
     assert awards._quota(told) == (
         "C1        Cờ thi đua Thành phố  số lượng 2: suy tôn 4, đề nghị 3, đã tặng 1, vượt 2"
     )
-    without = QuotaView(cluster="C1", level="LOCAL_MERIT", tied=("PA", "PB"), tie_says="ngang nhau")
+    without = QuotaTold(cluster="C1", level="LOCAL_MERIT", tied=("PA", "PB"), tie_says="ngang nhau")
     assert awards._quota(without).endswith(
         "không nêu số lượng: suy tôn 0, đề nghị 0, đã tặng 0; ngang nhau: PA, PB"
     )
 
 
 def test_an_award_says_its_state_its_points_and_that_its_file_was_late():
-    told = AwardProgress(
+    told = AwardTold(
         unit="PA", level="CITY_MERIT", status="PROPOSED", points=Decimal("938.50"), file="COMPLETE",
         file_late=True, review_flagged=True,
     )  # fmt: skip

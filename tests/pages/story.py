@@ -4,7 +4,7 @@ from datetime import date
 from decimal import Decimal
 
 from ledger.aggregates.conduct import Conduct
-from ledger.aggregates.dispute import Dispute, Matter
+from ledger.aggregates.dispute import Dispute, DisputeMatter
 from ledger.aggregates.dispute import Effect as Ruled
 from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.party_organisation import PartyOrganisation
@@ -186,7 +186,7 @@ class Story(Stage):
             day=21,
         )
         stream = "dispute/2024/BD1"
-        matter = Matter(kind="SCORE", raised_by="PA", unit="PA", criterion="I.3")
+        matter = DisputeMatter(kind="SCORE", raised_by="PA", unit="PA", criterion="I.3")
         self.put(
             Dispute,
             stream,

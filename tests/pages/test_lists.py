@@ -9,27 +9,27 @@ from typing import get_args
 
 from api.pages.awarding.pipeline import marks_of, pipeline_of
 from ledger.proofs.paper_signatures.verdicts import FAULTY
-from ledger.questions.awarding.award_register import AwardProgress, AwardRegister, ContradictionView
+from ledger.questions.awarding.award_register import AwardRegister, AwardTold, ContradictionTold
 from ledger.questions.awarding.ground_conflicts import ConflictCode
 from ledger.questions.organising import council_size
 from ledger.questions.working_year import findings
-from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.calendar import DutyFinding
 from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.harm import TITLES, by_harm, first_to_see, serious
 from ledger.rulebook.awarding import ContradictionCode
 from ledger.rulebook.regulation import regulation
 
 DAY = date(2024, 12, 20)
-NOMINATED = AwardProgress(unit="A", level="CITY_FLAG", status="NOMINATED", nominated=True)
+NOMINATED = AwardTold(unit="A", level="CITY_FLAG", status="NOMINATED", nominated=True)
 WITHOUT_BALLOT = replace(
     NOMINATED,
     status="GRANTED",
-    contradictions=(ContradictionView(code="NO_BALLOT", clause=None, says=""),),
+    contradictions=(ContradictionTold(code="NO_BALLOT", clause=None, says=""),),
 )
 
 
-def finding(code: str, cured_on: date | None = None) -> FindingView:
-    return FindingView(
+def finding(code: str, cured_on: date | None = None) -> DutyFinding:
+    return DutyFinding(
         finding=code,
         clause=None,
         rule="",

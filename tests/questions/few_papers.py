@@ -13,7 +13,7 @@ from ledger.aggregates.conduct import InspectionOpened, ShortcomingFound
 from ledger.aggregates.guidance import AnnualGuidanceIssued, QuotaTieDecided
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.audit.signals.award_against_rules import award_against_rules
-from ledger.questions.answer import CutView
+from ledger.questions.answer import CutTold
 from ledger.questions.awarding.award_register import quotas_and_awards
 from ledger.questions.awarding.unit_result import result_in
 from ledger.questions.working_year.dossier import cluster_dossier
@@ -146,7 +146,7 @@ class FewPapers(Played):
     def results(self):
         read, at = (
             self.reckoning(),
-            CutView(position=self.position, recorded_at="2024-12-31T00:00:00Z"),
+            CutTold(position=self.position, recorded_at="2024-12-31T00:00:00Z"),
         )
         return {unit: result_in(read, at, "2024", unit) for unit in self.cases}
 

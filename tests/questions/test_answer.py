@@ -15,7 +15,7 @@ from ledger.aggregates.scorecard import (
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Recorded
 from ledger.kernel.values import DocumentRef
-from ledger.questions.answer import EventView, event_view
+from ledger.questions.answer import EventTold, event_view
 from ledger.questions.inspecting.attribution import attribution
 
 
@@ -34,7 +34,7 @@ def test_an_event_is_told_with_every_field_and_with_no_other():
         ),
     )
     told = event_view(recorded, voided_by=15)
-    assert vars(told).keys() == {field.name for field in fields(EventView)}
+    assert vars(told).keys() == {field.name for field in fields(EventTold)}
     assert (told.stream, told.position, told.voided_by) == ("scorecard/2024/PX01", 12, 15)
     assert (told.by.person, told.by.role_name) == ("cb-0001", Role.HEAD.viet)
     assert (told.reason, told.documents, told.erased) == ("thiếu minh chứng", (), False)

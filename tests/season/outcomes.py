@@ -14,7 +14,7 @@ from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.deciding_acts import traits_of, weightiest_part
-from ledger.questions.awarding.eligibility import VerdictView, eligibilities
+from ledger.questions.awarding.eligibility import VerdictTold, eligibilities
 from ledger.questions.awarding.outcomes import AwardOutcome, KnownYear
 from ledger.questions.awarding.place_views import places_of_units
 from ledger.questions.scoring.standings import standings
@@ -80,7 +80,7 @@ def _with_todays_places(ledger, read, season, cluster):
     return replace(cluster_result(read, season, cluster), ceilings=today.ceilings)
 
 
-def _allowed(verdict: VerdictView) -> str | None:
+def _allowed(verdict: VerdictTold) -> str | None:
     """A fact that is still missing closes no award."""
     return verdict.merit if verdict.headline == "PENDING" else verdict.award
 

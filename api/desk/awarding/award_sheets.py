@@ -35,8 +35,8 @@ from ledger.office.desk.line_names import LineNames
 from ledger.office.desk.rows import FILL
 from ledger.questions.awarding.award_candidates import AwardCandidate, candidates
 from ledger.questions.awarding.award_register import (
-    AwardProgress,
     AwardRegister,
+    AwardTold,
     asks_for_files,
     award_register,
 )
@@ -61,7 +61,7 @@ class AwardSheetStep(NamedTuple):
     name: str
     path: str
     lead: str
-    is_done: Callable[[AwardProgress], bool]
+    is_done: Callable[[AwardTold], bool]
     """Whether the step was recorded for an award, so that nothing is filled in for it."""
     chooses_level: bool = True
     """Whether somebody chooses the award of each unit; otherwise a row is about a proposed one."""
@@ -133,7 +133,7 @@ class AwardRow:
     name: str
     """Begins the names of its fields."""
     candidate: AwardCandidate
-    award: AwardProgress | None
+    award: AwardTold | None
     """The award that the row is about; None if somebody chooses it there, or it has no events."""
     about: str = ""
     """The code of the award or title that the row is about."""
@@ -282,7 +282,7 @@ def _rows(
 
 def _about(
     step: AwardSheetStep, hat: Hat, one: AwardCandidate, rules: Regulation
-) -> dict[str, AwardProgress | None]:
+) -> dict[str, AwardTold | None]:
     """Return by code what a unit's rows are about: one in which its award is chosen, and awards.
 
     These wait for the step: titles beside the chosen award, or the proposals that the role grants.

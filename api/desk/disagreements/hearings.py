@@ -48,7 +48,7 @@ from ledger.questions.organising.directory import (
 )
 from ledger.questions.organising.persons import seer
 from ledger.questions.organising.present_roles import at_work
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.rulebook.unitemised import ITEMISES
 
@@ -157,7 +157,7 @@ def hearing_page(
     )
 
 
-def _reprimands(ledger: Ledger, answer: HearingSheet) -> Sequence[ReprimandView]:
+def _reprimands(ledger: Ledger, answer: HearingSheet) -> Sequence[ReprimandTold]:
     """Return the reprimands of the unit whose points are disputed."""
     unit, season = answer.matter.unit, answer.season
     if unit is None or answer.matter.criterion is None:
@@ -272,7 +272,7 @@ def _whose_points(
     return asked_together([*ticks, *raised, *([others["unreferred"]] if raised else ())])
 
 
-def _asked_to_deduct(answer: HearingSheet, papers: Sequence[ReprimandView]) -> list[ReprimandView]:
+def _asked_to_deduct(answer: HearingSheet, papers: Sequence[ReprimandTold]) -> list[ReprimandTold]:
     """Return the unapplied papers that a disagreement is about or cites, if a cut is in view."""
     matter = answer.matter
     motion = answer.ballot.motion if answer.ballot and matter.voted else None

@@ -25,7 +25,7 @@ from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import council_of, names_now
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.owed.debts import debts, debts_around
-from ledger.questions.owed.terms import Debt, OwedBy
+from ledger.questions.owed.terms import Debt, OwedTold
 from ledger.questions.working_year.turns import council_ballots
 
 BALLOT, DECISION = "dispute.record-ballot", "dispute.decide"
@@ -73,12 +73,12 @@ def steps_of(
 
 
 def _possible(
-    row: DisputeRow, turn: OwedBy | None, state: DisputeProgress, council: str
-) -> Iterator[tuple[OwedBy, str]]:
+    row: DisputeRow, turn: OwedTold | None, state: DisputeProgress, council: str
+) -> Iterator[tuple[OwedTold, str]]:
     """Yield who may move a disagreement on, and by which act; the vote and decision have forms."""
     if turn and not state.is_with_council:
         yield from ((turn, act) for act in _STEPS.get(state.stage, ()))
-    yield OwedBy(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
+    yield OwedTold(role=Role.COUNCIL, role_name=Role.COUNCIL.viet, code=council), SEND_BACK
     for party in row.parties:
         if not state.is_closed:
             yield party, POSITION

@@ -8,7 +8,7 @@ from ledger.kernel.values import viet_whole
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.questions.scoring.charges import charges_of
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.working_year.findings.charges import ChargedCard
 from ledger.rulebook.leaf import NOTHING
@@ -57,7 +57,7 @@ def _proposed(
     yield f"{at}points", str(kept).replace(".", ",")
 
 
-def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[ReprimandView]:
+def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[ReprimandTold]:
     """Return the reprimands whose account some new figures would change, as they would be.
 
     The words of an adjustment or a determination do not tell that.
@@ -74,7 +74,7 @@ def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[Repr
     return [p for p in after if before.get((p.unit, p.forwarded, p.code)) != p.standing]
 
 
-def doubtful_lines(papers: Sequence[ReprimandView]) -> list[tuple[str, str]]:
+def doubtful_lines(papers: Sequence[ReprimandTold]) -> list[tuple[str, str]]:
     """Return as unit and criterion the lines on which the cost of some papers is a range."""
     lines = ((p.unit, n.criterion) for p in papers for n in p.lines if n.least != n.most)
     return [*dict.fromkeys(lines)]

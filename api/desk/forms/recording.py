@@ -74,7 +74,7 @@ from ledger.office.desk.wrong_entry import KEEP_SIZE, is_correction, left_as_typ
 from ledger.office.filling.inbox import days_before_season, other_units_named
 from ledger.office.filling.overlaps import planned_at
 from ledger.office.filling.resent.ratings import STEPS
-from ledger.questions.answer import EventView, event_view
+from ledger.questions.answer import EventTold, event_view
 from ledger.questions.awarding.empty_places import places_left
 from ledger.questions.awarding.loose_ends import left_open
 from ledger.questions.disagreements.vote_warnings import (
@@ -482,7 +482,7 @@ def _place_of(
 
 def described(
     ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
-) -> list[tuple[str, str, EventView]]:
+) -> list[tuple[str, str, EventTold]]:
     """Return events with the unit or cluster that each is about, by name, and their words.
 
     A declaration of error also says what it is about. An event that is not recorded yet has no
@@ -508,7 +508,7 @@ def described(
 
 def net_described(
     ledger: Ledger, events: Sequence[AnyRecorded], names: Mapping[str, str]
-) -> dict[str, list[tuple[str, str, EventView]]]:
+) -> dict[str, list[tuple[str, str, EventTold]]]:
     """Return the parts of a correction's net effect by name, each as `described` gives it."""
     parts = net_effect(ledger, events)._asdict()
     return {part: described(ledger, some, names) for part, some in parts.items()}
@@ -523,7 +523,7 @@ class _Question(NamedTuple):
     """The points now; empty if this is about no points."""
     points: str
     """What the author would set."""
-    since: EventView | None
+    since: EventTold | None
 
 
 def _questions(

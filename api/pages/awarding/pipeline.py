@@ -6,8 +6,8 @@ from typing import Literal, NamedTuple
 
 from ledger.questions.awarding.award_register import (
     MENDED,
-    AwardProgress,
     AwardRegister,
+    AwardTold,
     asks_for_files,
 )
 from ledger.rulebook.regulation import Regulation
@@ -42,7 +42,7 @@ class AwardColumn(NamedTuple):
 
     x: float
     width: float
-    awards: tuple[AwardProgress, ...]
+    awards: tuple[AwardTold, ...]
     marks: dict[str, Mark]
 
 
@@ -68,12 +68,12 @@ class Pipeline(NamedTuple):
         """Return how many nominations ended without a proposal."""
         return sum(bool(award.dropped) for column in self.columns for award in column.awards)
 
-    def past(self, step: str) -> list[AwardProgress]:
+    def past(self, step: str) -> list[AwardTold]:
         """Return the awards for which a step is done."""
         return [a for column in self.columns if column.marks[step] == "done" for a in column.awards]
 
 
-def marks_of(award: AwardProgress, rules: Regulation, *, files: bool) -> dict[str, Mark]:
+def marks_of(award: AwardTold, rules: Regulation, *, files: bool) -> dict[str, Mark]:
     """Return the mark of each step of an award. `files`: dossiers are asked for."""
     granted, proposed = award.status == "GRANTED", bool(award.proposed_by)
     met = {
@@ -120,10 +120,10 @@ def pipeline_of(register: AwardRegister, rules: Regulation) -> Pipeline:
     return Pipeline(_columns(marked), tuple(rows), len(marked) > _COLUMNS)
 
 
-def _columns(marked: Sequence[tuple[AwardProgress, dict[str, Mark]]]) -> tuple[AwardColumn, ...]:
+def _columns(marked: Sequence[tuple[AwardTold, dict[str, Mark]]]) -> tuple[AwardColumn, ...]:
     """Return the columns; a single award among hundreds keeps the width that a cross needs."""
 
-    def way(pair: tuple[AwardProgress, dict[str, Mark]]) -> tuple[int, ...]:
+    def way(pair: tuple[AwardTold, dict[str, Mark]]) -> tuple[int, ...]:
         marks = [*pair[1].values()]
         return (marks.count("todo"), marks.count("fault"), *map(_ORDER.index, reversed(marks)))
 

@@ -21,7 +21,7 @@ from ledger.kernel.json_input import in_vietnamese
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.questions.answer import CutView
+from ledger.questions.answer import CutTold
 from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.inspecting.entries import bodies_entered_for
 from ledger.questions.inspecting.event_list import (
@@ -223,7 +223,7 @@ def events_as_csv(request: Request, ledger: Asked, season: Code, cut: CutAsked) 
     return download(csv_text(sheet), CSV, f"cac-viec-da-ghi-{season}.csv", at)
 
 
-def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple[Tab, CutView]:
+def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple[Tab, CutTold]:
     asked = asked_in(request.query_params)
     if asked.faults:
         raise Invalid("; ".join(f"{FIELDS[name]}: {says}" for name, says in asked.faults.items()))

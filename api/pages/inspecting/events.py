@@ -22,10 +22,10 @@ from ledger.kernel.events import Event, viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventView
+from ledger.questions.answer import EventTold
 from ledger.questions.inspecting.entry import entry, raw_event
 from ledger.questions.inspecting.history import event, units_concerned
-from ledger.questions.organising.clauses import ClauseView, rules_of_clause
+from ledger.questions.organising.clauses import ClauseTold, rules_of_clause
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.persons import Seer
@@ -126,7 +126,7 @@ def clause_page(
     )
 
 
-def _rule(ledger: Ledger, event: EventView) -> ClauseView | None:
+def _rule(ledger: Ledger, event: EventTold) -> ClauseTold | None:
     """Return the clause of an event; None if it names no known clause."""
     rules = rules_of_clause(ledger, event)
     try:

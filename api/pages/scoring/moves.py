@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.scorecard import ResultNotified
 from ledger.kernel.events import EnteredInError
-from ledger.questions.answer import EventView
+from ledger.questions.answer import EventTold
 from ledger.questions.scoring.explanation import Explanation, FigureStep, TotalStep
 from ledger.questions.scoring.scorecard import names_of_lines
 
@@ -20,19 +20,19 @@ class Move(NamedTuple):
     """
 
     total: TotalStep
-    event: EventView
+    event: EventTold
     line: FigureStep | None
     name: str
     after_notice: bool
 
 
-def events_of(explained: Explanation, others: Iterable[EventView] = ()) -> dict[int, EventView]:
+def events_of(explained: Explanation, others: Iterable[EventTold] = ()) -> dict[int, EventTold]:
     """Return a card's events by position; `others` supply those of lines that it no longer has."""
     return {event.position: event for event in (*others, *explained.other)} | explained.events()
 
 
 def moves_of(
-    explained: Explanation, way: Sequence[TotalStep] = (), others: Iterable[EventView] = ()
+    explained: Explanation, way: Sequence[TotalStep] = (), others: Iterable[EventTold] = ()
 ) -> tuple[Move, ...]:
     """Return what changed the total since the first self-score, in the order it was recorded.
 

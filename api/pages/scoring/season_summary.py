@@ -8,14 +8,14 @@ from typing import NamedTuple
 from api.pages.scoring.dots import brief
 from api.pages.short_names import short_names
 from ledger.kernel.values import counted, viet_count, viet_day
-from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgress
+from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardTold
 from ledger.questions.awarding.place_views import UNVERIFIED
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.plain_words import for_officials
 from ledger.questions.scoring.season_overview import ClusterOverview, is_left_out, is_past, progress
 from ledger.questions.scoring.standings import Standing
-from ledger.questions.working_year.calendar import FindingView, unrecorded_duties_said
+from ledger.questions.working_year.calendar import DutyFinding, unrecorded_duties_said
 from ledger.questions.working_year.harm import kind_of, serious
 from ledger.questions.working_year.season_duties import DutyOfMany
 from ledger.rulebook.regulation import Regulation
@@ -131,7 +131,7 @@ def most_urgent(breaches: Sequence[Urgent], waiting: Sequence[Urgent]) -> list[U
 
 
 def breaches(
-    findings: Sequence[FindingView], awards: Sequence[AwardProgress], names: NamesView
+    findings: Sequence[DutyFinding], awards: Sequence[AwardTold], names: NamesView
 ) -> Iterator[Urgent]:
     """Yield the worst open finding of each unit that bears on an award or a score, worst first.
 
@@ -139,7 +139,7 @@ def breaches(
     """
     told: set[str | None] = set()
     lapsed = [
-        FindingView(finding=LAPSED, clause=None, rule="", says="", unit=a.unit, arose_on=date.min)
+        DutyFinding(finding=LAPSED, clause=None, rule="", says="", unit=a.unit, arose_on=date.min)
         for a in awards
         if a.lapsed
     ]

@@ -25,7 +25,7 @@ from api.pages.watching import watched
 from ledger.journal.journal import Cut
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.questions.awarding.award_register import AwardProgress, award_register
+from ledger.questions.awarding.award_register import AwardTold, award_register
 from ledger.questions.awarding.eligibility import eligibilities_at
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.directory import NamesView, names_in_season
@@ -56,7 +56,7 @@ class _Glance(NamedTuple):
     heading: str
     chart: DotChart | None
     urgent: list[summary.Urgent]
-    awards: tuple[AwardProgress, ...]
+    awards: tuple[AwardTold, ...]
     way: Pipeline
     after_notice: int
 

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from api.pages.scoring.moves import Move, events_of, moves_of
 from ledger.aggregates.meeting import MeetingKind
 from ledger.kernel import patterns as re
-from ledger.questions.answer import EventView
+from ledger.questions.answer import EventTold
 from ledger.questions.inspecting.history import HistoryEntry
 from ledger.questions.scoring.explanation import Explanation, TotalStep
 
@@ -93,11 +93,11 @@ class TimelineRow(NamedTuple):
     `voided` is the declaration by which its figure no longer counts.
     """
 
-    event: EventView
+    event: EventTold
     mark: Milestone
     total: Decimal | None = None
     move: Move | None = None
-    voided: EventView | None = None
+    voided: EventTold | None = None
 
     @property
     def is_unsent(self) -> bool:
@@ -224,7 +224,7 @@ def months_of(
     return months
 
 
-def _is_grave(event: EventView, grounds: Container[int]) -> bool:
+def _is_grave(event: EventTold, grounds: Container[int]) -> bool:
     return event.position in grounds or any(one.moves_figure for one in event.revisions)
 
 
@@ -257,7 +257,7 @@ def days_of(
     if begun is None:
         return []
 
-    def note(day: TimelineDay, moved: Decimal, event: EventView) -> None:
+    def note(day: TimelineDay, moved: Decimal, event: EventTold) -> None:
         day = day._replace(mark=_UNDONE) if event.position in undoing else day
         weight = (moved, -_ORDER.get(_kind(event), 0))
         if day.on in weights and weights[day.on] >= weight:
@@ -311,11 +311,11 @@ def paper_number(printed: str) -> str:
     return numbered[0].rstrip(",") if (numbered := _NUMBERED.match(printed)) else printed
 
 
-def _kind(event: EventView) -> str:
+def _kind(event: EventTold) -> str:
     return event.topic.rpartition(".")[0]
 
 
-def _mark(event: EventView, meetings: MeetingKinds | None) -> Milestone | None:
+def _mark(event: EventTold, meetings: MeetingKinds | None) -> Milestone | None:
     if _kind(event) == "fact.entered-in-error" and event.corrects and event.corrects.late:
         return None  # a step that a late paper took itself was no mistake
     mark = _MILESTONES.get(_kind(event))

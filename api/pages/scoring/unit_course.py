@@ -31,7 +31,7 @@ from ledger.kernel.values import SCALE
 from ledger.ledger import Ledger
 from ledger.office.desk.mending import undone_by
 from ledger.projections.versions import as_corrected
-from ledger.questions.awarding.eligibility import Eligibility, EligibilityFindingView, VerdictView
+from ledger.questions.awarding.eligibility import Eligibility, EligibilityFinding, VerdictTold
 from ledger.questions.awarding.obstacles import AGAINST
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.inspecting.history import HistoryEntry, history_entries
@@ -213,7 +213,7 @@ def _without_typing_errors(history: Sequence[AnyRecorded]) -> Sequence[AnyRecord
 
 
 def gravest(
-    rows: Sequence[TimelineRow], findings: Sequence[EligibilityFindingView]
+    rows: Sequence[TimelineRow], findings: Sequence[EligibilityFinding]
 ) -> tuple[TimelineRow | None, str]:
     """Return the last row of those that weigh most against the highest award, and its effect.
 
@@ -243,7 +243,7 @@ def _total_when_raised(
     return next((row.total for row in reversed([*before]) if row.total is not None), None)
 
 
-def highest(ledger: Ledger, verdicts: Eligibility | None) -> VerdictView | None:
+def highest(ledger: Ledger, verdicts: Eligibility | None) -> VerdictTold | None:
     """Return the verdict on the highest award that can be requested; None where there is none."""
     if verdicts is None:
         return None

@@ -24,7 +24,7 @@ from ledger.questions.organising.coming_season import awaits_next
 from ledger.questions.organising.present_roles import AtWork, PresentRole, at_work, seasons_of
 from ledger.questions.scoring.card_page import recorded_of_unit
 from ledger.questions.working_year.board import SOON, act_for, board
-from ledger.questions.working_year.calendar import DutyView, duties_of_cluster
+from ledger.questions.working_year.calendar import DutyTold, duties_of_cluster
 from ledger.questions.working_year.turns import Turn
 
 SHOWN = FIRST
@@ -39,7 +39,7 @@ _ON_TIME = frozenset({Role.STANDING_BODY, Role.INSPECTOR, Role.DISTRICT})
 class DutyOfUnits(NamedTuple):
     """A duty that a role has to carry out for each of these units; none if it is for no unit."""
 
-    duty: DutyView
+    duty: DutyTold
     units: tuple[str, ...]
 
 
@@ -86,7 +86,7 @@ def places(
         if season in role.seasons
     ]
     idle = [(role, None) for role in at.roles if not role.seasons]
-    known: dict[tuple[str | None, str | None], Sequence[DutyView]] = {}
+    known: dict[tuple[str | None, str | None], Sequence[DutyTold]] = {}
 
     def overview(role: PresentRole, season: str | None) -> RoleOverview:
         if role.cluster and season and (season, role.cluster) not in known:
@@ -164,16 +164,16 @@ def _turns(
     return [(turn, address_of(turn, season, desk(role))) for turn in open_turns(ledger, season, by)]
 
 
-def _together(duties: Iterable[DutyView]) -> list[DutyOfUnits]:
+def _together(duties: Iterable[DutyTold]) -> list[DutyOfUnits]:
     """Return the duties, the earliest due first, with those that only differ by unit as one."""
-    found: dict[tuple[str, date, str], list[DutyView]] = {}
+    found: dict[tuple[str, date, str], list[DutyTold]] = {}
     for duty in duties:
         found.setdefault((duty.name, duty.due or date.max, duty.state_said), []).append(duty)
     alike = sorted(found.items(), key=lambda one: one[0][1])
     return [DutyOfUnits(same[0], tuple(d.unit for d in same if d.unit)) for _, same in alike]
 
 
-def waits_for(duty: DutyView, role: PresentRole) -> bool:
+def waits_for(duty: DutyTold, role: PresentRole) -> bool:
     """Return whether it is a role's turn to carry out a duty."""
     owed = duty.owed_by
     if role.role is Role.DEPUTY and owed.role == Role.HEAD:  # who shares what the head owes
@@ -181,7 +181,7 @@ def waits_for(duty: DutyView, role: PresentRole) -> bool:
     return duty.state in WAITING and (owed.role, owed.code) == (role.role.value, role.body)
 
 
-def _form(ledger: Ledger, by: Actor, role: PresentRole, season: str | None, duty: DutyView) -> str:
+def _form(ledger: Ledger, by: Actor, role: PresentRole, season: str | None, duty: DutyTold) -> str:
     """Return the address of the form that meets a duty; empty if the role cannot do that now."""
     act, known = duty_step(ledger, season or "", role.cluster, duty.duty, act_for(duty.duty))
     place = {"season": season, "cluster": role.cluster}

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from datetime import date
 from typing import NamedTuple
 
-from ledger.questions.working_year.calendar import DutyView
+from ledger.questions.working_year.calendar import DutyTold
 from ledger.questions.working_year.season_duties import LATENESS, DutyOfMany, lateness_of
 
 
@@ -43,7 +43,7 @@ def by_cluster(duties: Iterable[DutyOfMany]) -> DutyGrid:
     return DutyGrid(rows, totals)
 
 
-def by_month(duties: Iterable[DutyView]) -> dict[date, DutyCell]:
+def by_month(duties: Iterable[DutyTold]) -> dict[date, DutyCell]:
     """Return a cell for each month in which something is due, by its first day."""
     found: dict[date, list[str | None]] = {}
     for duty in duties:

@@ -11,7 +11,7 @@ from fastapi import Depends, Query
 
 from api.pages.working_year.duty_grid import subject_of
 from ledger.questions.disagreements.dispute_list import DisputeRow
-from ledger.questions.working_year.calendar import DutyView, FindingView
+from ledger.questions.working_year.calendar import DutyFinding, DutyTold
 from ledger.questions.working_year.harm import by_harm, kind_of
 from ledger.questions.working_year.season_duties import DutyOfMany
 
@@ -87,15 +87,15 @@ class PageOfRows(NamedTuple, Generic[T]):
 
 
 def duties_shown(
-    duties: Iterable[DutyView], asked: Narrowed, on: date, called: Callable[[str], str]
-) -> tuple[PageOfRows[list[DutyView]], list[list[DutyView]], list[list[DutyView]]]:
+    duties: Iterable[DutyTold], asked: Narrowed, on: date, called: Callable[[str], str]
+) -> tuple[PageOfRows[list[DutyTold]], list[list[DutyTold]], list[list[DutyTold]]]:
     """Return a page of the duties that need a look, the routine, and those before the ledger.
 
     Duties that only differ by unit stand together. Somebody's turn is what is still to be done.
     """
     known = list(duties)
     turns = {_owed(duty): _owed_said(duty, called) for duty in known if duty.state in WAITING}
-    alike: dict[object, list[DutyView]] = {}
+    alike: dict[object, list[DutyTold]] = {}
     for duty in known:
         if (
             (not asked.late or (duty.state in _LATE and not duty.before_ledger))
@@ -156,8 +156,8 @@ def disputes_asked_for(
 
 
 def findings_shown(
-    findings: Iterable[FindingView], asked: Narrowed, on: date, called: Callable[[str], str]
-) -> PageOfRows[FindingView]:
+    findings: Iterable[DutyFinding], asked: Narrowed, on: date, called: Callable[[str], str]
+) -> PageOfRows[DutyFinding]:
     """Return the findings that are asked for, the worst first; a turn is what is not mended."""
     known = list(findings)
     turns = {f.unit: called(f.unit) for f in known if f.unit and f.cured_on is None}
@@ -182,11 +182,11 @@ def page_of(
     return PageOfRows(rows[asked.first - 1 :][:size], len(rows), asked, by_name, size)
 
 
-def _owed(duty: DutyView) -> str:
+def _owed(duty: DutyTold) -> str:
     return f"{duty.owed_by.role}:{duty.owed_by.code or ''}"
 
 
-def _owed_said(duty: DutyView, called: Callable[[str], str]) -> str:
+def _owed_said(duty: DutyTold, called: Callable[[str], str]) -> str:
     code = duty.owed_by.code
     return duty.owed_by.role_name + (f", {called(code)}" if code else "")
 

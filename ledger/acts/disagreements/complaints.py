@@ -14,7 +14,7 @@ from ledger.acts.rights import CITY, DISTRICT, MEMBER, STANDING_BODY, UNIT, stan
 from ledger.acts.working_year.year import acting
 from ledger.aggregates.award import Award, AwardCancelled, AwardDecided
 from ledger.aggregates.body import BodyKind
-from ledger.aggregates.complaint import Complaint, Matter
+from ledger.aggregates.complaint import Complaint, ComplaintMatter
 from ledger.aggregates.complaint.terms import (
     Complained,
     ComplainedOf,
@@ -94,7 +94,7 @@ def receive(  # noqa: PLR0913 — each is a field of the body
         raise Refused(says, field="complainant")
     who = by.body if by.role is Role.MEMBER else complainant
     registered_units(desk, [who] if who else [], "complainant")
-    matter = Matter(unit=unit, against=against, complainant=who)
+    matter = ComplaintMatter(unit=unit, against=against, complainant=who)
     return desk.on(Complaint, season, code).decide(
         new(
             lambda c: c.receive(

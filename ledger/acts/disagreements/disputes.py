@@ -59,9 +59,9 @@ from ledger.aggregates.dispute import (
     CouncilMotion,
     CouncilSession,
     Dispute,
+    DisputeMatter,
     Effect,
     Kind,
-    Matter,
     MembersVotes,
     Motion,
 )
@@ -214,7 +214,7 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     """
     of_cluster(desk, [unit] if unit else [], "unit")
     of_cluster(desk, [instead] if instead else [], "instead")
-    matter = Matter(
+    matter = DisputeMatter(
         raised_by=desk.mandate.by.body, kind=kind, unit=unit, criterion=criterion, level=level,
         instead=instead, role=role,
     )  # fmt: skip
@@ -315,7 +315,7 @@ def _taken_for(fact: AnyRecorded | None) -> str:
     return f"chưa nêu việc có ý kiến, nên sổ hiểu là ý kiến về {what}"
 
 
-def _with_leader(desk: Desk, season: str, cluster: str, matter: Matter) -> Matter:
+def _with_leader(desk: Desk, season: str, cluster: str, matter: DisputeMatter) -> DisputeMatter:
     """Complete a leadership dispute's subject with the role, next season and the contested unit.
 
     The role defaults to HEAD, and the unit to the one already put forward for that role.
@@ -328,7 +328,7 @@ def _with_leader(desk: Desk, season: str, cluster: str, matter: Matter) -> Matte
     return matter.model_copy(update={"role": role, "for_season": year, "unit": unit})
 
 
-def _on_nomination(desk: Desk, season: str, matter: Matter, level: str) -> Iterator[str]:
+def _on_nomination(desk: Desk, season: str, matter: DisputeMatter, level: str) -> Iterator[str]:
     """Yield warnings that a nomination dispute would have less effect than its author may expect.
 
     Adds a validation error if `level` is not an award for which units can be nominated.

@@ -6,12 +6,12 @@ from ledger.aggregates.complaint.events import (
     ComplaintDecided,
     ComplaintDecisionSent,
     ComplaintEvent,
+    ComplaintMatter,
     ComplaintReceived,
     ComplaintRefused,
     ComplaintWithdrawn,
     ComplexityDeclared,
     DialogueHeld,
-    Matter,
     SecondComplaintReceived,
 )
 from ledger.aggregates.complaint.terms import Effect
@@ -22,6 +22,7 @@ __all__ = [
     "ComplaintDecided",
     "ComplaintDecisionSent",
     "ComplaintEvent",
+    "ComplaintMatter",
     "ComplaintReceived",
     "ComplaintRefused",
     "ComplaintStage",
@@ -29,6 +30,5 @@ __all__ = [
     "ComplexityDeclared",
     "DialogueHeld",
     "Effect",
-    "Matter",
     "SecondComplaintReceived",
 ]

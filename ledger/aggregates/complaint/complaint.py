@@ -24,12 +24,12 @@ from ledger.aggregates.complaint.events import (
     ComplaintDecided,
     ComplaintDecisionSent,
     ComplaintEvent,
+    ComplaintMatter,
     ComplaintReceived,
     ComplaintRefused,
     ComplaintWithdrawn,
     ComplexityDeclared,
     DialogueHeld,
-    Matter,
     SecondComplaintReceived,
 )
 from ledger.aggregates.complaint.terms import ComplexGround, Effect, Finding, RefusalGround
@@ -86,7 +86,7 @@ class Complaint(
     of_members = True
 
     stage: ComplaintStage = ComplaintStage.EMPTY
-    matter: Matter | None = None
+    matter: ComplaintMatter | None = None
     known_on: date | None = None
     courses: tuple[Course, ...] = ()
     decided: int = 0
@@ -134,7 +134,7 @@ class Complaint(
 
     def receive(
         self,
-        matter: Matter,
+        matter: ComplaintMatter,
         *,
         received_on: date,
         known_on: date,
@@ -390,7 +390,7 @@ class Complaint(
 
     # Guards shared by the commands
 
-    def _there(self, act: str) -> Matter:
+    def _there(self, act: str) -> ComplaintMatter:
         """Return the complaint's subject, or raise WrongStage if it is unrecorded or withdrawn.
 
         `act` names the attempted command in the error message.
@@ -403,7 +403,7 @@ class Complaint(
             raise WrongStage(f"không {act} được nữa: khiếu nại đã được rút")
         return self.matter
 
-    def _undecided(self, act: str) -> Matter:
+    def _undecided(self, act: str) -> ComplaintMatter:
         """Return the complaint's subject, or raise WrongStage unless a decision is pending."""
         matter = self._there(act)
         if not self.is_undecided:

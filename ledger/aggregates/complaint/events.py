@@ -1,8 +1,8 @@
 """Events of a formal legal complaint (khiếu nại) against an award decision.
 
-Every event repeats the complaint's subject (`Matter`), so that it can be read alone and appears in
-the history of each unit involved. The commands, and the order in which the events can happen, are
-in `ledger.aggregates.complaint`.
+Every event repeats the complaint's subject (`ComplaintMatter`), so that it can be read alone and
+appears in the history of each unit involved. The commands, and the order in which the events can
+happen, are in `ledger.aggregates.complaint`.
 """
 
 from typing import Annotated
@@ -37,7 +37,7 @@ from ledger.kernel.values import DocumentRef, Value, viet_day
 from ledger.rulebook.complaints import INSTANCES
 
 
-class Matter(Value):
+class ComplaintMatter(Value):
     """The subject of a complaint.
 
     Attributes:
@@ -62,7 +62,7 @@ class Matter(Value):
 class ComplaintEvent(Event):
     """The base of a complaint's events, each of which repeats the complaint's subject."""
 
-    matter: Annotated[Matter, Called("Vấn đề")]
+    matter: Annotated[ComplaintMatter, Called("Vấn đề")]
 
     def concerns(self) -> tuple[str, ...]:
         """Return the unit whose award is contested and the complaining unit, if there is one."""

@@ -1,7 +1,7 @@
 """Events of a dispute (ý kiến khác nhau), and the value objects inside them.
 
 See `dispute.py` for their order and for the commands. Every event repeats what is disputed (the
-`Matter`), so that it can be read alone and appears in the history of each unit involved.
+`DisputeMatter`), so that it can be read alone and appears in the history of each unit involved.
 """
 
 from typing import Annotated, Literal
@@ -56,7 +56,7 @@ from ledger.rulebook.leadership import VIET_LEADS, LeadingRole
 from ledger.rulebook.regulation import NominatedLevel
 
 
-class Matter(Value):
+class DisputeMatter(Value):
     """What a dispute is about, and who raised it. `KINDS` lists the fields that each kind needs.
 
     In a dispute on a nomination or on next year's leaders, `unit` is the unit that was chosen, and
@@ -162,7 +162,7 @@ CouncilBallot = Annotated[Ballot, Called("Biểu quyết", "Số phiếu của t
 class DisputeEvent(Event):
     """The base class of dispute events, each of which repeats the disputed matter."""
 
-    matter: Annotated[Matter, Called("Vấn đề")]
+    matter: Annotated[DisputeMatter, Called("Vấn đề")]
 
     def concerns(self) -> tuple[str, ...]:
         """Return the codes of the units that are parties to the dispute."""

@@ -22,7 +22,7 @@ from ledger.aggregates.dispute.events import (
     CouncilDecisionIssued,
     DisagreementEscalated,
     DisputeEvent,
-    Matter,
+    DisputeMatter,
 )
 from ledger.aggregates.dispute.terms import (
     OUTCOMES,
@@ -478,7 +478,7 @@ class CouncilSession(NamedTuple):
 
 
 def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
-    matter: Matter,
+    matter: DisputeMatter,
     round_: int,
     *,
     votes: Sequence[Vote],

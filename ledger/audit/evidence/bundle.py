@@ -32,7 +32,7 @@ from ledger.proofs.merkle.note import Note
 from ledger.proofs.merkle.reading import NoteError, base64_of
 from ledger.proofs.merkle.tiles import WIDTH, unpack_entries
 from ledger.questions.inspecting.proof import published_log
-from ledger.questions.scoring.scorecard import ScorecardView, scorecard
+from ledger.questions.scoring.scorecard import ScorecardTold, scorecard
 from ledger.rulebook.eligibility import CaseVerdict
 from ledger.rulebook.regulation import SHIPPED
 
@@ -220,7 +220,7 @@ def _verdict(verdict: CaseVerdict) -> dict[str, str]:
     return {name: word for name, word in words.items() if word is not None}
 
 
-def score_result(card: ScorecardView) -> dict[str, Any]:
+def score_result(card: ScorecardTold) -> dict[str, Any]:
     """Return a scorecard in the format of a bundle's result."""
     layers: dict[str, Any] = {}
     for layer, name in _LAYERS.items():

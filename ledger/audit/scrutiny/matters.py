@@ -45,8 +45,8 @@ from ledger.questions.inspecting.overrides import Override, changes_in
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.questions.working_year.calendar import (
-    FindingsView,
-    FindingView,
+    DutyFinding,
+    Findings,
     borne_out,
     findings_of_season,
 )
@@ -185,7 +185,7 @@ class CheckAnswers(NamedTuple):
     """The answers of the checks on a season, or on one of its clusters."""
 
     record: SeasonRecord
-    findings: Sequence[FindingView]
+    findings: Sequence[DutyFinding]
     signals: Sequence[SignalView]
     overrides: Sequence[Override]
 
@@ -195,7 +195,7 @@ class SeasonMatters(NamedTuple):
 
     read: Reckoning
     signals: SignalsView
-    findings: FindingsView
+    findings: Findings
     clusters: Collection[str]
     matters: Sequence[SeasonMatter]
 
@@ -273,7 +273,7 @@ def _of_cluster(
         citing = (strong.get(link.event.position) for link in one.links)
         teller = by_key.get(f"OVERRIDE~{one.event.position}") or next(filter(None, citing), None)
         groups[teller.outcome if teller else remark].append(remark)
-    for finding in by_harm(one for one in items if isinstance(one, FindingView)):
+    for finding in by_harm(one for one in items if isinstance(one, DutyFinding)):
         remark = _of_finding(finding, events, raised, rules)
         same = (s.outcome for s in raised if s.listed and tells(s, finding, remark.units))
         is_of_award = remark.units and not remark.fold and remark.order[1] != NO_AWARD
@@ -315,7 +315,7 @@ def _of_signal(signal: SignalView, events: _Events) -> CheckRemark:
 
 
 def _of_finding(
-    finding: FindingView, events: _Events, raised: Iterable[SignalView], rules: Regulation
+    finding: DutyFinding, events: _Events, raised: Iterable[SignalView], rules: Regulation
 ) -> CheckRemark:
     kind, topic = kind_of(finding), topic_of(finding)
     fold = "late" if kind.code == "DEADLINES" else "minor"

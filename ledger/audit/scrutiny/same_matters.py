@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 
 from ledger.audit.signals.view import SignalView
 from ledger.questions.supposing.foreseen_findings import ForeseenFinding
-from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.calendar import DutyFinding
 
 SIGNAL_OF = {
     "MOVED_AFTER_AWARD": "AWARD_MOVED",
@@ -19,7 +19,7 @@ SIGNAL_OF = {
 """By a finding's code, the kind of signal that can say the same."""
 
 
-def tells(signal: SignalView, finding: FindingView, units: Sequence[str]) -> bool:
+def tells(signal: SignalView, finding: DutyFinding, units: Sequence[str]) -> bool:
     """Return whether a signal is about the same thing as an open finding on some units."""
     if finding.cured_on or [*signal.units[:1]] != [*units[:1]]:
         return False

@@ -26,7 +26,7 @@ from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     season_at,
@@ -43,9 +43,9 @@ class OverrideStep(Value):
     """An event, the `earlier` fact that it goes over, and what had `rested` on the matter."""
 
     kind: OverrideKind
-    event: EventView
-    earlier: EventView | None = None
-    rested: EventView | None = None
+    event: EventTold
+    earlier: EventTold | None = None
+    rested: EventTold | None = None
 
 
 class OverrideChange(Value):
@@ -69,7 +69,7 @@ class OverrideView(Value):
     clusters: tuple[str, ...]
     steps: tuple[OverrideStep, ...]
     effects: tuple[OverrideChange, ...]
-    objections: tuple[EventView, ...]
+    objections: tuple[EventTold, ...]
     deed: str = ""
     """`says`, without whose act was changed."""
     of_others: bool = False
@@ -154,10 +154,10 @@ def override_views(
     histories = read.histories(sorted({r.stream for r in named}), whole=True, undated=True).values()
     versions = FactVersions((r for history in histories for r in history), read)
 
-    def view(r: AnyRecorded) -> EventView:
+    def view(r: AnyRecorded) -> EventTold:
         return version_view(versions.events.get(r.position, r), versions)
 
-    def fact(r: AnyRecorded | None) -> EventView | None:
+    def fact(r: AnyRecorded | None) -> EventTold | None:
         return view(versions.fact(r)) if r else None
 
     return tuple(

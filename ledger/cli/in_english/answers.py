@@ -48,10 +48,10 @@ from ledger.ledger import Ledger
 from ledger.log.view import Proven
 from ledger.questions.awarding.award_register import AwardRegister
 from ledger.questions.awarding.eligibility import Eligibility
-from ledger.questions.disagreements.dispute import DisputeView
+from ledger.questions.disagreements.dispute import DisputeTold
 from ledger.questions.disagreements.rulings import decided_ruling
 from ledger.questions.inspecting.history import History
-from ledger.questions.inspecting.proof import ProofView
+from ledger.questions.inspecting.proof import ProofTold
 from ledger.questions.scoring.explanation import (
     Explanation,
     FigureStep,
@@ -59,7 +59,7 @@ from ledger.questions.scoring.explanation import (
     PostingView,
     explanation,
 )
-from ledger.questions.scoring.reprimand_states import STATES, ReprimandView
+from ledger.questions.scoring.reprimand_states import STATES, ReprimandTold
 from ledger.questions.scoring.scorecard import ScaleCut, TotalParts
 from ledger.questions.scoring.standings import Standings
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -70,7 +70,7 @@ _RULED = {
     "STANDS": "The council rejected the claim",
     "OTHERWISE": "The council decided differently from what the sides asked",
 }
-Worded = Explanation | History | Standings | DisputeView | Eligibility | AwardRegister
+Worded = Explanation | History | Standings | DisputeTold | Eligibility | AwardRegister
 """The answers that have English words."""
 
 
@@ -84,7 +84,7 @@ def said(ledger: Ledger, answer: Worded, *, whole: bool, of_criterion: bool) -> 
             yield from _history(words, answer)
         case Standings():
             yield from _standings(words, answer)
-        case DisputeView():
+        case DisputeTold():
             yield from _dispute(words, answer, whole=whole)
         case Eligibility():
             total, *verdicts = eligibility_said(words, answer)
@@ -150,9 +150,9 @@ def _row(words: EnglishWords, answer: Explanation, row: Row) -> Iterator[str]:  
             yield f"Steps that changed no points: {postings}. To see them, add --all."
         case DueRow(criterion, figure):
             yield f"{criterion} now computes to {points(figure)}; the council has yet to decide."
-        case ReprimandView():
+        case ReprimandTold():
             yield _reprimand(row)
-        case ProofView():
+        case ProofTold():
             yield _proof(row)
         case _:
             assert_never(row)
@@ -185,7 +185,7 @@ def _review_of(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
                 yield _open_review(words, review)
 
 
-def _reprimand(paper: ReprimandView) -> str:
+def _reprimand(paper: ReprimandTold) -> str:
     is_unsure = paper.points_least != paper.points_most
     between = f"{points(paper.points_least)} to {points(paper.points_most)}; the ledger cannot tell"
     return f"Reprimand or reminder {paper.document.printed}: " + listed(
@@ -234,7 +234,7 @@ def _step(
         yield f"    Follows from: {listed(*(f'event {cause.position}' for cause in step.causes))}"
 
 
-def _proof(proof: ProofView) -> str:
+def _proof(proof: ProofTold) -> str:
     if proof.stopped:
         return "The public log has STOPPED: run «thidua verify»."
     if proof.state is not Proven.WITNESSED:
@@ -286,7 +286,7 @@ def _standings(words: EnglishWords, answer: Standings) -> Iterator[str]:
     yield from (places_said(words, places, provisional=is_open) for places in answer.places)
 
 
-def _ending(words: EnglishWords, answer: DisputeView) -> Iterator[str]:
+def _ending(words: EnglishWords, answer: DisputeTold) -> Iterator[str]:
     """Yield how a disagreement ended or where it stands, and each award that changed hands."""
     ruling = decided_ruling(words.ledger, answer.season, answer.dispute, words.cut)
     if ruling is None:
@@ -306,7 +306,7 @@ def _ending(words: EnglishWords, answer: DisputeView) -> Iterator[str]:
         yield f"By rank, {words.rung(one.level)}: {listed(*moves)}."
 
 
-def _dispute(words: EnglishWords, answer: DisputeView, *, whole: bool) -> Iterator[str]:
+def _dispute(words: EnglishWords, answer: DisputeTold, *, whole: bool) -> Iterator[str]:
     """Yield a disagreement's ending and what it is about; with `whole`, also its rounds."""
     matter, stages = answer.matter, names_of(DisputeStage)
     yield from _ending(words, answer)

@@ -21,16 +21,16 @@ from ledger.questions.awarding.award_register import (
     AWARD_STATUSES,
     LAPSED,
     MENDED,
-    AwardProgress,
     AwardRegister,
-    QuotaView,
+    AwardTold,
+    QuotaTold,
     award_register,
 )
 from ledger.questions.awarding.eligibility import (
     Eligibility,
-    EligibilityFindingView,
+    EligibilityFinding,
     Lowered,
-    VerdictView,
+    VerdictTold,
     eligibility,
     fits_lowered,
     is_unverified,
@@ -113,7 +113,7 @@ def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
 
 
 def _missed_threshold(
-    words: EnglishWords, answer: Eligibility, verdict: VerdictView
+    words: EnglishWords, answer: Eligibility, verdict: VerdictTold
 ) -> Decimal | None:
     """Return the award's threshold if the unit is below it, and it is in the card's own points."""
     rule = words.rules.award(verdict.requested)
@@ -152,7 +152,7 @@ def _grade(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
 
 
 def _verdict(
-    words: EnglishWords, verdict: VerdictView, lowered: Lowered | None = None, *, settled: bool
+    words: EnglishWords, verdict: VerdictTold, lowered: Lowered | None = None, *, settled: bool
 ) -> str:
     says = named(verdict.headline, HEADLINES)
     if fits_lowered(verdict, lowered):
@@ -168,7 +168,7 @@ def _verdict(
 
 
 def _findings(
-    words: EnglishWords, findings: Iterable[EligibilityFindingView], missed: Decimal | None = None
+    words: EnglishWords, findings: Iterable[EligibilityFinding], missed: Decimal | None = None
 ) -> Iterator[str]:
     for one in findings:
         source = cited(words.rules.cite(one.clause), one.positions)
@@ -208,7 +208,7 @@ def places_said(words: EnglishWords, places: PlacesOfAward, *, provisional: bool
     )
 
 
-def _tie(row: PlacesOfAward | QuotaView) -> str:
+def _tie(row: PlacesOfAward | QuotaTold) -> str:
     return f"{named(row.tie, TIES)}: {', '.join(row.order or row.tied)}" if row.tied else ""
 
 
@@ -321,7 +321,7 @@ def awards_said(words: EnglishWords, answer: AwardRegister, *, whole: bool) -> I
         yield "For every quota and award, add --all."
 
 
-def _quota(words: EnglishWords, quota: QuotaView) -> str:
+def _quota(words: EnglishWords, quota: QuotaTold) -> str:
     room = "no quota" if quota.quota is None else f"quota {quota.quota}"
     return listed(
         f"{words.rung(quota.level)}: {room}",
@@ -331,12 +331,12 @@ def _quota(words: EnglishWords, quota: QuotaView) -> str:
     )
 
 
-def _status(award: AwardProgress) -> str:
+def _status(award: AwardTold) -> str:
     has_ended = award.dropped or award.ended
     return "no longer nominated" if has_ended else named(award.status, AWARD_STATUSES)
 
 
-def _award(words: EnglishWords, award: AwardProgress) -> Iterator[str]:
+def _award(words: EnglishWords, award: AwardTold) -> Iterator[str]:
     now, moved = award.verdict_now, award.moved_by
     bar = f" ({named(now.headline, HEADLINES)})" if now and now.headline in _BARS else ""
     then = f"it had {points(award.points_then)} at its last step, on {award.points_then_on}"

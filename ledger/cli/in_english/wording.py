@@ -17,7 +17,7 @@ from ledger.kernel.events import TOPICS, EnteredInError
 from ledger.kernel.terms import LAYERS
 from ledger.kernel.values import VIETNAM, Value
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, reason_of
+from ledger.questions.answer import Answer, EventTold, reason_of
 from ledger.questions.organising.clauses import rules_of_clause
 from ledger.questions.organising.directory import names_in_season
 from ledger.rulebook.regulation import PartyLevel
@@ -140,7 +140,7 @@ class EnglishWords:
         yield f"As recorded up to event {self.cut.position}{only or ''}."
 
     def event(
-        self, event: EventView, figures: str = "", notes: Sequence[str] = ()
+        self, event: EventTold, figures: str = "", notes: Sequence[str] = ()
     ) -> Iterator[str]:
         """Yield what happened, who did it and why.
 
@@ -154,7 +154,7 @@ class EnglishWords:
             yield f"    {listed(*facts)}"
         yield from (f"    {line}" for line in self.source(event, notes))
 
-    def source(self, event: EventView, notes: Sequence[str] = ()) -> Iterator[str]:
+    def source(self, event: EventTold, notes: Sequence[str] = ()) -> Iterator[str]:
         """Yield an event's author, reason and documents, and what became of it."""
         author, behalf = event.author, event.on_behalf_of
         who = f"{named(author.role, names_of(Role))} ({self.names.on(author.body, event.on)})"
@@ -180,7 +180,7 @@ class EnglishWords:
             yield f"Document: {listed(*(paper.printed for paper in event.documents))}"
         yield from self._fate(event)
 
-    def _fate(self, event: EventView) -> Iterator[str]:
+    def _fate(self, event: EventTold) -> Iterator[str]:
         journal = self.ledger.journal
         if event.inserted_at:
             yield f"Entered late, on {event.first_recorded_at.astimezone(VIETNAM).date()}."
@@ -239,7 +239,7 @@ class EnglishWords:
         return told
 
 
-def called(event: EventView) -> str:
+def called(event: EventTold) -> str:
     """Return the English name of an event's kind."""
     return _in_a_sentence(TOPICS[event.topic].viet_name)
 

@@ -19,7 +19,7 @@ from ledger.exports.documents.parts import (
 )
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet, viet_day
-from ledger.questions.awarding.award_register import AwardProgress, AwardRegister
+from ledger.questions.awarding.award_register import AwardRegister, AwardTold
 from ledger.questions.awarding.proceedings import Proceedings, subject
 from ledger.questions.organising.directory import NamesView
 from ledger.rulebook.placing import Placing
@@ -45,14 +45,14 @@ class ProposingCouncil:
     only: Collection[tuple[str, str]] = ()
 
 
-def proposed(register: AwardRegister) -> list[AwardProgress]:
+def proposed(register: AwardRegister) -> list[AwardTold]:
     """Return what the council proposes: of each unit the highest award, and its titles beside it.
 
     Before it has recorded a proposal, that is what passed its ballot and met the standards. Of an
     award without a ballot it is the nominations that the rules allow, until any proposal is made.
     """
     begun = any("COUNCIL" in award.proposed_by for award in register.awards)
-    best: dict[tuple[str, str], AwardProgress] = {}
+    best: dict[tuple[str, str], AwardTold] = {}
     for award in register.awards:  # of each unit the highest comes first
         passed = award.ballot_met
         if passed is None and "BALLOT" not in award.steps and not begun:
@@ -128,14 +128,14 @@ def award_proposal(
     )
 
 
-def _ballots(council: ProposingCouncil, found: Sequence[AwardProgress]) -> _Ballots:
+def _ballots(council: ProposingCouncil, found: Sequence[AwardTold]) -> _Ballots:
     """Return the council's last ballot on each of some awards, by unit and award."""
     counted = council.proceedings.ballots() if council.proceedings else ()
     wanted = {(award.unit, award.level) for award in found}
     return {key: r.facts for r in counted if (key := (subject(r), r.facts.level)) in wanted}
 
 
-def _ballot_notes(council: ProposingCouncil, found: Sequence[AwardProgress]) -> Iterator[Paragraph]:
+def _ballot_notes(council: ProposingCouncil, found: Sequence[AwardTold]) -> Iterator[Paragraph]:
     if known := council.proceedings:
         last = {award.ballots[-1].position for award in found if award.ballots}
         cited = (r for r in known.ballots() if r.position in last)
@@ -160,13 +160,13 @@ def _sessions(council: ProposingCouncil, ballots: Sequence[AwardBallotRecorded])
     return [*dict.fromkeys(grounds)]
 
 
-def _listed_before(council: ProposingCouncil, every: Sequence[AwardProgress]) -> set[str]:
+def _listed_before(council: ProposingCouncil, every: Sequence[AwardTold]) -> set[str]:
     """Return the units that the council has proposed by any paper, if this one lists only some."""
     return {one.unit for one in every if council.only and "COUNCIL" in one.proposed_by}
 
 
 def _passed_over(
-    council: ProposingCouncil, found: Sequence[AwardProgress], besides: set[str]
+    council: ProposingCouncil, found: Sequence[AwardTold], besides: set[str]
 ) -> Iterator[Paragraph]:
     """Yield each unit that is not proposed although it ranks above one that is for its place."""
     rules, names = council.rules, council.names
@@ -197,7 +197,7 @@ def _passed_over(
 
 
 def _requests(
-    council: ProposingCouncil, named: Mapping[str, Sequence[AwardProgress]]
+    council: ProposingCouncil, named: Mapping[str, Sequence[AwardTold]]
 ) -> Iterator[Heading | Paragraph]:
     """Yield what is asked of each grantor, the office first, with the clause of each award."""
     rules = council.rules
@@ -219,7 +219,7 @@ def _by_place(award: AwardRule) -> str:
 
 
 def _counts(
-    register: AwardRegister, named: Mapping[str, Sequence[AwardProgress]], rules: Regulation
+    register: AwardRegister, named: Mapping[str, Sequence[AwardTold]], rules: Regulation
 ) -> PrintedTable:
     awards = {award.code: award for award in rules.awards}
     count, rows = sum(map(len, named.values())), []
@@ -245,7 +245,7 @@ def _counts(
 
 def _list(
     council: ProposingCouncil,
-    named: Mapping[str, Sequence[AwardProgress]],
+    named: Mapping[str, Sequence[AwardTold]],
     awards: Mapping[str, str],
     count: int,
     ballots: _Ballots,

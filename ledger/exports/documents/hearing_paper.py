@@ -21,15 +21,15 @@ from ledger.exports.documents.parts import (
 )
 from ledger.exports.documents.scores import ClusterNames
 from ledger.kernel.values import viet, viet_day
-from ledger.questions.answer import EventView
-from ledger.questions.disagreements.dispute import HearingFileView
+from ledger.questions.answer import EventTold
+from ledger.questions.disagreements.dispute import HearingFileTold
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.stake_words import answer_of, question_of
 from ledger.questions.plain_words import plainly, sentence
 
 
 def hearing_paper(
-    sheet: HearingSheet, file: HearingFileView, known: ClusterNames, letter: Letterhead
+    sheet: HearingSheet, file: HearingFileTold, known: ClusterNames, letter: Letterhead
 ) -> PrintedPaper:
     """Return the page on which a member of the council decides a disagreement (A.I.3).
 
@@ -172,7 +172,7 @@ def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
     return [Heading("Các lần xét"), Notes(said)] if said else []
 
 
-def _decided(sheet: HearingSheet, decision: EventView, known: ClusterNames) -> str:
+def _decided(sheet: HearingSheet, decision: EventTold, known: ClusterNames) -> str:
     """Return what the council decided, when, on which document and why."""
     points = sheet.matter.decided
     result = f"tính {viet(points)} điểm" if points is not None else sheet.matter.outcome_says or ""

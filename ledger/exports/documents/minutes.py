@@ -31,7 +31,7 @@ from ledger.kernel.values import DocumentRef, viet
 from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.plain_words import sentence
 from ledger.questions.scoring.standings import Standing
-from ledger.questions.working_year.year import MeetingView
+from ledger.questions.working_year.year import MeetingTold
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import UNITEMISED, line_called
 
@@ -47,7 +47,7 @@ class MinutedMeeting:
     `signed` are the minutes that the meeting's record cites.
     """
 
-    held: MeetingView | None
+    held: MeetingTold | None
     disputes: Sequence[DisputeRow]
     signed: DocumentRef | None = None
 
@@ -101,7 +101,7 @@ def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) 
     )
 
 
-def _facts(scores: ClusterScores, held: MeetingView | None, letter: Letterhead) -> list[Part]:
+def _facts(scores: ClusterScores, held: MeetingTold | None, letter: Letterhead) -> list[Part]:
     typed = letter.typed
     day = typed.model_copy(update={"date": held.held_on if held else None})
     held = None if held and held.attendance_assumed else held  # left blank, to be filled in
@@ -204,7 +204,7 @@ def _differing(scores: ClusterScores, meeting: MinutedMeeting) -> list[Paragraph
     return found
 
 
-def _attendance(scores: ClusterScores, held: MeetingView | None) -> PrintedTable:
+def _attendance(scores: ClusterScores, held: MeetingTold | None) -> PrintedTable:
     """Return the list in which those present sign."""
     units = held.present if held and held.present else [row.unit for row in scores.standings.rows]
     names = sorted(scores.unit(unit) for unit in units)

@@ -22,14 +22,14 @@ from ledger.kernel.events import Event
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.questions.awarding.award_register import AwardProgress, award_register
+from ledger.questions.awarding.award_register import AwardTold, award_register
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.scoring.self_scoring import season_before
 from ledger.questions.scoring.standings import Standings, standings
-from ledger.questions.working_year.calendar import DutyView, calendar
-from ledger.questions.working_year.year import MeetingView, YearView, year
+from ledger.questions.working_year.calendar import DutyTold, calendar
+from ledger.questions.working_year.year import MeetingTold, YearTold, year
 
 _OF_THE_CLUSTER = frozenset({Role.HEAD, Role.DEPUTY, Role.MEMBER})
 _NOT_COUNTED = frozenset(
@@ -47,8 +47,8 @@ class PeriodFacts:
     until: date
     standings: Standings
     work: tuple[Event, ...]
-    meetings: tuple[MeetingView, ...]
-    reprimands: tuple[ReprimandView, ...]
+    meetings: tuple[MeetingTold, ...]
+    reprimands: tuple[ReprimandTold, ...]
     disputes: tuple[DisputeRow, ...]
 
     @property
@@ -81,8 +81,8 @@ class ReportFacts:
     known: ClusterNames
     now: PeriodFacts
     before: PeriodFacts | None
-    duties: tuple[DutyView, ...]
-    awards: tuple[AwardProgress, ...]
+    duties: tuple[DutyTold, ...]
+    awards: tuple[AwardTold, ...]
 
 
 def six_months_end(first: date) -> date:
@@ -128,7 +128,7 @@ def report_facts(
     if previous:
         with suppress(Unknown):  # the ledger or the cluster began after that period
             before = _period(ledger, seasons[previous], cluster, period, cut)
-    duties: tuple[DutyView, ...] = ()
+    duties: tuple[DutyTold, ...] = ()
     if now.standings.rows:
         duties = calendar(ledger, code, cluster, as_of=as_of, valid_on=now.until).duties
     awards = award_register(ledger, code, as_of=as_of, valid_on=now.until).awards
@@ -173,7 +173,7 @@ def _period(ledger: Ledger, season: Season, cluster: str, period: Period, cut: C
     )
 
 
-def _work(ledger: Ledger, worked: YearView, until: date) -> Iterator[Event]:
+def _work(ledger: Ledger, worked: YearTold, until: date) -> Iterator[Event]:
     """Yield the documents, models and activities up to a day that still count."""
     entries = (*worked.documents, *worked.models, *worked.activities)
     counting = [one.position for one in entries if not (one.voided_by or one.replaced_by)]
@@ -183,6 +183,6 @@ def _work(ledger: Ledger, worked: YearView, until: date) -> Iterator[Event]:
             yield facts
 
 
-def _is_reported(duty: DutyView, period: Period) -> bool:
+def _is_reported(duty: DutyTold, period: Period) -> bool:
     """Tell whether a duty is of the cluster or its units, and is not this very report."""
     return duty.owed_by.role in _OF_THE_CLUSTER and duty.duty != f"REPORT_{period}"

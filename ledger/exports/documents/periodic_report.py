@@ -29,7 +29,7 @@ from ledger.kernel.values import fold_marks, viet, viet_day
 from ledger.questions.plain_words import for_officials, sentence
 from ledger.questions.scoring.season_overview import is_past
 from ledger.questions.scoring.standings import Standing
-from ledger.questions.working_year.calendar import DutyView
+from ledger.questions.working_year.calendar import DutyTold
 from ledger.rulebook.steps import layer_names
 
 _NO_FIGURE = "—"
@@ -192,7 +192,7 @@ def _held(facts: ReportFacts) -> Iterator[Part]:
 
 def _duties(facts: ReportFacts) -> Iterator[Part]:
     """Yield the duties that were due, or that somebody has met."""
-    alike: dict[tuple[str, date | None], list[DutyView]] = {}
+    alike: dict[tuple[str, date | None], list[DutyTold]] = {}
     for duty in facts.duties:
         alike.setdefault((duty.name, duty.due), []).append(duty)
     waiting = {"NOT_YET_DUE", "BEFORE_LEDGER", *(["OPEN"] if facts.period == "HALF_YEAR" else [])}
@@ -207,7 +207,7 @@ def _duties(facts: ReportFacts) -> Iterator[Part]:
         )
 
 
-def _met(duties: Sequence[DutyView], known: ClusterNames) -> str:
+def _met(duties: Sequence[DutyTold], known: ClusterNames) -> str:
     """Return how a duty was met; of one for each unit, who was late and who is overdue."""
     if not all(duty.unit for duty in duties):
         states = (

@@ -15,13 +15,13 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, viet, viet_day
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.card_score import LAYER_FIELDS
-from ledger.questions.answer import EventView, ObjectionView
+from ledger.questions.answer import EventTold, ObjectionView
 from ledger.questions.inspecting.attribution import Attribution, attribution, objections_at
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.plain_words import plainly, sentence
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained
-from ledger.questions.scoring.scorecard import LineView, card_in
+from ledger.questions.scoring.scorecard import LineTold, card_in
 from ledger.questions.scoring.standings import Standing, Standings, standings_in
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import first_points
@@ -82,7 +82,7 @@ class ClusterNames:
         title = step.titled(own) if own else step.author.role_name
         return f"{title}{self.attributed(step)}"
 
-    def attributed(self, event: EventView) -> Attribution:
+    def attributed(self, event: EventTold) -> Attribution:
         """Return what follows an event's author or words on a paper."""
         return attribution(event, self.names.get(event.on_behalf_of or ""), self.objections)
 
@@ -208,10 +208,10 @@ def remainders(
     ]
 
 
-def most(line: LineView) -> str:
+def most(line: LineTold) -> str:
     """Return the most points of a criterion.
 
-    >>> most(LineView(criterion="P.1", type="penalty", max=Decimal("25.00")))
+    >>> most(LineTold(criterion="P.1", type="penalty", max=Decimal("25.00")))
     'trừ 25'
     """
     figure = "" if line.max is None or line.rest_of else whole(line.max)

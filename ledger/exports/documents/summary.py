@@ -24,7 +24,7 @@ from ledger.exports.documents.scores import ClusterNames, ClusterScores, most
 from ledger.kernel.values import viet, viet_day
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.scoring.explanation import Explanation
-from ledger.questions.scoring.scorecard import LineView
+from ledger.questions.scoring.scorecard import LineTold
 from ledger.questions.scoring.standings import Standing
 from ledger.rulebook.scale import NOTHING
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -52,7 +52,7 @@ class SummaryColumn:
     """
 
     title: str
-    criteria: list[LineView] = field(default_factory=list)
+    criteria: list[LineTold] = field(default_factory=list)
     points: dict[tuple[str, str], Decimal] = field(default_factory=dict)
 
     def add(self, unit: str, layer: str, points: Decimal) -> None:
@@ -227,7 +227,7 @@ def _columns(
     return [] if [*columns] == [_BASE] else [*groups, *others]
 
 
-def _with_tops(card: Explanation) -> Iterator[tuple[LineView, LineView]]:
+def _with_tops(card: Explanation) -> Iterator[tuple[LineTold, LineTold]]:
     """Yield each line that has points with its outermost group, or with itself if it has none."""
     groups = {line.criterion: line for line in card.lines if line.heading}
     for line in card.lines:
@@ -238,7 +238,7 @@ def _with_tops(card: Explanation) -> Iterator[tuple[LineView, LineView]]:
             yield line, top
 
 
-def _title(line: LineView, *, by_group: bool) -> str:
+def _title(line: LineTold, *, by_group: bool) -> str:
     """Return the title of the column in which a line or a group counts."""
     if line.heading:
         return line.criterion

@@ -7,7 +7,7 @@ from ledger.audit.signals.override_list import OverrideFilter, overrides
 from ledger.audit.signals.overriding import EFFECT_KINDS
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventView, Moment
+from ledger.questions.answer import EventTold, Moment
 from ledger.questions.inspecting.overrides import OverrideKind
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.plain_words import for_officials
@@ -52,7 +52,7 @@ def override_rows(
     answer = overrides(ledger, OverrideFilter(season, cluster), as_of=as_of, valid_on=valid_on)
     names = names_over_time(ledger, answer.as_of.position, valid_on)
 
-    def said(events: Iterable[EventView | None]) -> str | None:
+    def said(events: Iterable[EventTold | None]) -> str | None:
         return _joined(for_officials(event.says, names) for event in events if event)
 
     for one in answer.overrides:

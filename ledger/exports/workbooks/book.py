@@ -20,7 +20,7 @@ from xlsxwriter.worksheet import Worksheet
 
 from ledger.exports.workbooks.wrapping import column_points, lines_of
 from ledger.kernel.values import VIETNAM, viet_moment
-from ledger.questions.answer import CutView
+from ledger.questions.answer import CutTold
 
 Cell = str | int | Decimal | date | datetime | None
 
@@ -66,7 +66,7 @@ class Drawn(Protocol):
 class Book:
     """A workbook that is being written; the same content gives the same bytes."""
 
-    def __init__(self, as_of: CutView | None = None, foot: str = "") -> None:
+    def __init__(self, as_of: CutTold | None = None, foot: str = "") -> None:
         """Take the point in time that the workbook shows, and what stands at the foot of pages."""
         self._written = BytesIO()
         options = {

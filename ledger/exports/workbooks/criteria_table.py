@@ -26,7 +26,7 @@ from ledger.exports.workbooks.book import (
 from ledger.exports.workbooks.rule_formulas import total_formula
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.scoring.card_results import CardResult
-from ledger.questions.scoring.scorecard import LineView
+from ledger.questions.scoring.scorecard import LineTold
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -107,17 +107,17 @@ class CriteriaTable(NamedTuple):
         return set_height(page, TOP, units) + set_height(page, TOP + 1, named)
 
 
-def _all_lines(cards: Sequence[Sequence[LineView]]) -> dict[str, LineView]:
+def _all_lines(cards: Sequence[Sequence[LineTold]]) -> dict[str, LineTold]:
     """Return the lines of all cards in the order of the criteria.
 
     A card lacks the criteria that do not apply to its unit; each is put where another card has it.
     """
     fullest = sorted(cards, key=len, reverse=True)
-    found: dict[str, LineView] = {}
+    found: dict[str, LineTold] = {}
     for lines in fullest:
         if all(line.criterion in found for line in lines):
             continue
-        merged, rest = dict[str, LineView](), dict(found)
+        merged, rest = dict[str, LineTold](), dict(found)
         for line in lines:
             if line.criterion in rest:
                 for code in list(rest):
@@ -130,7 +130,7 @@ def _all_lines(cards: Sequence[Sequence[LineView]]) -> dict[str, LineView]:
     return dict(sorted(found.items(), key=lambda item: item[0] == last))
 
 
-def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineView]) -> float:
+def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineTold]) -> float:
     """Write the criteria with their maximum, and return how high their rows are together."""
     height = 0.0
     for row, line in enumerate(lines.values(), start=_FIRST):
@@ -164,7 +164,7 @@ class _Unit(NamedTuple):
 
     book: Book
     page: Worksheet
-    lines: Mapping[str, LineView]
+    lines: Mapping[str, LineTold]
     of: CardResult
     first: int
     layers: Sequence[str]

@@ -21,7 +21,7 @@ from ledger.ledger import Ledger
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
-from ledger.questions.answer import CutView, Moment, ObjectionView
+from ledger.questions.answer import CutTold, Moment, ObjectionView
 from ledger.questions.awarding.award_register import AwardRegister, award_register
 from ledger.questions.awarding.eligibility import eligibilities, verdict_words
 from ledger.questions.inspecting.attribution import attribution, objections_at
@@ -67,7 +67,7 @@ class Results(NamedTuple):
     """The sheets of a workbook, the point in time that they show, and the line that proves it."""
 
     sheets: tuple[Drawn, ...]
-    as_of: CutView
+    as_of: CutTold
     made_from: str
 
     def workbook(self) -> bytes:

@@ -16,7 +16,7 @@ from ledger.exports.workbooks.book import (
 )
 from ledger.kernel.csv_cells import csv_lines
 from ledger.kernel.values import VIETNAM
-from ledger.questions.answer import CutView
+from ledger.questions.answer import CutTold
 
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 CSV = "text/csv; charset=utf-8"
@@ -71,7 +71,7 @@ class Tab(NamedTuple):
         print_on_a4(page, [column.width for column in self.columns], kept=self.kept)
 
 
-def workbook(sheets: Iterable[Drawn], as_of: CutView | None = None, foot: str = "") -> bytes:
+def workbook(sheets: Iterable[Drawn], as_of: CutTold | None = None, foot: str = "") -> bytes:
     """Return a workbook; its pages say what it was made from: `as_of`, or what `foot` says."""
     book = Book(as_of, foot)
     for sheet in sheets:

@@ -6,7 +6,7 @@ from typing import Literal
 
 from ledger.audit.signals.view import SignalView
 from ledger.kernel.values import Points, Value
-from ledger.questions.answer import CutView, EventView
+from ledger.questions.answer import CutTold, EventTold
 from ledger.questions.inspecting.inquiries import InquiryView
 
 PinKind = Literal["SIGNAL", "FIGURE", "EVENT"]
@@ -80,9 +80,9 @@ class PinnedMatter:
     says: str
     """One sentence; it may have codes of units, as those of events do."""
     units: tuple[str, ...]
-    events: tuple[EventView, ...]
+    events: tuple[EventTold, ...]
     """Those behind it, read from the journal: a reason that was erased since is gone."""
-    added: tuple[EventView, ...] = ()
+    added: tuple[EventTold, ...] = ()
     """Those that its signal has gained since it was pinned."""
     signal: SignalView | None = None
     figure: PinnedFigure | None = None
@@ -96,7 +96,7 @@ class PinnedMatter:
     """The positions of the events that ask about it."""
     inquiries: tuple[InquiryView, ...] = ()
     """Those questions with their answers, but for any that was entered in error."""
-    volunteered: tuple[EventView, ...] = ()
+    volunteered: tuple[EventTold, ...] = ()
     """The reasons that authors gave when a check page told them of this signal."""
 
     @property
@@ -130,7 +130,7 @@ class CaseHeading:
 class CaseFile(CaseHeading):
     """A whole case; matters and notes are in the order in which they were added."""
 
-    as_of: CutView
+    as_of: CutTold
     inspectors: tuple[str, ...]
     """Those of its inspectors who hold the role today."""
     matters: tuple[PinnedMatter, ...]

@@ -18,7 +18,7 @@ from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.inspecting.history import event
 from ledger.questions.organising.directory import directory
 from ledger.questions.scoring.explanation import explanation
-from ledger.questions.working_year.calendar import FindingView, findings_of_season
+from ledger.questions.working_year.calendar import DutyFinding, findings_of_season
 from ledger.questions.working_year.finding_kinds import TITLES, basis_of, kind_by_code
 
 STORED_SIGNAL = TypeAdapter(SignalView)
@@ -101,7 +101,7 @@ def signals_at(
     return {one.key: one for one in (*answer.signals, *map(finding_as_signal, findings))}
 
 
-def finding_as_signal(finding: FindingView) -> SignalView:
+def finding_as_signal(finding: DutyFinding) -> SignalView:
     """Return a finding in the form in which it is pinned, followed and concluded."""
     title = TITLES.get(finding.finding) or kind_by_code(finding.finding).name
     cured = f"; đã khắc phục ngày {viet_day(finding.cured_on)}" if finding.cured_on else ""

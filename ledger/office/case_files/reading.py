@@ -25,7 +25,7 @@ from ledger.office.case_files.contents import (
 )
 from ledger.office.case_files.pinning import STORED_SIGNAL, figure_at, signals_at
 from ledger.projections.versions import FactVersions
-from ledger.questions.answer import EventView, cut_view, views_at
+from ledger.questions.answer import EventTold, cut_view, views_at
 from ledger.questions.inspecting.inquiries import inquiries
 from ledger.questions.organising.directory import names_now
 from ledger.questions.supposing.foreseen import unit_of
@@ -166,7 +166,7 @@ def _followed(ledger: Ledger, then: Collection[int], now: Collection[int]) -> tu
     )
 
 
-def _as_counted(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[EventView, ...]:
+def _as_counted(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[EventTold, ...]:
     """Return events as they counted at a cut."""
     if not positions:
         return ()

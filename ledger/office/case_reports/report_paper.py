@@ -29,7 +29,7 @@ from ledger.ledger import Ledger
 from ledger.office.case_files.contents import CLOSED_AS, CaseFile, CaseNote, PinnedMatter
 from ledger.office.case_reports.sections import ReportSection, report_sections
 from ledger.proofs.paper_signatures.verdicts import FAULTY
-from ledger.questions.answer import EventView
+from ledger.questions.answer import EventTold
 from ledger.questions.awarding.result_sentences import result_sentences
 from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.inspecting.attribution import attribution, concerning, objections_at
@@ -182,12 +182,12 @@ class _Wording:
             return f"Đến nay (tính ra) là {viet(figure.points)} điểm."
         return ""
 
-    def _events(self, events: Iterable[EventView], units: tuple[str, ...]) -> PrintedTable:
+    def _events(self, events: Iterable[EventTold], units: tuple[str, ...]) -> PrintedTable:
         columns = head("Sự kiện", "Ai, khi nào", "Việc đã ghi, lý do", "Văn bản, điều khoản")
         rows = tuple(self._event(event, units) for event in events)
         return PrintedTable((14, 42, None, 44), columns, rows, size=11)
 
-    def _event(self, event: EventView, units: tuple[str, ...]) -> PrintedRow:
+    def _event(self, event: EventTold, units: tuple[str, ...]) -> PrintedRow:
         written = _day(event.first_recorded_at)
         when = f"Ngày {viet_day(event.on)}"
         when += f"; ghi vào sổ ngày {viet_day(written)}" if written != event.on else ""
@@ -232,7 +232,7 @@ class _Wording:
             if one.is_waiting:
                 yield Paragraph("Chưa nhận được.", "Giải trình:")
 
-    def _said(self, lead: str, event: EventView, more: str = "") -> Paragraph:
+    def _said(self, lead: str, event: EventTold, more: str = "") -> Paragraph:
         papers = "".join(f"; kèm {paper.printed}" for paper in event.documents)
         source = f"{self._author(event)}, ngày {viet_day(event.on)}{more}{papers}"
         return Paragraph(f"{_stated(event)} ({source}; sự kiện số {event.position}.)", lead)
@@ -249,7 +249,7 @@ class _Wording:
         elif matter.signal:
             yield Paragraph("Chưa kết luận.", "Đánh giá:")
 
-    def _author(self, event: EventView) -> str:
+    def _author(self, event: EventTold) -> str:
         by, behalf = event.author, self.names.on(event.on_behalf_of or "", event.on)
         title = with_titles(self._ledger, by.role_name, (by.body,), event.on)
         named = role_at(title, self.names.on(by.body, event.on))
@@ -260,7 +260,7 @@ class _Wording:
         return sentence(for_officials(text, self.names, about=matter.units))
 
 
-def _stated(event: EventView) -> str:
+def _stated(event: EventTold) -> str:
     return f"«{event.reason}»" if event.reason else _ERASED
 
 

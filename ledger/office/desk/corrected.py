@@ -7,12 +7,12 @@ from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import viet_moment
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions, carried_from
-from ledger.questions.answer import EventView, reason_of
+from ledger.questions.answer import EventTold, reason_of
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.plain_words import for_officials
 
 
-def corrections_said(ledger: Ledger, event: EventView) -> list[str]:
+def corrections_said(ledger: Ledger, event: EventTold) -> list[str]:
     """Return in Vietnamese each correction of a step so far: what, by whom, when and why."""
     if not (event.corrects or event.revisions):
         return []
@@ -27,7 +27,7 @@ def corrections_said(ledger: Ledger, event: EventView) -> list[str]:
     return said
 
 
-def corrections_of(ledger: Ledger, events: Iterable[EventView]) -> dict[int, list[str]]:
+def corrections_of(ledger: Ledger, events: Iterable[EventTold]) -> dict[int, list[str]]:
     """Return the same for several events, by position; the views must have their `revisions`."""
     corrected = {event.position: event for event in events if event.revisions}
     return {position: corrections_said(ledger, event) for position, event in corrected.items()}

@@ -24,7 +24,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.criteria.titles import Titles, successors
-from ledger.aggregates.dispute import Dispute, Matter
+from ledger.aggregates.dispute import Dispute, DisputeMatter
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import (
     Meeting,
@@ -57,7 +57,7 @@ from ledger.questions.organising.present_roles import at_work, bygone_seasons, s
 from ledger.questions.organising.season_names import season_names
 from ledger.questions.scoring.awaited_scores import AwaitedScore, awaited_scores, cards_in
 from ledger.questions.scoring.criteria_source import CriteriaSource, criteria_source
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.turns import before_council
 from ledger.rulebook.leaf import Leaf
@@ -113,7 +113,7 @@ class KnownPlace:
         self._place = {name: code for name, code in place.items() if code}
         self._read: dict[str, Sequence[AnyRecorded]] = {}
         self._below: dict[str, Mapping[str, Sequence[AnyRecorded]]] = {}
-        self._papers: dict[str | None, Sequence[ReprimandView]] = {}
+        self._papers: dict[str | None, Sequence[ReprimandTold]] = {}
 
     @property
     def ledger(self) -> Ledger:
@@ -582,7 +582,7 @@ class KnownPlace:
         return self._matter.criterion if "dispute" in self._place and self._matter else None
 
     @cached_property
-    def _matter(self) -> Matter | None:
+    def _matter(self) -> DisputeMatter | None:
         return self._ledger.state(Dispute, self.season, self._place["dispute"]).matter
 
     @cached_property
@@ -729,11 +729,11 @@ class KnownPlace:
         staying = rosters(self._ledger.reckoning(), self.season)
         return [u for row in rows[:1] for u, left in staying.get(row.cluster or "", ()) if not left]
 
-    def unapplied_reprimands(self, unit: str | None = None) -> list[ReprimandView]:
+    def unapplied_reprimands(self, unit: str | None = None) -> list[ReprimandTold]:
         """Return the season's reprimands, or a unit's, that have cost no points yet."""
         return [paper for paper in self.reprimands_of(unit or "") if paper.state == "UNAPPLIED"]
 
-    def reprimands_of(self, *units: str) -> list[ReprimandView]:
+    def reprimands_of(self, *units: str) -> list[ReprimandTold]:
         """Return the season's reprimands of some units; if none is named, those of all."""
         named, season = {*filter(None, units)}, self.season
         only = self.one_unit if named == {self.one_unit} else None

@@ -24,7 +24,7 @@ from ledger.kernel.events import (
 from ledger.kernel.refusals import NotAllowed, Unknown
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
-from ledger.questions.answer import EventView, version_view, voiders
+from ledger.questions.answer import EventTold, version_view, voiders
 from ledger.questions.inspecting.attribution import objections_at
 from ledger.questions.organising.directory import names_now
 from ledger.questions.organising.present_roles import PresentRole, at_work
@@ -69,10 +69,10 @@ def entry_of(ledger: Ledger, stream: str, **facts: object) -> int | None:
     return None
 
 
-def meant_by(ledger: Ledger, position: int) -> tuple[EventView, bool]:
+def meant_by(ledger: Ledger, position: int) -> tuple[EventTold, bool]:
     """Return the fact that a declaration of error is about, and whether it restores that fact."""
 
-    def ask() -> tuple[EventView, bool]:
+    def ask() -> tuple[EventTold, bool]:
         recorded, restores = ledger.journal.at(position), True
         while isinstance(recorded.facts, EnteredInError):
             recorded, restores = ledger.journal.at(recorded.facts.position), not restores

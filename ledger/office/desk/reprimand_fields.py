@@ -16,7 +16,7 @@ from ledger.office.desk.choices import ChoiceGroup, Choices
 from ledger.office.desk.form_fields import GIVEN, Filled, FormField
 from ledger.projections.reprimand_account import LineCost
 from ledger.questions.plain_words import plainly
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 
 _OF_PAPERS = frozenset({"reprimands", "withdrawals", "for_other", "cited_numbers"})
 _FIRST = frozenset({"criterion", "batch", "document", "withdrawal", "amount", "points"})
@@ -60,14 +60,14 @@ def returned(choices: Choices, asked: Mapping[str, str]) -> Iterator[tuple[str, 
 
 
 def whose_points(
-    papers: Sequence[ReprimandView],
+    papers: Sequence[ReprimandTold],
     filled: Filled,
     begins: str = "",
     *,
     criterion: str = "",
     lines: FormField | None = None,
     with_unit: bool = False,
-    likely: Container[ReprimandView] = (),
+    likely: Container[ReprimandTold] = (),
 ) -> Iterator[FormField]:
     """Yield a box and an amount for each paper whose points a decision can take or give back.
 
@@ -112,7 +112,7 @@ def asked_together(parts: Sequence[FormField], begins: str = "") -> tuple[FormFi
 
 
 def of_raise(
-    fields: Mapping[str, FormField], papers: Sequence[ReprimandView], criterion: str = ""
+    fields: Mapping[str, FormField], papers: Sequence[ReprimandTold], criterion: str = ""
 ) -> Iterator[FormField]:
     """Yield the other answers for a raise: a paper that was withdrawn, or none of them."""
     holding = [p for p in papers if _holds(p, criterion)]
@@ -218,7 +218,7 @@ def _of_unit(batches: Sequence[ChoiceGroup], choices: Choices) -> Iterator[Choic
             yield batch._replace(names={paper.code: _described(paper) for paper in own})
 
 
-def _described(paper: ReprimandView) -> str:
+def _described(paper: ReprimandTold) -> str:
     printed, day = paper.document.printed, paper.document.date
     dated = f" ngày {viet_day(day)}" if day and viet_day(day) not in printed else ""
     return f"{printed} ({names_of(ReprimandKind)[paper.kind]}{dated}; {paper.standing})"
@@ -275,7 +275,7 @@ def _fitted(
     return (*kept[:at], *asked_together(parts, f"{begins}whose-"), *kept[at:])
 
 
-def _has_own_rows(filled: Filled, begins: str, papers: Sequence[ReprimandView]) -> bool:
+def _has_own_rows(filled: Filled, begins: str, papers: Sequence[ReprimandTold]) -> bool:
     """Tell whether a form names papers in other rows than `whose_points` draws now."""
     batches = dict(enumerate(paper.batch for paper in _movable(papers)))
     rows = {n: f"{begins}reprimands.{n}." for n in filled.rows(f"{begins}reprimands")}
@@ -286,7 +286,7 @@ def _has_own_rows(filled: Filled, begins: str, papers: Sequence[ReprimandView]) 
     )
 
 
-def _by_number(field: FormField, papers: Sequence[ReprimandView], line: str) -> list[FormField]:
+def _by_number(field: FormField, papers: Sequence[ReprimandTold], line: str) -> list[FormField]:
     """Return the choice of a paper for an act that cites it by its number."""
     names = {}
     for paper in (p for p in papers if p.state == "UNAPPLIED" or _holds(p, line)):
@@ -301,26 +301,26 @@ def _by_number(field: FormField, papers: Sequence[ReprimandView], line: str) -> 
     return [asked] if names else []
 
 
-def _movable(papers: Sequence[ReprimandView]) -> list[ReprimandView]:
+def _movable(papers: Sequence[ReprimandTold]) -> list[ReprimandTold]:
     """Return the papers that stand, and are yet to be applied or hold points."""
     return [p for p in papers if p.state == "UNAPPLIED" or (p.state == "APPLIED" and p.points_most)]
 
 
-def _holds(paper: ReprimandView, criterion: str) -> bool:
+def _holds(paper: ReprimandTold, criterion: str) -> bool:
     """Tell whether a paper may hold points of a line; without a criterion, of any."""
     return any(line.most and criterion in {"", line.criterion} for line in paper.lines)
 
 
-def _unanswered(papers: Sequence[ReprimandView]) -> dict[str, ReprimandView]:
+def _unanswered(papers: Sequence[ReprimandTold]) -> dict[str, ReprimandTold]:
     return {str(p.withdrawal): p for p in papers if p.state == "WITHDRAWN_UNANSWERED"}
 
 
-def _to_return(paper: ReprimandView) -> list[LineCost]:
+def _to_return(paper: ReprimandTold) -> list[LineCost]:
     """Return the lines that a withdrawn paper still owes, in the order in which it owes them."""
     return [line for code in paper.owed for line in paper.lines if line.criterion == code]
 
 
-def _said(paper: ReprimandView, choices: Choices | None = None) -> str:
+def _said(paper: ReprimandTold, choices: Choices | None = None) -> str:
     """Return a paper with what it costs; with `choices`, also what its line has now."""
     figures = choices.figures if choices else {}
     now = [figures[n.criterion] for n in _to_return(paper) if n.criterion in figures][:1]

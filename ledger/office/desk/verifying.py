@@ -14,11 +14,11 @@ from ledger.office.desk.forms import Form
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import units_in_season
 from ledger.questions.scoring.awaited_scores import cards_in
-from ledger.questions.scoring.scorecard import ScorecardView, scorecard
+from ledger.questions.scoring.scorecard import ScorecardTold, scorecard
 from ledger.rulebook.tariffs import line_name
 
 
-def cards_to_verify(ledger: Ledger, form: Form) -> list[ScorecardView]:
+def cards_to_verify(ledger: Ledger, form: Form) -> list[ScorecardTold]:
     """Return the cards that wait for a form's verification; none for a form of another act."""
     place = form.place
     if form.act == VERIFY:

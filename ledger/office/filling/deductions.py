@@ -17,7 +17,7 @@ from ledger.office.filling.cards import ReadLine
 from ledger.office.filling.filled_form import FilledForm
 from ledger.office.filling.reprimands import kinds_named
 from ledger.office.filling.totals import criteria_named
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.rulebook.leaf import NOTHING, Leaf
 from ledger.rulebook.tariffs import TARIFF_LINE, reprimand_price
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -35,7 +35,7 @@ _DENIED = re.compile(r"\b(?:khong|chua) (?:bi|co|tru|tinh)\b")
 class PaperShare(NamedTuple):
     """What a paper costs in a cell. `included`: the line's figure has that already."""
 
-    paper: ReprimandView
+    paper: ReprimandTold
     amount: Decimal
     included: bool = False
 
@@ -123,7 +123,7 @@ class Deductions:
         """Keep the form that takes the questions and doubts."""
         self._choices, self._form, self._unit, self._in_steps = choices, form, unit, in_steps
         self._ask, self._name = partial(form.ask, table), choices.names_of_units[unit]
-        self._papers: list[ReprimandView] = []
+        self._papers: list[ReprimandTold] = []
 
     def cells(
         self,
@@ -170,7 +170,7 @@ class Deductions:
             self._tell(cell)
         return cells
 
-    def _paper(self, mention: Mention) -> ReprimandView | None:
+    def _paper(self, mention: Mention) -> ReprimandTold | None:
         """Return the unit's paper that a note means; a number without a symbol may fit several."""
         meant = [
             paper
@@ -180,7 +180,7 @@ class Deductions:
         ]
         return meant[0] if len(meant) == 1 else None
 
-    def _mention(self, paper: ReprimandView, cell: NotedCell) -> Mention | None:
+    def _mention(self, paper: ReprimandTold, cell: NotedCell) -> Mention | None:
         return next((m for m in read_note(cell.note).mentions if self._paper(m) is paper), None)
 
     def _tell_lacking(self, notes: Sequence[str]) -> None:
@@ -196,7 +196,7 @@ class Deductions:
                     "văn bản phê bình, nhắc nhở đó của đơn vị; hãy ghi cả văn bản ấy"
                 )
 
-    def _line_of(self, paper: ReprimandView, cells: Sequence[NotedCell]) -> str:
+    def _line_of(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
         """Ask on which line a paper is deducted; the likeliest whose note cites it is preset."""
         citing = [(c, m) for c in cells if (m := self._mention(paper, c)) and m.may_cost(c.cut)]
         fits: dict[str, tuple[bool | Decimal, ...]] = {}
@@ -250,7 +250,7 @@ class Deductions:
         cuts = (c.cut for c in cells if c.code == TARIFF_LINE and c.cut > 0 and not c.note)
         return any(len(due) == 1 or cut == prices for cut in cuts)
 
-    def _by_kind(self, paper: ReprimandView, cells: Sequence[NotedCell]) -> str:
+    def _by_kind(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
         """Return the only cut that says «bị nhắc nhở» without a number, if only this paper fits."""
         alike = [p for p in self._papers if p.kind == paper.kind and not p.duplicate_of]
         cuts = [
@@ -267,7 +267,7 @@ class Deductions:
         held = ((_held(self._paper(m), cell), m.amount) for m in spared)
         return sum((min(most, amount or most) for most, amount in held), NOTHING)
 
-    def _share(self, cell: NotedCell, papers: Sequence[ReprimandView]) -> str:
+    def _share(self, cell: NotedCell, papers: Sequence[ReprimandTold]) -> str:
         """Ask the amount of each paper of a cell; return why these cannot be recorded, if so."""
         if not papers:
             return ""
@@ -294,7 +294,7 @@ class Deductions:
         return ""
 
     def _likely(
-        self, cell: NotedCell, papers: Sequence[ReprimandView], cut: Decimal
+        self, cell: NotedCell, papers: Sequence[ReprimandTold], cut: Decimal
     ) -> list[Decimal | None]:
         """Return each paper's amount by the note, or else if the cell leaves only one likely."""
         note = read_note(cell.note)
@@ -321,7 +321,7 @@ class Deductions:
         return stated
 
     def _amount(
-        self, cell: NotedCell, paper: ReprimandView, likely: Decimal | None
+        self, cell: NotedCell, paper: ReprimandTold, likely: Decimal | None
     ) -> Decimal | None:
         key = f"muc-{self._unit}-{paper.batch}-{paper.code}-{cell.code}"
         label = f"{self._name} bị trừ bao nhiêu điểm theo «{paper.document.printed}»"
@@ -406,14 +406,14 @@ class Deductions:
             )
 
 
-def _number(paper: ReprimandView) -> list[str]:
+def _number(paper: ReprimandTold) -> list[str]:
     """Return a paper's own number with its symbol, if it has one."""
     one = paper.document
     given = f"{one.number}/{one.symbol}; " if one.number and one.symbol else ""
     return numbers_cited(given + one.printed)[:1]
 
 
-def _held(paper: ReprimandView | None, cell: NotedCell) -> Decimal:
+def _held(paper: ReprimandTold | None, cell: NotedCell) -> Decimal:
     """Return the most that a paper holds of a cell's line."""
     lines = paper.lines if paper else ()
     return next((line.most for line in lines if line.criterion == cell.code), NOTHING)

@@ -9,7 +9,7 @@ from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.office.summary_check.checking import check_summary
 from ledger.questions.organising.season_names import season_names, season_years
-from ledger.questions.scoring.scorecard import ScorecardView, scorecard
+from ledger.questions.scoring.scorecard import ScorecardTold, scorecard
 from ledger.questions.scoring.standings import Standing, standings
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import words
@@ -150,7 +150,7 @@ def _other_years(sheets: Sheets, years: Sequence[int]) -> Iterator[str]:
                     yield on_line(sheet.name, row.number, says)
 
 
-def _card(ledger: Ledger, season: str, unit: str) -> ScorecardView | None:
+def _card(ledger: Ledger, season: str, unit: str) -> ScorecardTold | None:
     try:
         return scorecard(ledger, season, unit)
     except Unknown:
@@ -158,7 +158,7 @@ def _card(ledger: Ledger, season: str, unit: str) -> ScorecardView | None:
 
 
 def _held(
-    group: str, layer: str | None, place: Standing, card: ScorecardView | None
+    group: str, layer: str | None, place: Standing, card: ScorecardTold | None
 ) -> Decimal | None:
     """Return the ledger's sum for a figure; None if there is none yet."""
     if card is None:
@@ -177,7 +177,7 @@ def _held(
     return None if not below or None in below else sum(below, Decimal("0.00"))
 
 
-def _group(heading: str, card: ScorecardView) -> str | None:
+def _group(heading: str, card: ScorecardTold) -> str | None:
     """Return the criterion that a heading such as «I. Kinh tế - xã hội (600 điểm)» names."""
     tops = {line.criterion: line.name for line in card.lines if line.parent is None}
     return group_in_heading(heading, tops)

@@ -11,12 +11,12 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.eligibility import case, verdicts
 from ledger.questions.awarding.award_register import (
-    AwardProgress,
     AwardRegister,
+    AwardTold,
     listed_result,
     listed_units,
 )
-from ledger.questions.awarding.eligibility import Eligibility, VerdictView, eligibilities
+from ledger.questions.awarding.eligibility import Eligibility, VerdictTold, eligibilities
 from ledger.questions.awarding.empty_places import empty_places, vacated_places
 from ledger.questions.awarding.place_views import PlaceOfUnit, places_of_units
 from ledger.questions.disagreements.moved_places import LostPlace, lost_places
@@ -44,10 +44,10 @@ class AwardCandidate:
     unit: str
     rank: int | None
     points: Decimal | None
-    awards: tuple[AwardProgress, ...]
+    awards: tuple[AwardTold, ...]
     nominated: Level | None = None
     allowed: str | None = None
-    verdict: VerdictView | None = None
+    verdict: VerdictTold | None = None
     basis: Eligibility | None = None
     awaited: str | None = None
     place: PlaceOfUnit | None = None
@@ -157,15 +157,15 @@ def candidates(
 
 
 def placed_awards(
-    ledger: Ledger, season: str, cluster: str, awards: Iterable[AwardProgress]
-) -> list[AwardProgress]:
+    ledger: Ledger, season: str, cluster: str, awards: Iterable[AwardTold]
+) -> list[AwardTold]:
     """Return what the rules give a cluster's units without a nomination, until some are chosen."""
     rules = rules_at_hand(ledger, season)
     known = {(one.unit, one.level): one for one in awards if one.cluster == cluster}
     chosen = {one.level for one in known.values() if one.status in _CHOSEN}
     return [
         known.get((unit, rule.code))
-        or AwardProgress(unit=unit, cluster=cluster, level=rule.code, status="", steps=rule.before)
+        or AwardTold(unit=unit, cluster=cluster, level=rule.code, status="", steps=rule.before)
         for rule in rules.awards
         if not rules.is_shipped and "NOMINATED" not in rule.before and rule.code not in chosen
         for unit in cluster_result(ledger.reckoning(), season, cluster, rules)
@@ -174,11 +174,11 @@ def placed_awards(
     ]
 
 
-def vacated_awards(ledger: Ledger, season: str, cluster: str) -> list[AwardProgress]:
+def vacated_awards(ledger: Ledger, season: str, cluster: str) -> list[AwardTold]:
     """Return the places of a cluster's cancelled grants that need no new nomination."""
     rules = rules_at_hand(ledger, season)
     return [
-        AwardProgress(unit=unit, cluster=cluster, level=level, status="", steps=rule.before)
+        AwardTold(unit=unit, cluster=cluster, level=level, status="", steps=rule.before)
         for unit, level in vacated_places(ledger.reckoning(), season, cluster)
         if (rule := rules.award(level)) and not (rule.beside or "NOMINATED" in rule.before)
     ]
@@ -209,14 +209,14 @@ def _awaited_in(read: Reckoning, season: str, cluster: str, regulation: str) -> 
     return awaited
 
 
-def _verdict(award: Award, basis: Eligibility | None) -> VerdictView | None:
+def _verdict(award: Award, basis: Eligibility | None) -> VerdictTold | None:
     views = basis.verdicts if basis else ()
     return next((v for v in views if v.requested == award.nominated), None)
 
 
 def _awaited(
     award: Award,
-    verdict: VerdictView | CaseVerdict | None,
+    verdict: VerdictTold | CaseVerdict | None,
     rules: Regulation,
     lost: Iterable[LostPlace],
 ) -> str | None:

@@ -1,13 +1,13 @@
 """Awards against the rules, the worst first, and the heading that counts them.
 
-An award is «chưa đúng quy định» if it has `AwardProgress.faults`, and only then. What somebody must
+An award is «chưa đúng quy định» if it has `AwardTold.faults`, and only then. What somebody must
 still do about it is an open task, and is counted apart.
 """
 
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 
-from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardProgress
+from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardTold
 from ledger.questions.awarding.loose_ends import UNDECIDED, LooseEnd
 from ledger.questions.owed.terms import DEBTS
 from ledger.questions.working_year.finding_kinds import TITLES
@@ -25,11 +25,11 @@ TASK_TITLES: dict[str, str] = {
     UNDECIDED: "Ý kiến khác nhau chưa giải quyết",
 }
 """The titles of open tasks, the most pressing first."""
-_Coded = tuple[AwardProgress, list[str]]
+_Coded = tuple[AwardTold, list[str]]
 _OpenEnds = dict[tuple[str, str], list[LooseEnd]]
 
 
-def open_ends(awards: Sequence[AwardProgress], ends: Sequence[LooseEnd]) -> _OpenEnds:
+def open_ends(awards: Sequence[AwardTold], ends: Sequence[LooseEnd]) -> _OpenEnds:
     """Return what is still open about each award, by unit and level."""
     return {
         (a.unit, a.level): [end for end in ends if end.unit == a.unit and _bears_on(end, a)]
@@ -37,25 +37,25 @@ def open_ends(awards: Sequence[AwardProgress], ends: Sequence[LooseEnd]) -> _Ope
     }
 
 
-def _bears_on(end: LooseEnd, award: AwardProgress) -> bool:
+def _bears_on(end: LooseEnd, award: AwardTold) -> bool:
     if end.debt and end.debt.level:
         return end.debt.level == award.level
     return award.status != "CANCELLED" and not award.dropped
 
 
-def awards_at_fault(awards: Sequence[AwardProgress]) -> list[_Coded]:
+def awards_at_fault(awards: Sequence[AwardTold]) -> list[_Coded]:
     """Return the awards that have faults, each with their codes; both the worst first."""
     return _coded(awards, lambda a: {one.code for one in a.faults}, FAULT_TITLES)
 
 
-def awards_with_tasks(awards: Sequence[AwardProgress], ends: _OpenEnds) -> list[_Coded]:
+def awards_with_tasks(awards: Sequence[AwardTold], ends: _OpenEnds) -> list[_Coded]:
     """Return the awards that have open tasks, each with their codes; both the most urgent first."""
     return _coded(awards, lambda a: {end.code for end in ends[a.unit, a.level]}, TASK_TITLES)
 
 
 def _coded(
-    awards: Sequence[AwardProgress],
-    codes_of: Callable[[AwardProgress], set[str]],
+    awards: Sequence[AwardTold],
+    codes_of: Callable[[AwardTold], set[str]],
     titles: Mapping[str, str],
 ) -> list[_Coded]:
     order = [*titles].index
@@ -64,7 +64,7 @@ def _coded(
 
 
 def awards_said(
-    awards: Sequence[AwardProgress], faults: Sequence[_Coded], tasks: Sequence[_Coded] = ()
+    awards: Sequence[AwardTold], faults: Sequence[_Coded], tasks: Sequence[_Coded] = ()
 ) -> str:
     """Return how many awards are granted, have faults and have open tasks, as a heading."""
     if not awards:

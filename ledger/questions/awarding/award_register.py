@@ -95,7 +95,7 @@ _STEPS: dict[type, str] = {
 
 
 @dataclass(frozen=True, kw_only=True)
-class ContradictionView:
+class ContradictionTold:
     """A step that contradicts a clause, with the events that show it."""
 
     code: str
@@ -124,7 +124,7 @@ class AwardVerdict:
 
 
 @dataclass(frozen=True, kw_only=True)
-class AwardProgress:
+class AwardTold:
     """One award of one unit: how far it is, its steps, and what contradicts the rules.
 
     `decision` is the document of the last decision on it, also of one that refuses, defers or
@@ -155,7 +155,7 @@ class AwardProgress:
     within_quota: bool | None = None
     review_flagged: bool = False
     papers: tuple[PaperFate, ...] = ()
-    contradictions: tuple[ContradictionView, ...] = ()
+    contradictions: tuple[ContradictionTold, ...] = ()
     positions: tuple[int, ...] = ()
     points_on: date | None = None
     points_at: int | None = None
@@ -179,7 +179,7 @@ class AwardProgress:
     """That of the last valid step against the rules; without one, that of the last step."""
     verdict_now: AwardVerdict | None = None
     """At the cut; None before the first step, and if the regulation no longer has the award."""
-    lapsed: ContradictionView | None = None
+    lapsed: ContradictionTold | None = None
     """Set if every step kept the conditions, the award is still on, and today they are unmet."""
     ballots: tuple[AwardReason, ...] = ()
     """The council's ballots in order, each with its count and result; the last one holds."""
@@ -238,7 +238,7 @@ class AwardProgress:
         return bool(then and now and (then.headline, then.allowed) != (now.headline, now.allowed))
 
     @property
-    def faults(self) -> tuple[ContradictionView, ...]:
+    def faults(self) -> tuple[ContradictionTold, ...]:
         """All that pages hold against the award: `lapsed`, then its contradictions, dated."""
         dated = (self.dated(one) for one in self.contradictions if one.serious)
         return (self.lapsed, *dated) if self.lapsed else (*dated,)
@@ -248,7 +248,7 @@ class AwardProgress:
         """The codes of the steps that are only not recorded."""
         return tuple(one.code for one in self.contradictions if not one.serious)
 
-    def dated(self, unmet: ContradictionView) -> ContradictionView:
+    def dated(self, unmet: ContradictionTold) -> ContradictionTold:
         """Return a contradiction; one about unmet conditions says when, and how they stand now."""
         then, now = self.verdict_then, self.verdict_now
         if not (unmet.code == "AGAINST_RULES" and then and then.on and now):
@@ -263,7 +263,7 @@ class AwardProgress:
 
 
 @dataclass(frozen=True, kw_only=True)
-class QuotaView:
+class QuotaTold:
     """One level in one cluster; `quota` is None where guidance and regulation name none.
 
     `nominated`, `proposed`, `granted` count units that came at least so far.
@@ -286,20 +286,20 @@ class QuotaView:
     level_name: str = ""
 
 
-class FileItemView(Value):
+class ItemTold(Value):
     """A document a file must hold."""
 
     code: str
     name: str
 
 
-class GuidanceView(Value):
+class GuidanceTold(Value):
     """The annual guidance in force."""
 
     position: int
     document: DocumentRef
     dossier_deadline: date | None = None
-    dossier_items: tuple[FileItemView, ...] = ()
+    dossier_items: tuple[ItemTold, ...] = ()
 
 
 class AwardRegister(Answer):
@@ -311,9 +311,9 @@ class AwardRegister(Answer):
     season: str
     regulation: str
     regulation_status: str
-    guidance: GuidanceView | None = None
-    structure: tuple[QuotaView, ...] = ()
-    awards: tuple[AwardProgress, ...] = ()
+    guidance: GuidanceTold | None = None
+    structure: tuple[QuotaTold, ...] = ()
+    awards: tuple[AwardTold, ...] = ()
 
     @property
     def unrecorded(self) -> dict[str, str]:
@@ -324,9 +324,9 @@ class AwardRegister(Answer):
         return {cluster: not_recorded(lacking) for cluster, lacking in codes.items()}
 
 
-Structure = Mapping[Level, tuple[QuotaView, frozenset[str]]]
+Structure = Mapping[Level, tuple[QuotaTold, frozenset[str]]]
 """For each level in a cluster the view of its quota, and the units that are certainly within it."""
-QuotasAndAwards = tuple[tuple[QuotaView, ...], tuple[AwardProgress, ...]]
+QuotasAndAwards = tuple[tuple[QuotaTold, ...], tuple[AwardTold, ...]]
 
 
 def award_register(
@@ -449,7 +449,7 @@ def award_remarks(
 
 def register_row(
     read: Reckoning, season: str, unit: str, level: str, regulation: str
-) -> AwardProgress | None:
+) -> AwardTold | None:
     """Return one row of the register; only the unit's cluster is worked out."""
     _, awards = _of_cluster(read, season, homes(read, season).get(unit, NO_CLUSTER), regulation)
     return next((row for row in awards if (row.unit, row.level) == (unit, level)), None)
@@ -474,7 +474,7 @@ class _ClusterRegister:
             level: self._quota(level) for level in rules.in_order(levels) if listed.cluster
         }
 
-    def _quota(self, level: Level) -> tuple[QuotaView, frozenset[str]]:
+    def _quota(self, level: Level) -> tuple[QuotaTold, frozenset[str]]:
         listed, award = self._listed, self._rules.award(level)
         count = Counter(stage for one in listed.staying for stage in one.award.stages(level))
         placed = self._placing.awards.get(level) if self._placing else None
@@ -484,7 +484,7 @@ class _ClusterRegister:
         within = listed.within(level, quota, without={unit for unit in taking if not taking[unit]})
         tie = placed if award and placed and award.by_place and within.state == "NONE" else within
         order = listed.guidance.ties.get((listed.cluster, level), ())
-        row = QuotaView(
+        row = QuotaTold(
             cluster=listed.cluster,
             name=self._read.state(Cluster, listed.cluster).names.last,
             level=level,
@@ -506,7 +506,7 @@ class _ClusterRegister:
         is_dropped = (member.unit, level) in self._dropped
         return frozenset() if is_dropped else member.award.stages_in_quota(level)
 
-    def award(self, member: MemberResult, level: Level) -> AwardProgress:
+    def award(self, member: MemberResult, level: Level) -> AwardTold:
         """Return the row of an award: its procedure, then its grounds, then its decision."""
         award, rules = member.award, self._rules
         quota, inside = self.structure.get(level, (None, frozenset()))
@@ -527,7 +527,7 @@ class _ClusterRegister:
             home = partial(cluster_result, self._read, member.season, cluster, rules)
             case = case._replace(outside=lost_place(award, level, rules, home))
         cited = (d for r in award.past if r.facts.level == level for d in documents_of(r.facts))
-        row = AwardProgress(
+        row = AwardTold(
             unit=member.unit,
             cluster=self._listed.cluster or None,
             level=level,
@@ -544,7 +544,7 @@ class _ClusterRegister:
             within_quota=member.unit in inside if quota and quota.quota is not None else None,
             papers=fates(cited, noted_in(self._read)),
             contradictions=tuple(
-                ContradictionView(**c._asdict()) for c in contradictions(case, rules)
+                ContradictionTold(**c._asdict()) for c in contradictions(case, rules)
             ),
         )
         if scored := member.scored:
@@ -553,12 +553,12 @@ class _ClusterRegister:
         row = _with_grounds(row, member, case)
         return _with_decision(row, award)
 
-    def _with_ballots(self, row: AwardProgress, award: Award) -> AwardProgress:
+    def _with_ballots(self, row: AwardTold, award: Award) -> AwardTold:
         """Return a row with the council's ballots, and what is wrong with the last one."""
         ballots, faults = [], []
         for r in (r for r in award.past if r.facts.level == row.level and head_count(r)):
             e = r.facts
-            faults = [ContradictionView(**f._asdict()) for f in faults_of_count(self._read, r)]
+            faults = [ContradictionTold(**f._asdict()) for f in faults_of_count(self._read, r)]
             passed = "đủ phiếu nhưng chưa đúng quy định" if faults else "đạt"
             says = f"{passed if e.met else 'không đạt'} ({e.in_favour}/{e.members})"
             ballots.append(AwardReason(position=r.position, on=r.on, says=says))
@@ -573,7 +573,7 @@ class _ClusterRegister:
         return tuple(position for position in grounds if position in gone)
 
 
-def _with_procedure(row: AwardProgress, award: Award, case: AwardCase) -> AwardProgress:
+def _with_procedure(row: AwardTold, award: Award, case: AwardCase) -> AwardTold:
     """Return a row with its nomination, proposals, ballots, standards, publication and file."""
     steps = award.procedure.of(row.level)
     first, last, published_at = steps.published or (None, None, 0)
@@ -596,7 +596,7 @@ def _with_procedure(row: AwardProgress, award: Award, case: AwardCase) -> AwardP
     )
 
 
-def _with_grounds(row: AwardProgress, member: MemberResult, case: AwardCase) -> AwardProgress:
+def _with_grounds(row: AwardTold, member: MemberResult, case: AwardCase) -> AwardTold:
     """Return a row with the verdicts then and now, once a step has recorded one."""
     if not (steps := member.award.judged(row.level)):
         return row
@@ -623,7 +623,7 @@ def _with_grounds(row: AwardProgress, member: MemberResult, case: AwardCase) -> 
     )
 
 
-def _with_decision(row: AwardProgress, award: Award) -> AwardProgress:
+def _with_decision(row: AwardTold, award: Award) -> AwardTold:
     """Return a row with its last decision or cancellation, and the open flags on a grant."""
     if (decision := award.decisions.get(row.level)) is None:
         return row
@@ -650,9 +650,9 @@ def _verdict(verdict: Verdict, said: Wording, *, against: bool) -> AwardVerdict:
     return AwardVerdict(says=says, headline=headline, allowed=verdict.award, against_rules=against)
 
 
-def _lapsed(last: AnyRecorded, rules: Regulation) -> ContradictionView:
+def _lapsed(last: AnyRecorded, rules: Regulation) -> ContradictionTold:
     step = _STEPS[type(last.facts)]
-    return ContradictionView(
+    return ContradictionTold(
         code=LAPSED,
         clause=rules.cite(CONDITION),
         says=f"Sau khi {step} ngày {viet_day(last.on)}, đơn vị không còn đủ điều kiện",
@@ -686,12 +686,12 @@ def case_of_award(award: Award, level: Level, guided: Guidance, *, over: int = 0
     )
 
 
-def _guidance(guidance: Guidance) -> GuidanceView | None:
+def _guidance(guidance: Guidance) -> GuidanceTold | None:
     if guidance.document is None:
         return None
-    return GuidanceView(
+    return GuidanceTold(
         position=guidance.issued,
         document=guidance.document,
         dossier_deadline=guidance.deadline,
-        dossier_items=tuple(FileItemView(code=i.code, name=i.name) for i in guidance.items),
+        dossier_items=tuple(ItemTold(code=i.code, name=i.name) for i in guidance.items),
     )

@@ -7,8 +7,8 @@ from ledger.aggregates.award import Award
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
-from ledger.questions.answer import Answer, EventView, Moment, event_view
-from ledger.questions.awarding.award_register import AwardProgress, award_register
+from ledger.questions.answer import Answer, EventTold, Moment, event_view
+from ledger.questions.awarding.award_register import AwardTold, award_register
 from ledger.questions.inspecting.event_list import ListedEvent, Sorting, Wanted, whole_list
 
 
@@ -16,8 +16,8 @@ from ledger.questions.inspecting.event_list import ListedEvent, Sorting, Wanted,
 class ChangedAward:
     """An award with the act that went by the old figure, and what changed the figure since."""
 
-    award: AwardProgress
-    act: EventView
+    award: AwardTold
+    act: EventTold
     changes: tuple[ListedEvent, ...]
 
 

@@ -64,7 +64,7 @@ class CauseClaim:
     says: str
 
 
-class Cause(NamedTuple):
+class DecidingPaper(NamedTuple):
     """A paper that is a cause, and the positions of its events that did it: it may fill a table.
 
     `without` has the positions to leave out, by paper; several if they only count together. Then
@@ -169,7 +169,7 @@ def changed_traits(then: AwardOutcome, now: AwardOutcome) -> Traits:
 @reckoned
 def deciding_acts(
     read: Reckoning, season: str, cluster: str, on: date, since: BaselineKind
-) -> Mapping[tuple[str, int], Sequence[Cause]]:
+) -> Mapping[tuple[str, int], Sequence[DecidingPaper]]:
     """Return by day the causes of each change, by unit and by the position of its baseline."""
     from ledger.questions.supposing.effect import effect  # noqa: PLC0415 — `explain` seldom needs it
 
@@ -243,7 +243,7 @@ def _causes(
     without: Callable[[frozenset[int]], KnownYear],
     history: OutcomeHistory,
     baseline: Baseline,
-) -> Iterator[Cause]:
+) -> Iterator[DecidingPaper]:
     """Yield the causes of one unit's change since a baseline; none if no papers explain it."""
     unit, part = history.unit, weightiest_part(baseline.outcome, history.outcome)
     rules = (*history.regulations.values(), year.now.units[unit].rules)
@@ -288,7 +288,9 @@ def _causes(
         for (_, events, changes), positions in zip(named, gone, strict=True):
             decisive = [r.position for r in events if r.position in positions]
             decisive = decisive or [r.position for r in events]
-            yield Cause(events, (*decisive,), gone, total, supposed, is_correction(changes[0]))
+            yield DecidingPaper(
+                events, (*decisive,), gone, total, supposed, is_correction(changes[0])
+            )
 
 
 def _tried_last(history: OutcomeHistory, baseline: Baseline) -> set[int]:

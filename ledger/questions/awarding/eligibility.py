@@ -57,8 +57,8 @@ from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import (
     HEADLINES,
     CaseVerdict,
-    EligibilityFinding,
     UnitGrounds,
+    VerdictFinding,
     condition_name,
     effect_of,
     grade_of,
@@ -75,7 +75,7 @@ _PLACE = "PLACE"
 
 # These two classes are not frozen, which makes them three times faster to build; a result has many.
 @dataclass(kw_only=True, unsafe_hash=True)
-class EligibilityFindingView:
+class EligibilityFinding:
     """One reason behind a verdict, with the positions of the events that support it.
 
     It may be a rule that applies, an unmet condition, a cited exception or a hint.
@@ -92,7 +92,7 @@ class EligibilityFindingView:
 
 
 @dataclass(kw_only=True, unsafe_hash=True)
-class VerdictView:
+class VerdictTold:
     """The verdict on whether a unit is eligible for one award.
 
     The `headline` ELIGIBLE means eligible for `award`, which may be lower than the requested one.
@@ -105,7 +105,7 @@ class VerdictView:
     merit: str | None = None
     requested_met: bool
     provisional: bool
-    findings: tuple[EligibilityFindingView, ...]
+    findings: tuple[EligibilityFinding, ...]
     name: str | None = None
     """The award's name. Set only under a custom regulation, as is `says`, the verdict's message."""
     says: str | None = None
@@ -137,7 +137,7 @@ class UnderPrevious(Value):
     regulation: str
     since: date
     says: str
-    verdicts: tuple[VerdictView, ...]
+    verdicts: tuple[VerdictTold, ...]
     grade: GradeOfUnit | None = None
 
 
@@ -156,7 +156,7 @@ class Lowered(Value):
     """The codes of `award` and of all lower awards."""
 
 
-def fits_lowered(verdict: VerdictView, lowered: Lowered | None) -> bool:
+def fits_lowered(verdict: VerdictTold, lowered: Lowered | None) -> bool:
     """Return whether a DOWNGRADED verdict can be disregarded, as the unit was downgraded already.
 
     That is so if the requested award is no higher than the award to which the unit's nomination was
@@ -167,7 +167,7 @@ def fits_lowered(verdict: VerdictView, lowered: Lowered | None) -> bool:
     return verdict.requested in lowered.fitting
 
 
-def verdict_tone(verdict: VerdictView, lowered: Lowered | None = None) -> str:
+def verdict_tone(verdict: VerdictTold, lowered: Lowered | None = None) -> str:
     """Return the CSS class with which a page displays a verdict.
 
     It is "eligible" if the award fits a nomination that was already downgraded, and "lower" if the
@@ -180,7 +180,7 @@ def verdict_tone(verdict: VerdictView, lowered: Lowered | None = None) -> str:
     return "lower" if outside or less else verdict.headline.lower()
 
 
-def verdict_words(verdict: VerdictView, lowered: Lowered | None = None) -> str:
+def verdict_words(verdict: VerdictTold, lowered: Lowered | None = None) -> str:
     """Describe a verdict in plain Vietnamese, for both web pages and the command line.
 
     Pass `lowered` if the unit's nomination was already downgraded once (B.III.1.2-3).
@@ -219,14 +219,14 @@ class Eligibility(Answer):
     regulation: str
     regulation_since: date | None = None
     regulation_status: str
-    verdicts: tuple[VerdictView, ...]
+    verdicts: tuple[VerdictTold, ...]
     under_previous: UnderPrevious | None = None
     lowered: Lowered | None = None
     position: int
     out_of: Points | None = None
     place: PlaceOfUnit | None = None
     grade: GradeOfUnit | None = None
-    grade_findings: tuple[EligibilityFindingView, ...] = ()
+    grade_findings: tuple[EligibilityFinding, ...] = ()
     confirmations: tuple[ConfirmationView, ...] = ()
     referred: tuple[Referral, ...] = ()
     """Council requests to reconsider an entry, not yet answered; meanwhile the entry is valid."""
@@ -474,7 +474,7 @@ def verdict_views(
     placing: Placing | None,
     unit: str,
     cost: Mapping[int, tuple[int, ...]] | None = None,
-) -> tuple[VerdictView, ...]:
+) -> tuple[VerdictTold, ...]:
     """Convert a unit's verdicts to views, noting each award that its rank in the cluster denies it.
 
     `placing` is the cluster's result; with None, rank is ignored. For `cost`, see `verdict_view`.
@@ -485,7 +485,7 @@ def verdict_views(
     for code, verdict in found:
         view, award = verdict_view(code, verdict, cost, rules, grounds), rules.award(code)
         if award and grounds.admits(code) and outside_places(placing, rules, unit, code):
-            hint = EligibilityFindingView(
+            hint = EligibilityFinding(
                 rule=None,
                 clause=award.clause,
                 ground=_PLACE,
@@ -505,7 +505,7 @@ def verdict_view(
     cost: Mapping[int, tuple[int, ...]] | None = None,
     rules: Regulation | None = None,
     in_cluster: UnitGrounds | None = None,
-) -> VerdictView:
+) -> VerdictTold:
     """Convert the rulebook's verdict on the award `requested` to a view for a query result.
 
     `cost` is the result of `double_effects`: the points deductions to show beside the findings.
@@ -520,7 +520,7 @@ def verdict_view(
             says = f"Tính trong cả cụm, khối: {_words(requested, limited, rules)}"
             more = (f._replace(effect="HINT") for f in limited.findings if f not in findings)
             findings = (*findings, *more)
-    return VerdictView(
+    return VerdictTold(
         requested=requested,
         headline=verdict.headline,
         award=verdict.award,
@@ -557,11 +557,11 @@ def _how_far(verdict: CaseVerdict, rules: Regulation) -> str:
 
 
 def _finding_views(
-    findings: Sequence[EligibilityFinding], cost: Mapping[int, tuple[int, ...]] | None
-) -> tuple[EligibilityFindingView, ...]:
+    findings: Sequence[VerdictFinding], cost: Mapping[int, tuple[int, ...]] | None
+) -> tuple[EligibilityFinding, ...]:
     return tuple(
         [
-            EligibilityFindingView(
+            EligibilityFinding(
                 rule=f.rule,
                 clause=f.clause,
                 ground=f.ground,

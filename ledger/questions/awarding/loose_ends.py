@@ -29,7 +29,7 @@ from ledger.questions.disagreements.dispute_list import dispute_rows
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.owed.debts import debts
 from ledger.questions.owed.terms import Debt
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands, reprimands_in
 from ledger.questions.supposing.foreseen import before_and_after
 
@@ -58,7 +58,7 @@ def loose_ends(
 
 
 def _ends(
-    ledger: Ledger, read: Reckoning, season: str, papers: Sequence[ReprimandView]
+    ledger: Ledger, read: Reckoning, season: str, papers: Sequence[ReprimandTold]
 ) -> list[LooseEnd]:
     ends = []
     for paper in papers:

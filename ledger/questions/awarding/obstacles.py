@@ -12,7 +12,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Points, viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult
 from ledger.questions.awarding.place_views import used_places, why_outside
-from ledger.rulebook.eligibility import EligibilityFinding, UnitGrounds, exclusion
+from ledger.rulebook.eligibility import UnitGrounds, VerdictFinding, exclusion
 from ledger.rulebook.placing import Placing
 
 CENT = Decimal("0.01")
@@ -124,12 +124,12 @@ class Contender:
             )  # fmt: skip
         return [*bars.values()]
 
-    def findings(self, rung: str) -> tuple[EligibilityFinding, ...]:
+    def findings(self, rung: str) -> tuple[VerdictFinding, ...]:
         """Return the grounds of the unit's own case for a rung."""
         grounds = self.placing.grounds[self.unit]
         return (grounds.verdict(rung) if self.rules.awards else grounds.grade()).findings
 
-    def _bar(self, fact: str, ground: EligibilityFinding) -> Obstacle:
+    def _bar(self, fact: str, ground: VerdictFinding) -> Obstacle:
         so = {"EXCLUDES": exclusion(self.rules), "DEFERS": "chưa được xét", "LOWERS": "bị hạ mức"}
         gist = ground.gist or ground.says
         return Obstacle(

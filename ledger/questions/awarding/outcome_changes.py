@@ -26,7 +26,7 @@ from ledger.projections.history import units_of
 from ledger.projections.versions import mistaken
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     event_view,
@@ -34,8 +34,8 @@ from ledger.questions.answer import (
     voiders,
 )
 from ledger.questions.awarding.deciding_acts import (
-    Cause,
     CauseClaim,
+    DecidingPaper,
     cause_claim,
     changed_traits,
     deciding_acts,
@@ -124,16 +124,16 @@ class CitedAct(Value):
     `own`: the positions of those that are about this unit; a rival's act has none.
     """
 
-    events: tuple[EventView, ...]
+    events: tuple[EventTold, ...]
     own: tuple[int, ...]
     rivals: tuple[tuple[int, str], ...] = Field(default=(), exclude=True)
 
-    def rival(self, event: EventView) -> str:
+    def rival(self, event: EventTold) -> str:
         """Return the other unit that one of the events is about; empty if there is none."""
         return dict(self.rivals).get(event.position, "")
 
     @property
-    def telling(self) -> list[EventView]:
+    def telling(self) -> list[EventTold]:
         """The events to show. An act may fill a whole table; the unit's own rows tell enough."""
         done = [event for event in self.events if not event.implied] or self.events
         return [event for event in done if event.position in self.own] or [*done[:3]]
@@ -149,7 +149,7 @@ class DecidingAct(CitedAct):
     claim: CauseClaim
 
     @property
-    def telling(self) -> list[EventView]:
+    def telling(self) -> list[EventTold]:
         """The first of the decisive events."""
         return [event for event in self.events if event.position in self.decisive][:3]
 
@@ -186,7 +186,7 @@ class OutcomeAct(CitedAct):
     """It moved the unit's place, and is about other units too."""
 
     @property
-    def telling(self) -> list[EventView]:
+    def telling(self) -> list[EventTold]:
         """The unit's own events, and those of rivals that are known to have decided."""
         shown = {*self.decisive, *(event.position for event in super().telling)}
         return [event for event in self.events if event.position in shown]
@@ -339,12 +339,12 @@ class SeasonOutcomes:
             )
         return rows
 
-    def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[Cause]:
+    def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[DecidingPaper]:
         """Return the latest cause of a unit's gain or loss, or all that only count together."""
         causes = self.causes(history, since)
         return causes[-len(causes[-1].without) :] if causes else ()
 
-    def causes(self, history: OutcomeHistory, since: Baseline) -> Sequence[Cause]:
+    def causes(self, history: OutcomeHistory, since: Baseline) -> Sequence[DecidingPaper]:
         """Return by day every cause of a unit's gain or loss."""
         acts = deciding_acts(self.read, self.season, history.cluster, self.on, since.kind)
         return acts.get((history.unit, since.position), ())
@@ -372,7 +372,7 @@ class SeasonOutcomes:
         before, after = places_on(day - timedelta(days=1)), places_on(day)
         return not (now - was <= after - before and was - now <= before - after)
 
-    def views(self, acts: Iterable[ActEvents]) -> dict[int, EventView]:
+    def views(self, acts: Iterable[ActEvents]) -> dict[int, EventTold]:
         """Return the events of acts by position; they are read again, now with their reasons."""
         cited = {recorded.position: recorded.stream for act in acts for recorded in act}
         streams = self.read.histories([*{*cited.values()}]).values()
@@ -483,7 +483,7 @@ def _names(rules: Sequence[Regulation]) -> tuple[dict[str, str], dict[str, str]]
     return awards, {grade.code: grade.name for one in reversed(rules) for grade in one.grades}
 
 
-def _view(recorded: AnyRecorded, voided_by: int | None) -> EventView:
+def _view(recorded: AnyRecorded, voided_by: int | None) -> EventTold:
     """Return the view of an event; a corrected one is the act of its corrector, on that day."""
     if not ((corrects := recorded.corrects) and corrects.changes):
         return event_view(recorded, voided_by)
@@ -574,7 +574,7 @@ def _outcome_view(side: Baseline | OutcomeHistory) -> OutcomeView:
     return OutcomeView(total=side.total, **side.outcome._asdict())
 
 
-def _cited(unit: str, act: ActEvents, events: Mapping[int, EventView]) -> CitedAct:
+def _cited(unit: str, act: ActEvents, events: Mapping[int, EventTold]) -> CitedAct:
     own = tuple(r.position for r in act if is_about(unit, r))
     # A cluster's events begin with their unit's name.
     others = (r for r in act if not (r.position in own or Cluster.owns(r.stream)))
@@ -583,7 +583,10 @@ def _cited(unit: str, act: ActEvents, events: Mapping[int, EventView]) -> CitedA
 
 
 def _decided(
-    history: OutcomeHistory, cause: Cause, events: Mapping[int, EventView], asked: SeasonOutcomes
+    history: OutcomeHistory,
+    cause: DecidingPaper,
+    events: Mapping[int, EventTold],
+    asked: SeasonOutcomes,
 ) -> DecidingAct:
     rules, now, supposed = (
         (asked.rules, *history.regulations.values()),
@@ -605,7 +608,7 @@ def _decided(
 
 
 def _unit(
-    history: OutcomeHistory, name: str, events: Mapping[int, EventView], asked: SeasonOutcomes
+    history: OutcomeHistory, name: str, events: Mapping[int, EventTold], asked: SeasonOutcomes
 ) -> UnitOutcomeChange:
     rules = (asked.rules, *history.regulations.values())
 
@@ -628,7 +631,7 @@ def _unit(
     def unchanged(since: Baseline) -> OutcomeDifference:
         return _UNDONE if any(step.moved for step in own.since(since)) else _UNASKED
 
-    def cited(causes: Sequence[Cause]) -> tuple[DecidingAct, ...]:
+    def cited(causes: Sequence[DecidingPaper]) -> tuple[DecidingAct, ...]:
         return tuple(_decided(history, cause, events, asked) for cause in causes)
 
     baselines = _compared(history)

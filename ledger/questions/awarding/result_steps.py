@@ -23,7 +23,7 @@ from ledger.kernel.events import Event
 from ledger.kernel.values import VIETNAM, Points, viet_day, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
-from ledger.questions.answer import EventView, views_at
+from ledger.questions.answer import EventTold, views_at
 from ledger.questions.awarding.deciding_acts import CauseClaim, is_about
 from ledger.questions.awarding.missed_places import CostlyPaper, costly_papers
 from ledger.questions.awarding.obstacles import AGAINST, Obstacle
@@ -46,7 +46,7 @@ class ResultStep:
     """
 
     says: str
-    event: EventView
+    event: EventTold
     total: Points | None = None
     decisive: bool = False
     rival: str | None = None

@@ -26,7 +26,7 @@ from ledger.kernel.values import Points, viet_day, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_around
 from ledger.projections.rosters import MemberPlace, bearing_on, rosters
-from ledger.questions.answer import Answer, CutView, Moment
+from ledger.questions.answer import Answer, CutTold, Moment
 from ledger.questions.awarding.award_register import award_remarks
 from ledger.questions.awarding.background import background
 from ledger.questions.awarding.eligibility import eligibility
@@ -135,7 +135,7 @@ def unit_result(
     return result_on_card(ledger, card)
 
 
-def result_in(read: Reckoning, at: CutView, season: str, unit: str) -> UnitResult:
+def result_in(read: Reckoning, at: CutTold, season: str, unit: str) -> UnitResult:
     """Return the same from a reckoning, without the steps and debts."""
     return UnitResult(as_of=at, valid_on=read.valid_on, **_fields(read, season, unit))
 

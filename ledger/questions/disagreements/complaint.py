@@ -2,14 +2,14 @@
 
 from datetime import date
 
-from ledger.aggregates.complaint import Complaint, Matter
+from ledger.aggregates.complaint import Complaint, ComplaintMatter
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     version_view,
@@ -19,7 +19,7 @@ from ledger.questions.owed.terms import Debt
 from ledger.rulebook.complaints import INSTANCES, SHORTFALLS, Clock, clocks, shortfalls
 
 
-class ClockView(Value):
+class ClockTold(Value):
     """A clock of the law; `certain` is false where no official schedule of days off is known."""
 
     kind: str
@@ -36,7 +36,7 @@ class ClockView(Value):
     says: str
 
 
-class ComplaintView(Answer):
+class ComplaintTold(Answer):
     """A complaint with its events, its clocks as of the end of `counted_on`, and what it lacks.
 
     `findings` are late clocks and shortfalls in words: nothing is refused for them.
@@ -44,21 +44,21 @@ class ComplaintView(Answer):
 
     season: str
     complaint: str
-    matter: Matter
+    matter: ComplaintMatter
     says: str
     stage: str
     stage_name: str
     instance: str
     counted_on: date
-    clocks: tuple[ClockView, ...]
+    clocks: tuple[ClockTold, ...]
     findings: tuple[str, ...]
-    events: tuple[EventView, ...]
+    events: tuple[EventTold, ...]
     owed: tuple[Debt, ...] = ()
 
 
 def complaint(
     ledger: Ledger, season: str, code: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> ComplaintView:
+) -> ComplaintTold:
     """Return a complaint; its deadlines are as of `valid_on`, which is today by default.
 
     Unknown: nothing was recorded of it by then.
@@ -77,7 +77,7 @@ def complaint(
     late = [clock.words() for clock in running if clock.days_late]
     lacking = [f"{INSTANCES[n]}: {SHORTFALLS[what]}" for n, what in shortfalls(state.courses)]
     owed = debts_around(ledger.reckoning(cut), season, on, state.matter.unit)
-    return ComplaintView(
+    return ComplaintTold(
         as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
@@ -95,6 +95,6 @@ def complaint(
     )
 
 
-def _clock_view(clock: Clock) -> ClockView:
-    fields = {name: getattr(clock, name) for name in ClockView.model_fields if name != "says"}
-    return ClockView(**fields, says=clock.words())
+def _clock_view(clock: Clock) -> ClockTold:
+    fields = {name: getattr(clock, name) for name in ClockTold.model_fields if name != "says"}
+    return ClockTold(**fields, says=clock.words())

@@ -17,10 +17,10 @@ from ledger.aggregates.dispute import (
     DisagreementEscalated,
     DisagreementReopened,
     Dispute,
+    DisputeMatter,
     DisputeStage,
     HearingFile,
     HearingFileFrozen,
-    Matter,
     flaw_words,
 )
 from ledger.aggregates.meeting import Meeting
@@ -34,7 +34,7 @@ from ledger.ledger import AsOf, Ledger
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     event_view,
@@ -46,7 +46,7 @@ from ledger.questions.disagreements.disputed import declined_referral
 from ledger.questions.disagreements.ending import ending_of
 from ledger.questions.disagreements.hearing import as_frozen, papers, prepared, reproduced
 from ledger.questions.disagreements.leaders import Leaders
-from ledger.questions.owed.terms import OwedBy
+from ledger.questions.owed.terms import OwedTold
 from ledger.questions.working_year.dossier import Upto
 from ledger.questions.working_year.findings import READING
 from ledger.rulebook.quorum import too_few
@@ -65,14 +65,14 @@ OTHER_READING = (
 NOT_REPRODUCED = "CẢNH BÁO: hồ sơ dựng lại từ sổ cái KHÁC với hồ sơ đã chốt."
 
 
-class RoundView(Value):
+class RoundTold(Value):
     """One round of a disagreement: its events in order, outcome, ballot and procedural flaws."""
 
     round: int
     stage: str
     stage_name: str
     outcome: str | None = None
-    events: tuple[EventView, ...]
+    events: tuple[EventTold, ...]
     ballot: CouncilBallotRecorded | None = None
     told: tuple[str, ...] = ()
     """Who was notified of the decision."""
@@ -80,7 +80,7 @@ class RoundView(Value):
     """Descriptions of the flaws of the ballot and the decision, which both remain in effect."""
 
 
-class DisputeView(Answer):
+class DisputeTold(Answer):
     """A disagreement with all its rounds, oldest first.
 
     `points` are the disputed criterion's points when the disagreement ended, or its current points
@@ -90,24 +90,24 @@ class DisputeView(Answer):
 
     season: str
     dispute: str
-    matter: Matter
+    matter: DisputeMatter
     says: str
     figure: Points | None = None
     claimed: Points | None = None
     points: Points | None = None
     stage: str
     stage_name: str
-    rounds: tuple[RoundView, ...]
+    rounds: tuple[RoundTold, ...]
     declined: str | None = None
 
     @property
-    def decision(self) -> EventView | None:
+    def decision(self) -> EventTold | None:
         """The council's valid decision in the last round, if there is one."""
         valid = (event for event in self.rounds[-1].events if not event.voided_by)
         return next((event for event in valid if event.topic == CouncilDecisionIssued.topic), None)
 
 
-class HearingFileView(Answer):
+class HearingFileTold(Answer):
     """A hearing file, the event that froze it, and whether the journal still reproduces it.
 
     `referred` are the events that the file refers to, in order. `papers` has one document for each
@@ -118,20 +118,20 @@ class HearingFileView(Answer):
     dispute: str
     round: int
     says: str
-    frozen: EventView | None = None
-    escalated: EventView | None = None
+    frozen: EventTold | None = None
+    escalated: EventTold | None = None
     file: HearingFile | None = None
     sha256: str | None = None
     reproduced_sha256: str | None = None
     reproduced: bool | None = None
-    referred: tuple[EventView, ...] = ()
+    referred: tuple[EventTold, ...] = ()
     papers: tuple[DocumentRef | None, ...] = ()
     criteria: Mapping[str, str] = {}
 
 
 def dispute(
     ledger: Ledger, season: str, code: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> DisputeView:
+) -> DisputeTold:
     """Return a disagreement with all its rounds.
 
     Raises `Unknown` if it did not exist at the requested point in time.
@@ -145,7 +145,7 @@ def dispute(
         raise not_found(ledger, stream, cut, says, f"disagreement {code} in the season {season}")
     read = ledger.reckoning(cut)
     ending = ending_of(read, state)
-    return DisputeView(
+    return DisputeTold(
         as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
@@ -162,7 +162,7 @@ def dispute(
     )
 
 
-def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundView, ...]:
+def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundTold, ...]:
     """Split a disagreement's history into rounds at each valid reopening, and describe each."""
     history, gone = versions.listed(), versions.voiders.keys()
     begins = [
@@ -182,7 +182,7 @@ def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundV
             *(flaw_words(flaw, state.ballot) for flaw in state.flaws),
         ]
         found.append(
-            RoundView(
+            RoundTold(
                 round=state.round,
                 stage=state.stage.value,
                 stage_name=state.stage.viet,
@@ -214,7 +214,7 @@ def hearing_file(
     *,
     as_of: Moment = None,
     valid_on: date | None = None,
-) -> HearingFileView:
+) -> HearingFileTold:
     """Return the hearing file of a round; by default, of the last round that was escalated.
 
     The file is rebuilt from the journal and its hash is compared with the frozen one. If the round
@@ -266,8 +266,8 @@ def hearing_file(
 
 def _answer(
     at: AsOf, valid_on: date | None, season: str, code: str, which: int, says: str
-) -> HearingFileView:
-    return HearingFileView(
+) -> HearingFileTold:
+    return HearingFileTold(
         as_of=cut_view(at), valid_on=valid_on, season=season, dispute=code, round=which, says=says
     )
 
@@ -305,7 +305,7 @@ def _criteria(ledger: Ledger, file: HearingFile | None, before: int) -> dict[str
     return names | {code: rest_name(group) for code in codes if (group := group_of_rest(code))}
 
 
-def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[EventView, ...]:
+def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[EventTold, ...]:
     """Return the events that a hearing file refers to, without any text erased since."""
     if file is None:
         return ()
@@ -319,7 +319,7 @@ def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[Event
 
 def voided_steps(
     ledger: Ledger, stream: str, cut: Cut, contested: Container[int]
-) -> list[EventView]:
+) -> list[EventTold]:
     """Return a disagreement's voided escalations, and other events whose voiding is contested.
 
     `contested` holds the positions of the events that somebody has objected to.
@@ -357,7 +357,7 @@ def is_card_locked(ledger: Ledger, season: str, unit: str) -> bool:
     return ledger.state(Scorecard, season, unit).stage in LOCKED
 
 
-def notifier(ledger: Ledger, season: str, cluster: str | None) -> OwedBy:
+def notifier(ledger: Ledger, season: str, cluster: str | None) -> OwedTold:
     """Return who is currently responsible for notifying a cluster of the council's decision."""
     leaders = Leaders(ledger.reckoning(), ledger.state(Season, season), ledger.today())
     return leaders.reviewer(cluster)

@@ -42,7 +42,7 @@ from ledger.questions.disagreements.leaders import DisputeDeadline, Leaders
 from ledger.questions.disagreements.remedies import body_of, remedy_of
 from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.inspecting.attribution import attribution
-from ledger.questions.owed.terms import OwedBy
+from ledger.questions.owed.terms import OwedTold
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.leadership import leaders_called
 
@@ -88,7 +88,7 @@ class DisputeRow:
     round: int
     raised_on: date
     waiting_since: date | None = None
-    turn: OwedBy | None = None
+    turn: OwedTold | None = None
     next_step: str | None = None
     due: date | None = None
     due_for: str | None = None
@@ -108,13 +108,13 @@ class DisputeRow:
     """That it was withdrawn; or who recorded it as settled, and whether the unit itself did."""
     settled_on: date | None = None
     position: int
-    parties: tuple[OwedBy, ...] = ()
+    parties: tuple[OwedTold, ...] = ()
     """Who raised it, whose fact it is, their rivals in a tie, and who recorded that fact."""
-    unheard: tuple[OwedBy, ...] = ()
+    unheard: tuple[OwedTold, ...] = ()
     """The parties that have not spoken in this round; nothing waits for them."""
     fact_at: int | None = None
     """The disputed rating or document of another body."""
-    referred_to: OwedBy | None = None
+    referred_to: OwedTold | None = None
     """The body that has yet to answer the council's decision, or to change its fact."""
     declined: str | None = None
     """A clause that follows `outcome_name`: the body answered and kept its fact."""
@@ -292,7 +292,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
 
 def _parties(
     clusters: Leaders, cluster: str | None, state: Dispute, fact: AnyRecorded | None
-) -> tuple[OwedBy, ...]:
+) -> tuple[OwedTold, ...]:
     """Return the units, then who recorded the disputed fact; where nobody did, the head."""
     raised, read = state.past[0], clusters.read
     matter, facts = raised.facts.matter, [fact] if fact else []
@@ -309,7 +309,7 @@ def _parties(
         result = result_around(read, state.code(1), matter.unit or matter.raised_by, clusters.rules)
         units += tied_units(result, matter)
     leads = clusters.reviewer(cluster)
-    member = partial(OwedBy, role=Role.MEMBER.value, role_name=Role.MEMBER.viet)
+    member = partial(OwedTold, role=Role.MEMBER.value, role_name=Role.MEMBER.viet)
     recorders = [leads if r.author.role in {Role.HEAD, Role.DEPUTY} else body_of(r) for r in facts]
     return tuple(dict.fromkeys((*(member(code=u) for u in units), *(recorders or [leads]))))
 

@@ -12,7 +12,7 @@ from decimal import Decimal
 from ledger.aggregates.dispute import Dispute
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.values import Points, Value
-from ledger.questions.awarding.eligibility import EligibilityFindingView, verdict_views
+from ledger.questions.awarding.eligibility import EligibilityFinding, verdict_views
 from ledger.questions.awarding.place_views import grades_of_units, places_of_units
 from ledger.questions.disagreements.stake import figures_spoken_of, pending_claims
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
@@ -55,7 +55,7 @@ class DisputeOptions(Value):
     award: str | None = None
     says: str = ""
     gist: str = ""
-    hindrances: tuple[EligibilityFindingView, ...] = ()
+    hindrances: tuple[EligibilityFinding, ...] = ()
     counted: tuple[SetLine, ...] = ()
 
 
@@ -129,7 +129,7 @@ class _Case:
             self.award = highest.award
 
 
-def _hindrances(cases: Sequence[_Case]) -> tuple[EligibilityFindingView, ...]:
+def _hindrances(cases: Sequence[_Case]) -> tuple[EligibilityFinding, ...]:
     """Return what hinders the highest award in every case."""
     found = [{f.says: f for f in case.findings} for case in cases]
     return tuple(f for says, f in found[0].items() if all(says in other for other in found))

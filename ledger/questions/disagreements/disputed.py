@@ -32,7 +32,7 @@ from ledger.projections.cluster_result import Histories
 from ledger.projections.criteria import line_of, with_group
 from ledger.projections.history import units_of
 from ledger.projections.versions import as_corrected, carried_from
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.unitemised import codes_below
 
@@ -143,7 +143,7 @@ def is_referred(read: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
 
 def returned_papers(
     read: Reckoning, dispute: Dispute, effects: Sequence[Effect]
-) -> Iterator[ReprimandView]:
+) -> Iterator[ReprimandTold]:
     """Yield the reprimands that stand, though a decision gave back all that they cost."""
     season, raised = dispute.code(1), {e.unit for e in effects if (e.before or 0) < e.after}
     for paper in reprimands_in(read, season, raised) if raised else ():

@@ -15,12 +15,12 @@ from ledger.aggregates.dispute import (
     CardHeard,
     DisagreementRaised,
     Dispute,
+    DisputeMatter,
     EvidenceHeard,
     FindingHeard,
     HearingFile,
     HearingFileFrozen,
     LineHeard,
-    Matter,
     OpenHeard,
     OpinionReserved,
     PositionStated,
@@ -215,13 +215,13 @@ def digest(file: HearingFile) -> str:
     return sha256(canonical(file.model_dump(mode="json", exclude_none=True))).hexdigest()
 
 
-def _about(stream: str, matter: Matter) -> tuple[str, str]:
+def _about(stream: str, matter: DisputeMatter) -> tuple[str, str]:
     season, unit = stream.split("/")[1], matter.unit or matter.raised_by
     return Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
 
 
 def _sessions(
-    dispute: Sequence[AnyRecorded], card: Sequence[AnyRecorded], matter: Matter
+    dispute: Sequence[AnyRecorded], card: Sequence[AnyRecorded], matter: DisputeMatter
 ) -> list[str]:
     """Return the meetings where it stayed unsettled.
 
@@ -240,7 +240,9 @@ def _sessions(
     return list(dict.fromkeys(m for m in named if m))
 
 
-def _file(stream: str, matter: Matter, histories: Histories, *, all_rounds: bool) -> HearingFile:
+def _file(
+    stream: str, matter: DisputeMatter, histories: Histories, *, all_rounds: bool
+) -> HearingFile:
     dispute = [r for r in standing(histories[stream]) if all_rounds or type(r.facts) not in COURSE]
     state = Dispute.folded(stream, histories[stream])
     card, award = _about(stream, matter)

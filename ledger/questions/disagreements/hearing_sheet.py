@@ -43,7 +43,7 @@ from ledger.projections.criteria import with_group
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     event_view,
@@ -63,7 +63,7 @@ from ledger.questions.disagreements.ties import open_levels, tied_units
 from ledger.questions.organising.council_size import ballot_notes, council_size
 from ledger.questions.owed.debts import debts_around
 from ledger.questions.owed.terms import Debt
-from ledger.questions.scoring.scorecard import LineView, scorecard
+from ledger.questions.scoring.scorecard import LineTold, scorecard
 from ledger.questions.scoring.standings import in_order
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_report
@@ -85,7 +85,7 @@ class Statement:
     `points` is the figure it set or asks for; `says` are the side's own words.
     """
 
-    event: EventView
+    event: EventTold
     points: Points | None = None
     says: str | None = None
 
@@ -174,14 +174,14 @@ class HearingSheet(Answer):
     council: str
     dispute: str
     matter: DisputeRow
-    line: LineView | None = None
+    line: LineTold | None = None
     sides: tuple[SideView, ...]
-    report: EventView | None = None
+    report: EventTold | None = None
     consequences: DisputeOptions
     award: AwardStep | None = None
     like: tuple[LikeCase, ...] = ()
     ballot: BallotView | None = None
-    decision: EventView | None = None
+    decision: EventTold | None = None
     session: SessionView | None = None
     sessions: tuple[SessionView, ...] = ()
     council_size: int | None = None
@@ -189,8 +189,8 @@ class HearingSheet(Answer):
     decidable: bool = False
     waits_for: tuple[Hindrance, ...] = ()
     stake: DisputeStake = DisputeStake()
-    course: tuple[EventView, ...] = ()
-    fact: EventView | None = None
+    course: tuple[EventTold, ...] = ()
+    fact: EventTold | None = None
     peers: tuple[PeerPoints, ...] = ()
     effects: tuple[Effect, ...] = ()
     orders: Mapping[str, tuple[str, ...]] = {}
@@ -230,7 +230,7 @@ class HearingSheet(Answer):
         return [one for one in self.effects if (one.unit, one.criterion) != line]
 
     @property
-    def earlier(self) -> tuple[EventView, ...]:
+    def earlier(self) -> tuple[EventTold, ...]:
         """Return the course before the present decision, unless that is only a report."""
         before = [e for e in self.course if not self.decision or e.order < self.decision.order]
         return tuple(before) if any(e.topic != DisagreementEscalated.topic for e in before) else ()
@@ -352,7 +352,7 @@ def sheet_in(
     )
 
 
-def scored_line(ledger: Ledger, season: str, unit: str, code: str, cut: Cut) -> LineView | None:
+def scored_line(ledger: Ledger, season: str, unit: str, code: str, cut: Cut) -> LineTold | None:
     """Return a unit's criterion, group or total; None if its scorecard has no such code."""
     read = ledger.reckoning(cut)
     card = with_group(read, read.state(Scorecard, season, unit), code)
@@ -360,7 +360,7 @@ def scored_line(ledger: Ledger, season: str, unit: str, code: str, cut: Cut) -> 
     return line if card.has(code) else None
 
 
-def line_or_group(ledger: Ledger, card: Scorecard, code: str, cut: Cut) -> LineView | None:
+def line_or_group(ledger: Ledger, card: Scorecard, code: str, cut: Cut) -> LineTold | None:
     """Return a scorecard's line; for a known group or the total, with its maximum and sums."""
     view = scorecard(ledger, card.code(1), card.code(2), as_of=cut.position, valid_on=cut.valid_on)
     line = next((line for line in view.lines if line.criterion == code), None)
@@ -371,7 +371,7 @@ def line_or_group(ledger: Ledger, card: Scorecard, code: str, cut: Cut) -> LineV
     sums: dict[str, Any] = {
         n: card.figure(code, layer) for layer, n in layers if getattr(first, n) is not None
     }
-    leaf, line = card.leaf_or_group(code), line or LineView(criterion=code, name="Tổng điểm")
+    leaf, line = card.leaf_or_group(code), line or LineTold(criterion=code, name="Tổng điểm")
     return replace(line, type=leaf.type, max=leaf.max, **sums)
 
 
@@ -479,7 +479,7 @@ def _words(facts: Event, criterion: str | None) -> str | None:
     return reason_of(facts)
 
 
-def _last(events: Sequence[AnyRecorded], kind: type) -> EventView | None:
+def _last(events: Sequence[AnyRecorded], kind: type) -> EventTold | None:
     found = next((r for r in reversed(events) if isinstance(r.facts, kind)), None)
     return event_view(found) if found else None
 

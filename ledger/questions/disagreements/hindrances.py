@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from ledger.kernel.actors import Role
 from ledger.questions.disagreements.dispute_list import DisputeRow
-from ledger.questions.owed.terms import OwedBy
+from ledger.questions.owed.terms import OwedTold
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_report
 
@@ -14,7 +14,7 @@ class Hindrance:
     """A step that must come before the decision; `says` continues «Chờ <whoever owes it> …»."""
 
     says: str
-    owed_by: OwedBy
+    owed_by: OwedTold
     act: str
 
 

@@ -12,7 +12,7 @@ from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
-from ledger.questions.owed.terms import OwedBy
+from ledger.questions.owed.terms import OwedTold
 from ledger.questions.working_year.dossier import meeting_days
 from ledger.rulebook.deadlines import due_before
 from ledger.rulebook.steps import has_meeting
@@ -44,7 +44,7 @@ class Leaders:
         on = self._season.within(day)
         return next((code for code, c in self._known.items() if unit in c.roster(on)), None)
 
-    def owes(self, role: Role, cluster: str | None) -> OwedBy:
+    def owes(self, role: Role, cluster: str | None) -> OwedTold:
         """Return who acts for a cluster, or the council, on the day that is asked about."""
         code: str | None = self._season.council
         if role is Role.STANDING_BODY:
@@ -53,9 +53,9 @@ class Leaders:
         elif role is Role.HEAD:
             day, season = self._season.within(self.on), self._season.code(1)
             code = self._known[cluster].holder("HEAD", day, season) if cluster else None
-        return OwedBy(role=role.value, role_name=self.title(role, cluster), code=code)
+        return OwedTold(role=role.value, role_name=self.title(role, cluster), code=code)
 
-    def reviewer(self, cluster: str | None) -> OwedBy:
+    def reviewer(self, cluster: str | None) -> OwedTold:
         """Return who reviews a cluster's cards: its head, or the standing body without heads."""
         return self.owes(Role.HEAD if self.has_heads else Role.STANDING_BODY, cluster)
 

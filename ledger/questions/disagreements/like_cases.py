@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from ledger.aggregates.criteria.events import line_names
-from ledger.aggregates.dispute import Dispute, Matter
+from ledger.aggregates.dispute import Dispute, DisputeMatter
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.journal.journal import Cut
@@ -85,7 +85,7 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
     return tuple(sorted(found, key=lambda case: -place[case.position]))
 
 
-def _criterion(ledger: Ledger, dispute: str, matter: Matter, cut: Cut) -> str:
+def _criterion(ledger: Ledger, dispute: str, matter: DisputeMatter, cut: Cut) -> str:
     """Return the name of a disputed criterion in its own table; its code where that is unknown."""
     card = Scorecard.stream_id(dispute.split("/")[1], matter.unit or matter.raised_by)
     for recorded in reversed(ledger.journal.histories([card], cut)[card]):

@@ -20,7 +20,7 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.award.terms import STEPS
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
-from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, Effect, Matter, Outcome
+from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, DisputeMatter, Effect, Outcome
 from ledger.aggregates.dispute.terms import OUTCOMES, OUTSIDE_FACTS
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRating
@@ -46,7 +46,7 @@ from ledger.questions.disagreements.disputed import (
 )
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.ties import open_levels, orders_by_award, tied_units
-from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
+from ledger.questions.owed.terms import Debt, OwedAct, OwedTold
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.rulebook.unitemised import codes_below
@@ -99,7 +99,7 @@ class DisputeRemedy:
     leaders: Leaders
     cluster: str | None
     state: Dispute
-    matter: Matter
+    matter: DisputeMatter
     fact: AnyRecorded | None = None
     """The disputed rating, finding or document."""
     applies_fact: ClassVar[bool] = False
@@ -129,15 +129,15 @@ class DisputeRemedy:
         del ruling
         return []
 
-    def awaited(self) -> OwedBy | None:
+    def awaited(self) -> OwedTold | None:
         """Return who has yet to follow up the recorded decision."""
         if not (body := self.state.awaits) or self._is_fact_void:
             return None
         # A head whose term has ended still answers.
-        former = OwedBy(role=Role.MEMBER.value, role_name=Role.MEMBER.viet, code=body)
+        former = OwedTold(role=Role.MEMBER.value, role_name=Role.MEMBER.viet, code=body)
         return next((one for one in (self.head, self.clerk) if one.code == body), former)
 
-    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+    def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield what that body owes."""
         del debt, body
         return iter(())
@@ -252,12 +252,12 @@ class DisputeRemedy:
         return self.matter.unit or self.matter.raised_by
 
     @property
-    def head(self) -> OwedBy:
+    def head(self) -> OwedTold:
         """Who reviews the cluster's cards and nominates."""
         return self.leaders.reviewer(self.cluster)
 
     @property
-    def clerk(self) -> OwedBy:
+    def clerk(self) -> OwedTold:
         """The standing body."""
         return self.leaders.owes(Role.STANDING_BODY, None)
 
@@ -304,7 +304,7 @@ class PointsRemedy(DisputeRemedy):
         papers = reprimands_in(self.read, self.season, units) if own else ()
         return [paper.document for paper in papers if paper.ended in own]
 
-    def awaited(self) -> OwedBy | None:
+    def awaited(self) -> OwedTold | None:
         """Return that body, while the reprimand stands."""
         if not self.state.awaits or self._is_fact_void:
             return None
@@ -312,7 +312,7 @@ class PointsRemedy(DisputeRemedy):
         batches = self.read.chosen([paper.forwarded for paper in papers])
         return next((body_of(r) for r in batches if r.whose == self.state.awaits), None)
 
-    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+    def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield one for each such reprimand."""
         for paper in returned_papers(self.read, self.state, self.decision.facts.effects):
             if self.read.chosen([paper.forwarded])[0].whose == body.code:
@@ -336,7 +336,7 @@ class AnsweredRemedy(DisputeRemedy, ABC):
         del after
         return None if ruling.effects else self.head.code or self.clerk.code
 
-    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+    def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield the answer, with the acts that may have to come before it."""
         yield debt(
             says=f"Hội đồng đã quyết định về {self.matter.subject}, {self.undone} chưa tự đổi theo",
@@ -345,7 +345,7 @@ class AnsweredRemedy(DisputeRemedy, ABC):
         )
 
     @abstractmethod
-    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+    def ways(self, body: OwedTold) -> Iterator[OwedAct]:
         """Yield those acts."""
 
 
@@ -359,7 +359,7 @@ class CriterionRemedy(AnsweredRemedy):
         del ruling
         return f"rà soát lại điểm tiêu chí {self.matter.criterion} theo kết luận của Hội đồng"
 
-    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+    def ways(self, body: OwedTold) -> Iterator[OwedAct]:
         """Yield new criteria, and an adjustment while the card is open."""
         if body == self.head:
             yield OwedAct("criteria.issue", {"cluster": self.cluster or ""})
@@ -379,12 +379,12 @@ class UnnamedRemedy(AnsweredRemedy):
         del after
         return None if ruling.effects else self.clerk.code
 
-    def awaited(self) -> OwedBy | None:
+    def awaited(self) -> OwedTold | None:
         """Return the standing body, if it is still the one that was asked."""
         body = super().awaited()
         return body if body in {self.head, self.clerk} else None
 
-    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+    def ways(self, body: OwedTold) -> Iterator[OwedAct]:
         """Yield the council's acts: to withdraw a finding, or to make one against a rival."""
         del body
         council, unit = self.leaders.owes(Role.COUNCIL, None), {"unit": self.unit}
@@ -431,7 +431,7 @@ class TieRemedy(AnsweredRemedy):
         """Return nobody if there is a tie: to order it is the council's own task."""
         return None if ruling.order or self.open_levels else super().referee(ruling, after)
 
-    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+    def ways(self, body: OwedTold) -> Iterator[OwedAct]:
         """Yield a nomination."""
         if body == self.head:
             yield OwedAct("award.nominate", {"unit": self.unit})
@@ -480,12 +480,12 @@ class ReferralRemedy(DisputeRemedy):
         del ruling
         return [paper.document for paper in self._papers]
 
-    def awaited(self) -> OwedBy | None:
+    def awaited(self) -> OwedTold | None:
         """Return that body, until it answers or changes the fact."""
         is_open = is_referred(self.read, self.state, self.fact)
         return replace(body_of(self.fact), code=self.state.awaits) if is_open else None
 
-    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+    def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield the change of the fact, or else the answer."""
         who = self.clerk if self._is_clerks else body
         yield debt(
@@ -589,7 +589,7 @@ class RivalRemedy(ReferralRemedy):
         done = STEPS.get(self._award.status(level := step.facts.level), "đề nghị")
         return f"xem xét lại việc đã {done} {self.leaders.rules.award_name(level)} cho {self.unit}"
 
-    def awaited(self) -> OwedBy | None:
+    def awaited(self) -> OwedTold | None:
         """Return that body, until it answers or the award ends."""
         if not (self.state.awaits and is_applied(self.state)):
             return super().awaited()  # an earlier round may have referred the fact
@@ -601,7 +601,7 @@ class RivalRemedy(ReferralRemedy):
             return self.clerk if is_on else None
         return replace(grantor_of(self.leaders, step)[0], code=self.state.awaits)
 
-    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+    def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield the cancellation of a grant, or else the answer."""
         if not is_applied(self.state):
             yield from super().debts(debt, body)
@@ -644,7 +644,7 @@ class ChoiceRemedy(AnsweredRemedy):
         del after
         return self.clerk.code if ruling.is_in_words else None
 
-    def ways(self, body: OwedBy) -> Iterator[OwedAct]:
+    def ways(self, body: OwedTold) -> Iterator[OwedAct]:
         """Yield a proposal or an assignment for the unit that was asked for."""
         del body
         unit = {"unit": self.matter.instead or self.unit}
@@ -690,12 +690,12 @@ class NominationRemedy(ChoiceRemedy):
         asked = [f"{name(level)} đối với {unit}" for unit, level in self._asked(ruling)]
         return f"suy tôn {', '.join(asked)}" if asked else super().request(ruling)
 
-    def awaited(self) -> OwedBy | None:
+    def awaited(self) -> OwedTold | None:
         """Return the head, until the units are nominated."""
         is_open = not self.state.awaits or self.ruled.is_in_words or self._owed
         return super().awaited() if is_open else None
 
-    def debts(self, debt: NewDebt, body: OwedBy) -> Iterator[Debt]:
+    def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield the nominations."""
         if self.ruled.is_in_words:
             yield from super().debts(debt, body)
@@ -783,7 +783,7 @@ REMEDIES: Mapping[str, type[DisputeRemedy]] = {
 
 
 def remedy_of(
-    leaders: Leaders, cluster: str | None, state: Dispute, matter: Matter
+    leaders: Leaders, cluster: str | None, state: Dispute, matter: DisputeMatter
 ) -> DisputeRemedy:
     """Return the remedy of a disagreement. A rival's word on a finding does not ask to end it."""
     kind: str = matter.kind
@@ -798,16 +798,16 @@ def remedy_of(
     return REMEDIES[kind](leaders, cluster, state, matter, fact=fact)
 
 
-def body_of(fact: AnyRecorded) -> OwedBy:
+def body_of(fact: AnyRecorded) -> OwedTold:
     """Return whose fact it is."""
     role = fact.author.role
-    return OwedBy(role=role.value, role_name=role.viet, code=fact.whose or fact.by.body)
+    return OwedTold(role=role.value, role_name=role.viet, code=fact.whose or fact.by.body)
 
 
-def grantor_of(leaders: Leaders, decision: AnyRecorded) -> tuple[OwedBy, dict[str, str]]:
+def grantor_of(leaders: Leaders, decision: AnyRecorded) -> tuple[OwedTold, dict[str, str]]:
     """Return who records the next decision; the standing body does for one that has no role."""
     if (authority := decision.facts.authority) in {Role.CITY, Role.DISTRICT}:
-        return OwedBy(role=authority, role_name=Role(authority).viet, code=decision.whose), {}
+        return OwedTold(role=authority, role_name=Role(authority).viet, code=decision.whose), {}
     return leaders.owes(Role.STANDING_BODY, None), {"on_behalf_of": decision.on_behalf_of or ""}
 
 
@@ -820,6 +820,6 @@ def nominating(read: Reckoning, season: str, cluster: str | None, unit: str, lev
     return OwedAct("award.nominate", {"unit": unit, "level": level} | at)
 
 
-def _wanted(matter: Matter, ruling: Ruling) -> str | None:
+def _wanted(matter: DisputeMatter, ruling: Ruling) -> str | None:
     """Return the unit that a ruling wants nominated, or leading."""
     return ruling.chosen or (matter.instead if ruling.outcome == "ACCEPTED" else None)

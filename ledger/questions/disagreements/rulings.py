@@ -12,7 +12,7 @@ from typing import Any
 from ledger.aggregates.award import NominationEnded
 from ledger.aggregates.cluster import Cluster, LeadershipAssigned, LeadershipEnded
 from ledger.aggregates.conduct import ShortcomingWithdrawn
-from ledger.aggregates.dispute import Dispute, Effect, Matter
+from ledger.aggregates.dispute import Dispute, DisputeMatter, Effect
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.season import Season
@@ -81,7 +81,7 @@ class RulingView:
 def remedy_in(
     read: Reckoning,
     state: Dispute,
-    matter: Matter,
+    matter: DisputeMatter,
     cluster: SupposedCluster,
     on: date | None = None,
 ) -> DisputeRemedy:

@@ -4,14 +4,14 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
 
-from ledger.aggregates.dispute import Dispute, Matter
+from ledger.aggregates.dispute import Dispute, DisputeMatter
 from ledger.aggregates.dispute.terms import Outcome
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning
 from ledger.projections.cluster_result import ClusterResult, result_around
 
 
-def tied_units(result: ClusterResult | None, matter: Matter | None) -> tuple[str, ...]:
+def tied_units(result: ClusterResult | None, matter: DisputeMatter | None) -> tuple[str, ...]:
     """Return the units that the council has to order, or has ordered; empty without such a tie.
 
     It is the highest tie of a party; else the cluster's highest, if the matter names no unit.
@@ -24,7 +24,7 @@ def tied_units(result: ClusterResult | None, matter: Matter | None) -> tuple[str
     return next(filter(None, own if own or matter.unit else ties), ())
 
 
-def open_levels(result: ClusterResult | None, matter: Matter | None) -> list[str]:
+def open_levels(result: ClusterResult | None, matter: DisputeMatter | None) -> list[str]:
     """Return the awards for which that tie is not yet ordered, the highest first."""
     tied = {*tied_units(result, matter)}
     awards = result.as_asked.placing.awards if result and tied else {}
@@ -52,6 +52,6 @@ def orders_by_award(result: ClusterResult, order: tuple[str, ...]) -> dict[str, 
     return {code: p.order for code, p in ordered.placing.awards.items() if {*p.order} & {*order}}
 
 
-def outcome_by_order(matter: Matter, order: Sequence[str]) -> Outcome:
+def outcome_by_order(matter: DisputeMatter, order: Sequence[str]) -> Outcome:
     """Return the outcome of a decision that orders a tie and names none."""
     return "ACCEPTED" if order[0] == matter.raised_by else "OTHERWISE"

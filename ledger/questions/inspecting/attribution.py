@@ -22,7 +22,7 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, Rec
 from ledger.kernel.values import LAST_POSITION, VIETNAM, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.versions import carried_from
-from ledger.questions.answer import Answer, CutView, EventView, Moment, ObjectionView
+from ledger.questions.answer import Answer, CutTold, EventTold, Moment, ObjectionView
 from ledger.questions.inspecting.corrected import copies_from
 
 A = TypeVar("A", bound=Answer)
@@ -45,7 +45,7 @@ class Attribution(NamedTuple):
 
 
 def attribution(
-    event: EventView, behalf: str | None = None, objections: Sequence[ObjectionView] = ()
+    event: EventTold, behalf: str | None = None, objections: Sequence[ObjectionView] = ()
 ) -> Attribution:
     """Return an event's attribution; `behalf` is the name of the body for which it was recorded."""
     typed = f"ghi thay {behalf or event.on_behalf_of}" if event.on_behalf_of else ""
@@ -147,12 +147,12 @@ def positions_in(shown: object, name: str = "") -> Iterator[int]:
     """Yield the events in any part of an answer."""
     if type(shown) is int:
         yield from [shown] if name.endswith(_CITING) else ()
-    elif isinstance(shown, EventView | Recorded):
+    elif isinstance(shown, EventTold | Recorded):
         yield from filter(None, (shown.position, vars(shown).get("voided_by")))
     elif isinstance(shown, tuple | list | Mapping):
         for part in shown.values() if isinstance(shown, Mapping) else shown:
             yield from positions_in(part, name)
-    elif (is_dataclass(shown) or isinstance(shown, Value)) and not isinstance(shown, CutView):
+    elif (is_dataclass(shown) or isinstance(shown, Value)) and not isinstance(shown, CutTold):
         for field, part in getattr(shown, "__dict__", {}).items():
             if part and type(part) is not str and field != "proof":
                 yield from positions_in(part, field)

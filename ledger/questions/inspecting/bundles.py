@@ -4,7 +4,7 @@ from datetime import date
 
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade, EvidenceBundles
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, Moment, cut_view, event_view
+from ledger.questions.answer import Answer, EventTold, Moment, cut_view, event_view
 
 
 class BundlesMade(Answer):
@@ -12,7 +12,7 @@ class BundlesMade(Answer):
 
     season: str
     unit: str
-    bundles: tuple[EventView, ...]
+    bundles: tuple[EventTold, ...]
 
 
 def bundles_made(

@@ -14,7 +14,7 @@ from ledger.projections.papers import papers_of
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     version_view,
@@ -55,7 +55,7 @@ class DocumentView(Answer):
     code: str
     written: tuple[DocumentRef, ...]
     total: int
-    events: tuple[EventView, ...]
+    events: tuple[EventTold, ...]
     units: dict[int, tuple[str, ...]]
     """The units that each event concerns, by its position."""
     fates: tuple[PaperFate, ...]

@@ -8,7 +8,7 @@ from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions, carried_from
-from ledger.questions.answer import EventView, event_view
+from ledger.questions.answer import EventTold, event_view
 from ledger.questions.inspecting.corrected import copies_from
 from ledger.questions.supposing.foreseen import unit_of
 
@@ -25,7 +25,7 @@ _LATEST = (
 class EnteredAct(NamedTuple):
     """An act that was entered for a body: its first event, and how many more it has."""
 
-    event: EventView
+    event: EventTold
     more: int
     objected: bool
     unit: str | None = None

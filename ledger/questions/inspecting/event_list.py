@@ -27,7 +27,7 @@ from ledger.projections.history import units_of
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     season_at,
@@ -168,7 +168,7 @@ class FigureChange:
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
-class ListedEvent(EventView):
+class ListedEvent(EventTold):
     """An event of a list: which units it concerns, what it changed, how late it was recorded."""
 
     units: tuple[str, ...] = ()

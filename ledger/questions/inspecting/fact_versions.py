@@ -8,7 +8,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions, carried_from
-from ledger.questions.answer import EventView, event_view
+from ledger.questions.answer import EventTold, event_view
 
 VersionKind = Literal["NEW", "CORRECTED", "COPY", "REPLACED", "VOIDED", "RESTORED"]
 
@@ -49,7 +49,7 @@ def version_among(versions: FactVersions, event: AnyRecorded) -> FactVersion:
     return FactVersion(kind, meant, version_among(versions, meant).first, was_void - is_void)
 
 
-def act_views(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[EventView]:
+def act_views(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[EventTold]:
     """Return the views of recorded or rehearsed events, each worded as a version of its fact."""
     versions = FactVersions(events, ledger.journal)
     return [replace(event_view(event), says=versions.says(event)) for event in events]

@@ -22,7 +22,7 @@ from ledger.projections.history import units_of
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     event_view,
@@ -34,7 +34,7 @@ from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_to
 from ledger.questions.inspecting.event_filter import EventFilter
 from ledger.questions.inspecting.fact_versions import VersionKind, version_among
 from ledger.questions.inspecting.papers import PaperFate, fates, noted
-from ledger.questions.inspecting.proof import ProofView, proof_view
+from ledger.questions.inspecting.proof import ProofTold, proof_view
 from ledger.questions.organising.persons import NOBODY, Seer, names_of, reference
 from ledger.questions.reporting.feed_tokens import ResumeToken, reached, subject_of
 
@@ -42,7 +42,7 @@ PAGE_MAX = 1_000
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
-class HistoryEntry(EventView):
+class HistoryEntry(EventTold):
     """An event about a unit, with the points before and after if it changed any."""
 
     criterion: str | None = None
@@ -81,7 +81,7 @@ class EventEffect:
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
-class JournalEvent(EventView):
+class JournalEvent(EventTold):
     """An event in a page of the journal. `facts` and `person_name` are set only on request.
 
     `facts` is the payload; `/v1/topics/{topic}` has its JSON Schema.
@@ -107,14 +107,14 @@ class EventPage(Answer):
 class EventWhole(Answer):
     """One event with its full payload, and any later changes to the documents that it cites."""
 
-    event: EventView
+    event: EventTold
     facts: dict[str, object]
     commitment: str | None = None
     person_name: str | None = None
     previous_in_stream: int | None = None
     next_in_stream: int | None = None
     papers: tuple[PaperFate, ...] = ()
-    proof: ProofView
+    proof: ProofTold
     """The current status of this event's cryptographic proof."""
     corrected: CorrectedTotal | None = None
     """Set if the event's verdict relied on a mistyped total that has since been corrected."""

@@ -14,7 +14,7 @@ from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     event_view,
@@ -31,8 +31,8 @@ class InquiryView:
     as_head: bool
     events: tuple[int, ...]
     due: date | None
-    question: EventView
-    answers: tuple[EventView, ...]
+    question: EventTold
+    answers: tuple[EventTold, ...]
     late: int
     """By how many days the first answer came late, or is overdue."""
     is_waiting: bool = False
@@ -45,7 +45,7 @@ class VolunteeredView:
 
     unit: str
     signal: str
-    event: EventView
+    event: EventTold
 
 
 class InquiryList(Answer):

@@ -26,7 +26,7 @@ _SAME_OPERATOR = (
 _NAMES = {HERE: "nhân chứng tại chỗ"}
 
 
-class WitnessView(Value):
+class WitnessTold(Value):
     """Who cosigned, and when by their own clock; `here`: on the ledger's own machine."""
 
     name: str
@@ -38,7 +38,7 @@ class WitnessView(Value):
     """Whether that office runs the ledger too, as it has declared; None: not declared."""
 
 
-class ProofView(Value):
+class ProofTold(Value):
     """How far the proof of everything up to a position has come."""
 
     position: int
@@ -46,7 +46,7 @@ class ProofView(Value):
     says: str
     size: int | None = None
     """The size of the first published checkpoint over it."""
-    witnesses: tuple[WitnessView, ...] = ()
+    witnesses: tuple[WitnessTold, ...] = ()
     alone: bool | None = None
     """True: every witness runs on the ledger's own machine. None: there is no cosignature."""
     stopped: str | None = None
@@ -55,7 +55,7 @@ class ProofView(Value):
     """For what was recorded before there were signed entries: since when it is proven."""
 
 
-class LogStateView(Value):
+class LogTold(Value):
     """Where the transparency log stands."""
 
     origin: str | None = None
@@ -67,13 +67,13 @@ class LogStateView(Value):
     """The size of the newest published checkpoint."""
     root: str | None = None
     """Its root hash, base64."""
-    witnesses: tuple[WitnessView, ...] = ()
+    witnesses: tuple[WitnessTold, ...] = ()
     alone: bool | None = None
     stopped: str | None = None
     says: str
 
 
-def log_state_view(ledger: Ledger) -> LogStateView:
+def log_state_view(ledger: Ledger) -> LogTold:
     """Return the state of the transparency log. Unknown: the ledger has none."""
     head, log = ledger.journal.head()[0], published_log(ledger)
     try:
@@ -81,7 +81,7 @@ def log_state_view(ledger: Ledger) -> LogStateView:
     except MerkleError as error:
         published, unread = None, _unread(error)
     proof = proof_view(ledger, published.checkpoint.size if published else head)
-    return LogStateView(
+    return LogTold(
         origin=published.checkpoint.origin if published else None,
         head=head,
         integrated=log.integrated(),
@@ -139,14 +139,14 @@ def consistency(ledger: Ledger, old: int, new: int) -> list[bytes]:
     return log.consistency(old, new)
 
 
-def proof_view(ledger: Ledger, position: int) -> ProofView:
+def proof_view(ledger: Ledger, position: int) -> ProofTold:
     """Return the progress of the proof of all events up to a position, in Vietnamese."""
     return _view(ledger, _state(ledger, position))
 
 
 def awaited(
     ledger: Ledger, position: int, seconds: float, *, has_left: Callable[[], bool] = lambda: False
-) -> ProofView:
+) -> ProofTold:
     """Return the proof once the position is witnessed, the log has stopped, or time is up.
 
     The wait also ends when `has_left` reports that the client no longer listens.
@@ -175,7 +175,7 @@ def _unread(error: MerkleError) -> str:
     return f"không đọc được những gì nhật ký đã công bố: {error}"
 
 
-def _view(ledger: Ledger, state: ProofState) -> ProofView:
+def _view(ledger: Ledger, state: ProofState) -> ProofTold:
     since = None if state.state is Proven.RECORDED else _since(ledger, state.position)
     says = _said(state)
     if since is not None:
@@ -188,13 +188,13 @@ def _view(ledger: Ledger, state: ProofState) -> ProofView:
     for step in clock_steps(ledger):
         if state.position >= (step.facts.first or step.position):
             says += f" Theo sự kiện số {step.position}: {'; '.join(step.facts.consequences)}."
-    return ProofView(
+    return ProofTold(
         position=state.position,
         state=state.state,
         says=says,
         since=since,
         size=state.size or None,
-        witnesses=tuple(WitnessView(**w._asdict()) for w in state.witnesses),
+        witnesses=tuple(WitnessTold(**w._asdict()) for w in state.witnesses),
         alone=state.alone if state.witnesses else None,
         stopped=state.alarm,
     )
@@ -263,7 +263,7 @@ def _said(state: ProofState) -> str:
     return says
 
 
-def proof_line(proof: ProofView) -> str:
+def proof_line(proof: ProofTold) -> str:
     """Return in one line how far an outsider can rely on what a page shows."""
     if proof.stopped:
         return "Việc chứng thực sổ đã dừng: cần kiểm tra"

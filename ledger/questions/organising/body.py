@@ -11,7 +11,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.projections.directory import memberships
-from ledger.questions.answer import Answer, EventView, cut_view, event_view
+from ledger.questions.answer import Answer, EventTold, cut_view, event_view
 from ledger.questions.organising.directory import RoleListed
 from ledger.questions.organising.present_roles import leader_title
 
@@ -78,7 +78,7 @@ class BodyView(Answer):
     """The seasons in which a unit has a scorecard, the latest first."""
     is_void: bool = False
     """Whether its registration was declared an error."""
-    ended: EventView | None = None
+    ended: EventTold | None = None
     """The event by which it was dissolved or merged."""
 
 

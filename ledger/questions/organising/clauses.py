@@ -8,11 +8,11 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventView
+from ledger.questions.answer import EventTold
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 
 
-class ClauseView(Value):
+class ClauseTold(Value):
     """A clause, verbatim, with its label as printed and what people call it (`cited`).
 
     `status`: taken from a document, or the ledger's own construction, whose clauses have a source.
@@ -27,11 +27,11 @@ class ClauseView(Value):
     cited: str | None = None
 
 
-def clause(id: str, under: str | Regulation = DEFAULT) -> ClauseView:  # noqa: A002 — the word that fits
+def clause(id: str, under: str | Regulation = DEFAULT) -> ClauseTold:  # noqa: A002 — the word that fits
     """Return a clause of a regulation, or of a shipped one by its id. Unknown: there is none."""
     rules = regulation(under) if isinstance(under, str) else under
     found, built = rules.clause(id), rules.construction
-    return ClauseView(
+    return ClauseTold(
         id=found.id,
         label=found.label,
         text=found.text,
@@ -55,7 +55,7 @@ def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = 
     return ledger.kept.cached(("rules at hand", season, on), looked_up)
 
 
-def rules_of_clause(ledger: Ledger, event: EventView | AnyRecorded) -> Regulation | None:
+def rules_of_clause(ledger: Ledger, event: EventTold | AnyRecorded) -> Regulation | None:
     """Return the regulation that has an event's clause; None if no clause is to be shown.
 
     An event that names no regulation has a clause of the shipped ones, which says nothing in an
@@ -69,13 +69,13 @@ def rules_of_clause(ledger: Ledger, event: EventView | AnyRecorded) -> Regulatio
     return rules if rules.is_shipped else None
 
 
-def event_clause(ledger: Ledger, event: EventView | AnyRecorded) -> str | None:
+def event_clause(ledger: Ledger, event: EventTold | AnyRecorded) -> str | None:
     """Return what people call an event's clause; None if it has none to show."""
     rules = rules_of_clause(ledger, event)
     return rules.cited(event.clause) if rules else None
 
 
-def event_clauses(ledger: Ledger, events: Collection[EventView]) -> dict[int, str]:
+def event_clauses(ledger: Ledger, events: Collection[EventTold]) -> dict[int, str]:
     """Return what people call the clauses of events, by position; only those that are shown."""
     keys = {e.position: (e.clause, e.regulation or e.on) for e in events if e.clause}
     one_of_each = {keys[e.position]: e for e in events if e.clause}

@@ -65,7 +65,7 @@ class Vacancy(Value):
     to_day: date
 
 
-class DelegationPeriod(Value):
+class ActingTold(Value):
     """A delegation by which the Deputy acted for the Head: in what, and from when to when.
 
     `acts`: the only acts it is for; none: all that its scope says.
@@ -94,7 +94,7 @@ class ClusterLeadership(Answer):
     name: str
     terms: tuple[Term, ...]
     vacancies: tuple[Vacancy, ...]
-    delegations: tuple[DelegationPeriod, ...]
+    delegations: tuple[ActingTold, ...]
 
 
 def leadership(
@@ -238,7 +238,7 @@ def _stretches(state: Cluster, first: date, end: date) -> list[tuple[date, date]
 
 def _acting(
     state: Cluster, counting: Sequence[AnyRecorded], names: dict[str, Names]
-) -> Iterator[DelegationPeriod]:
+) -> Iterator[ActingTold]:
     """Return the delegations in the order in which they were granted."""
     granted = [r for r in counting if isinstance(r.facts, DelegationGranted)]
     for row, by in zip(state.delegations.rows, granted, strict=True):
@@ -248,7 +248,7 @@ def _acting(
             if isinstance(r.facts, DelegationEnded) and r.facts.delegation == by.position
         )
         facts: DelegationGranted = by.facts
-        yield DelegationPeriod(
+        yield ActingTold(
             head=facts.head,
             head_name=names[facts.head].on(facts.from_day),
             deputy=facts.deputy,

@@ -29,7 +29,7 @@ class NameBorne(Value):
     from_day: date
 
 
-class OrganisationView(Value):
+class OrganisationTold(Value):
     """A unit or body of the lineage, and what is still open although it ended."""
 
     code: str
@@ -65,7 +65,7 @@ class Lineage(Answer):
     code: str
     predecessors: tuple[LineageStep, ...] = ()
     successors: tuple[LineageStep, ...] = ()
-    organisations: tuple[OrganisationView, ...] = ()
+    organisations: tuple[OrganisationTold, ...] = ()
 
 
 @dataclass
@@ -205,9 +205,9 @@ def _walk(
             )
 
 
-def _organisation_view(state: Organisation, still: Sequence[StillOpen]) -> OrganisationView:
+def _organisation_view(state: Organisation, still: Sequence[StillOpen]) -> OrganisationTold:
     first = state.names.rows[0][0]
-    return OrganisationView(
+    return OrganisationTold(
         code=state.code(1),
         names=tuple(NameBorne(name=name, from_day=since) for since, name in state.names.rows),
         from_day=first,

@@ -10,7 +10,7 @@ from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     version_view,
@@ -28,7 +28,7 @@ class PersonView(Answer):
     person: str
     name: str | None = None
     roles: tuple[RoleListed, ...]
-    named_in: tuple[EventView, ...]
+    named_in: tuple[EventTold, ...]
 
 
 def person(ledger: Ledger, who: str, *, as_of: Moment = None, to: Seer = NOBODY) -> PersonView:

@@ -8,7 +8,7 @@ from ledger.kernel.events import EnteredInError, standing
 from ledger.kernel.fields import Called
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventView, cut_view, event_view
+from ledger.questions.answer import Answer, EventTold, cut_view, event_view
 from ledger.regulation_files.check import CheckedRegulation, check
 from ledger.regulation_files.summary import summary
 from ledger.rulebook.regulation import Regulation
@@ -32,7 +32,7 @@ class RegulationListed(Value):
     replaced_by: str | None
     council: str | None
     seasons: tuple[str, ...]
-    issued: EventView | None
+    issued: EventTold | None
     taken_from: str | None = None
 
 

@@ -21,7 +21,7 @@ from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import viet_whole
 from ledger.projections.criteria import line_of
 from ledger.questions.disagreements.leaders import Leaders
-from ledger.questions.owed.terms import Debt, OwedAct, OwedBy
+from ledger.questions.owed.terms import Debt, OwedAct, OwedTold
 from ledger.questions.scoring.reprimands import reprimands_in
 
 _UNSETTLING = {EnteredInError, RecomputationFlagged}
@@ -34,7 +34,7 @@ def setting(
     criterion: str,
     points: Decimal,
     withdrawal: int | None = None,
-) -> tuple[OwedBy, OwedAct] | None:
+) -> tuple[OwedTold, OwedAct] | None:
     """Return who can set a line now, and how; None if the card is unsent, or closed unfinished."""
     unit = {"unit": card.code(2)}
     asked: dict[str, str | int] = {**unit, "criterion": criterion, "points": viet_whole(points)}

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from functools import partial
 
-from ledger.aggregates.dispute import Dispute, Matter
+from ledger.aggregates.dispute import Dispute, DisputeMatter
 from ledger.kernel.actors import Role
 from ledger.kernel.values import viet_whole
 from ledger.questions.disagreements.disputed import unapplied_lines
@@ -14,7 +14,7 @@ from ledger.questions.owed.terms import Debt, OwedAct
 
 
 def dispute_debts(
-    leaders: Leaders, cluster: str | None, state: Dispute, matter: Matter
+    leaders: Leaders, cluster: str | None, state: Dispute, matter: DisputeMatter
 ) -> Iterator[Debt]:
     """Yield what is owed on a disagreement, besides its own next step."""
     read, place = leaders.read, {"dispute": state.code(2)}

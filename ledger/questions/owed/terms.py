@@ -26,7 +26,7 @@ name_codes(DebtCode, DEBTS)
 
 
 @dataclass(frozen=True, kw_only=True)
-class OwedBy:
+class OwedTold:
     """Who owes a duty."""
 
     role: str
@@ -49,7 +49,7 @@ class OwedAct:
 
     act: str
     asked: Mapping[str, str | int]
-    by: OwedBy | None = None
+    by: OwedTold | None = None
     step: str | None = None
     label: str | None = None
     """What its link says, if the act's name would not tell it from another."""
@@ -72,7 +72,7 @@ class Debt:
     says: str
     fact: int
     cause: int
-    debtor: OwedBy
+    debtor: OwedTold
     step: str
     ways: tuple[OwedAct, ...]
 

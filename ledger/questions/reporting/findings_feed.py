@@ -24,7 +24,7 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 )
 from ledger.questions.reporting.feeds import FeedRow
 from ledger.questions.working_year.calendar import (
-    FindingsView,
+    Findings,
     cluster_duties,
     dossiers_in,
     findings_of_cluster,
@@ -109,7 +109,7 @@ def finding_rows(
         yield from _rows(ledger, listed, answer)
 
 
-def _rows(ledger: Ledger, season: SeasonListed, answer: FindingsView) -> Iterator[FeedRow]:
+def _rows(ledger: Ledger, season: SeasonListed, answer: Findings) -> Iterator[FeedRow]:
     names = names_in_season(ledger, season.season, answer.as_of.position, answer.valid_on)
     duties, no_duty = dict(_duties(ledger, answer, names)), {c.name: None for c in _OF_DUTY}
     for number, f in enumerate(answer.findings, 1):
@@ -135,7 +135,7 @@ def _rows(ledger: Ledger, season: SeasonListed, answer: FindingsView) -> Iterato
 
 
 def _duties(
-    ledger: Ledger, answer: FindingsView, names: Mapping[str, str]
+    ledger: Ledger, answer: Findings, names: Mapping[str, str]
 ) -> Iterator[tuple[object, FeedRow]]:
     """Yield the columns of each missed duty by its finding, with and without its cluster."""
     read = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))

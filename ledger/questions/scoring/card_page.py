@@ -34,7 +34,7 @@ from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import NamesView, names_in_season
 from ledger.questions.scoring.charges import charges_of
 from ledger.questions.scoring.explanation import Explanation, explained, explanation, in_its_cluster
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands_of_card
 from ledger.questions.scoring.scorecard import card
 from ledger.questions.working_year.findings.charges import ChargedCard
@@ -87,7 +87,7 @@ class CardPage(NamedTuple):
     """Everything the page of a scorecard shows, apart from eligibility."""
 
     explained: Explanation
-    papers: tuple[ReprimandView, ...]
+    papers: tuple[ReprimandTold, ...]
     disagreements: tuple[DisagreementOnCard, ...]
     awards: tuple[AwardOnCard, ...]
     names: NamesView

@@ -9,9 +9,9 @@ from ledger.aggregates.scorecard.statement import statement
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
-from ledger.questions.answer import EventView, Moment, version_view
+from ledger.questions.answer import EventTold, Moment, version_view
 from ledger.questions.scoring.explanation import restated
-from ledger.questions.scoring.scorecard import ScorecardView, cards, scorecard_view
+from ledger.questions.scoring.scorecard import ScorecardTold, cards, scorecard_view
 from ledger.rulebook.scale import Rescaling, Summing
 
 
@@ -23,7 +23,7 @@ class PointsChange:
     layer: str
     before: Points | None
     after: Points
-    event: EventView
+    event: EventTold
     restates: str | None = None
     """If this only keeps a group's figure: the criterion whose change was already in it."""
 
@@ -31,7 +31,7 @@ class PointsChange:
 class CardResult(NamedTuple):
     """A card, how it is rescaled if it is, and its changes in the order they were recorded."""
 
-    card: ScorecardView
+    card: ScorecardTold
     rescaling: Rescaling | None
     changes: tuple[PointsChange, ...]
     summing: Summing = Summing()

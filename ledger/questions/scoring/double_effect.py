@@ -14,10 +14,10 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, viet
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import double_effects, reprimands
 from ledger.questions.supposing.scenario import FindShortcoming, Scenario
-from ledger.questions.supposing.what_if import UnitOutcome, what_if
+from ledger.questions.supposing.what_if import Case, what_if
 from ledger.rulebook.regulation import SHIPPED
 
 Shortcoming = Literal["LIMITATION", "PUBLIC_INDIGNATION"]
@@ -32,13 +32,13 @@ class DoubleEffect(Answer):
 
     season: str
     unit: str
-    paper: ReprimandView
+    paper: ReprimandTold
     shortcoming: Shortcoming
     lost: Points
     applications: tuple[int, ...] = ()
     findings: tuple[int, ...] = ()
-    before: UnitOutcome
-    after: UnitOutcome
+    before: Case
+    after: Case
     says: str
 
 
@@ -95,10 +95,10 @@ def double_effect(  # noqa: PLR0913 — each is a parameter of the question
 
 
 def _says(
-    paper: ReprimandView,
+    paper: ReprimandTold,
     shortcoming: Shortcoming,
-    before: UnitOutcome,
-    after: UnitOutcome,
+    before: Case,
+    after: Case,
 ) -> str:
     """Return the double effect in one sentence."""
     kind = SHORTCOMINGS[shortcoming]

@@ -58,18 +58,18 @@ from ledger.projections.versions import GRACE, FactVersions, as_corrected
 from ledger.questions.answer import (
     Answer,
     By,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     event_view,
     version_fields,
     version_view,
 )
-from ledger.questions.inspecting.proof import ProofView, proof_view
+from ledger.questions.inspecting.proof import ProofTold, proof_view
 from ledger.questions.scoring.scorecard import (
     CardHistory,
     LayerPoints,
-    LineView,
+    LineTold,
     ScaleCut,
     TotalParts,
     card,
@@ -88,7 +88,7 @@ _FIRST_POINTS = (SelfScoreSubmitted.topic, CriterionScored.topic)
 
 
 @dataclass(frozen=True, kw_only=True)
-class StepCause:
+class Cause:
     """Another event that caused a change of points."""
 
     position: int
@@ -99,7 +99,7 @@ class StepCause:
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
-class FigureStep(EventView):
+class FigureStep(EventTold):
     """An event together with the change that it made to one criterion's points."""
 
     layer: str
@@ -110,7 +110,7 @@ class FigureStep(EventView):
     """For a criterion with a formula: how the points were computed (exact value, leading unit)."""
     cited_numbers: tuple[str, ...] = ()
     """The reprimands that the event cites only by document number."""
-    causes: tuple[StepCause, ...] = ()
+    causes: tuple[Cause, ...] = ()
     restates: str | None = None
     """If this only keeps a group's figure: the criterion whose change was already in it."""
     overruled_by: Annotated[int | None, Field(exclude_if=not_)] = None
@@ -136,7 +136,7 @@ class FigureStep(EventView):
 
 
 @dataclass(frozen=True, kw_only=True)
-class LineExplained(LineView):
+class LineExplained(LineTold):
     """A scorecard's criterion with the changes to its points, in the order they were recorded."""
 
     steps: tuple[FigureStep, ...] = ()
@@ -144,7 +144,7 @@ class LineExplained(LineView):
     """The documents that the unit cited for this criterion in its self-score."""
     note: str | None = None
     """The unit's note on this criterion in its self-score."""
-    evidence: tuple[EventView, ...] = ()
+    evidence: tuple[EventTold, ...] = ()
     """The evidence that other offices provided on this criterion (C.3-1), in order."""
 
     @property
@@ -203,9 +203,9 @@ class PostingView:
     """The reprimands that this row deducts for, other than those in `documents`."""
     entered_on: date | None = None
     """The date of first entry, if that was more than two weeks after the effective date."""
-    withdrawals: tuple[EventView, ...] = ()
+    withdrawals: tuple[EventTold, ...] = ()
     """The withdrawals of reprimands that this row depends on."""
-    amendments: tuple[EventView, ...] = ()
+    amendments: tuple[EventTold, ...] = ()
     """The recalls, replacements and corrections of its documents, from the document register."""
 
 
@@ -229,9 +229,9 @@ class Explanation(Answer):
     parts: TotalParts | None = None
     lines: tuple[LineExplained, ...]
     way: tuple[TotalStep, ...]
-    other: tuple[EventView, ...] = ()
+    other: tuple[EventTold, ...] = ()
     """The scorecard's events that changed no points, in order."""
-    proof: ProofView
+    proof: ProofTold
     postings: tuple[PostingView, ...] = ()
     """The statement of the whole scorecard, including rows that changed nothing."""
     off_the_card: tuple[FigureStep, ...] = Field(default=(), exclude=True)
@@ -283,14 +283,14 @@ def explained(
     handed = _evidence(FactVersions(of.evidence, ledger.journal))
     papers, notes = _named_by_unit(of.history)
     steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
-    other: list[EventView] = []
+    other: list[EventTold] = []
     views: dict[int, FigureStep] = {}
     decided: dict[str, int] = {}  # the council's early decisions, which outlast the cluster's steps
     for recorded, moves in movements(Scorecard.stream_id(season, unit), of.history):
         position = recorded.position
         shown = version_fields(recorded, versions)
         if not moves:
-            other.append(EventView(**shown))
+            other.append(EventTold(**shown))
             continue
         caused = causes.get(position, ())
         numbers = vars(recorded.facts).get("cited_numbers") or ()
@@ -372,7 +372,7 @@ def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
     return tuple(document for document, times in named.items() if times > most)
 
 
-def entered_late(event: EventView) -> date | None:
+def entered_late(event: EventTold) -> date | None:
     """Return the date on which an event was first entered, if it was entered late.
 
     Returns None if that was no more than `GRACE` (two weeks) after its effective date.
@@ -489,9 +489,9 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     return steps
 
 
-def _evidence(versions: FactVersions) -> dict[str, list[EventView]]:
+def _evidence(versions: FactVersions) -> dict[str, list[EventTold]]:
     """Return the evidence that other offices provided, by criterion. It changes no points."""
-    found: dict[str, list[EventView]] = {}
+    found: dict[str, list[EventTold]] = {}
     for recorded in versions.listed():
         facts = recorded.facts
         if isinstance(facts, EvidenceProvided) and facts.criterion:
@@ -512,7 +512,7 @@ def _named_by_unit(
 
 def _causes(
     ledger: Ledger, of: CardHistory, around: Mapping[str, Sequence[AnyRecorded]]
-) -> dict[int, tuple[StepCause, ...]]:
+) -> dict[int, tuple[Cause, ...]]:
     """Return the events, from any stream, that caused each change of points, by its position.
 
     A cause is, for example, a council decision, a batch of reprimands or another unit's result.
@@ -538,7 +538,7 @@ def _causes(
         for r in (ledger.journal.chosen(sorted(answered)) if answered else ())
         if isinstance(r.facts, ReprimandDocumentWithdrawn) and r.position <= of.cut.position
     }
-    found: dict[int, tuple[StepCause, ...]] = {}
+    found: dict[int, tuple[Cause, ...]] = {}
     for recorded in moved:
         caused: list[AnyRecorded] = []
         facts = recorded.facts
@@ -572,7 +572,7 @@ def _causes(
             caused.append(here[facts.explanation])
         if caused:
             found[recorded.position] = tuple(
-                StepCause(
+                Cause(
                     position=r.position,
                     stream=r.stream,
                     says=r.facts.words(),

@@ -22,7 +22,7 @@ from ledger.kernel.values import Points, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     event_view,
@@ -51,7 +51,7 @@ class OwnLine:
     name: str
     own: Points | None = None
     now: Points | None = None
-    changed: EventView | None = None
+    changed: EventTold | None = None
     dispute: str | None = None
 
 
@@ -85,7 +85,7 @@ class OwnCard(Answer):
     asked: tuple[AskedToExplain, ...] = ()
     disputes: tuple[DisputeRow, ...] = ()
     """Those that the unit raised, and those about its points."""
-    latest: tuple[EventView, ...] = ()
+    latest: tuple[EventTold, ...] = ()
     """The latest events about the unit, the last one first."""
 
 
@@ -218,7 +218,7 @@ def asked_to_explain(card: Scorecard) -> list[AskedToExplain]:
     ]
 
 
-def _latest(ledger: Ledger, season: str, unit: str) -> tuple[EventView, ...]:
+def _latest(ledger: Ledger, season: str, unit: str) -> tuple[EventTold, ...]:
     try:
         return tuple(reversed(history(ledger, season, unit).entries[-_LATEST:]))
     except Unknown:

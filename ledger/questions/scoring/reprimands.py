@@ -26,7 +26,7 @@ from ledger.projections.reprimand_citations import citations, cites
 from ledger.projections.rosters import places
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.scoring.reprimand_states import (
-    ReprimandView,
+    ReprimandTold,
     accounts_on,
     listed,
     reprimand_states,
@@ -39,7 +39,7 @@ class Reprimands(Answer):
     season: str
     cluster: str | None = None
     unit: str | None = None
-    papers: tuple[ReprimandView, ...]
+    papers: tuple[ReprimandTold, ...]
 
 
 def reprimands(
@@ -73,7 +73,7 @@ def reprimands(
 
 def reprimands_in(
     read: Reckoning, season: str, among: Collection[str] | None = None
-) -> tuple[ReprimandView, ...]:
+) -> tuple[ReprimandTold, ...]:
     """Return the documents of a season that exists, on some units or on all."""
     seasons = read.states(Season, undated=True)
     here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}
@@ -87,8 +87,8 @@ def reprimands_in(
 
 
 def _of_season(
-    season: str, states: Iterable[ReprimandView], damages: Mapping[str, Damaged]
-) -> tuple[ReprimandView, ...]:
+    season: str, states: Iterable[ReprimandTold], damages: Mapping[str, Damaged]
+) -> tuple[ReprimandTold, ...]:
     """Return the documents of a season. Damaged: one of them may have changed a damaged scorecard.
 
     A damaged scorecard of another season does not stop this one otherwise.
@@ -108,7 +108,7 @@ def reprimands_of_card(
     card: Sequence[AnyRecorded],
     around: Mapping[str, Sequence[AnyRecorded]],
     cut: Cut,
-) -> tuple[ReprimandView, ...]:
+) -> tuple[ReprimandTold, ...]:
     """Return the same as `reprimands` for one unit, from histories that were read already.
 
     `card` is the unit's in this season up to the cut; `around` are all seasons, and the batches of

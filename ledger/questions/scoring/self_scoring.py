@@ -16,9 +16,9 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import DocumentRef, Points
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view, unknown_season
-from ledger.questions.scoring.reprimand_states import ReprimandView
+from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
-from ledger.questions.working_year.calendar import DutyView, calendar, clusters_of
+from ledger.questions.working_year.calendar import DutyTold, calendar, clusters_of
 
 _OWN_DUTY = "SELF_SCORE"
 
@@ -52,11 +52,11 @@ class SelfScoring(Answer):
     """The season before, whose figures are in `last`."""
     last: Mapping[str, Points]
     handed: Mapping[str, tuple[Handed, ...]]
-    met: tuple[DutyView, ...]
+    met: tuple[DutyTold, ...]
     """The unit's duties that are met, and when."""
-    owed: tuple[DutyView, ...]
+    owed: tuple[DutyTold, ...]
     """Those that are overdue."""
-    reprimands: tuple[ReprimandView, ...]
+    reprimands: tuple[ReprimandTold, ...]
 
 
 def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
@@ -108,7 +108,7 @@ def season_before(
     return code if near else None
 
 
-def _duties(ledger: Ledger, season: str, unit: str) -> tuple[str | None, list[DutyView]]:
+def _duties(ledger: Ledger, season: str, unit: str) -> tuple[str | None, list[DutyTold]]:
     """Return the unit's cluster, and its own duties of the season."""
     for cluster in clusters_of(ledger, season, unit)[-1:]:
         of = calendar(ledger, season, cluster)

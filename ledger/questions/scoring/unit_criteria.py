@@ -5,7 +5,7 @@ from typing import NamedTuple
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.questions.answer import CutView, cut_view, season_at
+from ledger.questions.answer import CutTold, cut_view, season_at
 
 _LAST_CLUSTER = (
     "select m.cluster from reading.season s"
@@ -24,7 +24,7 @@ class UnitCriteria(NamedTuple):
     unit: str
     cluster: str
     issued: CriteriaSet
-    as_of: CutView
+    as_of: CutTold
 
 
 def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:

@@ -24,7 +24,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.rosters import rosters
-from ledger.questions.awarding.award_register import AwardProgress, quotas_and_awards
+from ledger.questions.awarding.award_register import AwardTold, quotas_and_awards
 from ledger.questions.organising.directory import NamesView
 from ledger.questions.supposing.foreseen import before_and_after, unit_of
 from ledger.questions.working_year.dossier import cluster_dossier
@@ -136,7 +136,7 @@ def _breaches(
     _, awards = quotas_and_awards(before, season, former.id)
     _, supposed = quotas_and_awards(after, season, rules.id)
     known = {(one.unit, one.level, breach) for one in awards for breach in one.contradictions}
-    alike: dict[tuple[str, str | None, str, bool, bool], list[AwardProgress]] = {}
+    alike: dict[tuple[str, str | None, str, bool, bool], list[AwardTold]] = {}
     for award in supposed:
         advances = award.status in {"PROPOSED", "GRANTED"} and (award.status_at or 0) > cut.position
         for breach in award.contradictions:

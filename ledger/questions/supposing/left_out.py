@@ -18,7 +18,7 @@ from ledger.ledger import Ledger
 from ledger.projections.reprimand_account import accounts
 from ledger.projections.reprimand_citations import ScoreGround
 from ledger.projections.versions import FactVersions, as_corrected, is_correction
-from ledger.questions.answer import EventView, views_at
+from ledger.questions.answer import EventTold, views_at
 from ledger.questions.supposing.consequences import (
     WITHDRAWN,
     ExclusionCause,
@@ -97,7 +97,7 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
     )
 
 
-def named_events(ledger: Ledger, scenario: Scenario, upto: int) -> list[tuple[EventView, bool]]:
+def named_events(ledger: Ledger, scenario: Scenario, upto: int) -> list[tuple[EventTold, bool]]:
     """Return the events that a scenario names, each with whether it stands for a correction."""
     events = ledger.journal.chosen(scenario.without)
     views = views_at(ledger, events, Cut(upto, scenario.valid_on))

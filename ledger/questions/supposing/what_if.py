@@ -41,7 +41,7 @@ from ledger.projections.reprimand_account import LineCost
 from ledger.projections.rosters import MemberPlace, places
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.awarding.award_words import AWARDS
-from ledger.questions.awarding.eligibility import VerdictView, verdict_views, verdict_words
+from ledger.questions.awarding.eligibility import VerdictTold, verdict_views, verdict_words
 from ledger.questions.awarding.place_views import (
     GradeOfUnit,
     PlaceOfUnit,
@@ -80,7 +80,7 @@ from ledger.rulebook.unitemised import Groups, above, rest_of
 from ledger.rulebook.validity import status_on
 
 
-class UnitOutcome(Value):
+class Case(Value):
     """A unit's figure and verdicts, as they are or as they would be.
 
     `figure` is what the unit is ranked by: the total of `layer`, the last that lacks no figure.
@@ -90,7 +90,7 @@ class UnitOutcome(Value):
     layer: str | None = None
     regulation: str
     regulation_status: str
-    verdicts: tuple[VerdictView, ...]
+    verdicts: tuple[VerdictTold, ...]
     grade: GradeOfUnit | None = None
     place: PlaceOfUnit | None = None
 
@@ -101,7 +101,7 @@ class UnitOutcome(Value):
         return said | {_called(v): verdict_words(v) for v in self.verdicts}
 
 
-def _called(verdict: VerdictView) -> str:
+def _called(verdict: VerdictTold) -> str:
     return verdict.name or AWARDS[verdict.requested]
 
 
@@ -112,8 +112,8 @@ class UnitSupposed(Value):
     """
 
     unit: str
-    before: UnitOutcome
-    after: UnitOutcome
+    before: Case
+    after: Case
     changed: bool
     shift: Shift = Shift(unit="")
 
@@ -159,7 +159,7 @@ class Supposition(Answer):
 class _Case(NamedTuple):
     """A unit on one side. `own` is what is said of it whatever its rivals have."""
 
-    outcome: UnitOutcome
+    outcome: Case
     allotment: Allotment
     own: tuple[object, ...]
 
@@ -449,7 +449,7 @@ def _outcomes(
         if rules.grades and grade is None:
             grade = grade_of_unit(grade_of(facts, rules), facts, rules)
         verdicts = [*assess_each(facts, rules, rules.requestable)]
-        outcome = UnitOutcome(
+        outcome = Case(
             figure=one.score.figure,
             layer=one.score.whole_layer,
             regulation=rules.id,

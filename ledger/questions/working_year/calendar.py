@@ -22,7 +22,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import counted
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
-from ledger.questions.owed.terms import OwedBy
+from ledger.questions.owed.terms import OwedTold
 from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.duties.duty import DAY_NOT_KNOWN, NOT_KNOWN
@@ -41,7 +41,7 @@ from ledger.rulebook.validity import status_on
 
 
 @dataclass(frozen=True, kw_only=True)
-class DutyView:
+class DutyTold:
     """One duty on the day asked.
 
     `due` is the last day in time, `boundary` the day on which an act is still not late, `opens` the
@@ -56,7 +56,7 @@ class DutyView:
     duty: str
     name: str
     clause: str | None
-    owed_by: OwedBy
+    owed_by: OwedTold
     unit: str | None = None
     due: date | None = None
     boundary: date | None = None
@@ -80,7 +80,7 @@ class DutyView:
 
 
 @dataclass(frozen=True, kw_only=True)
-class FindingView:
+class DutyFinding:
     """One finding: `arose_on` and `cured_on` are effective dates; it is open until it is cured.
 
     `cluster` is None for one that is the same for every cluster of the season. `clause` is None
@@ -111,7 +111,7 @@ class FindingView:
 
 
 def unrecorded_steps(
-    found: Iterable[FindingView], more: Iterable[tuple[str, str]] = ()
+    found: Iterable[DutyFinding], more: Iterable[tuple[str, str]] = ()
 ) -> dict[str, str]:
     """Return one sentence for each cluster that has steps for nobody; `more` are named already."""
     codes: dict[str, set[str]] = {}
@@ -145,10 +145,10 @@ class Calendar(Answer):
     conference_latest: date | None = None
     at_latest: tuple[str, ...] = ()
     ended_on: date | None = None
-    duties: tuple[DutyView, ...]
+    duties: tuple[DutyTold, ...]
 
 
-class FindingsView(Answer):
+class Findings(Answer):
     """The findings of a season, a cluster or a unit as of a day, by the day they arose.
 
     `regulation` is the one in force on the day, `regulation_status` whether a document has it.
@@ -161,11 +161,11 @@ class FindingsView(Answer):
     on: date
     regulation: str
     regulation_status: str
-    findings: tuple[FindingView, ...]
+    findings: tuple[DutyFinding, ...]
     unrecorded_duties: int = 0
 
 
-def borne_out(found: Iterable[FindingView]) -> list[FindingView]:
+def borne_out(found: Iterable[DutyFinding]) -> list[DutyFinding]:
     """Return the findings that a summary lists: those that say more than «not recorded»."""
     return [one for one in found if not (one.before_ledger or one.is_unrecorded_step)]
 
@@ -175,7 +175,7 @@ def unrecorded_duties_said(count: int) -> str:
     return f"{counted(count)} việc có hạn trước khi dùng sổ: {NOT_KNOWN}" if count else ""
 
 
-def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyView]], unit: str | None = None) -> int:
+def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyTold]], unit: str | None = None) -> int:
     """Count the duties from before the ledger; one that several clusters share counts once."""
     return len({
         (duty.duty, None if duty.unit or duty.owed_by.role == Role.OFFICE else cluster)
@@ -186,7 +186,7 @@ def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyView]], unit: str | 
 
 
 @reckoned
-def _before_ledger(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyView, ...]:
+def _before_ledger(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyTold, ...]:
     rules = cluster_dossier(read, season, cluster, on).rules
     owed = cluster_duties(read, season, cluster, on)
     return tuple(_duty_view(duty, rules) for duty in owed if duty.before_ledger)
@@ -206,7 +206,7 @@ def calendar(
     return _calendar(at, of, valid_on)
 
 
-def duties_of_cluster(ledger: Ledger, season: str, cluster: str) -> tuple[DutyView, ...]:
+def duties_of_cluster(ledger: Ledger, season: str, cluster: str) -> tuple[DutyTold, ...]:
     """Return the duties of a cluster's year now; none if it had no member in the season."""
     try:
         return calendar(ledger, season, cluster).duties
@@ -270,7 +270,7 @@ def _calendar(at: AsOf, of: Dossier, valid_on: date | None) -> Calendar:
 
 def findings_of_cluster(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> FindingsView:
+) -> Findings:
     """Return the findings of a cluster's year. Unknown: no such season or cluster by then."""
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, cut)
@@ -284,7 +284,7 @@ def findings_of_cluster(
 
 def findings_of_unit(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> FindingsView:
+) -> Findings:
     """Return the findings about a unit in every cluster it was in during the season.
 
     Unknown: it was in none by then.
@@ -303,7 +303,7 @@ def findings_of_unit(
 
 def findings_of_season(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> FindingsView:
+) -> Findings:
     """Return the findings of every cluster of a season. Unknown: there is no such season."""
     cut, at = ledger.cut(as_of, valid_on)
     of_season = season_at(ledger, season, cut)
@@ -314,7 +314,7 @@ def findings_of_season(
 
 def findings_in(
     ledger: Ledger, read: Reckoning, dossiers: Sequence[Dossier], *, of_duties: bool = True
-) -> tuple[FindingView, ...]:
+) -> tuple[DutyFinding, ...]:
     """Return the findings of several clusters without duplicates, by the day they arose.
 
     Late and missing duties are among them only with `of_duties`.
@@ -335,14 +335,14 @@ def _of_clusters(
     clusters: tuple[str, ...],
     on: date,
     of_duties: bool,  # noqa: FBT001
-) -> tuple[FindingView, ...]:
+) -> tuple[DutyFinding, ...]:
     parts = (_missed, _faults) if of_duties else (_faults,)
     found = (f for cluster in clusters for part in parts for f in part(read, season, cluster, on))
     return tuple(sorted(_once(read, season, found), key=_order))
 
 
 @reckoned
-def _missed(read: Reckoning, season: str, cluster: str, on: date) -> tuple[FindingView, ...]:
+def _missed(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
     owed = cluster_duties(read, season, cluster, on)
     of = cluster_dossier(read, season, cluster, on)
     found = (*missed(owed), *voided_before_ledger(of, owed))
@@ -350,13 +350,13 @@ def _missed(read: Reckoning, season: str, cluster: str, on: date) -> tuple[Findi
 
 
 @reckoned
-def _faults(read: Reckoning, season: str, cluster: str, on: date) -> tuple[FindingView, ...]:
+def _faults(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
     of = cluster_dossier(read, season, cluster, on)
     found = (*findings(of, ()), *impossible_streams(of), *conflicting_grounds(read, of))
     return tuple(_finding_view(finding, cluster) for finding in (*found, *decided_below(read, of)))
 
 
-def _once(read: Reckoning, season: str, found: Iterable[FindingView]) -> list[FindingView]:
+def _once(read: Reckoning, season: str, found: Iterable[DutyFinding]) -> list[DutyFinding]:
     """Return one finding in the place of equal ones of several clusters.
 
     One about a unit that changed its cluster is told where the unit was on that day. One about no
@@ -364,10 +364,10 @@ def _once(read: Reckoning, season: str, found: Iterable[FindingView]) -> list[Fi
     """
     year = read.state(Season, season)
 
-    def was_there(f: FindingView) -> bool:
+    def was_there(f: DutyFinding) -> bool:
         return f.unit in read.state(Cluster, f.cluster or "").roster(year.within(f.arose_on))
 
-    told: dict[tuple[object, ...], FindingView] = {}
+    told: dict[tuple[object, ...], DutyFinding] = {}
     for f in found:
         # What rests on no event is the same thing only where it is no cluster's own.
         own = None if f.positions or f.finding == "MISSING_REPRIMANDS" else f.cluster
@@ -379,7 +379,7 @@ def _once(read: Reckoning, season: str, found: Iterable[FindingView]) -> list[Fi
     return [*told.values()]
 
 
-def _order(f: FindingView) -> tuple[date, str, str, str, tuple[int, ...]]:
+def _order(f: DutyFinding) -> tuple[date, str, str, str, tuple[int, ...]]:
     return f.arose_on, f.cluster or "", f.finding, f.unit or "", f.positions
 
 
@@ -408,7 +408,7 @@ def cluster_duties(read: Reckoning, season: str, cluster: str, on: date) -> tupl
 
 
 @reckoned
-def duty_views(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyView, ...]:
+def duty_views(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyTold, ...]:
     """Return the same as answers show them."""
     rules = read.regulations.of(read.state(Season, season), on)
     return tuple(_duty_view(one, rules) for one in cluster_duties(read, season, cluster, on))
@@ -416,7 +416,7 @@ def duty_views(read: Reckoning, season: str, cluster: str, on: date) -> tuple[Du
 
 def duties_by_cluster(
     ledger: Ledger, season: str, cut: Cut, on: date
-) -> Iterator[tuple[str, str, tuple[DutyView, ...]]]:
+) -> Iterator[tuple[str, str, tuple[DutyTold, ...]]]:
     """Yield each cluster of the season with the regulation and the duties in force on a day."""
     read = ledger.reckoning(cut)
     for of in dossiers_in(ledger, read, season, on):
@@ -450,15 +450,15 @@ def _answer(  # noqa: PLR0913 — the parts of the answer
     years: Sequence[Dossier],
     season: Season,
     on: date,
-    found: tuple[FindingView, ...],
+    found: tuple[DutyFinding, ...],
     *,
     cluster: str | None = None,
     unit: str | None = None,
-) -> FindingsView:
+) -> Findings:
     rules, valid_on = ledger.regulations.of(season, on), read.valid_on
     clusters = (of.cluster.code(1) for of in years)
     earlier = {code: _before_ledger(read, season.code(1), code, on) for code in clusters}
-    return FindingsView(
+    return Findings(
         as_of=cut_view(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit,
         on=on, regulation=rules.id, findings=found,
         unrecorded_duties=unrecorded_duties(earlier, unit),
@@ -466,8 +466,8 @@ def _answer(  # noqa: PLR0913 — the parts of the answer
     )  # fmt: skip
 
 
-def _finding_view(finding: Finding, cluster: str) -> FindingView:
-    return FindingView(
+def _finding_view(finding: Finding, cluster: str) -> DutyFinding:
+    return DutyFinding(
         finding=finding.code, clause=finding.clause, rule=finding.rule,
         says=finding.says + finding.detail, detail=finding.detail,
         before_ledger=finding.before_ledger, as_unknown=finding.as_unknown,
@@ -479,13 +479,13 @@ def _finding_view(finding: Finding, cluster: str) -> FindingView:
 
 
 @lru_cache(maxsize=4_096)
-def _owed_by(role: Role, code: str | None, name: str) -> OwedBy:
-    return OwedBy(role=role.value, role_name=name, code=code)
+def _owed_by(role: Role, code: str | None, name: str) -> OwedTold:
+    return OwedTold(role=role.value, role_name=name, code=code)
 
 
-def _duty_view(duty: Duty, rules: Regulation) -> DutyView:
+def _duty_view(duty: Duty, rules: Regulation) -> DutyTold:
     due, said = duty.due, DAY_NOT_KNOWN if duty.day_assumed else VIET_STATE[duty.state]
-    return DutyView(
+    return DutyTold(
         duty=duty.key, name=duty.name, clause=duty.clause,
         owed_by=_owed_by(duty.owed.role, duty.owed.code, duty.owed.role.called(rules.names)),
         unit=duty.unit, due=due.last if due else None, boundary=due.boundary if due else None,

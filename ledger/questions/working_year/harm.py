@@ -3,18 +3,18 @@
 from collections.abc import Iterable, Sequence
 
 from ledger.kernel.values import counted
-from ledger.questions.working_year.calendar import FindingView
+from ledger.questions.working_year.calendar import DutyFinding
 from ledger.questions.working_year.finding_kinds import KINDS, TITLES, FindingKind, kind_by_code
 
 _RANK = {code: rank for rank, code in enumerate(TITLES)}
 
 
-def kind_of(finding: FindingView) -> FindingKind:
+def kind_of(finding: DutyFinding) -> FindingKind:
     """Return the kind of a finding."""
     return kind_by_code(finding.finding)
 
 
-def by_harm(findings: Iterable[FindingView]) -> list[FindingView]:
+def by_harm(findings: Iterable[DutyFinding]) -> list[DutyFinding]:
     """Return findings with the worst first, and those that were mended after all others."""
     return sorted(
         findings,
@@ -22,12 +22,12 @@ def by_harm(findings: Iterable[FindingView]) -> list[FindingView]:
     )
 
 
-def serious(findings: Iterable[FindingView]) -> list[FindingView]:
+def serious(findings: Iterable[DutyFinding]) -> list[DutyFinding]:
     """Return what bears on an award, a grade or a score and is not mended, the worst first."""
     return by_harm(f for f in findings if f.cured_on is None and f.serious)
 
 
-def findings_said(findings: Sequence[FindingView]) -> str:
+def findings_said(findings: Sequence[DutyFinding]) -> str:
     """Return how many findings are left to mend, as a heading."""
     if harmful := len(serious(findings)):
         return f"{counted(harmful)} phát hiện về khen thưởng, điểm số chưa được khắc phục"
@@ -36,7 +36,7 @@ def findings_said(findings: Sequence[FindingView]) -> str:
     return "Mọi phát hiện đã được khắc phục" if findings else "Không có phát hiện nào"
 
 
-def topic_of(finding: FindingView) -> str:
+def topic_of(finding: DutyFinding) -> str:
     """Return the code under which like findings stand together: its own, or its kind's."""
     return finding.finding if finding.finding in TITLES else kind_of(finding).code
 
@@ -46,11 +46,11 @@ def topic_name(code: str) -> str | None:
     return TITLES.get(code) or next((kind.name for kind in KINDS if kind.code == code), None)
 
 
-def first_to_see(findings: Iterable[FindingView]) -> dict[str, list[FindingView]]:
+def first_to_see(findings: Iterable[DutyFinding]) -> dict[str, list[DutyFinding]]:
     """Return by topic what is serious; failing that what is not mended; failing that the rest."""
     known = list(findings)
     still = [f for f in known if f.cured_on is None] or known
-    topics: dict[str, list[FindingView]] = {}
+    topics: dict[str, list[DutyFinding]] = {}
     for finding in serious(still) or by_harm(still):
         topics.setdefault(topic_of(finding), []).append(finding)
     return topics

@@ -18,7 +18,7 @@ import icalendar
 from ledger.aggregates.calendar_feed import CalendarFeed
 from ledger.kernel.values import VIETNAM, viet_day
 from ledger.ledger import Ledger
-from ledger.questions.working_year.calendar import Calendar, DutyView
+from ledger.questions.working_year.calendar import Calendar, DutyTold
 from ledger.rulebook.regulation import SHIPPED, Regulation
 
 METHOD = "PUBLISH"
@@ -65,8 +65,8 @@ def ics(answer: Calendar, ledger: str = "", rules: Regulation | None = None) -> 
     return bytes(feed.to_ical())
 
 
-def _grouped(duties: Sequence[DutyView]) -> Iterator[tuple[date, list[DutyView]]]:
-    def key(duty: DutyView) -> tuple[date, str]:
+def _grouped(duties: Sequence[DutyTold]) -> Iterator[tuple[date, list[DutyTold]]]:
+    def key(duty: DutyTold) -> tuple[date, str]:
         return duty.due or date.max, _kind(duty)
 
     dated = sorted((d for d in duties if d.due), key=key)
@@ -74,12 +74,12 @@ def _grouped(duties: Sequence[DutyView]) -> Iterator[tuple[date, list[DutyView]]
         yield due, list(same)
 
 
-def _kind(duty: DutyView) -> str:
+def _kind(duty: DutyTold) -> str:
     """Return the duty without its unit."""
     return duty.duty.removesuffix(f"/{duty.unit}") if duty.unit else duty.duty
 
 
-def _event(answer: Calendar, due: date, duties: list[DutyView], domain: str) -> icalendar.Event:
+def _event(answer: Calendar, due: date, duties: list[DutyTold], domain: str) -> icalendar.Event:
     first = duties[0]
     event = icalendar.Event()
     event.add("uid", f"{_kind(first)}.{answer.season}.{answer.cluster}@{domain}".replace("/", "."))
@@ -96,7 +96,7 @@ def _event(answer: Calendar, due: date, duties: list[DutyView], domain: str) -> 
     return event
 
 
-def _mark(duties: list[DutyView]) -> str:
+def _mark(duties: list[DutyTold]) -> str:
     if any(d.state == "MISSING" for d in duties):
         return "[QUÁ HẠN]"
     if any(d.state in _OPEN for d in duties):
@@ -104,7 +104,7 @@ def _mark(duties: list[DutyView]) -> str:
     return next((f"[{d.state_name}]" for d in duties if d.state == "BEFORE_LEDGER"), "[xong]")
 
 
-def _says(answer: Calendar, duties: list[DutyView]) -> Iterator[str]:
+def _says(answer: Calendar, duties: list[DutyTold]) -> Iterator[str]:
     first = duties[0]
     owed = dict.fromkeys(
         f"{d.owed_by.role_name} {d.owed_by.code or ''}".strip() for d in duties

@@ -8,7 +8,7 @@ from datetime import date
 from ledger.aggregates.year import Reminded
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.questions.working_year.calendar import DutyView, calendar
+from ledger.questions.working_year.calendar import DutyTold, calendar
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -55,7 +55,7 @@ def reminder_letter(ledger: Ledger, season: str, cluster: str) -> ReminderLetter
     answer = calendar(ledger, season, cluster)
     late = [duty for duty in answer.duties if duty.state == "MISSING"]
     of_units: dict[str, list[Overdue]] = defaultdict(list)
-    of_head: dict[str, list[DutyView]] = defaultdict(list)
+    of_head: dict[str, list[DutyTold]] = defaultdict(list)
     for duty in late:
         if duty.owed_by.role == Role.MEMBER and duty.unit:
             of_units[duty.unit].append(_overdue([duty]))
@@ -81,7 +81,7 @@ def days_of_reminders(ledger: Ledger, positions: Iterable[int]) -> Mapping[int, 
     return {one.position: one.facts.sent_on for one in found if isinstance(one.facts, Reminded)}
 
 
-def _overdue(duties: list[DutyView]) -> Overdue:
+def _overdue(duties: list[DutyTold]) -> Overdue:
     first = duties[0]
     units = tuple(duty.unit for duty in duties if duty.unit and duty.unit != duty.owed_by.code)
     return Overdue(
@@ -94,5 +94,5 @@ def _overdue(duties: list[DutyView]) -> Overdue:
     )
 
 
-def _code(duty: DutyView) -> str:
+def _code(duty: DutyTold) -> str:
     return duty.duty.partition("/")[0]

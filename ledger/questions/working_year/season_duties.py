@@ -16,9 +16,9 @@ from ledger.kernel.code_names import name_codes
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
-from ledger.questions.owed.terms import OwedBy
+from ledger.questions.owed.terms import OwedTold
 from ledger.questions.working_year.calendar import (
-    DutyView,
+    DutyTold,
     duties_by_cluster,
     duty_views,
     unrecorded_duties,
@@ -50,7 +50,7 @@ class DutyOfMany:
     clause: str | None
     cluster: str | None
     units: tuple[str, ...]
-    owed_by: OwedBy
+    owed_by: OwedTold
     due: date
     days: int
     state_name: str
@@ -104,11 +104,11 @@ def season_duties(
 
 
 def not_in_time(
-    by_cluster: Mapping[str, Sequence[DutyView]], on: date, before: date | None
+    by_cluster: Mapping[str, Sequence[DutyTold]], on: date, before: date | None
 ) -> tuple[DutyOfMany, ...]:
     """Return the rows of `season_duties`, given each cluster's duties on a day."""
     until = before or on
-    found: dict[tuple[date, object], list[tuple[str, DutyView]]] = defaultdict(list)
+    found: dict[tuple[date, object], list[tuple[str, DutyTold]]] = defaultdict(list)
     for cluster, duties in by_cluster.items():
         for duty in duties:
             lateness = lateness_of(duty)
@@ -122,12 +122,12 @@ def not_in_time(
     return tuple(rows)
 
 
-def lateness_of(duty: DutyView) -> Lateness | None:
+def lateness_of(duty: DutyTold) -> Lateness | None:
     """Return whether a duty is missing, was late or is coming; None if it is none of these."""
     return _OF_STATE.get(duty.state)
 
 
-def _together(same: list[tuple[str, DutyView]], due: date) -> DutyOfMany:
+def _together(same: list[tuple[str, DutyTold]], due: date) -> DutyOfMany:
     """Return equal duties as one."""
     cluster, first = same[0]
     owed = {duty.owed_by for _, duty in same}
@@ -136,7 +136,7 @@ def _together(same: list[tuple[str, DutyView]], due: date) -> DutyOfMany:
         cluster=cluster if len({c for c, _ in same}) == 1 else None,
         units=tuple(dict.fromkeys(d.unit for _, d in same if d.unit)),
         owed_by=first.owed_by if len(owed) == 1 else
-        OwedBy(role=first.owed_by.role, role_name=first.owed_by.role_name),
+        OwedTold(role=first.owed_by.role, role_name=first.owed_by.role_name),
         due=due, days=first.days, state_name=first.state_name, before_ledger=first.before_ledger,
         done_by=tuple(sorted({position for _, d in same for position in d.done_by})),
     )  # fmt: skip

@@ -36,8 +36,8 @@ from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_candidates import awaited_awards, placed_awards, vacated_awards
 from ledger.questions.awarding.award_register import (
-    AwardProgress,
     AwardRegister,
+    AwardTold,
     asks_for_files,
     award_register,
 )
@@ -534,7 +534,7 @@ def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
             )
 
 
-def _is_lost(ledger: Ledger, season: str, award: AwardProgress) -> bool:
+def _is_lost(ledger: Ledger, season: str, award: AwardTold) -> bool:
     """Tell whether an award lost its place, so that the council's review comes first."""
     lost = lost_places(ledger.reckoning(), season, award.cluster or "")
     return any((one.unit, one.level) == (award.unit, award.level) for one in lost)
@@ -547,7 +547,7 @@ def council_ballots(ledger: Ledger, season: str) -> tuple[Turn, ...]:
 
 def before_council(
     ledger: Ledger, season: str, register: AwardRegister | None = None
-) -> list[AwardProgress]:
+) -> list[AwardTold]:
     """Return the awards that wait for the council's proposal.
 
     They are the nominations that can still lead to an award, what passed a ballot without one, and
@@ -590,7 +590,7 @@ def before_council(
     return waiting
 
 
-def _undecided(awards: Sequence[AwardProgress], rules: Regulation) -> list[AwardProgress]:
+def _undecided(awards: Sequence[AwardTold], rules: Regulation) -> list[AwardTold]:
     """Return the nominations on which the council has taken no decision.
 
     A unit that is proposed for a lower award, or has been granted one, no longer waits for more,
@@ -601,7 +601,7 @@ def _undecided(awards: Sequence[AwardProgress], rules: Regulation) -> list[Award
         one.unit: one for one in waiting if one.status in {"PROPOSED", "GRANTED"} and not one.beside
     }
 
-    def is_settled(nominated: AwardProgress) -> bool:
+    def is_settled(nominated: AwardTold) -> bool:
         other = lowest.get(nominated.unit)
         if nominated.beside or not other or rung[other.level] <= rung[nominated.level]:
             return False
@@ -611,7 +611,7 @@ def _undecided(awards: Sequence[AwardProgress], rules: Regulation) -> list[Award
 
 
 def _on_the_way(
-    nominated: Sequence[AwardProgress], rules: Regulation, *, files: bool
+    nominated: Sequence[AwardTold], rules: Regulation, *, files: bool
 ) -> Iterator[Turn]:
     """Yield what the standing body still records of nominated units, and the council's ballots."""
     for cluster in sorted({award.cluster for award in nominated if award.cluster}):
@@ -624,7 +624,7 @@ def _on_the_way(
     yield from _ballots(nominated, rules)
 
 
-def _ballots(nominated: Sequence[AwardProgress], rules: Regulation) -> Iterator[Turn]:
+def _ballots(nominated: Sequence[AwardTold], rules: Regulation) -> Iterator[Turn]:
     for level in rules.rank:
         voted_on = (a for a in nominated if a.level == level and "BALLOT" in a.steps)
         units = tuple(award.unit for award in voted_on if award.ballot_met is None)
@@ -634,7 +634,7 @@ def _ballots(nominated: Sequence[AwardProgress], rules: Regulation) -> Iterator[
             yield Turn(says=says, units=units, act="award.record-ballot", asked=asked)
 
 
-_STEPS: tuple[tuple[str, str, str | None, Callable[[AwardProgress], object]], ...] = (
+_STEPS: tuple[tuple[str, str, str | None, Callable[[AwardTold], object]], ...] = (
     ("cluster.receive-files", "Nhận hồ sơ khen thưởng", None, lambda award: award.file),
     (
         "cluster.find-standards",

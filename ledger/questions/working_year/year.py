@@ -29,7 +29,7 @@ from ledger.projections.rosters import places
 from ledger.projections.versions import FactVersions, as_corrected
 from ledger.questions.answer import (
     Answer,
-    EventView,
+    EventTold,
     Moment,
     cut_view,
     event_view,
@@ -44,14 +44,14 @@ from ledger.rulebook.sessions import AgendaItem, Part, observer_clause, untreate
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
-class YearEntry(EventView):
+class YearEntry(EventTold):
     """An event of the year; a document says which event took its place, once one did."""
 
     replaced_by: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
-class DelegatesView:
+class UnitCameTold:
     """Who of a unit came, as last recorded, and whom the clause asks for besides."""
 
     unit: str
@@ -62,7 +62,7 @@ class DelegatesView:
 
 
 @dataclass(frozen=True, kw_only=True)
-class MeetingView:
+class MeetingTold:
     """A meeting of the cluster, as proposed, agreed to, held; its events and what came of it.
 
     `standing_body_present` says whether the standing body sent somebody, None until the meeting
@@ -88,16 +88,16 @@ class MeetingView:
     standing_body_present: bool | None = None
     observer: bool | None = None
     observer_clause: str | None = None
-    delegates: tuple[DelegatesView, ...] = ()
+    delegates: tuple[UnitCameTold, ...] = ()
     untold: tuple[str, ...] = ()
     treated: tuple[AgendaItem, ...] = ()
     untreated: tuple[AgendaItem, ...] = ()
-    events: tuple[EventView, ...] = ()
-    outcomes: tuple[EventView, ...] = ()
+    events: tuple[EventTold, ...] = ()
+    outcomes: tuple[EventTold, ...] = ()
     attendance_assumed: bool = False
 
 
-class YearView(Answer):
+class YearTold(Answer):
     """A cluster's working year in a season, each list in the order of recording."""
 
     season: str
@@ -114,7 +114,7 @@ class YearView(Answer):
     appraisals: tuple[YearEntry, ...] = ()
     activities: tuple[YearEntry, ...] = ()
     reminders: tuple[YearEntry, ...] = ()
-    meetings: tuple[MeetingView, ...] = ()
+    meetings: tuple[MeetingTold, ...] = ()
 
 
 LISTS: Mapping[str, str] = {
@@ -135,7 +135,7 @@ LISTS: Mapping[str, str] = {
 
 def year(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> YearView:
+) -> YearTold:
     """Return a cluster's year. Unknown: there was no such season or cluster by then."""
     known, at = ledger.cut(as_of, valid_on)
     streams = [
@@ -161,7 +161,7 @@ def year(
     members = [p.unit for p in places(state, of, valid_on)]
     outcomes = _outcomes(ledger, season, cluster, members, known)
     lists = _lists(worked, (*of_year, *reported), {**voiders(of_year), **voiders(of_season)})
-    return YearView(
+    return YearTold(
         as_of=cut_view(at),
         valid_on=valid_on,
         season=season,
@@ -205,7 +205,7 @@ def _lists(
 
 def _outcomes(
     ledger: Ledger, season: str, cluster: str, members: Iterable[str], cut: Cut
-) -> dict[str, list[EventView]]:
+) -> dict[str, list[EventTold]]:
     """Return the events that resulted from each meeting, by the meeting's stream."""
     streams = [
         Cluster.stream_id(cluster),
@@ -213,7 +213,7 @@ def _outcomes(
         *(f"{kind}/{season}/{unit}" for unit in members for kind in ("scorecard", "award")),
         *ledger.journal.streams(Dispute.stream_prefix(season), cut),
     ]
-    found: dict[str, list[EventView]] = {}
+    found: dict[str, list[EventTold]] = {}
     for history in ledger.journal.histories(streams, cut, whole=True).values():
         versions = FactVersions(history, ledger.journal)
         for recorded in versions.listed():
@@ -227,9 +227,9 @@ def meetings_in(
     read: Reckoning,
     season: str,
     cluster: str,
-    outcomes: Mapping[str, list[EventView]],
+    outcomes: Mapping[str, list[EventTold]],
     rules: Regulation,
-) -> tuple[MeetingView, ...]:
+) -> tuple[MeetingTold, ...]:
     """Return the cluster's meetings, in the order in which they were first mentioned."""
     streams = read.streams(Meeting.stream_prefix(season))
     found = []
@@ -256,9 +256,9 @@ def _meeting(
     meeting: Meeting,
     kind: MeetingKind,
     history: Sequence[AnyRecorded],
-    came_of: Iterable[EventView],
+    came_of: Iterable[EventTold],
     rules: Regulation,
-) -> MeetingView:
+) -> MeetingTold:
     by = voiders(history)
     held = meeting.held_on is not None
     counted = standing(history)
@@ -266,7 +266,7 @@ def _meeting(
     delegates = {d.unit: d for r in detailed for d in _delegates(r)}
     sat = next((r.facts for r in counted if isinstance(r.facts, MeetingHeld)), None)
     present = () if meeting.attendance_assumed else meeting.present
-    return MeetingView(
+    return MeetingTold(
         meeting=meeting.code(2),
         kind=kind.value,
         kind_name=kind.viet,
@@ -293,9 +293,9 @@ def _meeting(
     )
 
 
-def _delegates(recorded: AnyRecorded) -> Iterable[DelegatesView]:
+def _delegates(recorded: AnyRecorded) -> Iterable[UnitCameTold]:
     for d in recorded.facts.delegates:
-        yield DelegatesView(
+        yield UnitCameTold(
             unit=d.unit,
             came=d.came,
             right=d.right,

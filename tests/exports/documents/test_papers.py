@@ -26,7 +26,7 @@ from ledger.exports.documents.score_sheet import score_sheet, self_score
 from ledger.exports.documents.word import written
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import viet
-from ledger.questions.awarding.award_register import AwardProgress, award_register
+from ledger.questions.awarding.award_register import AwardTold, award_register
 from ledger.questions.disagreements.dispute import hearing_file
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.inspecting.log_root import log_root
@@ -112,7 +112,7 @@ def test_a_hearing_paper_asks_for_no_vote_once_the_council_has_decided(told, dra
 
 @pytest.mark.parametrize("ballot", [True, None])
 def test_a_proposal_speaks_of_ballots_only_if_there_was_one_for_each_unit(told, drawing, ballot):
-    award = AwardProgress(
+    award = AwardTold(
         unit="PA", level="CITY_FLAG", status="PROPOSED", proposed_by=("COUNCIL",), ballot_met=ballot
     )
     register = award_register(told.ledger, "2024").model_copy(update={"awards": (award,)})

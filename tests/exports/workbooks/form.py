@@ -5,7 +5,7 @@ from decimal import Decimal
 
 from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued, Criterion
 from ledger.exports.workbooks.self_score_form import SelfScoreForm, TypedLine
-from ledger.questions.answer import CutView
+from ledger.questions.answer import CutTold
 from ledger.questions.scoring.unit_criteria import UnitCriteria
 
 TREE = (
@@ -57,7 +57,7 @@ def form(entries=None) -> SelfScoreForm:
         bonus_total=Decimal(50),
     )  # fmt: skip
     state = CriteriaSet(stream="criteria/2024/C1/CHUNG", sets={2: issued})
-    at = CutView(position=185, recorded_at=datetime(2024, 3, 15, 2, tzinfo=UTC))
+    at = CutTold(position=185, recorded_at=datetime(2024, 3, 15, 2, tzinfo=UTC))
     return SelfScoreForm(
         criteria=UnitCriteria("2024", "PA", "C1", state, at),
         unit_name="UBND phường Mẫu A",

@@ -7,7 +7,7 @@ import pytest
 from ledger.exports.workbooks.criteria_table import ABSENT, CriteriaTable
 from ledger.exports.workbooks.sheet import workbook
 from ledger.questions.scoring.card_results import CardResult
-from ledger.questions.scoring.scorecard import LayerPoints, LineView, ScorecardView
+from ledger.questions.scoring.scorecard import LayerPoints, LineTold, ScorecardTold
 from ledger.rulebook.scale import Rescaling, Summing, total_of
 from tests.spreadsheet import Computed
 
@@ -25,7 +25,7 @@ def card(points, rescaling=None):
     """A card with the same figures in every layer."""
     figures = {code: Decimal(given) for code, given in points.items()}
     lines = [
-        LineView(
+        LineTold(
             criterion=code, name=f"Tiêu chí {code}", parent=parent, heading=kind is None,
             type=kind, max=Decimal(most), own=figures.get(code), review=figures.get(code),
         )
@@ -33,7 +33,7 @@ def card(points, rescaling=None):
         if kind is None or code in figures
     ]  # fmt: skip
     total, whole = total_of(figures, rescaling), Summing(rescaling=rescaling).uncut(figures)
-    view = ScorecardView.model_construct(
+    view = ScorecardTold.model_construct(
         lines=tuple(lines),
         totals=LayerPoints(own=total, review=total),
         uncut=LayerPoints(own=whole, review=whole) if whole != total else None,

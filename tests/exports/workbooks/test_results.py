@@ -2,13 +2,13 @@
 
 from ledger.exports.workbooks.results import _by_criteria
 from ledger.questions.scoring.card_results import CardResult
-from ledger.questions.scoring.scorecard import LineView, ScorecardView
+from ledger.questions.scoring.scorecard import LineTold, ScorecardTold
 
 
 def card(criteria, **maxima):
-    lines = [LineView(criterion=code, name="Mẫu", max=most) for code, most in maxima.items()]
+    lines = [LineTold(criterion=code, name="Mẫu", max=most) for code, most in maxima.items()]
     return CardResult(
-        ScorecardView.model_construct(criteria=criteria, lines=tuple(lines)), None, ()
+        ScorecardTold.model_construct(criteria=criteria, lines=tuple(lines)), None, ()
     )
 
 

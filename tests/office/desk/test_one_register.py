@@ -19,8 +19,8 @@ from ledger.questions.awarding.award_faults import (
 from ledger.questions.awarding.award_register import (
     LAPSED,
     MENDED,
-    AwardProgress,
-    ContradictionView,
+    AwardTold,
+    ContradictionTold,
     award_register,
 )
 from ledger.questions.awarding.loose_ends import LooseEnd
@@ -39,10 +39,10 @@ OF_AWARD = {"season": "2024", "unit": A, "level": "CITY_FLAG"}
 
 def test_every_fault_is_counted_as_one_and_no_task_is():
     for code in (*get_args(ContradictionCode), LAPSED, MENDED):
-        found = (ContradictionView(code=code, clause=None, says=""),)
-        awards = [AwardProgress(unit=A, level="L", status="GRANTED", contradictions=found)]
+        found = (ContradictionTold(code=code, clause=None, says=""),)
+        awards = [AwardTold(unit=A, level="L", status="GRANTED", contradictions=found)]
         assert awards_at_fault(awards) == [(awards[0], [code])]
-    awards = [AwardProgress(unit=A, level="L", status="GRANTED", review_flagged=True)]
+    awards = [AwardTold(unit=A, level="L", status="GRANTED", review_flagged=True)]
     for code in {*DEBTS, *TASK_TITLES}:
         tasks = awards_with_tasks(awards, {(A, "L"): [LooseEnd(A, code, "")]})
         heading = awards_said(awards, awards_at_fault(awards), tasks)

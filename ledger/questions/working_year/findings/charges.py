@@ -28,8 +28,8 @@ from ledger.projections.criteria import line_of
 from ledger.projections.reprimand_account import LineCost, accounts
 from ledger.projections.reprimand_citations import ScoreGround
 from ledger.questions.scoring.reprimand_states import (
-    ReprimandApplication,
-    ReprimandView,
+    ApplicationTold,
+    ReprimandTold,
     application_of,
     cost_said,
 )
@@ -59,8 +59,8 @@ class Charge:
     clause: str
     on: date
     positions: tuple[int, ...] = ()
-    paper: ReprimandView | None = None
-    application: ReprimandApplication | None = None
+    paper: ReprimandTold | None = None
+    application: ApplicationTold | None = None
     lines: tuple[LineCost, ...] = ()
     relieved: bool = False
 

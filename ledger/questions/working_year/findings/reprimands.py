@@ -15,7 +15,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import VIETNAM, viet, viet_day
 from ledger.projections.versions import FactVersions, carried_from
-from ledger.questions.scoring.reprimand_states import TURNS, ReprimandView, reprimand_states
+from ledger.questions.scoring.reprimand_states import TURNS, ReprimandTold, reprimand_states
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, cured
 from ledger.rulebook.tariffs import for_reprimand
@@ -24,7 +24,7 @@ _UNAPPLIED = frozenset({"UNAPPLIED", "APPLIED"})
 _WITHDRAWN = frozenset({"WITHDRAWN_UNANSWERED", "WITHDRAWN_ANSWERED"})
 
 
-def papers_of(of: Dossier) -> Iterator[ReprimandView]:
+def papers_of(of: Dossier) -> Iterator[ReprimandTold]:
     """Yield the documents of the season that name the cluster's units."""
     members = {m.unit for m in of.members}
     # Points may rest on a document whose first batch is void.
@@ -91,7 +91,7 @@ def resized(of: Dossier) -> Iterator[Finding]:
             )  # fmt: skip
 
 
-def _twice(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
+def _twice(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
     for again in paper.repeated:
         earlier = viet_day(_day(known, again.earlier))
         yield Finding(
@@ -104,7 +104,7 @@ def _twice(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Find
         )  # fmt: skip
 
 
-def _unapplied(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
+def _unapplied(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
     applied = known.get(paper.application.position) if paper.application else None
     if applied is not None and not (paper.notified or paper.idle or paper.unpaid):
         return
@@ -131,7 +131,7 @@ def _unapplied(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[
     )  # fmt: skip
 
 
-def _unanswered(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
+def _unanswered(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
     withdrawal = paper.withdrawal or 0
     answer = known.get(paper.answer) if paper.answer else None
     arose = _day(known, withdrawal)
@@ -146,7 +146,7 @@ def _unanswered(paper: ReprimandView, known: dict[int, AnyRecorded]) -> Iterator
     )  # fmt: skip
 
 
-def _turn(paper: ReprimandView) -> str:
+def _turn(paper: ReprimandTold) -> str:
     return f"; đến lượt {TURNS[paper.turn]}" if paper.turn else ""
 
 
