@@ -13,7 +13,12 @@ import pytest
 
 from tests.architecture import interface
 
-WITHDRAWN = set()
+WITHDRAWN = {
+    "BatchView lost .moved",
+    "Settings lost .linked_only",
+    "Settings lost linked_only",
+    "environment lost THIDUA_LINKED_ONLY",
+}
 """What was taken away on purpose. The changelog gives the upgrade step for each."""
 
 

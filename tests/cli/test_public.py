@@ -52,7 +52,7 @@ SIGNATURES = {
 CLASSES = {
     "Actor", "BundleFindings", "CannotRun", "Conflict", "Damaged", "Invalid", "Ledger", "LedgerError", "NotAllowed", "Receipt",
     "Refused", "Role", "Scenario", "Settings", "Stale", "Unknown", "VerificationResult", "VerifierInput",
-    "ClockWrong", "KeyUnusable", "ServerUnavailable", "Batch", "BatchProjection", "BatchRunner", "BatchView", "HistoryChanged",
+    "Busy", "ClockWrong", "KeyUnusable", "ServerUnavailable", "Batch", "BatchProjection", "BatchRunner", "BatchView", "HistoryChanged",
     "LedgerApplication", "Recorded", "FactVersion",
 }  # fmt: skip
 
