@@ -7,11 +7,11 @@ ledger, so that it starts quickly.
 The first line lists the sheets, or is a word for why there are none. Each further line is a row
 that is not blank: the sheet's number, the row's number and its cells. Dates and times are lists
 with one ISO text. A number that is shown rounded is a list of what is read, stored and shown.
-Text of an .xlsx or .ods with raised or lowered parts is an object with its `runs`.
+Text of an .xlsx, .xls or .ods with raised or lowered parts is an object with its `runs`.
 After the rows of a sheet comes row 0, with what is struck out, hidden or merged in it.
 
 The library gives no formats, and returns errors and formulas without a value as empty text. So
-these are read here: of .xlsx, .ods, .xls and .xlsb (ECMA-376, ODF, MS-CFB, MS-XLS, MS-XLSB).
+these are read here: of .xlsx, .ods and .xlsb (ECMA-376, ODF, MS-XLSB), and with xlrd of .xls.
 What is struck out or hidden is not read of .xlsb, and merged cells only of .xlsx and .xls.
 """
 
@@ -26,10 +26,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date, time, timedelta
 from decimal import ROUND_HALF_UP, Decimal
 from functools import cache
-from itertools import product
+from itertools import pairwise, product
 from xml.etree.ElementTree import Element, iterparse
 from zipfile import ZipFile
 
+import xlrd
 from python_calamine import (
     CalamineError,
     CalamineWorkbook,
@@ -37,6 +38,7 @@ from python_calamine import (
     SheetTypeEnum,
     SheetVisibleEnum,
 )
+from xlrd.compdoc import CompDoc
 
 _Look = tuple[str, str]
 """A cell's number format, and the text that it shows for want of a value; one of them is empty."""
@@ -390,119 +392,52 @@ def _xlsb_records(package: ZipFile, name: str) -> Iterator[tuple[int, bytes]]:
         yield kind, content[found.end() : at]
 
 
-# Records of .xls
+# Formats of .xls
 
-_SHEET, _FORMAT, _LOOK, _BEGIN, _END, _LOCKED = 0x85, 0x41E, 0xE0, 0x809, 0x0A, 0x2F
-_FORMULA, _TRUTH_OR_ERROR, _ROW_OF_NUMBERS = 0x06, 0x205, 0xBD
-_NUMBERS, _TEXTS = {0x203, 0x27E, _FORMULA}, {0xFD, 0x204}
-_FONT, _ROW, _COLUMN = 0x31, 0x208, 0x7D
+_ESCAPEMENTS = {1: "superscript", 2: "subscript"}
 
 
-def _in_xls(book: bytes) -> list[_Looks]:
-    records = list(_records(book, 0))
-    unicode = book[4:6] == b"\x00\x06"  # Excel 97 and later
-    formats = {
-        struct.unpack_from("<H", data)[0]: data[5 if unicode else 3 :].decode(
-            "utf-16-le" if unicode and data[4] & 1 else "latin-1", "replace"
-        )
-        for kind, data in records
-        if kind == _FORMAT
-    }
-    used = (struct.unpack_from("<H", data, 2)[0] for kind, data in records if kind == _LOOK)
-    looks = _telling(formats, used)
-    sheets = (struct.unpack_from("<I", data)[0] for kind, data in records if kind == _SHEET)
-    fonts = [bool(data[2] & 8) for kind, data in records if kind == _FONT]
-    fonts.insert(4, False)  # no font has the number 4
-    worn = (struct.unpack_from("<H", data)[0] for kind, data in records if kind == _LOOK)
-    struck = {n for n, font in enumerate(worn) if any(fonts[font : font + 1])}
-    return [_xls_sheet(book, begins, looks, struck) for begins in sheets]
+def _open_xls(raw: bytes, **options: bool) -> xlrd.Book:
+    return xlrd.open_workbook(
+        file_contents=raw, logfile=io.StringIO(), ignore_workbook_corruption=True, **options
+    )
 
 
-def _xls_sheet(
-    book: bytes, begins: int, looks: Mapping[int, _Look], struck: Collection[int]
-) -> _Looks:
-    for kind, data in _records(book, begins):
-        if kind == _ROW and data[12] & 0x20:
-            (row,) = struct.unpack_from("<H", data)
-            yield row, row, _ROWS
-        elif kind == _COLUMN and data[8] & 1:
-            first, last = struct.unpack_from("<2H", data)
-            yield first, last, _COLUMNS
-        elif kind == _ROW_OF_NUMBERS:
-            row, first = struct.unpack_from("<2H", data)
-            styles = [*enumerate(struct.iter_unpack("<HI", data[4:-2]), start=first)]
-            yield from ((row, n, _STRUCK) for n, (style, _) in styles if style in struck)
-            yield from ((row, n, looks[style]) for n, (style, _) in styles if style in looks)
-        elif kind in _NUMBERS or kind in _TEXTS or kind == _TRUTH_OR_ERROR:
-            row, column, style = struct.unpack_from("<3H", data)
-            if style in struck:
+def _in_xls(raw: bytes) -> dict[str, _Looks]:
+    book = _open_xls(raw, formatting_info=True, ragged_rows=True)
+    formats = {key: described.format_str for key, described in book.format_map.items()}
+    looks = _telling(formats, (style.format_key for style in book.xf_list))
+    return {sheet.name: _xls_sheet(book, sheet, looks) for sheet in book.sheets()}
+
+
+def _xls_sheet(book: xlrd.Book, sheet: xlrd.sheet.Sheet, looks: Mapping[int, _Look]) -> _Looks:
+    yield from ((n, n, _ROWS) for n, row in sheet.rowinfo_map.items() if row.hidden)
+    yield from ((n, n, _COLUMNS) for n, column in sheet.colinfo_map.items() if column.hidden)
+    struck = {n for n, font in enumerate(book.font_list) if font.struck_out}
+    for row, cells in enumerate(sheet.get_rows()):
+        for column, cell in enumerate(cells):
+            if cell.ctype in {xlrd.XL_CELL_EMPTY, xlrd.XL_CELL_BLANK}:
+                continue
+            font = book.xf_list[cell.xf_index].font_index
+            if font in struck:
                 yield row, column, _STRUCK
-            if kind == _TRUTH_OR_ERROR and data[7]:
-                yield row, column, _error(data[6])
-            elif kind == _FORMULA and (data[6:7], data[12:14]) == (b"\x02", b"\xff\xff"):
-                yield row, column, _error(data[8])
-            elif style in looks:
-                yield row, column, looks[style]
+            if cell.ctype == xlrd.XL_CELL_ERROR:
+                yield row, column, _error(cell.value)
+            elif changes := sheet.rich_text_runlist_map.get((row, column)):
+                if look := _xls_shifted(book, cell.value, [(0, font), *changes]):
+                    yield row, column, look
+            elif cell.xf_index in looks:
+                yield row, column, looks[cell.xf_index]
 
 
-def _records(book: bytes, at: int) -> Iterator[tuple[int, bytes]]:
-    """Yield the records of one part of an .xls, without those of charts within it."""
-    depth = 0
-    while at + 4 <= len(book):
-        kind, size = struct.unpack_from("<2H", book, at)
-        depth += (kind == _BEGIN) - (kind == _END)
-        if depth <= 0:
-            return
-        if depth == 1:
-            yield kind, book[at + 4 : at + 4 + size]
-        at += 4 + size
-
-
-def _stream(raw: bytes, *names: str) -> bytes | None:
-    """Return the first of some streams in the file system that an .xls is; None: it has none."""
-    size, small = (1 << shift for shift in struct.unpack_from("<2H", raw, 30))
-    least, first_small = struct.unpack_from("<2I", raw, 56)
-
-    def sectors(chain: Iterable[int]) -> bytes:
-        return b"".join(raw[(n + 1) * size : (n + 2) * size] for n in chain)
-
-    lists = [n for n in struct.unpack_from("<109I", raw, 76) if n < _NO_SECTOR]
-    (more,) = struct.unpack_from("<I", raw, 68)
-    while more < _NO_SECTOR and len(lists) * size < len(raw):
-        *others, more = struct.unpack(f"<{size // 4}I", sectors([more]))
-        lists += [n for n in others if n < _NO_SECTOR]
-    after = _numbers(sectors(lists))
-    (directory,) = struct.unpack_from("<I", raw, 48)
-    entries = sectors(_chain(after, directory))
-    places: dict[str, tuple[int, ...]] = {}
-    for at in range(0, len(entries) - 127, 128):  # an embedded workbook comes after the file's own
-        name = entries[at : at + 64].decode("utf-16-le", "replace").partition("\0")[0]
-        places.setdefault(name.lower(), struct.unpack_from("<2I", entries, at + 116))
-    place = next((places[name.lower()] for name in names if name.lower() in places), None)
-    if place is None:
-        return None
-    begins, length = place
-    if length >= least:
-        return sectors(_chain(after, begins))[:length]
-    parts = sectors(_chain(after, struct.unpack_from("<I", entries, 116)[0]))
-    chain = _chain(_numbers(sectors(_chain(after, first_small))), begins)
-    return b"".join(parts[n * small : (n + 1) * small] for n in chain)[:length]
-
-
-_NO_SECTOR = 0xFFFFFFFA
-
-
-def _numbers(data: bytes) -> Sequence[int]:
-    return struct.unpack_from(f"<{len(data) // 4}I", data)
-
-
-def _chain(after: Sequence[int], at: int) -> Iterator[int]:
-    """Yield the sectors of a stream in order; a damaged file may lead in circles."""
-    for _ in after:
-        if at >= _NO_SECTOR:
-            return
-        yield at
-        at = after[at]
+def _xls_shifted(book: xlrd.Book, text: str, fonts: Sequence[tuple[int, int]]) -> _Look | None:
+    """Return the look of a text with a raised or lowered part; `fonts` begin at these offsets."""
+    runs = [
+        (text[start:end], _ESCAPEMENTS.get(book.font_list[font].escapement, ""))
+        for (start, font), (end, _) in pairwise([*fonts, (len(text), 0)])
+        if start < end
+    ]
+    return (_RUNS, json.dumps(runs)) if any(shift for _, shift in runs) else None
 
 
 # The whole workbook
@@ -510,17 +445,24 @@ def _chain(after: Sequence[int], at: int) -> Iterator[int]:
 
 def _refusal(raw: bytes) -> str | None:
     """Return why a file in the container of an .xls has no sheets to read; None if it has."""
-    if _stream(raw, "EncryptedPackage") is not None:
+    streams = {entry.name.lower() for entry in CompDoc(raw, logfile=io.StringIO()).dirlist}
+    if "encryptedpackage" in streams:
         return "password"
-    if (book := _stream(raw, "Workbook", "Book")) is None:
-        return "other" if _stream(raw, "WordDocument") is None else "word"
-    return "password" if any(kind == _LOCKED for kind, _ in _records(book, 0)) else None
+    if streams.isdisjoint({"workbook", "book"}):
+        return "word" if "worddocument" in streams else "other"
+    try:
+        _open_xls(raw, on_demand=True)
+    except xlrd.XLRDError as error:
+        if "encrypted" not in str(error):
+            raise
+        return "password"
+    return None
 
 
-def _looks(raw: bytes, names: Sequence[str]) -> Mapping[str, _Looks]:
+def _looks(raw: bytes) -> Mapping[str, _Looks]:
     """Return the looks of each sheet by its name. The first bytes say what kind of file it is."""
     if not raw.startswith(_ZIP):
-        return dict(zip(names, _in_xls(_stream(raw, "Workbook", "Book") or b""), strict=False))
+        return _in_xls(raw)
     package = ZipFile(io.BytesIO(raw))
     if _part(package, "content.xml"):
         return _in_ods(package)
@@ -550,7 +492,7 @@ def main(memory: int, seconds: int) -> None:
         return
     listed = [s for s in book.sheets_metadata if s.typ is SheetTypeEnum.WorkSheet]
     _say([(s.name, s.visible is not SheetVisibleEnum.Visible) for s in listed])
-    looks = _looks(raw, book.sheet_names)
+    looks = _looks(raw)
     for nth, known in enumerate(listed):
         try:
             sheet = book.get_sheet_by_name(known.name)

@@ -218,3 +218,10 @@ def test_merged_rows_of_an_ods_are_said_to_be_unread(rows):
         for name in old.namelist():
             new.writestr(name, old.read(name).replace(cell, merged, 1))
     assert ("ô gộp" in str(open_sheets("a.ods", out.getvalue()).remarks)) is (rows > 1)
+
+
+def test_a_raised_note_mark_in_an_xls_is_no_digit_of_its_figure():
+    """LibreOffice saved 25 with a raised 1, 5 m with a raised 2, and 25 with a bold 5."""
+    (sheet,) = open_sheets("so-mu.xls", (SAVED / "so-mu.xls").read_bytes()).sheets
+    assert sheet.rows[0].cells == ("25", "5 m²", "25")
+    assert sheet.marks.noted == {(1, 0): "25¹"}
