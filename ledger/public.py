@@ -27,6 +27,7 @@ from ledger.journal.notifications import HistoryChanged
 from ledger.journal.server.programs import ServerUnavailable
 from ledger.journal.writers import Busy
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.csv_cells import csv_lines
 from ledger.kernel.events import Recorded
 from ledger.kernel.json_input import judged
 from ledger.kernel.refusals import (
@@ -106,6 +107,7 @@ __all__ = [
     "award_register",
     "calendar",
     "check_bundle",
+    "csv_lines",
     "dispute",
     "disputes",
     "eligibility",

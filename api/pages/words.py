@@ -12,7 +12,6 @@ from ledger.aggregates.scorecard import (
     ScorecardReturned,
     SelfScoreMissing,
 )
-from ledger.aggregates.scorecard.stages import CardStage, Layer
 from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.terms import Conflict
@@ -48,8 +47,6 @@ __all__ = [
     "verdict_words",
 ]
 
-LAYERS: Final = {code: name.capitalize() for code, name in names_of(Layer).items()}
-STAGES: Final = names_of(CardStage)
 PAPER_KINDS: Final = names_of(ReprimandKind)
 CONFLICTS: Final = names_of(Conflict)
 

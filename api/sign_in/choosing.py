@@ -67,7 +67,7 @@ class Choosing(NamedTuple):
             "NO_PROXY": is_direct,
             "THIS_MACHINE": is_direct and is_loopback(f"//{request.headers.get('host', '')}"),
             "NOWHERE": False,
-        }[self.tokens] or self.is_demo(ledger)
+        }[self.tokens] or (self.is_demo(ledger) if self.trial else self.is_invented(ledger))
 
     def is_demo(self, ledger: Ledger) -> bool:
         """Return the answer of `demo_only`, cached because every request of a visitor needs it."""

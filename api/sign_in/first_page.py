@@ -26,7 +26,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk import local_accounts
 from ledger.office.enrolment.officials import checked_name
 from ledger.operations.first_start.address import PATH, forget_used, opens
-from ledger.operations.first_start.first_sign_in import admitted_by
+from ledger.operations.first_start.first_sign_in import admitted_by, end_address
 from ledger.operations.first_start.office_founding import found_office
 from ledger.operations.first_start.usual_bodies import (
     OFFICE_KINDS,
@@ -88,7 +88,9 @@ def found(
     """
     for admin in _administrators(request, ledger, secret):
         if admin.person == typed.get("person"):
-            return RedirectResponse(local_accounts.invite(ledger, admin.person, by=admin).path, 303)
+            invitation = local_accounts.invite(ledger, admin.person, by=admin)
+            end_address(request.app.state.identity.data)
+            return RedirectResponse(invitation.path, 303)
     _expect_unused(request, ledger, secret)
     faults = Faults()
     office = checked_name(faults, typed.get("office", ""), "office")

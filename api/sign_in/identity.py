@@ -151,7 +151,7 @@ class Identity:
         self,
         authorization: str | None,
         session: str | None,
-        person_behind: Callable[[str, str], str | None] = lambda _, subject: subject,
+        person_behind: Callable[[str, str], str | None],
     ) -> Caller | None:
         """Return the caller; None if the request has no credentials.
 

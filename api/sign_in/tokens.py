@@ -21,9 +21,6 @@ from joserfc.errors import BadSignatureError, JoseError, UnsupportedAlgorithmErr
 from joserfc.jwk import Key, KeySet
 from joserfc.jws import JWSRegistry
 
-from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import code
-
 _CURVES = {
     "Ed25519": ("Ed25519",), "EdDSA": ("Ed25519", "Ed448"),
     "ES256": ("P-256",), "ES384": ("P-384",), "ES512": ("P-521",),
@@ -152,10 +149,6 @@ class Issuer:
         lagging: Callable[[], str | None] = getattr(self._keys, "lagging", lambda: None)
         return lagging()
 
-    def person(self, token: str, header: Mapping[str, Any]) -> str:
-        """Return the subject of a token where it is a code. Unauthenticated: it proves nothing."""
-        return _as_code(self.subject(token, header))
-
     def signed(self, token: str, header: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the claims of a token that a key of this issuer has signed. Unauthenticated."""
         _refuse_other_algorithms(header)
@@ -218,13 +211,6 @@ def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
         if issuers
         else "sổ này không nhận thẻ truy cập; chương trình dùng khóa ghi sổ («thidua acting-pass»)"
     )
-
-
-def _as_code(subject: Subject) -> str:
-    try:
-        return code(subject.subject)
-    except Invalid:
-        raise Unauthenticated("người được cấp thẻ (sub) chưa gắn với ai trong sổ cái") from None
 
 
 def _mark(token: str) -> bytes:

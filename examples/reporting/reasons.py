@@ -15,7 +15,7 @@ from typing import Any
 
 import httpx2
 
-from ledger.kernel.csv_cells import csv_lines
+from ledger.public import csv_lines
 
 ADDRESS, SEASON = sys.argv[1:]
 HEADERS = {"Authorization": f"Bearer {os.environ['THIDUA_TOKEN']}"}

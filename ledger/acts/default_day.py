@@ -4,7 +4,7 @@ A vote and the council's roll take their session's day rather than their documen
 this to every new act. The forms use the same functions to show the day before it is recorded.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import date
 from typing import Any, NamedTuple
 
@@ -93,8 +93,9 @@ def with_default_day(
 ) -> tuple[BaseModel, str | None]:
     """Return a request with the day of its session or document in `on`, and a notice of that.
 
-    The request is unchanged, and the notice None, if it has a day or nothing gives one. So is a
-    correction, which keeps the day of the entry that it replaces.
+    The request is unchanged if it has a day or nothing gives one. So is a correction, which keeps
+    the day of the entry that it replaces. A document that is only evidence gives no day, but a
+    notice that today was taken.
     """
     given, today = dict(body), ledger.today()
     if given["on"] or given.get("corrects"):
@@ -105,7 +106,7 @@ def with_default_day(
     elif paper:
         day, origin, english = paper.act_day, f"«{paper.paper}»", f"«{paper.paper}»"
     else:
-        return body, None
+        return body, _today_in_spite_of(given.get("documents", ()), today)
     if day > today and day > ledger.latest_day():  # A date field with this day is refused later.
         return body, None
     changes: dict[str, Any] = {"on": day}
@@ -118,5 +119,18 @@ def with_default_day(
         changes["assumed"] = (*dict.fromkeys([*given["assumed"], "sent_on"]),)
     return body.model_copy(update=changes), both(
         f"Ngày của việc là {viet_day(day)}, theo {origin}",
-        f"The act is dated {day}, after {english}. Send on to give another day.",
+        f"The act takes its day, {day}, from {english}. Send on to give another day.",
     )
+
+
+def _today_in_spite_of(evidence: Iterable[object], today: date) -> str | None:
+    """Return a notice that an act is dated today, if it cites a document of an earlier day."""
+    for paper in (paper for paper in evidence if isinstance(paper, DocumentRef)):
+        if (paper.date or printed_day(paper.printed) or today) < today:
+            return both(
+                f"Ngày của việc là hôm nay, vì «{paper.printed}» chỉ là căn cứ. Nếu việc xảy ra "
+                "ngày khác, hãy sửa sai",
+                f"The act is dated today, because «{paper.printed}» is only its evidence. If it "
+                "happened on another day, correct it with on.",
+            )
+    return None

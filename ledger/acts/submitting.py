@@ -27,7 +27,7 @@ from ledger.acts.act import (
     versions_seen,
 )
 from ledger.acts.correcting.in_place import correct
-from ledger.acts.correcting.late_papers import as_copied, at_its_day
+from ledger.acts.correcting.late_papers import as_copied, at_its_day, unless_counted_twice
 from ledger.acts.correcting.replaying import renumbered
 from ledger.acts.damaged_texts import damaged_texts
 from ledger.acts.days import after, ahead
@@ -100,8 +100,8 @@ def put(
         return _with_own_events_first(first)
     where, body = _with_current_positions(ledger, action.located(path), body)
     body, day_notice = with_default_day(ledger, name, where, body)
-    if day_notice:
-        mandate = replace(mandate, on=vars(body)["on"], dated=True)
+    if day_notice and (day := vars(body)["on"]):
+        mandate = replace(mandate, on=day, dated=True)
     fields = {name: value for name, value in body if name not in ENVELOPE}
     request = _Request(action, where, body, fields, version)
     try:
@@ -211,7 +211,9 @@ def _placed(request: _Request, desk: Desk) -> Receipt:
     if corrects := given.get("corrects"):
         return correct(replace(desk, versions=seen()), action, corrects, decide)
     choices = {name: given[name] for name in ("late", "keep_agreed")}
-    return at_its_day(desk, partial(_decide, request), decide, seen, **choices)
+    has_no_amount = action.name == "scorecard.apply-reprimand" and given["amount"] is None
+    insert = partial(unless_counted_twice, desk, decide) if has_no_amount else decide
+    return at_its_day(desk, partial(_decide, request), insert, seen, **choices)
 
 
 def _validate_body(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:

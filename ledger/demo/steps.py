@@ -7,7 +7,7 @@ acts that were recorded get their first result, and the rest is added.
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import Any, TypeVar
+from typing import Any
 
 from ledger.acts.act import ACTIONS, Desk
 from ledger.acts.policy import require, resolve
@@ -21,8 +21,6 @@ from ledger.kernel.events import Event, State
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.season_files.plan import Plan
-
-S = TypeVar("S", bound=State)
 
 PREFIX = "demo"
 

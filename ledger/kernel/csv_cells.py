@@ -3,7 +3,8 @@
 A spreadsheet treats a cell that begins with certain characters as a formula. A document number such
 as «=1+1/QĐ-UBND» would then be evaluated on the reader's machine (OWASP, CSV Injection). An
 apostrophe before the character makes it text. Where the Windows list separator is a semicolon,
-Excel splits rows at semicolons and at every line break, so text after these is escaped too.
+Excel splits rows at semicolons and at every line break, so text after these is escaped too;
+elsewhere it splits them at commas, whatever the file uses.
 
 Any CSV may end up in a spreadsheet, so all of it is escaped. JSON has the exact text.
 """
@@ -15,7 +16,7 @@ from io import StringIO
 from ledger.kernel import patterns as re
 
 _NUMBER = re.compile(r"-?[0-9]+([.,][0-9]+)?")
-_FORMULA = re.compile(r"((?:^|[;\t\r\n])\s*)(?=[=+\-@＝＋－＠])")
+_FORMULA = re.compile(r"((?:^|[;\t\r\n])\s*|,)(?=[=+\-@＝＋－＠])")
 
 
 def as_text(cell: str) -> str:
@@ -44,8 +45,8 @@ def csv_lines(
 ) -> Iterator[str]:
     """Yield each row as a line of CSV (RFC 4180) in which no cell is a formula.
 
-    >>> [*csv_lines([("=1+1", -5, "-5,00", None)], ";", "")]
-    ["'=1+1;-5;-5,00;"]
+    >>> [*csv_lines([("=1+1", -5, "-5,00", None, "y,=5")], ";", "")]
+    ["'=1+1;-5;-5,00;;y,'=5"]
     """
     line = StringIO()
     writer = csv.writer(line, delimiter=delimiter)

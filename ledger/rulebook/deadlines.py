@@ -45,21 +45,6 @@ class Timeliness(NamedTuple):
     days: int = 0
 
 
-def due(duty: Duty, *, year_starts: date, regulation: Regulation) -> Due | None:
-    """Return when something is due in a year (A.II.2.3.a, A.II.3.1.a, A.II.3.2.a, A.II.3.3.a, C.4).
-
-    `year_starts` is the first day of a season of twelve months: 1 January for a calendar season,
-    any other for a school year.
-
-    >>> from ledger.rulebook.regulation import regulation
-    >>> str(due("MIDYEAR", year_starts=date(2024, 1, 1), regulation=regulation()).last)
-    '2024-07-29'
-    """
-    first = year_starts.replace(day=1)
-    last = _shifted(first, 12) - _ONE_DAY
-    return due_in_season(duty, first, last, school=first.month != 1, regulation=regulation)
-
-
 _CLOSING: frozenset[Duty] = frozenset({"PARTY_CUTOFF", "YEAREND"})
 """What closes a year: due at the end of a season that ends before the day the clause names."""
 

@@ -53,10 +53,6 @@ HEADINGS: Mapping[str, Sequence[str]] = {
 }  # fmt: skip
 
 _VOTES = re.compile(r"([0-9]{1,4})(?:\s*/\s*([0-9]{1,4}))?(?:\s*phiếu)?")
-_KIND = re.compile(
-    r"^(?:(?:to chuc (?:co so )?dang|dang (?:bo|uy)|chi bo|ubnd|uy ban nhan dan) (?=\w))+"
-)
-"""What kind of body it is, or whose party organisation: offices write it or leave it out."""
 _NEEDED = frozenset(("name", "award"))
 COLUMNS = tuple(
     Column(
@@ -390,15 +386,6 @@ class _List:
         sheet = row.part.sheet
         number = sheet.rows[row.part.last + 1].number if first else row.number
         return f"dòng {number}" + (f" của trang «{sheet.name}»" if sheet.name else "")
-
-
-def bare_name(unit: str) -> str:
-    """Return a unit's name as people compare it, without «UBND» and the like.
-
-    >>> bare_name("Ủy ban nhân dân phường Mẫu Hưng")
-    'phuong mau hung'
-    """
-    return _KIND.sub("", plain(unit), count=1)
 
 
 def award_named(award: str, above: str = "", awards: Mapping[str, str] = AWARDS) -> str | None:

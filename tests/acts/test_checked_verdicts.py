@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from ledger.public import Damaged, standings
-from tests.acts.conftest import HEAD, HEAD_UNIT, UNITS, A
+from tests.acts.conftest import HEAD, HEAD_UNIT, PAPER, UNITS, A, member
 from tests.forgery.forgeries import as_owner
 
 
@@ -47,3 +47,13 @@ def test_no_verdict_is_stored_after_a_deletion_that_the_statistics_do_not_show(o
     card = f"originator_id = 'scorecard/2024/{A}'"
     with hidden(office.stand.owner, "ledger.events", card), pytest.raises(Damaged):
         nominate()
+
+
+def test_no_hearing_file_is_sealed_after_a_deletion(office):
+    office.reviewed(A)
+    office.submitted(UNITS[3])
+    matter = {"code": "YK", "kind": "CRITERION", "criterion": "I.3", "reason": "chưa rõ"}
+    office.put("dispute.raise", member(A), season="2024", cluster="C1", **matter)
+    card = f"originator_id = 'scorecard/2024/{UNITS[3]}'"
+    with hidden(office.stand.owner, "ledger.events", card), pytest.raises(Damaged):
+        office.put("dispute.escalate", HEAD, season="2024", dispute="YK", document=PAPER)

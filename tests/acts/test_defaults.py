@@ -82,3 +82,12 @@ def test_a_voiding_takes_what_depends_on_the_event_and_is_undone_whole(office):
 def test_a_unit_that_ends_leaves_its_cluster(office, act, given):
     receipt = office.put(act, STANDING, to_day="2024-06-30", document=PAPER, **given)
     assert receipt.events[-1].topic == "cluster.member-left.v1"
+
+
+def test_an_act_that_only_cites_an_older_document_says_that_it_is_dated_today(office):
+    office.reviewing(A)
+    change = {"criterion": "I.3", "points": "70", "seen": "75", "reason": "thiếu"}
+    evidence = [{"printed": "Báo cáo số 4", "date": "2024-11-26"}]
+    receipt = office.put("scorecard.adjust", HEAD, documents=evidence, **change, **office.of(A))
+    assert receipt.events[0].on == office.stand.ledger.today()
+    assert [notice for notice in receipt.notices if "hôm nay, vì «Báo cáo số 4»" in notice]

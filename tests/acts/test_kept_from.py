@@ -13,7 +13,6 @@ from ledger.questions.working_year.calendar import (
     DutyFinding,
     borne_out,
     calendar,
-    calendars,
     findings_of_cluster,
     findings_of_season,
     findings_of_unit,
@@ -23,6 +22,7 @@ from ledger.questions.working_year.findings.year import findings_to_seal
 from ledger.questions.working_year.ics_feed import ics
 from tests.acts.conftest import HEAD, HEAD_UNIT, OFFICE, STANDING, UNITS, A
 from tests.pages.conftest import Visit, application
+from tests.questions.calendars import calendars
 
 ACT = "council.keep-ledger-from"
 

@@ -37,3 +37,16 @@ def test_a_dated_one_is_refused_behind_one_that_counts_from_today(office):
     undated = apply(office, document="VB2").position
     with pytest.raises(Refused, match=rf"số {undated}\b.*05/12/2024 sẽ sai"):
         apply(office, points="-10", seen="-5", on=december(5))
+
+
+def test_an_end_figure_that_a_later_one_may_include_is_refused_until_amounts_are_given(office):
+    later = apply(office, document="VB2", points="-15", on=december(10)).position
+    with pytest.raises(Refused, match=rf"số {later}\b.*đã trừ cả văn bản này chưa"):
+        apply(office, points="-10", seen="0", on=december(5))
+    own_amount = {"points": None, "amount": "5", "corrects": {"position": later, "reason": "nhầm"}}
+    apply(office, document="VB2", on=december(10), **own_amount)
+    apply(office, points=None, amount="10", on=december(5))
+    ledger = office.stand.ledger
+    cuts = [Cut(ledger.journal.head()[0], december(day)) for day in (4, 7, 10)]
+    cards = [ledger.state(Scorecard, "2024", A, until=cut) for cut in cuts]
+    assert [card.figure("P.1", Layer.AGREED) for card in cards] == [0, -10, -15]

@@ -47,6 +47,7 @@ SIGNATURES = {
     "search": "ledger, asked, *, as_of=None",
     "what_if": "ledger, scenario",
     "application_of": "ledger, *, whole=False",
+    "csv_lines": r"rows, delimiter=',', line_end='\r\n'",
     "version_of": "ledger, event",
 }
 CLASSES = {

@@ -7,8 +7,9 @@ import pytest
 from ledger.kernel.actors import Actor, Role
 from ledger.questions.scoring.awaited_scores import cards_in, stages_in
 from ledger.questions.working_year.board import ACTS, board
-from ledger.questions.working_year.calendar import calendar, calendars, clusters_of
+from ledger.questions.working_year.calendar import calendar, clusters_of
 from tests.demo.test_seeding import demo  # noqa: F401 — the fixture
+from tests.questions.calendars import calendars
 
 pytestmark = pytest.mark.slow
 

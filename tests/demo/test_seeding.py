@@ -24,7 +24,6 @@ from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import (
     calendar,
-    calendars,
     clusters_of,
     findings_of_cluster,
 )
@@ -33,6 +32,7 @@ from ledger.questions.working_year.year import year
 from tests import server
 from tests.demo.whole import with_demo
 from tests.opening import check_ledger, open_ledger
+from tests.questions.calendars import calendars
 
 pytestmark = pytest.mark.slow
 

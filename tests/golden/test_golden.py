@@ -7,7 +7,6 @@ from hashlib import sha256
 
 import pytest
 
-from ledger.aggregates.clauses import clause_of
 from ledger.journal.mapper import canonical, decode, decode_whole
 from ledger.kernel.events import TOPICS
 from ledger.kernel.topics import clause_about
@@ -98,7 +97,7 @@ def test_every_topic_happens_under_a_clause_that_the_regulation_has_or_under_non
     known = {clause.id for clause in regulation(DEFAULT).clauses}
     assert {clause_about(kind.rule_topic) for kind in TOPICS.values() if kind.rule_topic} <= known
     for kind in TOPICS.values():
-        clause = clause_of(sample(kind))
+        clause = sample(kind).happens_under()
         assert clause is None or clause in known
 
 

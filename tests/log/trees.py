@@ -14,7 +14,7 @@ from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.note import Note, sign
 from ledger.proofs.merkle.proofs import consistency_proof
-from ledger.proofs.merkle.tiles import Tile, new_tiles, over
+from ledger.proofs.merkle.tiles import Tile, new_tiles
 from ledger.proofs.merkle.tree import leaf_hashes, root_of
 from ledger.proofs.merkle.witnessing import AddCheckpoint
 from ledger.proofs.signing.keys import SigningKey
@@ -92,3 +92,13 @@ def submission_only(witness):
         return Response(answer.body, answer.status, {"Content-Type": answer.media_type})
 
     return Starlette(routes=[Route("/w1/add-checkpoint", add, methods=["POST"])])
+
+
+def over(made, read):
+    """Return a reader that returns the given new tiles, and reads all others with `read`."""
+
+    def both(level, n, width):
+        known = made.get(Tile(level, n, width))
+        return read(level, n, width) if known is None else known
+
+    return both

@@ -8,8 +8,8 @@ from hypothesis import strategies as st
 
 from ledger.rulebook.deadlines import (
     Timeliness,
-    due,
     due_before,
+    due_in_season,
     reprimand_months,
     reprimand_window,
     timeliness,
@@ -26,6 +26,12 @@ BOUNDARY = Timeliness("ON_BOUNDARY_DAY")
 
 def late(days):
     return Timeliness("LATE", days)
+
+
+def due(duty, *, year_starts, regulation):
+    last = year_starts.replace(year=year_starts.year + 1) - timedelta(days=1)
+    school = year_starts.month != 1
+    return due_in_season(duty, year_starts, last, school=school, regulation=regulation)
 
 
 def done(duty, on):

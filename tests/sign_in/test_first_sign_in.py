@@ -71,6 +71,7 @@ def test_the_address_invites_only_an_administrator_and_only_once(ledger, browser
     assert ledger.journal.head() == head
     invitation = browser.post(path, data={"person": ADMIN.person})
     assert browser.post(path, data={"person": ADMIN.person}).status_code == 404
+    assert not (tmp_path / "first-sign-in").exists()  # a restore cannot bring the address back
     browser.post(invitation.url, data=ACCOUNT)
     assert browser.get("/desk/TT:ADMIN/accounts").status_code == 200
     assert renew_address(ledger, tmp_path) is None

@@ -17,7 +17,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.ledger import Ledger
 from ledger.office.desk import local_accounts
-from ledger.office.desk.local_accounts import Invitation, LocalAccount
+from ledger.office.desk.local_accounts import LocalAccount
 from ledger.office.enrolment.officials import Enrolled
 from ledger.questions.organising.accounts import linked_accounts, started_by_page
 from ledger.questions.organising.directory import RoleListed, names_now
@@ -87,11 +87,6 @@ def invite(
         for one in invitations
     ]
     return invited_page(request, ledger, hat, "Lời mời", invited)
-
-
-def address_of(request: Request, invitation: Invitation) -> str:
-    """Return the address to give to the person, as browsers reach this service."""
-    return service_address(request) + invitation.path
 
 
 def _administrator(hat: Hat) -> None:

@@ -11,7 +11,7 @@ from api.pages.rendering import address
 from api.pages.starting.awaited import Awaiting, awaited, papers_to_enter
 from api.pages.starting.guide import TITLE as GUIDE
 from api.pages.starting.guide import guide_for
-from api.pages.starting.tasks import FIRST, Task, of_duties, of_objections, of_turns, page_of_debt
+from api.pages.starting.tasks import Task, of_duties, of_objections, of_turns, page_of_debt
 from api.pages.working_year.narrowing import WAITING
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows
@@ -26,9 +26,6 @@ from ledger.questions.scoring.card_page import recorded_of_unit
 from ledger.questions.working_year.board import SOON, act_for, board
 from ledger.questions.working_year.calendar import DutyTold, duties_of_cluster
 from ledger.questions.working_year.turns import Turn
-
-SHOWN = FIRST
-"""How many tasks the start page shows before the rest is folded."""
 
 _OPEN_NEXT = "season.open-next"
 _ON_DISAGREEMENTS = frozenset({Role.COUNCIL, Role.STANDING_BODY, Role.INSPECTOR})

@@ -70,7 +70,6 @@ from ledger.rulebook.regulation import AwardLevel, NominatedLevel, Regulation
 
 AWARD = Award.stream_template
 OF_UNIT = "seasons/{season}/units/{unit}/award"
-LAW = clause_about("award.standards")
 
 DecidingAuthority = Annotated[
     Authority,

@@ -39,9 +39,6 @@ from ledger.questions.scoring.reprimands import already_cost
 from ledger.rulebook.eligibility import condition_name, to_confirm
 from ledger.rulebook.regulation import KindOfShortcoming, LevelOfParty
 
-DOWNGRADE = clause_about("award.lower")
-CONDITION = clause_about("party.condition")
-
 
 @act(
     "conduct.find-shortcoming",

@@ -594,6 +594,7 @@ def escalate(
     registered_only = by.role is Role.STANDING_BODY
     stream = DISPUTE.format(season=season, dispute=dispute)
     journal, cluster = desk.ledger.journal, desk.scope.cluster
+    desk.ledger.kept.expect_complete(recount_for=desk.mandate)
     head, _ = journal.head()
     found = (
         procedure_heard(stream, partial(Upto, journal), cluster, head, desk.mandate.on)

@@ -34,7 +34,6 @@ from ledger.kernel.fields import NEW_CODE, Called
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.terms import ClusterCode, Content, Document, MeetingCode, SeasonCode
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code
 from ledger.questions.organising.directory import roles_of
 from ledger.rulebook.quorum import share_needed
 from ledger.rulebook.regulation import Regulation
@@ -43,7 +42,6 @@ MEETING = Meeting.stream_template
 OF_MEETING = "seasons/{season}/meetings/{meeting}"
 MANY = Field(max_length=1_000)
 """The limit of a list of codes in a request."""
-Codes = Annotated[tuple[Code, ...], MANY]
 Persons = Annotated[
     tuple[NamedMember, ...],
     Called("Họ tên, chức vụ", "Chỉ ghi với phiên họp Hội đồng; lưu ở kho tên, ngoài sổ cái."),

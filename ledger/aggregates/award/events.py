@@ -89,14 +89,6 @@ class Verdict(Value):
         return self.requested, self.award, self.merit
 
 
-def above(level: Level, most: Level | None) -> bool:
-    """Return whether the award `level` outranks `most`, the best award that a unit can get.
-
-    Uses the ranking of the shipped regulations. False if `most` is None, which means unknown.
-    """
-    return SHIPPED_WORDING.above(level, most)
-
-
 def only_lowered(level: Level, verdict: Verdict, said: Wording = SHIPPED_WORDING) -> bool:
     """Return whether a unit merits the award `level` but was downgraded for a shortcoming.
 

@@ -348,13 +348,3 @@ def paper(document: DocumentRef | None, act: str, under: str) -> DocumentRef:
     if document is None:
         raise Unjustified(f"{act} phải dẫn văn bản", under=under, field="document")
     return document
-
-
-def stated(reason: str | None, act: str, under: str) -> str:
-    """Return a required reason, or raise Unjustified if it is empty.
-
-    The error names the command (`act`, in Vietnamese) and cites the clause `under`.
-    """
-    if not reason:
-        raise Unjustified(f"{act} phải nêu lý do", under=under, field="reason")
-    return reason

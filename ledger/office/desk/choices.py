@@ -86,8 +86,6 @@ LATEST = 200
 """How many events a list offers at most, the latest first."""
 _QUOTED = 160
 """So many letters of an event's free text are shown where it is chosen."""
-_LOOKED_BACK = 2_000
-"""In how many of the latest events the own ones are looked for."""
 
 
 class ChoiceGroup(NamedTuple):

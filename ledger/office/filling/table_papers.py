@@ -12,8 +12,10 @@ from ledger.office.desk.forms import Typed
 from ledger.office.desk.office_files import OfficeFile
 from ledger.office.desk.paper_files import SentFile
 from ledger.office.desk.paper_lines import details_in
+from ledger.office.desk.uploads import READING_TURN
 from ledger.office.filling.authorship import AUTHOR, author_read, party_kind
 from ledger.office.filling.council_minutes import day_held
+from ledger.office.filling.inbox import sheets_or_fault
 from ledger.office.filling.stated_days import days_stated
 from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.answers import Preview
@@ -21,6 +23,8 @@ from ledger.tables.paper_head import TableHead
 from ledger.tables.unread import unread_parts
 
 KEEPS = "keeps_file"
+_LETTERHEAD_COLUMNS = 2
+"""The head and the signatures of a letter are laid out as tables of this width."""
 _SPREADSHEETS = (".csv", ".ods", ".xls", ".xlsx")
 
 
@@ -84,9 +88,15 @@ def as_paper(file: OfficeFile, field: str = "") -> SentFile | None:
 def as_letter(file: OfficeFile, field: str = "") -> SentFile | None:
     """Return a waiting file as the copy of a paper that is typed by hand.
 
-    None for a spreadsheet: none of its columns was read, so only the clerk may attach it.
+    None if it is or holds a table: none of its columns was read, so only the clerk may attach it.
     """
-    return None if file.name.lower().endswith(_SPREADSHEETS) else as_paper(file, field)
+    if file.name.lower().endswith(_SPREADSHEETS):
+        return None
+    with READING_TURN.get()():
+        sheets = sheets_or_fault(file.name, file.content)
+    rows = [] if isinstance(sheets, str) else [row for s in sheets.sheets for row in s.rows]
+    wide_rows = sum(sum(map(bool, row.cells or ())) > _LETTERHEAD_COLUMNS for row in rows)
+    return None if wide_rows > 1 else as_paper(file, field)
 
 
 def keeping_offer(answers: Mapping[str, str], preview: Preview | None) -> FormField:

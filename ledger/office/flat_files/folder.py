@@ -90,7 +90,6 @@ LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES, *fact_tables.LAYOUTS
 _Default = tuple[Callable[[FileRow], object], str]
 """How a row gets a value for a column, and how a remark describes that."""
 _CODE = both("mã", "the code")
-_FIRST_DAY = both("ngày đầu năm thi đua", "the season's first day")
 _OR_JOINING = both(
     "ngày đầu năm thi đua, hoặc ngày vào cụm, khối nếu muộn hơn",
     "the season's first day, or the day that the unit joined if that is later",

@@ -84,12 +84,6 @@ def issue_acting(
     return NewPass(receipt.events[0].facts, secret)
 
 
-def admit(ledger: Ledger, secret: str) -> int | None:
-    """Return the number of the valid reading pass with this secret, and note its use; else None."""
-    issued = admitted(ledger, secret, reading=True, acting=False)
-    return issued.facts.number if issued else None
-
-
 def admitted(
     ledger: Ledger, secret: str, *, reading: bool, acting: bool
 ) -> Recorded[PassIssued] | None:

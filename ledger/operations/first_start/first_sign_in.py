@@ -35,12 +35,17 @@ def renew_address(ledger: Ledger, data: Path) -> str | None:
     """End the last address and return the path of a new one; None if nobody is locked out."""
     admins = locked_out(ledger)
     if not admins:
-        (data / _FILE).unlink(missing_ok=True)
+        end_address(data)
         return None
     secret = secrets.token_urlsafe(32)
     data.mkdir(parents=True, exist_ok=True)
     durable.replace(data / _FILE, _hash(ledger, admins, secret), mode=0o600)
     return f"{PATH}/{secret}"
+
+
+def end_address(data: Path) -> None:
+    """Remove the hash, so that the address stays used even if the ledger is restored."""
+    (data / _FILE).unlink(missing_ok=True)
 
 
 def admitted_by(ledger: Ledger, data: Path, secret: str) -> list[Actor]:
@@ -54,8 +59,12 @@ def admitted_by(ledger: Ledger, data: Path, secret: str) -> list[Actor]:
 
 
 def _hash(ledger: Ledger, admins: list[Actor], secret: str) -> bytes:
-    """Hash the secret with the administrators' accounts, so that any invitation to one ends it."""
+    """Hash the secret with the administrators and their accounts, so that any change ends it."""
     marks = sorted(
         account.mark for admin in admins for account in accounts_of(ledger, admin.person)
     )
-    return sha256(repr((marks, secret)).encode()).hexdigest().encode()
+    return (
+        sha256(repr((sorted(admin.person for admin in admins), marks, secret)).encode())
+        .hexdigest()
+        .encode()
+    )

@@ -6,7 +6,7 @@ root of a full tile at level L. Paths, widths and bundles follow that specificat
 """
 
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, MalformedText, ProofError, shown
@@ -128,16 +128,6 @@ def new_tiles(old_size: int, leaves: bytes, read: TileReader) -> Iterator[tuple[
             for at in range(0, full, _CHUNK_BYTES)
         )
         level, old = level + 1, old >> HEIGHT
-
-
-def over(made: Mapping[Tile, bytes], read: TileReader) -> TileReader:
-    """Return a reader that returns the given new tiles, and reads all others with `read`."""
-
-    def both(level: int, n: int, width: int) -> bytes:
-        known = made.get(Tile(level, n, width))
-        return read(level, n, width) if known is None else known
-
-    return both
 
 
 def checked_tile(read: TileReader, tile: Tile) -> bytes:

@@ -63,11 +63,6 @@ class PartyBases:
         ]
 
 
-def party_basis(ledger: Ledger, season: str, unit: str, cut: Cut) -> str:
-    """Return the same for one unit."""
-    return PartyBases(ledger, season, cut).of(unit)
-
-
 def units_covered(ledger: Ledger, organisation: str | None, on: date) -> set[str]:
     """Return the units that follow the rating of a party organisation on a day."""
     return {*ledger.state(PartyOrganisation, organisation).units(on)}

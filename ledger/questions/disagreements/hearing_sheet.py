@@ -514,11 +514,6 @@ def _award(award: Award, rules: Regulation) -> AwardStep | None:
     return None
 
 
-def last_session(ledger: Ledger, season: str, cut: Cut | None = None) -> SessionView | None:
-    """Return the last session of the council in the season that names its members."""
-    return next(reversed(_sessions(ledger, season, cut)), None)
-
-
 def _sessions(ledger: Ledger, season: str, cut: Cut | None) -> list[SessionView]:
     """Return the council's sessions in the season that name their members, in order."""
     streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)

@@ -214,16 +214,6 @@ def duties_of_cluster(ledger: Ledger, season: str, cluster: str) -> tuple[DutyTo
         return ()
 
 
-def calendars(
-    ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> list[Calendar]:
-    """Return the duties of every cluster of a season. Unknown: there is no such season by then."""
-    cut, at = ledger.cut(as_of, valid_on)
-    season_at(ledger, season, cut)
-    years = dossiers_of_season(ledger, season, cut, ledger.day_asked(as_of, valid_on))
-    return [_calendar(at, of, valid_on) for of in years]
-
-
 def subscribed(ledger: Ledger, season: str, cluster: str) -> Calendar:
     """Return today's duties as of the last event that they rest on.
 

@@ -31,12 +31,12 @@ from ledger.questions.disagreements.complaint import complaint
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.reprimands import reprimands_in
-from ledger.questions.working_year.calendar import calendars
 from tests import server
 from tests.demo.whole import whole_demo
 from tests.exports.reporting.reading import LOG, role
 from tests.log.trees import served
 from tests.pages.conftest import application
+from tests.questions.calendars import calendars
 
 pytestmark = pytest.mark.slow
 

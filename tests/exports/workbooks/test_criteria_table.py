@@ -8,7 +8,7 @@ from ledger.exports.workbooks.criteria_table import ABSENT, CriteriaTable
 from ledger.exports.workbooks.sheet import workbook
 from ledger.questions.scoring.card_results import CardResult
 from ledger.questions.scoring.scorecard import LayerPoints, LineTold, ScorecardTold
-from ledger.rulebook.scale import Rescaling, Summing, total_of
+from ledger.rulebook.scale import Rescaling, Summing
 from tests.spreadsheet import Computed
 
 TREE = (
@@ -32,7 +32,10 @@ def card(points, rescaling=None):
         for code, parent, most, kind in TREE
         if kind is None or code in figures
     ]  # fmt: skip
-    total, whole = total_of(figures, rescaling), Summing(rescaling=rescaling).uncut(figures)
+    total, whole = (
+        Summing(rescaling=rescaling).total(figures),
+        Summing(rescaling=rescaling).uncut(figures),
+    )
     view = ScorecardTold.model_construct(
         lines=tuple(lines),
         totals=LayerPoints(own=total, review=total),

@@ -29,11 +29,14 @@ def test_the_box_is_not_ticked_for_a_file_with_an_unread_column(
     assert bool(browser.ledger.journal.at(browser.recorded).facts.document.file) is is_kept
 
 
-@pytest.mark.parametrize(("name", "is_attached"), [("a.csv", False), ("a.txt", True)])
-def test_a_spreadsheet_is_not_attached_to_a_form_that_is_typed_by_hand(
-    office, at_desk, name, is_attached
+@pytest.mark.parametrize(
+    ("name", "content", "is_attached"),
+    [("a.csv", b"a,b", False), ("a.txt", b"a,b", True), ("a.txt", b"TT;Ten;So\n1;An;0900", False)],
+)
+def test_a_table_is_not_attached_to_a_form_that_is_typed_by_hand(
+    office, at_desk, name, content, is_attached
 ):
     browser = at_desk(STANDING.person)
-    id_ = keep_file(browser.ledger, by=STANDING, act="", place={}, name=name, content=b"a,b")
+    id_ = keep_file(browser.ledger, by=STANDING, act="", place={}, name=name, content=content)
     form = f"/desk/PNV:STANDING_BODY/acts/unit.register?_letter=document.upload:{id_}"
     assert (name in browser.read(form).main.text) is is_attached

@@ -16,7 +16,7 @@ from ledger.journal.server import logins, roles
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import Refused
 from ledger.office.desk.local_accounts import accept, signed_in
-from ledger.office.reading_passes.secret import admit, admitted
+from ledger.office.reading_passes.secret import admitted
 from ledger.operations import bootstrap
 from tests.opening import open_ledger
 from tests.operations.backup.conftest import NOT_MIGRATED, answer
@@ -103,7 +103,7 @@ def test_a_reading_pass_survives_a_restore_which_warns_of_lost_revocations(
     status, said, complained = thidua(place, "restore", file)
     assert (status, "thidua reading-pass list" in said) == (0, True), complained
     with closing(bootstrap.open_ledger(place.owner, None, pool=1)) as ledger:
-        assert admit(ledger, secret) == 1
+        assert admitted(ledger, secret, reading=True, acting=False).facts.number == 1
         assert admitted(ledger, acting, reading=False, acting=True).by.person == "p-van-phong"
 
 

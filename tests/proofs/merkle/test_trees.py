@@ -17,8 +17,9 @@ from ledger.proofs.merkle.proofs import (
     verify_inclusion,
 )
 from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, ProofError
-from ledger.proofs.merkle.tiles import HEIGHT, WIDTH, Tile, new_tiles, over, tiles_of
+from ledger.proofs.merkle.tiles import HEIGHT, WIDTH, Tile, new_tiles, tiles_of
 from ledger.proofs.merkle.tree import EMPTY_ROOT, Frontier, leaf_hash, node_hash, root_of
+from tests.log.trees import over
 from tests.proofs.merkle.logs import Log
 
 SMALL = 600
