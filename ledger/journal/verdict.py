@@ -145,10 +145,10 @@ class VerdictFile:
 
 
 def _folded(content: bytes) -> LedgerVerdict:
-    """Return the verdict after all complete lines; a line that cannot be read is a failure."""
+    """Return the verdict after all lines. One that is unreadable or half-written is a failure."""
     failures: dict[int, VerdictLine] = {}
     offset, ruling, repaired_at = 0, VerdictLine(kind="passed"), 0
-    for text in content.split(b"\n")[:-1]:
+    for text in content.removesuffix(b"\n").split(b"\n") if content else ():
         try:
             line = VerdictLine.model_validate_json(text)
         except ValidationError:

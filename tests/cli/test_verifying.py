@@ -112,7 +112,7 @@ def test_a_saved_checkpoint_replaces_no_other_file(thidua, logged, tmp_path):
 
 def test_a_pin_that_is_not_there_is_not_passed_over(thidua, logged, tmp_path):
     status, printed, _ = thidua(logged, "verify", "--pin", tmp_path / "khong-co")
-    assert (status, "khong-co" in printed) == (3, True)
+    assert (status, "khong-co" in printed) == (2, True)
 
 
 def test_without_a_log_neither_pin_nor_save_seems_to_work(thidua, review, tmp_path):

@@ -17,6 +17,11 @@ def test_a_failure_after_a_torn_line_counts_and_so_does_the_torn_line(tmp_path):
     assert (tmp_path / FILE_NAME).read_bytes().splitlines()[0] == TORN
 
 
+def test_a_torn_last_line_does_not_lift_the_failure_that_it_noted(tmp_path):
+    (tmp_path / FILE_NAME).write_bytes(TORN)
+    assert VerdictFile(tmp_path).read().code == "failed"
+
+
 def test_a_verification_that_began_after_a_line_was_torn_clears_it(tmp_path):
     (tmp_path / FILE_NAME).write_bytes(TORN)
     verdicts = VerdictFile(tmp_path)

@@ -240,7 +240,9 @@ def _check_pin_grown(
     if older.size == newer.size:
         return
     given = parts.get(growth_name(older.size, newer.size)) if proof is None else proof
-    if given is not None:
+    if proof is not None and not _is_proof(proof):
+        findings.add(UNDECIDED, _PINNED, "tệp đưa vào bằng --consistency không phải là bằng chứng")
+    elif given is not None:
         _check_consistency(older, newer, given, _PINNED, findings)
     elif history_name(pin.checkpoint.size) not in parts:
         # else it is part of the bundle's own chain, which is checked with the others
@@ -250,6 +252,14 @@ def _check_pin_grown(
             f"chưa có bằng chứng nhất quán từ {older.size} tới {newer.size} sự kiện: lấy ở "
             f"/v1/consistency?old={older.size}&new={newer.size} rồi đưa vào bằng --consistency",
         )
+
+
+def _is_proof(data: bytes) -> bool:
+    """Return whether a reader's file has the form of a consistency proof."""
+    try:
+        return bool(hashes_of(lines_of(data, _PINNED), 1))
+    except MerkleError:
+        return False
 
 
 def _of_size(parts: dict[str, bytes], size: int, trust: VerifierTrust) -> Tree | None:

@@ -13,7 +13,7 @@ from statistics import median_low
 
 from ledger.audit.evidence.checkpoint_checks import Bound
 from ledger.audit.evidence.times import WRONG, ClockSteps
-from ledger.audit.verification.finding import FORK, TIMES, TRUST, Discrepancy
+from ledger.audit.verification.finding import FORK, GONE, TIMES, TRUST, Discrepancy
 from ledger.audit.verification.marks import SOUND, Marks
 from ledger.audit.verification.tree import KeptTree
 from ledger.kernel.bilingual import both
@@ -88,8 +88,8 @@ def read_kept_checkpoints(
                 "chưa đối chiếu được: không có tệp này, hoặc ở đây không có nhật ký",
                 "Not compared: there is no such file, or this host has no log.",
             )
-            known.findings.append(Discrepancy(TRUST, f"điểm kiểm {pin}", says))
-    pinned = [(f"điểm kiểm {pin}", _note(known, pin, str(pin))) for pin in pins]
+            known.findings.append(Discrepancy(GONE, f"điểm kiểm {pin}", says))
+    pinned = [(f"điểm kiểm {pin}", _note(known, pin, str(pin), GONE)) for pin in pins]
     for who, note in [("điểm kiểm đã công bố", published), *pinned]:
         if note is None or policy is None:
             continue
@@ -129,13 +129,13 @@ def _nothing_published(known: KeptCheckpoints, view: LogView) -> None:
         )
 
 
-def _note(known: KeptCheckpoints, file: Path, who: str) -> Note | None:
+def _note(known: KeptCheckpoints, file: Path, who: str, check: str = TRUST) -> Note | None:
     try:
         return Note.parse(file.read_bytes())
     except FileNotFoundError:
         return None
     except MalformedText as malformed:
-        known.findings.append(Discrepancy(TRUST, who, str(malformed)))
+        known.findings.append(Discrepancy(check, who, str(malformed)))
         return None
 
 

@@ -297,6 +297,7 @@ def test_a_kept_checkpoint_between_those_of_the_bundle_needs_a_proof(sound):
     assert world.check(data, pin=pin, consistency=proof).code == 0
     wrong = proof.replace(proof[:43], b"A" * 42 + b"E", 1)
     assert world.check(data, pin=pin, consistency=wrong).code == 1
+    assert [world.check(data, pin=pin, consistency=junk).code for junk in (b"x\n", b"")] == [2, 2]
 
 
 def test_a_kept_checkpoint_that_the_policy_does_not_accept_decides_nothing(sound):
