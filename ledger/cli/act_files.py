@@ -67,6 +67,9 @@ class ActEntry(NamedTuple):
         except Refused:
             if not first:
                 raise
+            if any(event.erased for event in ledger.journal.chosen([e.position for e in first])):
+                says = f"lần ghi «{self.key}» có phần đã xóa theo luật, nên sổ không so với tệp"
+                return Receipt(first, again=True, notices=(says,))
             raise KeyReused(
                 f"key «{self.key}» đã dùng cho sự kiện số {first[0].position}, với nội dung khác. "
                 "Là việc khác thì đặt key mới. Sổ ghi nhầm thì đặt key mới và thêm vào mục này: "

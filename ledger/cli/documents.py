@@ -9,6 +9,7 @@ from ledger.cli.console import say, say_faults, text_of
 from ledger.cli.opening import AsOf, Cluster, Season, ValidOn, actor, day, moment, opened
 from ledger.cli.output_files import Out, Replace, write_files
 from ledger.exports.documents.kinds import PaperKind
+from ledger.kernel.bilingual import both
 from ledger.kernel.json_input import FaultyInput, judged
 from ledger.kernel.refusals import Refused
 
@@ -56,6 +57,10 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
 
     if word and not kind.trait.word:
         raise Refused(f"{kind.trait.viet} chỉ có bản PDF")
+    ending, other = ("docx", ".pdf") if word else ("pdf", ".docx")
+    if out and out.suffix.lower() == other:
+        says = f"--out cần tên tệp .{ending}; có --word là bản Word, không có là bản PDF"
+        raise typer.BadParameter(both(says, f"--out needs a .{ending} name; --word chooses Word."))
     try:
         sheet = judged(citing(kind), text_of(act)) if act else None
     except FaultyInput as faulty:
@@ -69,7 +74,6 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
         drawn = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on), coming=coming)
         paper = drawn.paper(wanted)
         body = written(paper) if word else printed(paper, drawn.at)
-    ending = "docx" if word else "pdf"
     file = out or Path(f"{plain_name(f'{kind.trait.viet} {season} {about}')}.{ending}")
     write_files({file: body}, replace=replace)
     say(f"đã ghi {file}")

@@ -6,7 +6,7 @@ from ledger.tables.limits import MOST_ROWS, check_size, reading_in_time
 from ledger.tables.note_marks import without_note_marks
 from ledger.tables.sheets import Sheets, UnreadableFile
 from ledger.tables.text_files import read_text
-from ledger.tables.workbooks import KINDS, ZIP, read_workbook
+from ledger.tables.workbooks import KINDS, ZIP, read_workbook, with_comments_marked
 
 WORKBOOKS = (ZIP, b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
 _OTHERS = {
@@ -34,7 +34,7 @@ def open_sheets(file: str, raw: bytes, *, most_rows: int = MOST_ROWS) -> Sheets:
 
 def _read(file: str, raw: bytes, most_rows: int) -> Sheets:
     if raw.startswith(WORKBOOKS):
-        return read_workbook(file, raw, most_rows)
+        return with_comments_marked(read_workbook(file, raw, most_rows), raw)
     if raw.startswith(b"%PDF"):
         accepts = "xin tệp Word hoặc Excel gốc ở nơi soạn văn bản, hoặc gõ lại bảng vào tệp mẫu"
         raise UnreadableFile("là tệp PDF, không phải bảng tính", accepts)

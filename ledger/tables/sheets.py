@@ -62,6 +62,8 @@ class SheetMarks(NamedTuple):
     """Which table of a Word file each row is in, and which row of it."""
     hides_merges: bool = False
     """Whether cells may be merged that `merged` lacks."""
+    has_comments: bool = False
+    """Whether its file has comments, which are never read."""
     is_prose: bool = False
     """Whether it is a paper in prose; a table in it was made from its lists."""
     listed: Listed | None = None

@@ -16,6 +16,8 @@ from ledger.tables.sheets import Sheet, letters
 
 _NUMBERING_OR_POINTS = re.compile(r"\W*(?:(?:\d{1,3}|[IVX]+|\w)(?:[.,]\d{1,2})*|1[.,]?000)?\W*")
 """A cell such as «12», «II.1», «a)» or «-2,5», which says nothing about a person."""
+_CONTACT = re.compile(r"(?<![\d.,])(?:0|\+84)(?:[ .]?\d){9,10}(?!\d)|\w@\w+\.\w")
+"""A telephone number or an e-mail address. Other text around a table is the document's own."""
 _IMPERSONAL = {
     "don vi",
     "ten don vi",
@@ -26,7 +28,7 @@ _IMPERSONAL = {
 
 
 def unread_parts(preview: Preview) -> list[str]:
-    """Return the Vietnamese names of the filled columns and sheets that were not read."""
+    """Return the Vietnamese names of the filled columns, sheets and contacts that were not read."""
     sheets = (s for s in preview.sheets.values() if s.name != MARKS and not s.marks.is_prose)
     return [*dict.fromkeys(part for sheet in sheets for part in _unread_in(sheet))]
 
@@ -38,6 +40,12 @@ def _unread_in(sheet: Sheet) -> Iterator[str]:
         if sheet.rows:
             yield f"trang «{sheet.name}»" if sheet.name else "cả bảng"
         return
+    if sheet.marks.has_comments:
+        yield "chú thích trong tệp"
+    for row in sheet.rows:
+        is_read = grid.role(row.number)[0] == "line"
+        if not is_read and any(_CONTACT.search(words(cell)) for cell in row.cells or ()):
+            yield f"dòng {row.number}"
     filled = {
         column
         for row in lines

@@ -58,6 +58,7 @@ _LONG_PART = 2 * MEGABYTE
 _ROW_END = re.compile(rb"</(?:\w+:)?(?:row|tr|table-row)>")
 _FILLED = re.compile(rb"<(?:\w+:)?[vtp](?: [^<>]*)?>[^<\s]")
 _SPANNED = re.compile(rb'number-rows-spanned="(?!1")')
+_COMMENTS = re.compile(r"(?i)(xl|word)/(threaded)?comments")
 _PROGRAM = Path(__file__).with_name("calamine_process.py")
 
 
@@ -89,6 +90,15 @@ def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
         marked = (replace(s, marks=s.marks._replace(hides_merges=True)) for s in sheets.sheets)
         return Sheets(file, tuple(marked), (*sheets.remarks, says))
     return sheets
+
+
+def with_comments_marked(sheets: Sheets, raw: bytes) -> Sheets:
+    """Mark the sheets of an Excel or Word package that has comments."""
+    names = zipfile.ZipFile(io.BytesIO(raw)).namelist() if raw.startswith(ZIP) else []
+    if not any(map(_COMMENTS.match, names)):
+        return sheets
+    marked = (replace(s, marks=s.marks._replace(has_comments=True)) for s in sheets.sheets)
+    return Sheets(sheets.file, tuple(marked), sheets.remarks)
 
 
 def _has_unread_merges(raw: bytes) -> bool:

@@ -38,3 +38,19 @@ def test_after_an_erasure_only_inspectors_get_the_file_that_the_event_cites(revi
     assert file in review.get(f"/v1/events/{position}", "p-truong").text
     notices = " ".join(receipt["notices"])
     assert [one in notices for one in (file, original, other)] == [True, True, False]
+
+
+def test_another_file_of_the_same_document_is_withheld_too(review):
+    def adjusted(file, **change):
+        paper = {"printed": "Biên bản số 5/BB-CTĐ", "file": file}
+        body = {**ADJUSTED, "documents": [paper], **change}
+        return review.done(review.post(f"{CARD}/adjustments", body, HEAD)).json()["position"]
+
+    first, corrected = kept(review, SENTENCE), kept(review, f"{SENTENCE}, bản sửa")
+    position = adjusted(first, reason=SENTENCE)
+    adjusted(corrected, reason="khác", seen=ADJUSTED["points"], points="1")
+    decision = {"printed": "QĐ 9/QĐ-HĐ"}
+    order = {"positions": [position], "law": "Điều 14", "document": decision, "approver": APPROVER}
+    receipt = review.done(review.post("/v1/councils/HD/erasures", order, COUNCIL)).json()
+    assert review.get(f"/v1/files/{corrected}", "p-truong").status_code == 403
+    assert corrected in " ".join(receipt["notices"])

@@ -30,6 +30,7 @@ REFUSED = [
     ("feed scores --resume-file x --resume y", "--resume không dùng cùng --resume-file"),
     ("outcomes 2024 --json --since NOTICE", "--since không dùng cùng --json"),
     ("paper minutes 2024 C1 --as a:b:ADMIN", "--as chỉ dùng cùng --act"),
+    ("paper minutes 2024 C1 --out x.docx", "--out cần tên tệp .pdf"),
     ("restore - --check --complete", "--complete không dùng cùng --check"),
     ("repair x --reason y", "--reason chỉ dùng cùng --accept-loss"),
     ("log clock --from 3", "--from chỉ dùng cùng --as"),

@@ -1,5 +1,6 @@
 """An office's papers go in by command as they do by page: whole, and once."""
 
+import csv
 import json
 import re
 import shlex
@@ -8,7 +9,9 @@ from datetime import date
 from types import SimpleNamespace
 from unicodedata import normalize
 
+import openpyxl
 import pytest
+from openpyxl.comments import Comment
 from starlette.testclient import TestClient
 
 from ledger.aggregates.scorecard import Layer, Scorecard
@@ -384,3 +387,20 @@ def test_a_file_with_an_unread_column_is_kept_only_after_a_question(run, stand, 
     assert stored(stand) == before
     run("record", file, *AS, "--choose", f"keeps_file={keeps}")
     assert stored(stand)[1] == before[1] + keeps
+    if keeps:
+        assert "không xóa được" in run("record", file, *AS, "--choose", "keeps_file=0", status=1)
+
+
+def test_a_contact_below_the_table_is_kept_only_after_a_question(run, tmp_path):
+    text = f"{PAPERS[0].read_text('utf-8')}\nLiên hệ: Nguyễn Văn Mẫu 0900 000 001\n"
+    (file := tmp_path / "a.csv").write_text(text, "utf-8")
+    assert "--choose keeps_file=1 | 0" in run("record", file, *AS, status=1)
+
+
+def test_a_comment_in_a_cell_is_kept_only_after_a_question(run, tmp_path):
+    book = openpyxl.Workbook()
+    for row in csv.reader(PAPERS[0].read_text("utf-8").splitlines()):
+        book.active.append(row)
+    book.active["A4"].comment = Comment("Gọi cô Mẫu, 0900 000 001", "")
+    book.save(file := tmp_path / "a.xlsx")
+    assert "chú thích trong tệp" in run("record", file, *AS, status=1)

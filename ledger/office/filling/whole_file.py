@@ -244,6 +244,8 @@ class WholeFile(UnderstoodTable):
     def _expect_stored(self, ledger: Ledger, signed: SentFile | None) -> None:
         if signed and not _is_stored(ledger, signed.body):
             raise Invalid(f"sổ đã có việc này nên không lưu «{signed.name}»; kèm thêm bằng sửa sai")
+        if self._answers.get(KEEPS) == "0" and _is_stored(ledger, self._content):
+            raise Invalid(f"sổ đã lưu tệp này từ trước và không xóa được; hãy bỏ {KEEPS}=0")
 
     def _refuse(self, faults: Iterable[object], questions: Iterable[FormField] = ()) -> None:
         """Raise Invalid if there is an error or a question."""

@@ -5,17 +5,25 @@ and its hash stay as evidence, but only inspectors get it. This follows from the
 alone, so it holds for every order, whenever it was recorded.
 """
 
+import json
 from collections.abc import Iterable
+from functools import partial
 
 from ledger.aggregates.erasure_register import ErasureOrdered, ErasureRegister
+from ledger.aggregates.paper import same_paper
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import NotAllowed
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.projections.papers import every_paper
 from ledger.questions.organising.directory import usable_roles
 
+_WITH_TITLE = (
+    'select notification_id from ledger.events where position(\'"file":"\'::bytea in state) > 0'
+    " and exists (select from unnest(%s::bytea[]) title where position(title in state) > 0)"
+)
 _VERSIONS = (
     "select unnest(replaced || signed || sha256) from desk.papers"
     " where (replaced || signed || sha256) && %s::text[]"
@@ -24,11 +32,30 @@ _VERSIONS = (
 
 
 def files_cited(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[str, str]:
-    """Return the stored files of the events' documents: each SHA-256 with its document's title."""
-    papers = (paper for event in events for paper in every_paper(event.facts, event.source))
+    """Return the stored files of the events' documents: each SHA-256 with its document's title.
+
+    Other events may have another file of the same document, such as a corrected copy.
+    """
+    cited = _papers_of(events)
+    printed = sorted({paper.printed for paper in cited})
+    others = ledger.kept.cached(("files of titles", *printed), partial(_titled, ledger, printed))
+    papers = [*cited, *(other for other in others if any(same_paper(other, p) for p in cited))]
     titles = {file: p.printed for p in papers for file in (p.file, p.sha256) if file}
     missing = ledger.unkept([*titles]) if titles else ()
     return {file: title for file, title in titles.items() if file not in missing}
+
+
+def _papers_of(events: Iterable[AnyRecorded]) -> list[DocumentRef]:
+    return [paper for event in events for paper in every_paper(event.facts, event.source)]
+
+
+def _titled(ledger: Ledger, titles: list[str]) -> list[DocumentRef]:
+    """Return the documents with files in the events that have one of these titles."""
+    stored = [json.dumps(title, ensure_ascii=False).encode() for title in titles]
+    with ledger.glancing() as connection:
+        positions = [position for (position,) in connection.execute(_WITH_TITLE, (stored,))]
+    papers = _papers_of(ledger.journal.chosen(positions) if positions else ())
+    return [*{paper: None for paper in papers if paper.file}]
 
 
 def withheld_files(ledger: Ledger) -> set[str]:
