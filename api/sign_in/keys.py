@@ -16,7 +16,8 @@ from cryptography.exceptions import UnsupportedAlgorithm
 from joserfc.errors import JoseError
 from joserfc.jwk import ECKey, Key, KeySet, OKPKey, RSAKey
 
-CACHE_SECONDS = 3600
+CACHE_SECONDS = 120
+"""How long a key that the issuer has withdrawn may still be believed."""
 REFETCH_SECONDS = 60
 NEW_KEY_SECONDS = 5
 """The shortest time between fetches for unknown key ids. An issuer may start using a new key at any
@@ -44,7 +45,7 @@ class KeysAway(Exception):  # noqa: N818 — the world, as DATABASE_AWAY
 
 
 class IssuerKeys:
-    """An issuer's keys, fetched again every hour and when a token names an unknown key.
+    """An issuer's keys, fetched again every two minutes and when a token names an unknown key.
 
     They are fetched at most once a minute, and sooner for a key that is new. If that fails, the
     last good set stays in use. A request whose key is in the set never waits for a fetch.

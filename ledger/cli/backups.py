@@ -373,9 +373,9 @@ def _say_restored(done: RestoreResult, position: int, made_at: str) -> None:
             f"CHÚ Ý: tệp này không có các bảng {', '.join(done.absent)}, nên nội dung của chúng "
             "KHÔNG được phục hồi. Có bản sao lưu đầy đủ thì hãy phục hồi bản đó vào nơi khác"
         )
-    if done.passes_in_doubt:
+    if done.rights_in_doubt:
         say(
-            "khóa đọc số liệu, khóa ghi sổ bị thu hồi hoặc mất vai trò sau lúc sao lưu nay lại "
+            "vai trò, mật khẩu, khóa đọc số liệu, khóa ghi sổ bị thu hồi sau lúc sao lưu nay lại "
             "dùng được; trước khi mở dịch vụ, hãy xem «thidua reading-pass list» và thu hồi lại"
         )
     if done.kept_log:

@@ -345,13 +345,13 @@ class Source:
         return IssuerKeys(self.fetch, clock=lambda: self.now)
 
 
-def test_keys_are_kept_for_an_hour():
+def test_keys_are_kept_for_two_minutes():
     source = Source(KEY)
     keys = source.issuer_keys()
-    for source.now in (0, 10, 3_599):
+    for source.now in (0, 10, 119):
         keys.holding(KEY.thumbprint())
     assert source.fetched == 1
-    source.now = 3_600
+    source.now = 120
     keys.holding(KEY.thumbprint())
     assert source.fetched == 2
 

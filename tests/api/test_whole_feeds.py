@@ -16,7 +16,6 @@ from tests.api.office import Web
 from tests.api.test_acts import problem
 from tests.conftest import Stand
 from tests.format_1.conftest import upgraded  # noqa: F401 — a fixture
-from tests.opening import open_ledger
 
 pytestmark = pytest.mark.slow
 
@@ -29,7 +28,7 @@ SCORES = 2_196
 def season(upgraded, app, people):  # noqa: F811 — the fixture of that name
     settings = Settings(_env_file=None, database_url=upgraded.owner, data=upgraded.data)
     service = bootstrap.prepare(upgraded.owner, settings)
-    ledger = open_ledger(service, pool=2)
+    ledger = bootstrap.open_ledger(service, bootstrap.keyring(settings), pool=2)
     yield Web(Stand(upgraded.owner, service, ledger), people, app)
     ledger.close()
 

@@ -195,3 +195,29 @@ def test_a_dry_run_of_acts_stores_nothing_and_says_what_it_cannot_judge(run, sta
     said = run("record", ACTS, *AS, "--dry-run")
     assert "(2024-thong-bao): chưa xét được" in said
     assert head(stand) == before
+
+
+def test_a_file_of_acts_still_runs_after_one_of_its_reasons_was_erased(run, record, stand):
+    run(*record)
+    clerk = record[record.index("--as") :]
+    (raised,) = (r for r in stand.ledger.journal.all() if "disagreement-raised" in r.topic)
+    run(
+        "role",
+        "grant",
+        "hoa",
+        "PNV",
+        "STANDING_BODY",
+        "--from",
+        "2024-01-01",
+        "--as",
+        "lan:PNV:ADMIN",
+    )
+    order = {
+        "positions": [raised.position], "law": "Điều 14", "document": {"printed": "QĐ 9/QĐ-HĐ"},
+        "approver": {"person": "hoa", "body": "PNV", "role": "STANDING_BODY"},
+    }  # fmt: skip
+    Path("order.json").write_text(json.dumps(order), "utf-8")
+    run("act", "erasure.order", "order.json", "--in", "council=HDTDKT", *clerk)
+    erased_at = head(stand)
+    assert "đã xóa theo luật" in run("record", ACTS, *clerk)
+    assert head(stand) == erased_at

@@ -8,12 +8,13 @@ from hashlib import sha256
 from starlette.testclient import TestClient
 
 from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.single import single_file
 from ledger.office.case_files.reading import case_file
 from ledger.office.desk import local_accounts, papers
 from ledger.public import put
 from tests.acts.conftest import INSPECTOR, STANDING
 from tests.exports.reporting.reading import copied, fed
-from tests.format_2.conftest import kept, opened, seated
+from tests.format_2.conftest import opened, seated
 from tests.format_4.conftest import changed_answers, confirm
 from tests.format_10.conftest import (
     ACTING_PASS,
@@ -81,10 +82,10 @@ def test_its_resume_tokens_resume_or_tell_the_reader_to_start_again(ledger, kept
         assert (answer.status_code, answer.json().get("rows")) in [(200, []), (409, None)], address
 
 
-def test_its_draft_and_its_acting_pass_record_and_its_verifier_accepts_a_new_bundle(
-    own, thidua, log_round, kept_in
+def test_its_draft_and_its_acting_pass_record_and_the_verifier_accepts_a_new_bundle(
+    own, thidua, log_round
 ):
-    (own.data / "verify.py").write_bytes(kept("verify.py", kept_in))
+    (own.data / "verify.py").write_text(single_file(), "utf-8")
     with opened(own, TODAY) as ledger:
         app = application(ledger, demo=False)
         clerk = seated(app, ledger, STANDING.person)

@@ -6,10 +6,10 @@ import sys
 import pytest
 
 from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.single import single_file
 from tests.acts.conftest import COUNCIL, INSPECTOR, PAPER, Office
 from tests.conftest import Stand
 from tests.exports.reporting.reading import copied, fed
-from tests.format_2.conftest import kept
 from tests.format_4.conftest import expect_drafts_recorded
 from tests.format_6.conftest import (
     CERTIFICATE,
@@ -27,7 +27,7 @@ from tests.format_6.conftest import (
 
 @pytest.mark.slow
 @pytest.mark.parametrize("stored", ["upgraded", "ledger.backup"], indirect=True)
-def test_it_goes_on_recording_and_its_verifier_accepts_new_bundles(
+def test_it_goes_on_recording_and_the_verifier_accepts_new_bundles(
     stored, ledger, thidua, log_round, kept_in
 ):
     expect_drafts_recorded(ledger, SHARED_DRAFT, OWN_DRAFT)
@@ -49,7 +49,7 @@ def test_it_goes_on_recording_and_its_verifier_accepts_new_bundles(
     assert thidua(stored, "reports", "run")[0] == 0
     assert copied(stored.owner, LOG) == fed(ledger)
 
-    (stored.data / "verify.py").write_bytes(kept("verify.py", kept_in))
+    (stored.data / "verify.py").write_text(single_file(), "utf-8")
     command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
     for receipt in receipts:
         (stored.data / "goi.zip").write_bytes(bundle(ledger, receipt.position))

@@ -7,11 +7,12 @@ from hashlib import sha256
 from starlette.testclient import TestClient
 
 from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.single import single_file
 from ledger.office.case_files.reading import case_file
 from ledger.office.desk import papers
 from ledger.public import Actor, Role, put, standings
 from tests.exports.reporting.reading import copied, fed
-from tests.format_2.conftest import kept, opened, seated
+from tests.format_2.conftest import opened, seated
 from tests.format_4.conftest import changed_answers, confirm
 from tests.format_7.conftest import CASE, DRAFT, HEAD, LOG, PAPER, PASS, TODAY
 from tests.pages.conftest import application
@@ -45,10 +46,10 @@ def test_it_keeps_its_files_its_notice_and_its_case(ledger, kept_in):
     assert (pinned.figure.points, pinned.figure.own) == (450, 470)
 
 
-def test_its_draft_and_its_acting_pass_record_and_its_verifier_accepts_new_bundles(
-    own, thidua, log_round, kept_in
+def test_its_draft_and_its_acting_pass_record_and_the_verifier_accepts_new_bundles(
+    own, thidua, log_round
 ):
-    (own.data / "verify.py").write_bytes(kept("verify.py", kept_in))
+    (own.data / "verify.py").write_text(single_file(), "utf-8")
     command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
     with opened(own, TODAY) as ledger:
         app = application(ledger, demo=False)

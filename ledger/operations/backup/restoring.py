@@ -14,7 +14,6 @@ from typing import Any, BinaryIO, NamedTuple
 from psycopg import Connection, DataError, IntegrityError
 from psycopg.sql import SQL, Identifier
 
-from ledger.aggregates import reading_pass
 from ledger.journal.erasure import Erased, erase_again
 from ledger.journal.migrations import Migration, migrate, shipped
 from ledger.journal.server.connecting import connect
@@ -40,7 +39,6 @@ _SEQUENCES = """
      where a.attrelid = %s::regclass and a.attnum > 0 and not a.attisdropped
        and pg_get_serial_sequence(%s, a.attname) is not null
 """
-_IN_STREAM = "select from ledger.events where originator_id = %s limit 1"
 _FOREIGN_KEYS = """
     select n.nspname, t.relname, c.conname, pg_get_constraintdef(c.oid)
       from pg_constraint c join pg_class t on t.oid = c.conrelid
@@ -95,8 +93,8 @@ class RestoreResult(NamedTuple):
     """There are signed entries but no log here; another machine may know later events."""
     absent: tuple[str, ...] = ()
     """Tables that the file lacks, as a dump of some schemas or tables does; they stay empty."""
-    passes_in_doubt: bool = False
-    """Reading passes were issued; one that was revoked after the backup is valid again."""
+    rights_in_doubt: bool = False
+    """A role, password or pass that was ended after the backup is valid again."""
 
 
 def migrations_of(summary: Summary) -> list[Migration]:
@@ -148,7 +146,6 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
         copy = _expect_whole(connection, backup)
         loading.end()
         erased = erase_again(connection)
-        has_passes = connection.execute(_IN_STREAM, (reading_pass.STREAM,)).rowcount > 0
         if not complete and is_there(policy_file(draft / "log")):  # else no log was signed here
             mark(draft / "log", copy)
         kept_log = place_files(draft, place)
@@ -158,8 +155,7 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
         # recorded, and the next run finds the log and keeps it.
     shutil.rmtree(draft, ignore_errors=True)
     log_elsewhere = copy.root != EMPTY_ROOT and not is_there(policy_file(place.log_home / "log"))
-    passes_in_doubt = has_passes and not complete
-    return RestoreResult(erased, kept_log, log_elsewhere, tuple(loading.absent), passes_in_doubt)
+    return RestoreResult(erased, kept_log, log_elsewhere, tuple(loading.absent), not complete)
 
 
 class _Loading:
