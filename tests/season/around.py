@@ -255,7 +255,7 @@ def dispute(s: Any) -> Put:  # noqa: C901, PLR0912, PLR0915 — one case per ste
             body["criterion"] = s.criterion(c)
             standing = point(c, body["criterion"], "COUNCIL") if c.leaves else None
             claimed = s.one(standing, Decimal("7.00"), Decimal("7.00"))
-            body |= {"claimed": claimed} if kind == "SCORE" else {}
+            body |= {"claimed": claimed} if kind == "SCORE" or claimed == standing else {}
         path = {"cluster": s.cluster(unit)}
         return in_season("dispute.raise", path, body, by, s.day)
     code = s.rng.choice(open_ones)
