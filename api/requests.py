@@ -27,6 +27,7 @@ from api.sign_in.keys import KeysAway
 from api.tracebacks import place, written
 from ledger.journal.checked_reads import Damaged
 from ledger.kernel import patterns as re
+from ledger.kernel.chosen_language import message_of
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 from ledger.operations.health import ServiceHealth, ServicePart
@@ -114,7 +115,7 @@ class Observed:
         if isinstance(error, re.TooSlow):
             return respond(request, problem(422, str(error)))
         if isinstance(error, Damaged):  # no 409, on which a follower would drop its true copy
-            return respond(request, problem(423, str(error)))
+            return respond(request, problem(423, message_of(error)))
         if self.health and self.health.blamed(error):
             says = "Máy chủ của sổ cái tạm thời không làm được việc này; hãy gửi lại sau ít phút."
             return respond(request, problem(503, says), {"Retry-After": str(RETRY_AFTER_SECONDS)})

@@ -10,6 +10,7 @@ from psycopg.conninfo import make_conninfo
 
 from ledger import cli
 from ledger.journal.server.embedded import Server
+from tests.opening import KEY
 from tests.operations.running import running
 from tests.operations.test_incidents import ADMIN, founded, grant, own  # noqa: F401 — a fixture
 
@@ -31,6 +32,7 @@ def thidua(monkeypatch, capfd, standby, tmp_path):
     for name in [n for n in os.environ if n.startswith("THIDUA_")]:
         monkeypatch.delenv(name)
     monkeypatch.setenv("THIDUA_DATA", str(tmp_path))
+    monkeypatch.setenv("THIDUA_APP_KEY", KEY.text())
     monkeypatch.setenv("DATABASE_URL", standby)
     monkeypatch.setenv("THIDUA_APP_URL", make_conninfo(standby, user="thidua_app"))
 
