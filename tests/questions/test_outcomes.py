@@ -20,8 +20,9 @@ from ledger.questions.awarding.outcomes import (
     cluster_outcomes,
 )
 from ledger.questions.awarding.result_steps import _costly
-from ledger.rulebook.regulation import regulation
+from ledger.rulebook.regulation import from_text, regulation
 from tests.audit.signals.seasons import FIRST, LAST, PAPER, Played
+from tests.regulations.ward import WARD
 
 
 def histories(played, cluster="C1"):
@@ -328,3 +329,12 @@ def test_the_place_at_the_highest_award_tells_a_gain_from_a_loss():
     for (was, then), (place, now) in permutations(enumerate(rising), 2):
         sides = Baseline("NOTICE", 1, LAST, then, None), OutcomeHistory("A", {}, outcome=now)
         assert before_and_now(*sides, regulation())[0] == (place > was)
+
+
+def test_the_voiding_of_a_seasons_regulation_is_named_as_a_cause():
+    played = Played(own := from_text(WARD), A=920)
+    played.of = lambda season, _: own if season.regulations else regulation()
+    played.by_id = lambda code: own if code == own.id else regulation()
+    played.notify("A")
+    voided = played.add("season/2024", EnteredInError(position=2))
+    assert deciding(played) == {"A": [voided]}

@@ -16,7 +16,13 @@ from random import Random
 from typing import Any
 
 from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.scorecard import Layer, ReprimandApplied, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard import (
+    Layer,
+    ReprimandApplied,
+    Scorecard,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.season import Season
 from ledger.ledger import Ledger
 from ledger.projections.inversions import stated_day
 from ledger.questions.awarding.award_register import award_register
@@ -119,6 +125,7 @@ def in_any_order(
         and act.on
         and act.by[2] in ABOVE
         and _first_points_on(ledger, act) <= act.on  # nothing is put before them
+        and not _states_a_group_early(ledger, act)
         for act in papers
     )
     is_late = is_late and not Excuse.IMPOSSIBLE.covers(_has_impossible_card(ledger, papers))
@@ -175,6 +182,15 @@ def _has_impossible_card(ledger: Ledger, papers: Sequence[Put]) -> bool:
     units = {act.path["unit"] for act in papers}
     found = findings_of_season(ledger, papers[0].path["season"]).findings
     return any(f.finding == "IMPOSSIBLE_STREAM" and f.unit in units for f in found)
+
+
+def _states_a_group_early(ledger: Ledger, act: Put) -> bool:
+    """The council cannot state a group's points on a day before the cluster was done."""
+    card = card_on(ledger, act.path["season"], act.path["unit"], act.on)
+    rules = ledger.regulations.of(ledger.state(Season, act.path["season"]), act.on)
+    lines = act.body["lines"] if act.name == "scorecard.determine" else ()
+    has_group = any(line["criterion"] not in card.leaves for line in lines)
+    return has_group and not card.is_determinable(rules)
 
 
 def _first_points_on(ledger: Ledger, act: Put) -> date:

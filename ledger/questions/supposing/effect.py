@@ -17,6 +17,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.journal.regulations import Regulations
 from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.values import LAST_POSITION
 from ledger.projections.cluster_result import ClusterResult, cluster_result, result_of
@@ -51,6 +52,7 @@ class ClusterEvents(NamedTuple):
     histories: Mapping[str, tuple[AnyRecorded, ...]]
     in_order: Sequence[AnyRecorded]
     present: Mapping[int, AnyRecorded]
+    regulations: Regulations
 
     def effect(
         self, result: ClusterResult, without: Collection[int], amounts: Amounts
@@ -80,10 +82,16 @@ class ClusterEvents(NamedTuple):
         if any(r.stream == cluster for r in dropped):
             members = places(Cluster.folded(cluster, supposed[cluster]), self.season, self.valid_on)
         touched = {u for r in dropped for u in units_of(r)} | {unit for unit, _, _ in amounts}
+        rules, season_stream = before.rules, self.season.stream
+        if any(r.stream == season_stream for r in dropped):
+            supposed_season = Season.folded(season_stream, supposed[season_stream])
+            rules = self.regulations.of(supposed_season, self.valid_on or date.max)
+        if rules.id != before.rules.id:
+            touched = {m.unit for m in members}
         changed = [m for m in members if m.unit in touched or m.unit not in before.units]
-        anew = result_of(season, before.cluster, changed, before.rules, supposed)
+        anew = result_of(season, before.cluster, changed, rules, supposed)
         units = {m.unit: anew.units.get(m.unit) or before.units[m.unit] for m in members}
-        after = replace(before, members=members, units=units, guidance=anew.guidance)
+        after = replace(before, rules=rules, members=members, units=units, guidance=anew.guidance)
         return ClusterEffect(before, after, shifts(before.placing, after.placing))
 
 
@@ -107,4 +115,4 @@ def cluster_events(read: Reckoning, season: str, cluster: str) -> ClusterEvents:
     events = sorted(chain(*histories.values()), key=attrgetter("position"))
     present = successors(chain(*map(standing, histories.values())))
     year = read.state(Season, season, undated=True)
-    return ClusterEvents(year, read.valid_on, histories, events, present)
+    return ClusterEvents(year, read.valid_on, histories, events, present, read.regulations)
