@@ -18,6 +18,7 @@ _NUMBERING_OR_POINTS = re.compile(r"\W*(?:(?:\d{1,3}|[IVX]+|\w)(?:[.,]\d{1,2})*|
 """A cell such as «12», «II.1», «a)» or «-2,5», which says nothing about a person."""
 _CONTACT = re.compile(r"(?<![\d.,])(?:0|\+84)(?:[ .]?\d){9,10}(?!\d)|\w@\w+\.\w")
 """A telephone number or an e-mail address. Other text around a table is the document's own."""
+_LETTERHEAD_COLUMNS = 2
 _IMPERSONAL = {
     "don vi",
     "ten don vi",
@@ -31,6 +32,13 @@ def unread_parts(preview: Preview) -> list[str]:
     """Return the Vietnamese names of the filled columns, sheets and contacts that were not read."""
     sheets = (s for s in preview.sheets.values() if s.name != MARKS and not s.marks.is_prose)
     return [*dict.fromkeys(part for sheet in sheets for part in _unread_in(sheet))]
+
+
+def has_table_of_contacts(sheet: Sheet) -> bool:
+    """Return whether a row that is wider than a letter's head has a contact, or heads addresses."""
+    rows = ([*filter(None, map(words, row.cells or ()))] for row in sheet.rows)
+    cells = (cell for row in rows if len(row) > _LETTERHEAD_COLUMNS for cell in row)
+    return any(_CONTACT.search(cell) or plain(cell).startswith("dia chi") for cell in cells)
 
 
 def _unread_in(sheet: Sheet) -> Iterator[str]:

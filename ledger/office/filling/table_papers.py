@@ -20,11 +20,9 @@ from ledger.office.filling.stated_days import days_stated
 from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.answers import Preview
 from ledger.tables.paper_head import TableHead
-from ledger.tables.unread import unread_parts
+from ledger.tables.unread import has_table_of_contacts, unread_parts
 
 KEEPS = "keeps_file"
-_LETTERHEAD_COLUMNS = 2
-"""The head and the signatures of a letter are laid out as tables of this width."""
 _SPREADSHEETS = (".csv", ".ods", ".xls", ".xlsx")
 
 
@@ -88,15 +86,15 @@ def as_paper(file: OfficeFile, field: str = "") -> SentFile | None:
 def as_letter(file: OfficeFile, field: str = "") -> SentFile | None:
     """Return a waiting file as the copy of a paper that is typed by hand.
 
-    None if it is or holds a table: none of its columns was read, so only the clerk may attach it.
+    None for a spreadsheet, and for a letter with a table of contacts: none of their columns was
+    read, so only the clerk may attach them.
     """
     if file.name.lower().endswith(_SPREADSHEETS):
         return None
     with READING_TURN.get()():
         sheets = sheets_or_fault(file.name, file.content)
-    rows = [] if isinstance(sheets, str) else [row for s in sheets.sheets for row in s.rows]
-    wide_rows = sum(sum(map(bool, row.cells or ())) > _LETTERHEAD_COLUMNS for row in rows)
-    return None if wide_rows > 1 else as_paper(file, field)
+    is_private = not isinstance(sheets, str) and any(map(has_table_of_contacts, sheets.sheets))
+    return None if is_private else as_paper(file, field)
 
 
 def keeping_offer(answers: Mapping[str, str], preview: Preview | None) -> FormField:

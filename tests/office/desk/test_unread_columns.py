@@ -31,7 +31,11 @@ def test_the_box_is_not_ticked_for_a_file_with_an_unread_column(
 
 @pytest.mark.parametrize(
     ("name", "content", "is_attached"),
-    [("a.csv", b"a,b", False), ("a.txt", b"a,b", True), ("a.txt", b"TT;Ten;So\n1;An;0900", False)],
+    [
+        ("a.csv", b"a,b", False),
+        ("a.txt", b"a,b", True),
+        ("a.txt", b"TT;Ten;So\n1;An;0900000001", False),
+    ],
 )
 def test_a_table_is_not_attached_to_a_form_that_is_typed_by_hand(
     office, at_desk, name, content, is_attached
