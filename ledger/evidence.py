@@ -1,7 +1,9 @@
 """Print the single-file verifier: `python -m ledger.evidence > verify.py`."""
 
 import sys
+from argparse import ArgumentParser
 
 from ledger.audit.evidence.single import single_file
 
+ArgumentParser("python -m ledger.evidence", description=__doc__).parse_args()
 sys.stdout.write(single_file())

@@ -109,6 +109,9 @@ class IssuerKeys:
             return
         finally:
             self._tried_at = self._clock()  # the end: who waited meanwhile must not fetch again
+        if not keys.keys:  # the issuer has withdrawn them all
+            self._keys, self._why_not = None, ValueError("bộ khóa không có khóa nào dùng được")
+            return
         self._keys, self._read_at, self._why_not = keys, now, None
         recent = {k: at for k, at in self._lacked.items() if now - at < REFETCH_SECONDS}
         self._lacked = recent if self._knows(kid) else {**recent, kid: now}
@@ -118,10 +121,10 @@ _NO_SET = "nội dung không phải là một bộ khóa (JWK set)"
 
 
 def key_set(content: bytes) -> KeySet:
-    """Return the keys of a JWK set that are understood, at least one.
+    """Return the keys of a JWK set that are understood.
 
     RFC 7517, section 5: a key of an unknown type or curve, or one that lacks something, is ignored;
-    the others count. ValueError: it is no JWK set, or none of its keys is understood.
+    the others count. ValueError: it is no JWK set.
     """
     try:
         members = json.loads(content)["keys"]
@@ -129,10 +132,7 @@ def key_set(content: bytes) -> KeySet:
         raise ValueError(_NO_SET) from error
     if not isinstance(members, list):
         raise ValueError(_NO_SET)  # noqa: TRY004 — what was fetched, not a caller's mistake
-    keys = [key for key in map(_understood, members) if key is not None]
-    if not keys:
-        raise ValueError("bộ khóa không có khóa nào dùng được")
-    return KeySet(keys)
+    return KeySet([key for key in map(_understood, members) if key is not None])
 
 
 def _understood(member: object) -> Key | None:

@@ -356,6 +356,15 @@ def test_keys_are_kept_for_two_minutes():
     assert source.fetched == 2
 
 
+def test_the_last_key_can_be_withdrawn_too():
+    source = Source(KEY)
+    keys = source.issuer_keys()
+    keys.holding(KEY.thumbprint())
+    source.keys, source.now = [], CACHE_SECONDS
+    with pytest.raises(KeysAway):
+        keys.holding(KEY.thumbprint())
+
+
 def test_an_unknown_key_is_asked_for_at_most_once_a_minute():
     source = Source(KEY)
     keys = source.issuer_keys()

@@ -490,3 +490,9 @@ def run(folder, script):
 def test_the_policy_must_be_readable(sound):
     _, data = sound
     assert check_bundle(data, VerifierInput(b"log x\n")).code == 2
+
+
+def test_the_command_that_prints_the_verifier_passes_no_bundle():
+    command = [sys.executable, "-m", "ledger.evidence", "bundle.zip"]
+    ended = subprocess.run(command, capture_output=True, check=False)
+    assert (ended.returncode, ended.stdout) == (2, b"")
