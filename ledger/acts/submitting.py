@@ -211,8 +211,8 @@ def _placed(request: _Request, desk: Desk) -> Receipt:
     if corrects := given.get("corrects"):
         return correct(replace(desk, versions=seen()), action, corrects, decide)
     choices = {name: given[name] for name in ("late", "keep_agreed")}
-    has_no_amount = action.name == "scorecard.apply-reprimand" and given["amount"] is None
-    insert = partial(unless_counted_twice, desk, decide) if has_no_amount else decide
+    has_end_figure = action.name == "scorecard.apply-reprimand" and given["points"] is not None
+    insert = partial(unless_counted_twice, desk, decide) if has_end_figure else decide
     return at_its_day(desk, partial(_decide, request), insert, seen, **choices)
 
 

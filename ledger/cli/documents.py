@@ -57,8 +57,8 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
 
     if word and not kind.trait.word:
         raise Refused(f"{kind.trait.viet} chỉ có bản PDF")
-    ending, other = ("docx", ".pdf") if word else ("pdf", ".docx")
-    if out and out.suffix.lower() == other:
+    ending = "docx" if word else "pdf"
+    if out and out.suffix.lower()[1:] in {"pdf", "docx", "doc", "xlsx", "xls", "csv"} - {ending}:
         says = f"--out cần tên tệp .{ending}; có --word là bản Word, không có là bản PDF"
         raise typer.BadParameter(both(says, f"--out needs a .{ending} name; --word chooses Word."))
     try:

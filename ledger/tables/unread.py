@@ -16,7 +16,7 @@ from ledger.tables.sheets import Sheet, letters
 
 _NUMBERING_OR_POINTS = re.compile(r"\W*(?:(?:\d{1,3}|[IVX]+|\w)(?:[.,]\d{1,2})*|1[.,]?000)?\W*")
 """A cell such as «12», «II.1», «a)» or «-2,5», which says nothing about a person."""
-_CONTACT = re.compile(r"(?<![\d.,])(?:0|\+84)(?:[ .]?\d){9,10}(?!\d)|\w@\w+\.\w")
+_CONTACT = re.compile(r"(?<![\d.,])(?:0|\+84)(?:[ .)-]{0,2}\d){9,10}(?!\d)|\w@\w+\.\w")
 """A telephone number or an e-mail address. Other text around a table is the document's own."""
 _LETTERHEAD_COLUMNS = 2
 _IMPERSONAL = {

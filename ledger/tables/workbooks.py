@@ -58,6 +58,7 @@ _LONG_PART = 2 * MEGABYTE
 _ROW_END = re.compile(rb"</(?:\w+:)?(?:row|tr|table-row)>")
 _FILLED = re.compile(rb"<(?:\w+:)?[vtp](?: [^<>]*)?>[^<\s]")
 _SPANNED = re.compile(rb'number-rows-spanned="(?!1")')
+_ANNOTATION = re.compile(rb"<office:annotation")
 _COMMENTS = re.compile(r"(?i)(xl|word)/(threaded)?comments")
 _PROGRAM = Path(__file__).with_name("calamine_process.py")
 
@@ -93,10 +94,12 @@ def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
 
 
 def with_comments_marked(sheets: Sheets, raw: bytes) -> Sheets:
-    """Mark the sheets of an Excel or Word package that has comments."""
-    names = zipfile.ZipFile(io.BytesIO(raw)).namelist() if raw.startswith(ZIP) else []
-    if not any(map(_COMMENTS.match, names)):
+    """Mark the sheets of a package that has comments."""
+    if not raw.startswith(ZIP):
         return sheets
+    with zipfile.ZipFile(io.BytesIO(raw)) as package:
+        if not any(map(_COMMENTS.match, package.namelist())) and not _has(package, _ANNOTATION):
+            return sheets
     marked = (replace(s, marks=s.marks._replace(has_comments=True)) for s in sheets.sheets)
     return Sheets(sheets.file, tuple(marked), sheets.remarks)
 
@@ -104,10 +107,15 @@ def with_comments_marked(sheets: Sheets, raw: bytes) -> Sheets:
 def _has_unread_merges(raw: bytes) -> bool:
     """Tell whether an .ods or .xlsb may have merged cells, which the library does not report."""
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
-        if "content.xml" not in package.namelist():
-            return "xl/workbook.bin" in package.namelist()
-        with package.open("content.xml") as part:
-            return any(map(_SPANNED.search, iter(lambda: part.read(MEGABYTE), b"")))
+        return "xl/workbook.bin" in package.namelist() or _has(package, _SPANNED)
+
+
+def _has(package: zipfile.ZipFile, markup: re.Pattern[bytes]) -> bool:
+    """Tell whether a package is an .ods with some markup in its content."""
+    if "content.xml" not in package.namelist():
+        return False
+    with package.open("content.xml") as part:
+        return any(map(markup.search, iter(lambda: part.read(MEGABYTE), b"")))
 
 
 def _damaged() -> UnreadableFile:

@@ -39,10 +39,13 @@ def test_a_dated_one_is_refused_behind_one_that_counts_from_today(office):
         apply(office, points="-10", seen="-5", on=december(5))
 
 
-def test_an_end_figure_that_a_later_one_may_include_is_refused_until_amounts_are_given(office):
+@pytest.mark.parametrize("also", [{}, {"amount": "10"}])
+def test_an_end_figure_that_a_later_one_may_include_is_refused_until_only_amounts_are_given(
+    office, also
+):
     later = apply(office, document="VB2", points="-15", on=december(10)).position
     with pytest.raises(Refused, match=rf"số {later}\b.*đã trừ cả văn bản này chưa"):
-        apply(office, points="-10", seen="0", on=december(5))
+        apply(office, points="-10", seen="0", on=december(5), **also)
     own_amount = {"points": None, "amount": "5", "corrects": {"position": later, "reason": "nhầm"}}
     apply(office, document="VB2", on=december(10), **own_amount)
     apply(office, points=None, amount="10", on=december(5))

@@ -20,7 +20,9 @@ def test_what_cannot_be_written_is_said(thidua, review, tmp_path):
     status, _, complained = thidua(review, "paper", "score-sheet", "2024", "PX01", *out)
     assert status == 1
     assert "chưa" in complained
-    assert not (tmp_path / "x").exists()
+    for name in ("x.docx", "x.xlsx"):
+        assert thidua(review, "paper", "summary", "2024", "C1", "--out", tmp_path / name)[0] == 2
+    assert not [*tmp_path.glob("x*")]
 
 
 def test_the_papers_for_a_meeting_are_one_file(thidua, review, tmp_path):

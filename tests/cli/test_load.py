@@ -427,6 +427,11 @@ def test_an_erased_reason_is_neither_compared_nor_recorded_again(loaded):
     order["approver"] = {"person": "approver", "body": "PNV", "role": "INSPECTOR"}
     loaded.act("erasure.order", order, council="HDTDKT")
     assert "0 new, 7 already recorded" in loaded.records_nothing(*CORRECT)
+    loaded.edit("adjustments", "439.99", "439")
+    assert "erased by law" in loaded.refused(*CORRECT)
+    loaded.edit("adjustments", "Target missed", "erased")
+    loaded.load(*CORRECT)
+    assert "Target missed" not in str([*loaded.ledger.journal.all()])
 
 
 def test_reviews_are_opened_but_never_completed(loaded):

@@ -391,8 +391,9 @@ def test_a_file_with_an_unread_column_is_kept_only_after_a_question(run, stand, 
         assert "không xóa được" in run("record", file, *AS, "--choose", "keeps_file=0", status=1)
 
 
-def test_a_contact_below_the_table_is_kept_only_after_a_question(run, tmp_path):
-    text = f"{PAPERS[0].read_text('utf-8')}\nLiên hệ: Nguyễn Văn Mẫu 0900 000 001\n"
+@pytest.mark.parametrize("telephone", ["0900 000 001", "(024) 0000.0001", "0900-000-001"])
+def test_a_contact_below_the_table_is_kept_only_after_a_question(run, tmp_path, telephone):
+    text = f"{PAPERS[0].read_text('utf-8')}\nLiên hệ: Nguyễn Văn Mẫu {telephone}\n"
     (file := tmp_path / "a.csv").write_text(text, "utf-8")
     assert "--choose keeps_file=1 | 0" in run("record", file, *AS, status=1)
 
@@ -404,3 +405,20 @@ def test_a_comment_in_a_cell_is_kept_only_after_a_question(run, tmp_path):
     book.active["A4"].comment = Comment("Gọi cô Mẫu, 0900 000 001", "")
     book.save(file := tmp_path / "a.xlsx")
     assert "chú thích trong tệp" in run("record", file, *AS, status=1)
+
+
+def test_a_correction_that_may_bring_back_an_erased_reason_asks_first(run, stand, tmp_path):
+    (minutes := tmp_path / "minutes.csv").write_text(ONE_MEETING, "utf-8")
+    run("record", minutes, *AS, "--all", "--choose", "anyway=co")
+    [holder] = (
+        r for r in stand.ledger.journal.all() if "hội thi" in str(vars(r.facts).get("reason"))
+    )
+    admin = "--as", "lan:PNV:ADMIN"
+    run("role", "grant", "tam", "PNV", "INSPECTOR", "--from", "2024-01-01", *admin)
+    order = {"positions": [holder.position], "law": "Điều 14", "document": {"printed": "Lệnh 1"}}
+    order["approver"] = {"person": "tam", "body": "PNV", "role": "INSPECTOR"}
+    run("act", "erasure.order", "-", "--in", "council=HDTDKT", *AS, given=json.dumps(order))
+    minutes.write_text(ONE_MEETING.replace("412", "413"), "utf-8")
+    said = run("record", minutes, *AS, "--all", "--correct", "Gõ nhầm", status=1)
+    assert "đã xóa theo luật" in " ".join(said.split())
+    assert "hội thi" not in str([*stand.ledger.journal.all()])

@@ -220,6 +220,20 @@ def test_merged_rows_of_an_ods_are_said_to_be_unread(rows):
     assert ("ô gộp" in str(open_sheets("a.ods", out.getvalue()).remarks)) is (rows > 1)
 
 
+@pytest.mark.parametrize(
+    "note", [b"", b"<office:annotation><text:p>a</text:p></office:annotation>"]
+)
+def test_a_comment_in_an_ods_is_noticed(note):
+    end, out = b"</table:table-cell>", io.BytesIO()
+    with (
+        zipfile.ZipFile(Path(__file__).parent / "saved/ti-le.ods") as old,
+        zipfile.ZipFile(out, "w") as new,
+    ):
+        for name in old.namelist():
+            new.writestr(name, old.read(name).replace(end, note + end, 1))
+    assert open_sheets("a.ods", out.getvalue()).sheets[0].marks.has_comments is bool(note)
+
+
 def test_a_raised_note_mark_in_an_xls_is_no_digit_of_its_figure():
     """LibreOffice saved 25 with a raised 1, 5 m with a raised 2, and 25 with a bold 5."""
     (sheet,) = open_sheets("so-mu.xls", (SAVED / "so-mu.xls").read_bytes()).sheets

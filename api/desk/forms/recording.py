@@ -34,7 +34,7 @@ from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render, sentence_about
 from api.pages.starting.preparations import next_preparation
 from api.pages.starting.up_next import up_next
-from ledger.acts.correcting.in_place import adjustments_moved, agreements_moved
+from ledger.acts.correcting.in_place import adjustments_moved, doubts_of_correction
 from ledger.acts.correcting.late_papers import agreed_after
 from ledger.acts.correcting.remaining_names import still_to_erase
 from ledger.acts.days import out_of_order
@@ -272,7 +272,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
         notices=[
             *(found.rehearsal.notices if found.rehearsal else ()),
             *overtaken,
-            *(agreements_moved(ledger, events) if corrects else ()),
+            *(doubts_of_correction(ledger, events) if corrects else ()),
             *_after_pause(ledger),
             *departing,
             *signed.notices,

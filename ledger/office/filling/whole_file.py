@@ -13,7 +13,7 @@ from typing import NamedTuple
 from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.in_place import agreements_moved
+from ledger.acts.correcting.in_place import doubts_of_correction
 from ledger.acts.days import out_of_order
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
@@ -146,7 +146,9 @@ class WholeFile(UnderstoodTable):
         seen = [*map(self._rehearsed, steps)]  # all of them, before the first is recorded
         later = (e for one in seen for e in out_of_order(ledger, one.events))
         doubts = [*form.doubts, *(f"đề ngày trước sự kiện số {e.position}" for e in later)]
-        doubts += (moved := [says for one in seen for says in agreements_moved(ledger, one.events)])
+        doubts += (
+            moved := [says for one in seen for says in doubts_of_correction(ledger, one.events)]
+        )
         if doubts and self._answers.get(_ANYWAY) != YES:
             self._refuse((), [_question(_ANYWAY, "; ".join(doubts), {YES: "vẫn ghi"})])
         notices = [*(says for one in seen for says in self._results_moved(one.events)), *moved]

@@ -193,6 +193,9 @@ class RowComparison:
         ):
             vietnamese += "; muốn thay thì bỏ sự kiện đó bằng «thidua act event.declare-error»"
             english += " To replace it, first void it with «thidua act event.declare-error»."
+        elif wrong.event.erased and row["reason"] not in {None, "", "erased"}:
+            vietnamese += "; lý do của nó đã xóa theo luật, nên hãy ghi «erased» vào ô reason"
+            english += " Its reason was erased by law, so write «erased» in the reason cell."
         elif not self._correcting:
             vietnamese += "; muốn sửa sổ thì thêm --correct LÝ_DO"
             english += " To correct the ledger, add --correct REASON."

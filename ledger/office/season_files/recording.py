@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.acts.act import ACTIONS, Desk
-from ledger.acts.correcting.in_place import agreements_moved
+from ledger.acts.correcting.in_place import doubts_of_correction
 from ledger.acts.judging import Rehearsing
 from ledger.acts.notices import notices_on
 from ledger.acts.overrulings import noting_rulings
@@ -228,7 +228,9 @@ def _correct(
     moved = list[str]()
     for path, body in bodies:
         try:
-            moved += agreements_moved(ledger, rehearse(ledger, _SUBMIT, path, body, by=by).events)
+            moved += doubts_of_correction(
+                ledger, rehearse(ledger, _SUBMIT, path, body, by=by).events
+            )
         except (Refused, NotAllowed) as refusal:
             says = f"chưa thay được điểm của {dict(body)['lines'][0].unit}: {refusal.says}"
             raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),)) from None
