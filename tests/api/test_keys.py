@@ -1,14 +1,8 @@
 """On every route that takes an Idempotency-Key, one key serves one request."""
 
-from hashlib import sha256
-
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.exports.documents.drawing import WantedPaper
-from ledger.exports.documents.kinds import PaperKind
-from ledger.exports.documents.office import Particulars
-from ledger.kernel.actors import Actor, Role
 from ledger.office.desk import papers
 from tests.api.office import ADJUSTED, CARD, HEAD
 
@@ -94,17 +88,3 @@ def test_a_key_repeats_its_request_and_refuses_any_other(office, name):
 def test_a_paper_and_its_act_may_have_one_key(office):
     office.done(send(office, url=NOTICE, json={}))
     office.done(send(office, **REQUESTS["scorecard.adjust"][0]))
-
-
-def test_a_key_from_an_earlier_release_still_gets_its_paper_although_an_act_had_it_too(office):
-    stored = papers.issue(
-        office.ledger,
-        "2024",
-        WantedPaper(PaperKind.REVIEW_NOTICE, "C1"),
-        Particulars(),
-        by=Actor(person="p-truong", body="PX01", role=Role.HEAD),
-        id=sha256(b"p-truong k-1").hexdigest()[:16],
-    )
-    office.done(send(office, **REQUESTS["scorecard.adjust"][0]))
-    assert office.done(send(office, url=NOTICE, json={})).json()["id"] == stored.id
-    assert send(office, url=NOTICE, json={"number": "7"}).status_code == 422

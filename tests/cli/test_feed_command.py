@@ -20,7 +20,7 @@ def test_what_cannot_be_answered_prints_no_row(thidua, reviewed):
         ("scores --resume x", "mã đọc tiếp"),
         ("units --valid-on 2024-06-30", "không nhận valid_on"),
         ("scores --json --csv", "không dùng cùng"),
-        ("scores --valid-on 2024-06-30 --limit 1", "không nhận limit"),
+        ("scores --valid-on 2024-06-30 --limit 1", "--limit không dùng cùng --valid-on"),
         ("findings --after 1", "không nhận after"),
     ):
         status, printed, complained = thidua(reviewed, "feed", *words.split())
