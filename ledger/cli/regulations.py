@@ -109,7 +109,7 @@ def issue_command(
     council: Annotated[str | None, typer.Option("--council", help="Mã Hội đồng dùng nó.")] = None,
     on: Annotated[
         datetime | None,
-        typer.Option("--on", formats=["%Y-%m-%d"], help="Ngày ban hành; bỏ trống là hôm nay."),
+        typer.Option("--on", formats=["%Y-%m-%d"], help="Ngày ban hành; bỏ trống là theo văn bản."),
     ] = None,
 ) -> None:
     """Ban hành quy định trong tệp, để các năm thi đua áp dụng được; không sửa lại được nữa."""
@@ -192,6 +192,7 @@ def take_command(
             ledger, "regulation.issue", {}, actor(who, ledger),
             text=checked.text, digest=digest, taken_from=taken_from, council=council,
             document={"printed": document} if document else paper,
+            on=ledger.today(),  # the day of taking over, not that of the other body's document
         )  # fmt: skip
         names = ledger.regulations.by_id(checked.rules.id).names
     say(f"mã kiểm SHA-256 {digest}; tên các cơ quan: {'; '.join(names.values()) or 'chưa có'}")
