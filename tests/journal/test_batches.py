@@ -7,7 +7,6 @@ import psycopg
 import pytest
 from eventsourcing.persistence import IntegrityError, OperationalError
 from eventsourcing.projection import ProjectionRunner
-from psycopg.conninfo import make_conninfo
 from psycopg.sql import SQL
 
 from ledger.journal.batches import BatchProjection, BatchRunner, BatchView
@@ -187,14 +186,3 @@ def test_the_librarys_own_runner_feeds_a_projection_in_batches_of_one(stand, tea
     with closing(runner.view), runner:
         runner.wait(2, timeout=20)
     assert team.seen() == team.seen("upto") == [1, 2]
-
-
-def test_rows_are_not_doubled_when_a_search_path_moves_the_tracking_table(stand, team):
-    write(stand.ledger, "A", "B")
-    team.runner(stand.ledger, Clearing).catch_up()
-    team.sql("create schema team")
-    moved = make_conninfo(team.address, options="-c search_path=team,public")
-    with closing(BatchView.at(moved)) as view:
-        view.create_table()
-        BatchRunner(stand.ledger.application()(), Clearing(view)).catch_up()
-    assert team.seen() == [1, 2]

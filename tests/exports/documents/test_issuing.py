@@ -64,11 +64,10 @@ def test_an_act_says_that_the_signed_paper_it_names_is_older_than_the_ledger(off
     signed = keep(office, b"%PDF-1.7 signed")
     assert change(office, f"/v1/papers/{issued['id']}/signed", {"file": signed}).is_success
     named = [{"printed": issued["document"]["printed"], "file": signed}]
-    in_time = office.done(
-        office.post(f"{CARD}/adjustments", {**ADJUSTED, "documents": named}, HEAD)
-    )
+    cited = {**ADJUSTED, "documents": named, "on": str(office.ledger.today())}
+    in_time = office.done(office.post(f"{CARD}/adjustments", cited, HEAD))
     assert in_time.json()["notices"] == []  # the paper differs only since this act
-    late = {**ADJUSTED, "points": "384", "seen": "385", "documents": named}
+    late = {**cited, "points": "384", "seen": "385"}
     again = office.done(office.post(f"{CARD}/adjustments", late, HEAD))
     (notice,) = again.json()["notices"]
     assert notice.startswith("sau khi lập «Thông báo số 07/TB-CTĐ ngày 18/12/2024»")

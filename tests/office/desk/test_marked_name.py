@@ -168,13 +168,13 @@ def test_an_issued_ballot_record_is_listed_for_its_chair_and_for_no_other_member
 
 
 def test_a_marked_name_is_gone_or_listed(ended, at_desk):  # noqa: F811
-    ledger, clerk = ended.stand.ledger, at_desk(STANDING.person)
+    ledger = ended.stand.ledger
     for person, role in ("n-moi", "STANDING_BODY"), (STANDING.person, "ADMIN"):
         ended.put(
             "role.grant", ADMIN, person=person, body="PNV", role=role, from_day=ledger.today()
         )
     for kind in TABLES:
-        send_table(clerk, kind)
+        send_table(at_desk(STANDING.person), kind)  # the first invitation ends all sessions
     for (act, _), (by, body) in BODIES.items():
         ended.put(act, by, **body)
     ended.put("person.name", STANDING, council="HD", person="n-moi", name=NAME)
