@@ -54,6 +54,7 @@ def due_in_season(
 ) -> Due | None:
     """Return when something is due in a season; None where no day of the season is that day.
 
+    The days come from A.II.2.3.a, A.II.3.1.a, A.II.3.2.a, A.II.3.3.a and C.4.
     The months of a season are those of the calendar that fall into it. Unless the regulation means
     its days as printed, those of a `school` season are counted from its first month (R-32). A day
     that a month lacks is the month's last.

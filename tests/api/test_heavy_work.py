@@ -15,6 +15,7 @@ from api.heavy_work import FILES, PASSWORDS, WorkQueue, only_waiting, queue_of
 from api.problems import NotServed
 from ledger.office.desk import uploads
 from ledger.office.filling import inbox
+from ledger.office.filling.table_papers import as_letter
 from ledger.tables.opening import open_sheets
 from tests.pages.conftest import application
 
@@ -113,7 +114,13 @@ def _reads_a_file(route):
         *(d.call for d in route.dependant.dependencies if inspect.isfunction(d.call)),
     }
     # Each of these takes its own turn.
-    reached = {uploads._word_line, inbox.paragraphs, inbox.needs_confirming, outdated_preview}
+    reached = {
+        uploads._word_line,
+        inbox.paragraphs,
+        inbox.needs_confirming,
+        outdated_preview,
+        as_letter,
+    }
     while new := new - reached:
         reached |= new
         new = {used for one in new for used in _used_by(one)}

@@ -40,7 +40,7 @@ def said(monkeypatch, capsys, tmp_path):
         ("events --aftr 1", "không có tùy chọn --aftr; gần giống: --after"),
         ("events x y", "thừa x y"),
         ("event", "thiếu 'SỐ'"),
-        ("role end a b ADMIN --as a:b:ADMIN", "thiếu tùy chọn '--to'"),
+        ("role end a b ADMIN", "thiếu tùy chọn '--as'"),
         ("evnts", "không có lệnh 'evnts'; gần giống: 'events'"),
         ("keys new x", "«x» không được nhận; được nhận: 'app'"),
         ("init an:VP --from 2024-13-01", "«2024-13-01» không phải ngày có thật"),

@@ -119,8 +119,11 @@ class FewPapers(Played):
         award, of = read.state(Award, "2024", unit), {"document": PAPER, "rules": self.rules}
         if step in PLAIN_STEPS:
             return self.add(award.stream, PLAIN_STEPS[step](level=level, document=PAPER))
+        kept = SimpleNamespace(expect_complete=lambda **_: None)  # nothing is deleted in memory
         desk = SimpleNamespace(
-            ledger=SimpleNamespace(journal=self, regulations=self, state=read.state, states=read.states),
+            ledger=SimpleNamespace(
+                journal=self, regulations=self, state=read.state, states=read.states, kept=kept
+            ),
             mandate=SimpleNamespace(on=LAST, dated=True), scope=self,
         )  # fmt: skip
         of["verdict"] = step_verdict(
