@@ -376,8 +376,8 @@ def _say_restored(done: RestoreResult, position: int, made_at: str) -> None:
     if done.rights_in_doubt:
         say(
             "vai trò, mật khẩu, khóa đọc số liệu, khóa ghi sổ bị thu hồi sau lúc sao lưu nay lại "
-            "dùng được; trước khi mở dịch vụ, hãy thu hồi lại bằng «thidua role end», "
-            "«thidua reading-pass» và «thidua acting-pass»"
+            "dùng được; trước khi mở dịch vụ, hãy thu hồi lại (xem «thidua role end», "
+            "«thidua reading-pass list», «thidua acting-pass list»)"
         )
     if done.kept_log:
         say("nhật ký có sẵn trong thư mục dữ liệu được giữ nguyên, không thay bằng bản sao lưu")
