@@ -43,7 +43,7 @@ def _readable(
 
 
 ReadableFile = Annotated[str, Depends(_readable)]
-"""The SHA-256 in the path, unless an erasure withholds that file from the caller."""
+"""A path parameter with a file's SHA-256. Gives 403 if an erasure withholds the file."""
 
 
 async def _paper(request: Request) -> tuple[str, bytes]:

@@ -6,6 +6,7 @@ this to every new act. The forms use the same functions to show the day before i
 
 from collections.abc import Iterable, Mapping
 from datetime import date
+from functools import cache
 from typing import Any, NamedTuple
 
 from pydantic import BaseModel
@@ -35,6 +36,7 @@ class PaperDay(NamedTuple):
     """The paper's day, or a later day on which the request says that it was sent."""
 
 
+@cache
 def recorded_papers(act: str) -> tuple[str, ...]:
     """Return the fields of an act whose paper gives its day, the strongest first.
 
@@ -65,7 +67,7 @@ def paper_day(act: str, body: BaseModel, *, reads_titles: bool = False) -> Paper
         cited, has_table = dict(body)["documents"], dict(body)["table"]
         papers += cited[:1] if has_table else [p for p in cited if _MINUTES.match(p.printed)]
     rows = dict(body).get("documents" if act == "reprimand.forward" else "papers", ())
-    if all(batch := [one.document for one in rows]):
+    if all(batch := [row.document for row in rows]):
         batch.sort(key=lambda paper: day_of(paper) or date.min, reverse=True)
         papers += batch
     for paper in filter(None, papers):

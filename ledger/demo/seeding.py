@@ -86,7 +86,7 @@ def seed_state(ledger: Ledger) -> SeedState:
 
 
 def demo_only(ledger: Ledger) -> bool:
-    """Tell whether a ledger has only the demo's seasons, and tables that its visitors kept.
+    """Return whether every season is the demo's own, or was made from a visitor's table.
 
     An office could give its council the demo's name, so the first season must be the seeder's too.
     """

@@ -77,8 +77,8 @@ def invite(
         ]
     try:
         invitations = [
-            local_accounts.invite(ledger, one, by=hat.actor, phone_lost=one in (phone_lost or ()))
-            for one in persons
+            local_accounts.invite(ledger, code, by=hat.actor, phone_lost=code in (phone_lost or ()))
+            for code in persons
         ]
     except Refused as refused:
         return _page(request, ledger, hat, wrong=refused.says)

@@ -68,7 +68,7 @@ def _record_once(request: Request, ledger: Ledger, hat: Hat, id_: str, seen: str
 
 
 def _is_trial(request: Request, ledger: Ledger) -> bool:
-    """Tell whether a visitor of the demo asks, who chose a person without credentials."""
+    """Return whether the caller is a visitor of the demo who signed in by choosing a name."""
     return caller_of(request).chosen and request.app.state.identity.choosing.is_demo(ledger)
 
 

@@ -208,12 +208,14 @@ def agreements_moved(ledger: Ledger, events: Steps) -> list[str]:
 
 def doubts_of_correction(ledger: Ledger, events: Steps) -> list[str]:
     """Return what the author should accept before a rehearsed correction is recorded."""
-    typed = (r for r in events if r.corrects and not carried_from(r))
-    worded = (r.corrects for r in typed if any(getattr(r.facts, f) for f in r.facts.erasable))
-    replaced = ledger.journal.chosen([at for one in worded if one for at in one.replaced])
+    positions: list[int] = []
+    for event in events:
+        has_text = any(getattr(event.facts, name) for name in event.facts.erasable)
+        if event.corrects and has_text and not carried_from(event):
+            positions += event.corrects.replaced
     return agreements_moved(ledger, events) + [
         f"lời ở sự kiện số {old.position} đã xóa theo luật; bản sửa có thể ghi lại lời ấy"
-        for old in replaced
+        for old in ledger.journal.chosen(positions)
         if old.erased
     ]
 

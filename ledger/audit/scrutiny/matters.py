@@ -273,7 +273,7 @@ def _of_cluster(
         citing = (strong.get(link.event.position) for link in one.links)
         teller = by_key.get(f"OVERRIDE~{one.event.position}") or next(filter(None, citing), None)
         groups[teller.outcome if teller else remark].append(remark)
-    for finding in by_harm(one for one in items if isinstance(one, DutyFinding)):
+    for finding in by_harm(item for item in items if isinstance(item, DutyFinding)):
         remark = _of_finding(finding, events, raised, rules)
         same = (s.outcome for s in raised if s.listed and tells(s, finding, remark.units))
         is_of_award = remark.units and not remark.fold and remark.order[1] != NO_AWARD

@@ -81,7 +81,7 @@ class FeedRequest(NamedTuple):
 
     @property
     def is_snapshot(self) -> bool:
-        """Tell whether the answer is all rows at once, without pages or a token."""
+        """Return whether all rows come in one response, with no paging or resume token."""
         return self.name in _SNAPSHOTS or self.valid_on is not None
 
 
