@@ -16,7 +16,7 @@ from ledger.acts.judging import mark
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.scope import Scope
 from ledger.acts.submitting import put
-from ledger.journal.journal import Act, Mandate, Receipt
+from ledger.journal.journal import Act, Cut, Mandate, Receipt
 from ledger.journal.kept import Kept
 from ledger.journal.regulations import Regulations
 from ledger.journal.statements import Write
@@ -30,8 +30,10 @@ class ActSeries(Gathering):
     """The acts so far; `ledger` is as they would leave it, but for its read models."""
 
     def __init__(self, ledger: Ledger, by: Actor) -> None:
-        """Begin a series of one author."""
+        """Begin a series of one author. It sees nothing that others record from now on."""
         super().__init__(ledger.journal)
+        self._head = ledger.journal.head()
+        self._until = Cut(self._head[0])
         self.has_read_models = False
         self._under = Mandate(by=by, on=ledger.today())
         self._desk = Desk(ledger, self._under, Scope())
@@ -65,7 +67,7 @@ class ActSeries(Gathering):
     ) -> Receipt:
         """Record the series and what was overruled in its file. Conflict: the ledger changed."""
         acts = [*self.acts, *noting_rulings(self._under.by, rulings)]
-        if any(event.corrects for event in self.gathered):  # they may name each other by position
+        if self.gathered:  # They name each other by position, and were compared with one state.
             acts[0] = _only_at(self.gathered[0].position, acts[0])
         desk = replace(self._desk, mandate=replace(self._under, command=command))
         return desk.record(acts, relies_on=self.relies_on, beside=beside, gathered=True)

@@ -567,7 +567,11 @@ class Rewriting:
                 + (_ASK_THE_COUNCIL if e.nature == "DECISION" else "Correct or void it first.")
             )
             raise Refused(both(says, english), under=refusal.under) from None
-        names = differing(*map(_as_stated, (e, facts)))
+        # A flat table need not say which points a decision started from; if it does, it is checked.
+        is_row = (step.command or "").startswith(
+            "season.load"
+        ) and not self._desk.ledger.journal.has_read_models
+        names = differing(_as_stated(e, is_row=is_row), _as_stated(facts, is_row=is_row))
         is_anothers = step.by.body != self._desk.mandate.by.body
         moves_points = _figures(e, names) != _figures(facts, names)
         if (e.nature == "DECISION" and names) or (is_anothers and moves_points):
@@ -657,10 +661,11 @@ class Rewriting:
         )
 
 
-def _as_stated(facts: Event) -> Event:
+def _as_stated(facts: Event, *, is_row: bool) -> Event:
     """Return an event without the points that its groups had before: no document states those."""
     if isinstance(facts, CouncilScoreDetermined):
-        lines = (f.model_copy(update={"before": None}) if f.covers else f for f in facts.lines)
+        unstated = {"before": None}
+        lines = (f.model_copy(update=unstated) if f.covers or is_row else f for f in facts.lines)
         return facts.model_copy(update={"lines": tuple(lines)})
     if isinstance(facts, CriterionAdjusted) and facts.covers:
         return facts.model_copy(update={"before": None, "for_other": None})

@@ -14,18 +14,13 @@ The plan is checked again under the append lock. Correcting several entries take
 transactions; after an interruption, a second run plans what is left.
 """
 
-from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from datetime import date
-from decimal import Decimal
 from typing import NamedTuple
-from unicodedata import normalize
 
 from pydantic import ValidationError
 
-from ledger.aggregates.paper import number_of, same_numbered, same_paper
-from ledger.kernel.values import PRINTED_DAY, DocumentRef, printed_day, viet, viet_day
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import ChoiceGroup
 from ledger.office.desk.days import DAY
@@ -35,11 +30,19 @@ from ledger.office.desk.forms import Typed
 from ledger.office.desk.office_files import OfficeFile
 from ledger.office.desk.paper_lines import with_details_read
 from ledger.office.filling.filled_form import DEFAULT, FileDifference
+from ledger.office.matching import (
+    NUMBER,
+    UNSTATED,
+    Difference,
+    Values,
+    as_text,
+    compare,
+    day_of,
+    is_one_paper,
+)
 from ledger.tables.cells import typed_day
 
 Key = tuple[str, ...]
-Row = Mapping[str, object]
-"""Values by their Vietnamese labels. One that either side lacks is not compared."""
 
 ANSWER, REASON = "paper", "correct"
 """The names of the plan's two questions."""
@@ -53,11 +56,10 @@ ANSWERS = {
     PART: "Tệp chỉ là một phần của văn bản: không bỏ gì",
     KEEP: "Sổ đúng: giữ như sổ, chỉ ghi dòng mới",
 }
-PAPER, NUMBER, DAY_LABEL, ISSUER = "văn bản", "số", "ngày", "nơi ban hành"
-"""The labels of a row's document, number, day and issuer."""
+PAPER = "văn bản"
+"""The label of a row's document."""
 HEAD = ""
 """Begins the key of the row that stands for an entry's heading."""
-UNSTATED = "không ghi"
 _TO_DROP = "; ghi nhầm thì bỏ bằng «Sửa sai» ở trang của việc đó"
 _THERE, _ABSENT, _NAMED = "có", "không có", 10
 
@@ -101,9 +103,9 @@ class FilePlan:
 
     def compare(  # noqa: PLR0913 — each tells what a kind of file may be
         self,
-        rows: Mapping[Key, Row],
-        entered: Mapping[Key, Row],
-        former: Iterable[tuple[Key, Row]],
+        rows: Mapping[Key, Values],
+        entered: Mapping[Key, Values],
+        former: Iterable[tuple[Key, Values]],
         name: Callable[[Key], str],
         *,
         omitted: Collection[Key] = (),
@@ -123,18 +125,10 @@ class FilePlan:
         A file of which nothing stands is new, unless its entry `was_corrected` into other rows.
         If it `has_grown` since, its author says whether the void rows come back.
         """
-        versions, found = defaultdict[Key, list[Row]](list), dict[Key, list[FileDifference]]()
-        for key, row in former if entered or was_corrected or has_grown else ():
-            versions[key].append(row)
-        for key, row in rows.items():
-            found[key] = [*_differences(name(key), entered.get(key), row)]
-            if not found[key]:
-                self.same.add(key)
-            elif any(not any(_differences("", old, row)) for old in versions[key]):
-                self.replaced.add(key)
-            else:
-                (self.changed if key in entered else self.added).add(key)
-        self.gone = {*may_go} - rows.keys()
+        result = compare(rows, entered, former if entered or was_corrected or has_grown else ())
+        self.same, self.changed, self.added = result.same, result.changed, result.added
+        self.replaced, self.gone = result.former, {*may_go} - rows.keys()
+        found = {key: _shown(name(key), result.differences.get(key)) for key in rows}
         self._may_revive = bool(self.replaced) and not (entered or was_corrected)
         papers = (k for k in rows.keys() & entered if k[0] == HEAD or k in self.changed)
         is_one = any(_is_surely(entered[k].get(PAPER), rows[k].get(PAPER)) for k in papers)
@@ -249,23 +243,6 @@ def _has(value: str) -> str:
     return value if value in {_THERE, _ABSENT, UNSTATED} else f"ghi {value}"
 
 
-def is_one_paper(one: DocumentRef | None, other: DocumentRef | None) -> bool:
-    """Tell whether two references have the same issuer, number, symbol and year."""
-    if not (one and other):
-        return False
-    years = {day.year for day in (day_of(one), day_of(other)) if day}
-    return len(years) <= 1 and same_numbered(_undated(one), _undated(other))
-
-
-def day_of(paper: DocumentRef) -> date | None:
-    """Return a paper's day, from its field or else from its title."""
-    return paper.date or printed_day(paper.printed)
-
-
-def _undated(paper: DocumentRef) -> DocumentRef:
-    return paper.model_copy(update={"date": None, "printed": PRINTED_DAY.sub("", paper.printed)})
-
-
 def _is_surely(one: object, other: object) -> bool:
     """Tell whether a number and a day leave no doubt that two references mean one paper."""
     if not (isinstance(one, DocumentRef) and isinstance(other, DocumentRef)):
@@ -288,37 +265,11 @@ def as_stored(typed: Typed, begins: str = "document.") -> DocumentRef | None:
     return None
 
 
-def _differences(what: str, old: Row | None, new: Row) -> Iterator[FileDifference]:
-    if old is None:
-        yield FileDifference(what, _ABSENT, _THERE)
-        return
-    for label in (label for label in new if new[label] is not None):
-        for part, was, now in _parts(label, old.get(label), new[label]):
-            if was is not None and _said(was).casefold() != _said(now).casefold():
-                yield FileDifference(", ".join(filter(None, (what, part))), _said(was), _said(now))
-
-
-def _parts(label: str, was: object, now: object) -> Iterator[tuple[str, object, object]]:
-    """Yield the values to compare. Those of a document are its number, day, issuer and subject."""
-    if not (isinstance(was, DocumentRef) and isinstance(now, DocumentRef)):
-        yield label, was, now
-        return
-    if number_of(now) not in {"", number_of(was)}:
-        old, new = (f"{p.number}/{p.symbol}" if p.number else p.printed for p in (was, now))
-        yield NUMBER, old, new
-    if day := day_of(now):
-        yield DAY_LABEL, day_of(was) or UNSTATED, day
-    if now.issuer and not same_paper(
-        *(DocumentRef(printed="?", issuer=p.issuer) for p in (was, now))
-    ):
-        yield ISSUER, was.issuer, now.issuer
-    if now.subject:
-        yield "trích yếu", was.subject, now.subject
-
-
-def _said(value: object) -> str:
-    if isinstance(value, Decimal):
-        return viet(value)
-    if isinstance(value, date):
-        return viet_day(value)
-    return " ".join(normalize("NFC", str(value)).split()).rstrip(".")
+def _shown(row: str, differing: Sequence[Difference] | None) -> list[FileDifference]:
+    """Return a row's differences in words; None stands for a row that the ledger lacks."""
+    if differing is None:
+        return [FileDifference(row, _ABSENT, _THERE)]
+    return [
+        FileDifference(", ".join(filter(None, (row, label))), as_text(recorded), as_text(stated))
+        for label, recorded, stated in differing
+    ]

@@ -1,13 +1,18 @@
-"""Compare a folder's rows with the ledger, and record those that are new or corrected."""
+"""Bring the ledger into line with a folder's rows: record, correct and void as little as needed.
+
+However the folder came to its last state, the results must be those of loading that state into an
+empty ledger. `ledger.office.matching` decides what each row is; this module acts on that.
+"""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from difflib import get_close_matches
-from itertools import combinations
+from functools import partial
 from typing import Literal
 
 from pydantic import ValidationError
 
+from ledger.acts.series import ActSeries
 from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.english.faults import in_english
@@ -16,11 +21,16 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.json_input import fault_of
 from ledger.kernel.refusals import Fault, LedgerError, Refused
-from ledger.ledger import Ledger
 from ledger.office.flat_files.facts import FILES, Fact, RecordedFact, RecordedFacts, Row
+from ledger.office.flat_files.ordering import in_order
+from ledger.office.flat_files.rewinding import Rewinding
 from ledger.office.flat_files.row_acts import RowActs
-from ledger.office.flat_files.tables import AWARDS, RATINGS, REPRIMANDS
-from ledger.tables.faults import FileFault, shown
+from ledger.office.flat_files.row_matching import RowMatching
+from ledger.office.flat_files.tables import ADJUSTMENTS, AWARDS, RATINGS, REPRIMANDS, WITHDRAWALS
+from ledger.office.matching import was_loaded
+from ledger.tables.answers import Answers
+from ledger.tables.faults import FileFault
+from ledger.tables.file_table import FileTable
 
 Outcome = Literal["new", "corrected", "equal", "voided", "unchecked", "faulty"]
 _COLUMNS = {
@@ -32,10 +42,11 @@ _COLUMNS = {
 _OF_THE_ROW_ALONE = {"unknown", "invalid", "out-of-range", "wrong-day"}
 """The codes of faults that mending an earlier row would not remove."""
 _MOST_ACCEPTED = 12
+_LATE = "Ghi lại cho đúng thứ tự, sau văn bản ghi muộn"
 
 
 class RowComparison:
-    """What becomes of each row. The acts go to `ledger`, which is that of a series.
+    """What becomes of each row. The acts are added to `series`.
 
     Attributes:
         faults: Why the folder cannot be loaded.
@@ -43,301 +54,287 @@ class RowComparison:
     """
 
     def __init__(
-        self, ledger: Ledger, season: str, rows: Sequence[Row], by: Actor, correcting: str | None
+        self,
+        series: ActSeries,
+        season: str,
+        rows: Sequence[Row],
+        by: Actor,
+        answers: Answers,
+        correcting: str | None,
     ) -> None:
-        self._ledger, self._season, self._correcting = ledger, season, correcting
+        self._series, self._answers, self._correcting = series, answers, correcting
+        ledger = series.ledger
         self.acts = RowActs(ledger, season, by, correcting)
         self.entries = RecordedFacts(ledger, season)
-        self._last_stored = ledger.journal.head()[0]
-        self._rows = sorted(rows, key=lambda row: row.order)
-        self._listed = {row.key: row for row in reversed(self._rows)}
-        self._of_document = defaultdict[tuple[str, str], list[Row]](list)
-        for row in self._rows:
-            self._of_document[row.file, row["document"]].append(row)
-        self._unsound = [row for row in self._rows if not row.source.sound]
-        self._outcomes: dict[Row, Outcome] = dict.fromkeys(self._unsound, "faulty")
-        self._redated = set[Row]()
+        self._rewinding = Rewinding(ledger, self.acts, self.entries, self._is_from_table)
+        self._rows = [stated for row in rows for stated in row.with_withdrawal()]
+        self._doubtful: list[Fact] = [row for row in self._rows if not row.source.sound]
+        self._outcomes: dict[Fact, Outcome] = dict.fromkeys(self._doubtful, "faulty")
+        self._turns = dict[object, int]()
+        """By the key of each row, its place in the order of recording."""
+        self._letters = defaultdict[object, list[Row]](list)
+        """The rows of reprimands, by their document."""
         self.faults, self.warnings = list[FileFault](), list[FileFault]()
 
-    def run(self, unreadable: Sequence[str]) -> None:
-        """Go through the rows in order. `unreadable` names the tables whose rows are unknown."""
-        doubtful: list[Fact] = [*self._unsound, *(Fact(file, {}) for file in unreadable)]
-        for row in self._rows:
-            if row in self._outcomes:
-                continue
-            faults: Sequence[Fault] = ()
-            try:
-                outcome = self._take(row)
-            except ValidationError as error:
-                faults = [*map(fault_of, error.errors())]
-            except LedgerError as refusal:
-                faults = refusal.errors
-            if any(self._may_rest_on(row, other) for other in doubtful):
-                faults = [fault for fault in faults if fault.code in _OF_THE_ROW_ALONE]
-                outcome = "unchecked"
-            self._outcomes[row] = "faulty" if faults else outcome
-            # One cell can fill several fields of an act, and so be refused more than once.
-            self.faults += dict.fromkeys(_at_its_cell(row, fault) for fault in faults)
-            if faults:
-                # The row may be meant for any unit or criterion, if its own is unknown.
-                unknown = {
-                    fault.path[-1] for fault in faults if fault.code == "unknown" and fault.path
-                }
-                doubtful.append(Fact(row.file, {**row.cells, **dict.fromkeys(map(str, unknown))}))
-        if not doubtful:
-            self._compare_order()
+    def run(self, tables: Sequence[FileTable]) -> None:
+        """Void the facts that are gone, correct those that changed, then record the rest."""
+        self._doubtful += (Fact(table.layout.file, {}) for table in tables if not table.readable)
+        rows = self._distinct_rows()
+        self._matching = matching = RowMatching(rows, self.entries, self._answers, self._correcting)
+        matching.ask_about_unlisted(tables, {fact.file for fact in self._doubtful})
+        rows, questions = in_order(rows, matching.facts, self._answers)
+        self.faults += (*matching.faults, *questions)
+        self.warnings += matching.warnings
+        self._outcomes |= dict.fromkeys(matching.skipped, "voided")
+        self._doubtful += [*matching.undecided, *(matching.unlisted if matching.faults else ())]
+        self._outcomes |= dict.fromkeys(matching.undecided, "faulty")
+        rows = [row for row in rows if row not in self._outcomes]
+        self._turns = {row.key: turn for turn, row in enumerate(rows)}
+        self._row_of = {matching.facts[row].key: row for row in rows if row in matching.facts}
+        awards = [e for e in self.entries if e.file == AWARDS.file and was_loaded(e.event)]
+        for fact in sorted(matching.gone, key=self._order, reverse=True):
+            self._attempt(fact.as_row(), partial(self._void_gone, fact))
+        for row in (row for row in rows if row in matching.facts):
+            self._attempt(row, partial(self._restore_order, row))
+        for row in (row for row in rows if row in matching.changed):
+            self._attempt(row, partial(self._correct, row, matching.facts[row]))
+        for row in rows:
+            self._attempt(row, partial(self._make_room, row))
+        for row in sorted([*rows, *self._displaced()], key=self._order):
+            self._attempt(row, partial(self._record, row))
+            if any(self._may_rest_on(row, other) for other in self._doubtful):
+                self._outcomes.setdefault(row, "unchecked")
+        if not self.faults:
+            self._judge_again(awards)
 
     def counts(self, file: str) -> Counter[Outcome]:
         """Return how many rows of a table had each outcome."""
-        return Counter(outcome for row, outcome in self._outcomes.items() if row.file == file)
+        return Counter(self._outcome(row) for row in self._rows if row.file == file)
 
     def is_new(self, row: Row) -> bool:
         """Return whether a row states a fact that the ledger lacked."""
-        return self._outcomes[row] == "new"
+        return self._outcome(row) == "new"
 
     def unlisted(self) -> list[RecordedFact]:
-        """Return the facts that the ledger has and the folder lacks."""
-        return [entry for entry in self.entries if entry.key not in self._listed]
+        """Return the facts that the ledger keeps and the folder lacks."""
+        return [entry for entry in self.entries if entry.key not in self._turns]
 
-    def _take(self, row: Row) -> Outcome:
-        """Record a row if it needs that. LedgerError: the row is faulty."""
-        if (first := self._listed[row.key]) is not row and first.source.sound:
-            line = first.source.line
-            raise Refused(
-                both(f"ghi lại việc của dòng {line}", f"This is the same fact as row {line}."),
-                code="invalid",
-            )
-        self.acts.cluster_of(row)
-        same = [entry for entry in self.entries.valid[row["unit"]] if entry.key == row.key]
-        if equal := next((entry for entry in same if not row.differences(entry)), None):
-            return self._as_recorded(row, equal)
-        for entry in self.entries.void[row["unit"]]:
-            if entry.key == row.key and not row.differences(entry):
-                position = entry.event.position
-                says = both(
-                    f"bỏ qua, vì giống sự kiện số {position} đã được sửa hoặc đã bỏ",
-                    f"Skipped: it equals event {position}, which was corrected or voided. "
-                    "To record it again, use «thidua act».",
-                )
-                self.warnings.append(row.remark("", says))
-                return "voided"
-        self.acts.require_in_season(row)
-        if len(same) > 1:
-            positions = ", ".join(str(entry.event.position) for entry in same)
-            says = both(
-                f"không rõ dòng này sửa sự kiện nào trong các số {positions}; dùng «thidua act»",
-                f"This row could correct any of the events {positions}. Use «thidua act».",
-            )
-            raise Refused(says, code="invalid")
-        if wrong := same[0] if same else self._twin(row):
-            self._correct(row, wrong)
+    def _outcome(self, row: Row) -> Outcome:
+        if row in self._outcomes:
+            return self._outcomes[row]
+        if row in self._matching.changed:
             return "corrected"
-        self._refuse_if_late(row)
-        self._record(row)
-        return "new"
+        return "equal" if row in self._matching.facts else "new"
 
-    def _as_recorded(self, row: Row, entry: RecordedFact) -> Outcome:
-        """Return the outcome of a row that equals an event, perhaps one of this very load."""
-        position, before = entry.event.position, entry["from_points"]
-        if None not in {before, row["from_points"]} and before != row["from_points"]:
-            says = both(
-                f"trong sổ, sự kiện số {position} tính từ {before} điểm",
-                f"In the ledger, event {position} starts from {before} points.",
-            )
-            self.warnings.append(row.remark("from_points", says))
-        corrects = entry.event.corrects
-        if position <= self._last_stored or (corrects and not corrects.changes):
-            return "equal"
-        return "corrected" if corrects else "new"
+    def _is_from_table(self, fact: RecordedFact) -> bool:
+        return fact.key in self._turns or fact.key in self._matching.from_tables
 
-    def _twin(self, row: Row) -> RecordedFact | None:
-        """Return the unlisted event that a new row repeats, with another day or document."""
-        for entry in reversed(self.entries.valid[row["unit"]]):
-            is_alike = (entry.key[:3], entry.values) == (row.key[:3], row.values)
-            if is_alike and entry.key not in self._listed:
-                return entry
-        return None
+    def _order(self, fact: Fact) -> tuple[object, ...]:
+        """Return the order of recording. On its day, a fact without a row precedes the rows."""
+        return fact.day, FILES.index(fact.file), self._turns.get(fact.key, -1)
 
-    def _correct(self, row: Row, wrong: RecordedFact) -> None:
-        """Record a row in place of an event. Refused: that was not asked for, or is impossible."""
-        position, parts = wrong.event.position, (row.day_column, "document", "reprimand")
-        column = next(iter(row.differences(wrong) or (c for c in parts if row[c] != wrong[c])))
-        held = "" if wrong[column] is None else shown(str(wrong[column]))
-        vietnamese = f"sự kiện số {position} ghi «{held}»"
-        english = f"Event {position} has «{held}»."
-        if wrong.key != row.key:
-            vietnamese += ", và không còn dòng nào; nếu là hai việc, hãy ghi cả hai dòng"
-            english += " No row lists that event; if these are two facts, list both."
-        rows = [
-            other for other in self._of_document[row.file, row["document"]] if _agree(row, other)
-        ]
-        stated = {(other["unit"], other.key.topic) for other in rows}
-        left_out = [
-            entry["criterion"] or entry["unit"]
-            for entry in self.entries
-            if entry.event is wrong.event and entry["code"] == wrong["code"]
-            if (entry["unit"], entry.key.topic) not in stated
-        ]
-        if left_out:
-            others = ", ".join(left_out)
-            vietnamese += f"; việc đó ghi cả {others}: sửa giống nhau, hoặc dùng «thidua act»"
-            english += f" It also covers {others}: change all its rows alike, or use «thidua act»."
-        elif "status" in row.differences(wrong) and row.source["status"] is None:
-            vietnamese += f"; ô status để trống nghĩa là {row['status']}, hãy ghi rõ"
-            english += f" An empty status would mean {row['status']}; fill it in."
-        elif wrong.cites_several:
-            vietnamese += "; việc đó dẫn nhiều văn bản, nên hãy sửa bằng «thidua act»"
-            english += " It cites several documents, so correct it with «thidua act»."
-        elif wrong.key.reprimand != row.key.reprimand and not (
-            row["reprimand"] and wrong["reprimand"]
-        ):
-            vietnamese += "; muốn thay thì bỏ sự kiện đó bằng «thidua act event.declare-error»"
-            english += " To replace it, first void it with «thidua act event.declare-error»."
-        elif wrong.event.erased and row["reason"] not in {None, "", "erased"}:
-            vietnamese += "; lý do của nó đã xóa theo luật, nên hãy ghi «erased» vào ô reason"
-            english += " Its reason was erased by law, so write «erased» in the reason cell."
-        elif not self._correcting:
-            vietnamese += "; muốn sửa sổ thì thêm --correct LÝ_DO"
-            english += " To correct the ledger, add --correct REASON."
-        else:
-            receipt = self.acts.record([row], wrong)
-            self.warnings += (row.remark("", says) for says in receipt.notices)
-            if wrong.key != row.key:  # That the two are one fact is a guess.
-                says = both(
-                    f"thay cho sự kiện số {position}, vốn ghi «{held}»",
-                    f"This replaces event {position}, which had «{held}».",
-                )
-                self.warnings.append(row.remark(column, says))
-            if wrong.day != row.day:
-                self._redated.add(row)
-            # A correction records the later events of its streams again, at new positions.
-            self.entries = RecordedFacts(self._ledger, self._season)
+    def _attempt(self, row: Row, step: Callable[[], None]) -> None:
+        """Take one step for a row, and turn its refusal into faults of the row's cells."""
+        if row in self._outcomes:
             return
-        raise Refused(both(vietnamese, english), field=column, code="invalid")
+        faults: Sequence[Fault] = ()
+        try:
+            step()
+        except ValidationError as error:
+            faults = [*map(fault_of, error.errors())]
+        except LedgerError as refusal:
+            faults = refusal.errors
+        if faults and any(self._may_rest_on(row, other) for other in self._doubtful):
+            faults = [fault for fault in faults if fault.code in _OF_THE_ROW_ALONE]
+        if faults:
+            self._outcomes[row] = "faulty"
+            # One cell can fill several fields of an act, and so be refused more than once.
+            self.faults += dict.fromkeys(_at_its_cell(row, fault) for fault in faults)
+            # The row may be meant for any unit or criterion, if its own is unknown.
+            unknown = (str(f.path[-1]) for f in faults if f.code == "unknown" and f.path)
+            self._doubtful.append(Fact(row.file, {**row.cells, **dict.fromkeys(unknown)}))
+
+    def _distinct_rows(self) -> list[Row]:
+        """Return the rows that name a unit of the season, and repeat no other row."""
+        firsts = dict[object, Row]()
+
+        def admit(row: Row) -> None:
+            self.acts.cluster_of(row)
+            if (first := firsts.setdefault(row.key, row)) is not row:
+                line = first.source.line
+                says = both(
+                    f"ghi lại việc của dòng {line}", f"This is the same fact as row {line}."
+                )
+                raise Refused(says, code="invalid")
+            if row.file == REPRIMANDS.file:
+                self._letters[row.key.document, row.day, row["sent_on"]].append(row)
+
+        for row in self._rows:
+            self._attempt(row, partial(admit, row))
+        return [*firsts.values()]
+
+    def _void_gone(self, gone: RecordedFact) -> None:
+        if fact := self.entries.find(gone):
+            is_blocked = self._rewinding.obstacle(fact, is_gone=True)
+            if is_blocked and (
+                fact.file == REPRIMANDS.file or self.entries.of_event(fact.event)[1:]
+            ):
+                raise _only_by_act(is_blocked.event)
+            self._rewinding.void(fact, self._correcting or "", alone=bool(is_blocked))
+            self.acts.close_empty_review(fact["unit"])
+
+    def _restore_order(self, row: Row) -> None:
+        """Void a row's fact if the ledger has it before one that should precede it."""
+        own = self._matching.facts[row]
+        for other in self.entries.of_unit(row["unit"]) if self.entries.find(own) else ():
+            if other.event.order <= own.event.order:
+                continue
+            wanted: Fact = self._row_of.get(other.key, other)
+            is_moved = row.day != own.day or wanted.day != other.day
+            is_swapped = row.day == wanted.day and wanted is not other and row.file == other.file
+            is_passed = (is_moved or is_swapped) and self._order(wanted) < self._order(row)
+            if is_passed and self._rewinding.is_same_subject(row, other):
+                self._require_reason(row, other)
+                self._rewind(own)
+                return
+
+    def _require_reason(self, row: Row, other: RecordedFact) -> None:
+        if not self._correcting:
+            says = both(
+                f"sổ ghi dòng này trước sự kiện số {other.event.position}; muốn sửa sổ thì thêm "
+                "--correct LÝ_DO",
+                f"The ledger has this row before event {other.event.position}, and the files have "
+                "it after. To correct the ledger, add --correct REASON.",
+            )
+            raise Refused(says, field=row.day_column, code="invalid")
+
+    def _rewind(self, fact: RecordedFact) -> None:
+        """Void a fact and those that build on it, so that they are recorded again in their turn."""
+        if obstacle := self._rewinding.obstacle(fact):
+            raise _only_by_act(obstacle.event)
+        self._rewinding.void(fact, self._correcting or _LATE)
+
+    def _correct(self, row: Row, recorded: RecordedFact) -> None:
+        """Record a row in place of its fact. If that is refused, void the fact instead."""
+        wrong = self.entries.find(recorded)
+        if wrong is None or self.entries.find(row):  # another row's step has seen to it
+            return
+        self.acts.require_in_season(row)
+        letter = self._letters[row.key.document, row.day, row["sent_on"]]
+        alike = {other["unit"] for other in letter if other.stated == row.stated} | {row["unit"]}
+        shared = (e for e in self.entries.of_event(wrong.event) if e["code"] == wrong["code"])
+        can_stay = {(e["unit"], e.key.topic) for e in shared} <= {(u, row.key.topic) for u in alike}
+        if not can_stay:
+            self._rewind(wrong)
+            return
+        try:
+            receipt = self.acts.record([row], wrong)
+        except LedgerError:
+            if self._rewinding.obstacle(wrong):
+                raise
+            self._rewind(wrong)  # A fault of the row itself is reported when it is recorded.
+            return
+        self.entries.add(receipt.events)
+        self.warnings += (row.remark("", says) for says in receipt.notices)
+
+    def _make_room(self, row: Row) -> None:
+        """Void the facts that should follow a row that is not recorded yet."""
+        if self.entries.find(row) or row.file == REPRIMANDS.file:
+            return
+        for fact in self.entries.of_unit(row["unit"]):
+            is_later = self._order(fact) > self._order(row) and self.entries.find(fact)
+            if is_later and self._rewinding.is_same_subject(row, fact):
+                self._rewind(fact)
+        for event in self.acts.card(row["unit"]).past if row.sets_points else ():
+            # Points are also set by steps that no table has, such as a formula's recomputation.
+            is_later = event.on > row.day and event.topic != SelfScoreSubmitted.topic
+            if is_later and any(self.acts.overlap(row, n[1]) for n in lines_set(event.facts)):
+                raise _only_by_act(event)
+        if row.file == ADJUSTMENTS.file:
+            self.entries.add(self.acts.open_review_earlier(row, self._correcting or _LATE))
+
+    def _displaced(self) -> Iterator[Row]:
+        """Yield as rows the facts that were only in the way, and that the folder does not list."""
+        replaced = {fact.key for fact in (*self._matching.facts.values(), *self._matching.gone)}
+        for fact in reversed(self._rewinding.voided):
+            if fact.key not in replaced:
+                row = fact.as_row()
+                if row.file == REPRIMANDS.file:
+                    self._letters[row.key.document, row.day, row["sent_on"]].append(row)
+                yield row
 
     def _record(self, row: Row) -> None:
-        """Record a new row; a reprimand together with the other new rows of its document."""
-        rows = [row, *self._forwarded_with(row)] if row.file == REPRIMANDS.file else [row]
-        receipt = self.acts.record(rows)
-        self.entries.add(receipt.events)
+        """Record a row that has no valid event; a reprimand with the other rows of its letter."""
+        if not (fact := self.entries.find(row)):
+            self.acts.require_in_season(row)
+            letter = self._letters[row.key.document, row.day, row["sent_on"]]
+            others = [r for r in letter if r is not row and r not in self._outcomes]
+            others = [r for r in others if r.file == row.file and not self.entries.find(r)]
+            former = self._matching.facts.get(row)
+            receipt = self.acts.record([row.completed_by(former), *others])
+            self.entries.add(receipt.events)
+            self._warn(row, receipt.notices, receipt.events)
+            fact = self.entries.find(row) or _misattributed(receipt.events)
+        if row["from_points"] is not None and fact["from_points"] not in {None, row["from_points"]}:
+            says = both(
+                f"trong sổ, sự kiện số {fact.event.position} tính từ {fact['from_points']} điểm",
+                f"In the ledger, event {fact.event.position} starts from {fact['from_points']}.",
+            )
+            raise Refused(says, field="from_points")
+
+    def _warn(self, row: Row, notices: Sequence[str], events: Sequence[AnyRecorded]) -> None:
         if row.file != RATINGS.file:  # those would repeat one default for each unit
-            self.warnings += (row.remark("", says) for says in receipt.notices)
-        elif row["reason"] and not any("reason" in vars(e.facts) for e in receipt.events):
+            self.warnings += (row.remark("", says) for says in notices)
+        elif row["reason"] and not any("reason" in vars(event.facts) for event in events):
             says = both(
                 "không ghi vào sổ: chỉ lần điều chỉnh xếp loại mới có lý do",
                 "Not recorded: only the revision of a rating has a reason.",
             )
             self.warnings.append(row.remark("reason", says))
-        for award in self.entries.valid[row["unit"]]:
-            is_later = award.file == AWARDS.file and award.day >= row.day
-            if is_later and row.file not in {AWARDS.file, REPRIMANDS.file}:
-                says = both(
-                    f"khen thưởng ở sự kiện số {award.event.position} đã được xét khi chưa có "
-                    "dòng này",
-                    f"The award in event {award.event.position} was judged without this row, and "
-                    "keeps that verdict; «thidua awards» also judges it by today's facts.",
-                )
-                self.warnings.append(row.remark("", says))
 
-    def _forwarded_with(self, row: Row) -> Iterator[Row]:
-        """Yield the other rows of a reprimand document that are plainly new."""
-        for other in self._of_document[row.file, row["document"]]:
-            if other is row or other in self._outcomes or self._listed[other.key] is not other:
-                continue
-            known = (*self.entries.valid[other["unit"]], *self.entries.void[other["unit"]])
-            is_new = all(entry.key != other.key for entry in known) and not self._twin(other)
-            if is_new and (other.day, other["sent_on"]) == (row.day, row["sent_on"]):
-                try:
-                    self.acts.cluster_of(other)
-                except Refused:  # it is reported in its turn
-                    continue
-                yield other
+    def _judge_again(self, awards: Sequence[RecordedFact]) -> None:
+        """Record those loaded awards again for whose day this load has changed the facts.
 
-    def _refuse_if_late(self, row: Row) -> None:
-        """Refuse a row that precedes a recorded step: a series would make it the last step."""
-        if row.file == REPRIMANDS.file:
-            return
-        later: list[AnyRecorded] = []
-        for entry in self.entries.valid[row["unit"]]:
-            listed = self._listed.get(entry.key)
-            order = listed.order if listed else (entry.day, FILES.index(entry.file), 0)
-            if order > row.order and self._is_same_subject(row, entry):
-                later.append(entry.event)
-        for event in self.acts.card(row["unit"]).past if row.sets_points else ():
-            # Points are also set by steps that no table has, such as a reprimand's reversal.
-            codes = (line[1] for line in lines_set(event.facts)) if event.on > row.day else ()
-            if any(
-                self._overlap(row, code)
-                for code in codes
-                if event.topic != SelfScoreSubmitted.topic
-            ):
-                later.append(event)
-        if later:
-            position, day = later[0].position, later[0].on
-            says = both(
-                f"sổ đã có việc sau đó (sự kiện số {position}, ngày {day:%d/%m/%Y}); văn bản đến "
-                "muộn thì ghi bằng «thidua act»",
-                f"The ledger already has a later step, event {position} of {day}, and a load "
-                "cannot insert a row before it. Record this late document with «thidua act».",
-            )
-            raise Refused(says, field=row.day_column, code="wrong-day")
-
-    def _compare_order(self) -> None:
-        """Report steps that the ledger has in another order than the rows, since the last counts.
-
-        A corrected event keeps its place in its stream, even if its new day passes another step.
+        An award that was entered by an act keeps the verdict that its author saw, and is flagged.
         """
-        for entries in self.entries.valid.values():
-            steps = [(e, self._listed.get(e.key)) for e in entries if e.file != REPRIMANDS.file]
-            for (first, row), (second, other) in combinations(steps, 2):
-                if row in self._redated or other in self._redated:
-                    moved, passed = (row, second) if row in self._redated else (other, first)
-                    if moved and first.day > second.day and self._is_same_subject(moved, passed):
-                        says = both(
-                            f"ngày mới làm đổi thứ tự với việc ngày {passed.day:%d/%m/%Y}; hãy bỏ "
-                            "sự kiện cũ bằng «thidua act event.declare-error» rồi nạp lại",
-                            f"The new day passes the step of {passed.day}, and a correction cannot "
-                            "change their order. Void the old event with «thidua act "
-                            "event.declare-error», and load again.",
-                        )
-                        self.faults.append(moved.remark(moved.day_column, says))
-                elif row and other and row.file == other.file:
-                    line = other.source.line
-                    if row.order > other.order and self._is_same_subject(row, other):
-                        says = both(
-                            f"sổ ghi dòng này trước dòng {line}, và giữ thứ tự đó",
-                            f"The ledger has this before row {line}, and keeps that order.",
-                        )
-                        self.warnings.append(row.remark("", says))
+        changed = {event.stream.rpartition("/")[2] for event in self._series.gathered}
+        changed.update(*(event.facts.concerns() for event in self._series.gathered))
+        changed.update(fact["unit"] for fact in self._rewinding.voided)
+        for stored in (award for award in awards if award["unit"] in changed):
+            award = self.entries.find(self._row_of.get(stored.key, stored))
+            if award and self.acts.is_outdated(award) and not self._rewinding.obstacle(award):
+                first = len(self._rewinding.voided)
+                self._attempt(award.as_row(), partial(self._rewind, award))
+                for row in (fact.as_row() for fact in self._rewinding.voided[first:][::-1]):
+                    self._attempt(row, partial(self._record, row))
 
     def _may_rest_on(self, row: Row, faulty: Fact) -> bool:
         """Return whether mending a faulty row could change what becomes of another."""
         if faulty["unit"] not in {None, row["unit"]}:
             return False
-        if faulty.file == REPRIMANDS.file:
-            return bool(row["reprimand"]) and faulty["document"] in {None, row["reprimand"]}
+        if faulty.file in {REPRIMANDS.file, WITHDRAWALS}:
+            cites = row.reprimand and faulty.reprimand in {None, row.reprimand}
+            return bool(cites) and row.file != REPRIMANDS.file
         if faulty["unit"] is None and row["from_points"] is None:
             return False  # Otherwise one misspelt unit would leave most rows unchecked.
-        return faulty.day <= row.day and self._is_same_subject(row, faulty)
-
-    def _is_same_subject(self, row: Row, other: Fact) -> bool:
-        """Return whether two facts of one unit are about the same points, rating or award."""
-        if row.sets_points and other.sets_points:
-            return other["criterion"] is None or self._overlap(row, other["criterion"])
-        return (row.file, row["level"]) == (other.file, other["level"])
-
-    def _overlap(self, row: Row, criterion: str) -> bool:
-        """Return whether a criterion or a group shares any points with that of a row."""
-        if criterion == row["criterion"]:
-            return True
-        groups = self.acts.card(row["unit"], [criterion, row["criterion"]]).groups
-        own, other = (groups.get(code, (code,)) for code in (row["criterion"], criterion))
-        return not {*own}.isdisjoint(other)
+        return faulty.day <= row.day and self._rewinding.is_same_subject(row, faulty)
 
 
-def _agree(row: Row, other: Row) -> bool:
-    """Return whether two rows differ in nothing but their unit."""
-    return {**row.cells, "unit": None} == {**other.cells, "unit": None}
+def _only_by_act(event: AnyRecorded) -> Refused:
+    says = both(
+        f"phải ghi lại cả sự kiện số {event.position} ngày {event.on:%d/%m/%Y}, mà tệp không ghi "
+        "lại được việc đó; hãy dùng «thidua act»",
+        f"This would mean recording event {event.position} of {event.on} again, which a table "
+        "cannot do. Use «thidua act».",
+    )
+    return Refused(says, code="invalid")
+
+
+def _misattributed(events: Sequence[AnyRecorded]) -> RecordedFact:
+    """Refuse a row whose events name another author than it does."""
+    author = events[0].whose
+    says = both(f"việc này chỉ ghi được là của {author}", f"Only {author} can be its author.")
+    raise Refused(says, field="by", code="invalid")
 
 
 def _at_its_cell(row: Row, fault: Fault) -> FileFault:

@@ -6,21 +6,28 @@ how a second load recognises what the ledger already has.
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
+from functools import cached_property
 from typing import Any, NamedTuple
 
 from ledger.aggregates.award import Award, AwardDecided
 from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded, PartyRatingRevised
-from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
+from ledger.aggregates.reprimand import (
+    ReprimandBatch,
+    ReprimandBatchForwarded,
+    ReprimandDocumentWithdrawn,
+)
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
     CriterionScored,
     ReprimandApplied,
+    ReprimandReversed,
     Scorecard,
 )
-from ledger.kernel.events import AnyRecorded, voided
+from ledger.kernel.events import AnyRecorded, EnteredInError, voided
+from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.flat_files.tables import (
     ADJUSTMENTS,
@@ -29,16 +36,27 @@ from ledger.office.flat_files.tables import (
     LAYOUTS,
     RATINGS,
     REPRIMANDS,
+    WITHDRAWALS,
 )
+from ledger.office.matching import differences, document_name, voided_on_purpose
+from ledger.rulebook.leadership import Leads
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileRow, FileTable
 
-FILES = tuple(layout.file for layout in LAYOUTS)
+FILES = (REPRIMANDS.file, WITHDRAWALS, *(layout.file for layout in LAYOUTS[1:]))
+"""The kinds of facts, in the order in which those of one day are recorded."""
+ROLES: tuple[Leads, ...] = ("HEAD", "DEPUTY")
+"""What the column `by` may have in place of a unit."""
 DEFAULT_STATUS = {RATINGS.file: "OFFICIAL", AWARDS.file: "GRANTED"}
-_DAY_COLUMNS = {REPRIMANDS.file: "issued_on", AWARDS.file: "decided_on"}
-_VALUES = ("kind", "issued_on", "to_points", "party_rating", "status")
+_DAY_COLUMNS = {
+    REPRIMANDS.file: "issued_on",
+    WITHDRAWALS: "withdrawn_on",
+    AWARDS.file: "decided_on",
+}
+_VALUES = ("kind", "issued_on", "withdrawn_on", "to_points", "party_rating", "status")
 """The columns that say what was decided."""
-_DETAILS = ("reason", "subject", "sent_on", "rated_by", "file", "reprimand", "itemises")
+_DETAILS = ("reason", "subject", "sent_on", "rated_by", "file", "itemises", "by", "role")
+_KEPT_IF_EMPTY = ("reason", "subject", "sent_on", "rated_by")
 
 
 class Key(NamedTuple):
@@ -72,18 +90,34 @@ class Fact:
         """Return the day of the fact. In a faulty row it may be unknown, and then comes first."""
         return self[self.day_column] or date.min
 
-    @property
+    @cached_property
     def key(self) -> Key:
-        """Return its identity. A reprimand's is only its unit and document."""
-        day = None if self.file == REPRIMANDS.file else self.day
-        applied = self["reprimand"] if self.file == ADJUSTMENTS.file else None
+        """Return its identity. That of a reprimand or its withdrawal is only unit and document."""
+        day = None if self.file in {REPRIMANDS.file, WITHDRAWALS} else self.day
+        applied = self.cited if self.file == ADJUSTMENTS.file else None
         topic = self["criterion"] or self["level"]
-        return Key(self.file, self["unit"], topic, day, self["document"], applied)
+        return Key(self.file, self["unit"], topic, day, name_of(self["document"]), applied)
+
+    @property
+    def cited(self) -> str | None:
+        """Return the name of the reprimand for which it changes points."""
+        return name_of(self["reprimand"])
+
+    @property
+    def reprimand(self) -> str | None:
+        """Return the name of the reprimand that it is, withdraws or cites."""
+        return self.cited if self.key.day else self.key.document
+
+    @property
+    def stated(self) -> dict[str, object]:
+        """Return the cells that are compared, beside those of its key."""
+        return dict(zip(_VALUES, self.values, strict=True)) | {c: self[c] for c in _DETAILS}
 
     @property
     def values(self) -> tuple[object, ...]:
         """Return what was decided, without the reason and other details."""
-        return tuple(self[column] for column in _VALUES)
+        columns = (c if c != "withdrawn_on" or self.file == WITHDRAWALS else "" for c in _VALUES)
+        return tuple(self[column] for column in columns)
 
     @property
     def sets_points(self) -> bool:
@@ -98,20 +132,26 @@ class Row(Fact):
     table: FileTable
     source: FileRow
 
-    @property
-    def order(self) -> tuple[date, int, int]:
-        """Return the order of recording: by day, then by table, then as in the file."""
-        return self.day, FILES.index(self.file), self.source.line
+    def with_withdrawal(self) -> Iterator["Row"]:
+        """Yield the row; that of a withdrawn reprimand states a second fact."""
+        yield self
+        if self["withdrawn_on"]:
+            cells = {name: self[name] for name in ("unit", "document", "withdrawn_on")}
+            cells |= {"reason": self["withdrawal_reason"], "subject": self["withdrawal"]}
+            yield replace(self, file=WITHDRAWALS, cells=cells)
+
+    def completed_by(self, former: "RecordedFact | None") -> "Row":
+        """Return the row with the details of its voided fact for the cells that it leaves empty."""
+        if former is None:
+            return self
+        kept = {column: self[column] or former[column] for column in _KEPT_IF_EMPTY}
+        author = {} if self["by"] or self["role"] else {"role": former["role"]}
+        return replace(self, cells={**self.cells, **kept, **author})
 
     def remark(self, column: str, says: str, accepts: str | None = None) -> FileFault:
         """Return a fault or a warning about a cell; with an empty `column`, about the whole row."""
         found = None if self.source[column] is None else str(self.source[column])
         return self.table.fault(self.source, column, says, found, accepts)
-
-    def differences(self, entry: "RecordedFact") -> list[str]:
-        """Return the columns that contradict an event. Of empty cells, only `status` can."""
-        stated = (column for column in (*_VALUES, *_DETAILS) if self[column] is not None)
-        return [c for c in stated if c in entry.cells and self[c] != entry[c]]
 
 
 @dataclass(frozen=True, eq=False)
@@ -119,6 +159,12 @@ class RecordedFact(Fact):
     """A fact that an event states. It lacks the cells that the event does not keep."""
 
     event: AnyRecorded
+
+    def as_row(self) -> Row:
+        """Return a row that records the fact again, whatever the points before it are by then."""
+        file = REPRIMANDS.file if self.file == WITHDRAWALS else self.file
+        table = FileTable(next(layout for layout in LAYOUTS if layout.file == file))
+        return Row(self.file, {**self.cells, "from_points": None}, table, FileRow(0, self.cells))
 
     @property
     def cites_several(self) -> bool:
@@ -133,26 +179,47 @@ class RecordedFacts:
 
     def __init__(self, ledger: Ledger, season: str) -> None:
         self._ledger = ledger
-        self.valid = defaultdict[str, list[RecordedFact]](list)
-        """By unit, in the order of the events of each stream."""
-        self.void = defaultdict[str, list[RecordedFact]](list)
+        self._valid = defaultdict[str, list[RecordedFact]](list)
+        self._of_event: dict[int, list[RecordedFact]] = {}
+        self.voided_by_acts = list[RecordedFact]()
+        """The facts that were voided or corrected by something other than a load."""
         kinds = (Scorecard, ReprimandBatch, PartyRating, Award)
         streams = [s for k in kinds for s in ledger.journal.streams(k.stream_prefix(season))]
         for history in ledger.journal.histories(streams, whole=True).values():
-            void = voided(history)
-            for event in history:
-                for entry in self._stated_by(event):
-                    (self.void if event.position in void else self.valid)[entry["unit"]].append(
-                        entry
-                    )
+            void, by_act = voided(history), voided_on_purpose(history)
+            self.add(
+                e for e in history if e.position not in void and e.topic != EnteredInError.topic
+            )
+            for event in (e for e in history if e.position in by_act):
+                self.voided_by_acts += self._stated_by(event)
 
     def add(self, events: Iterable[AnyRecorded]) -> None:
-        """Take the events of an act that voids nothing."""
-        for entry in (entry for event in events for entry in self._stated_by(event)):
-            self.valid[entry["unit"]].append(entry)
+        """Take the events of an act; it may void earlier ones."""
+        for event in events:
+            if isinstance(event.facts, EnteredInError):
+                for entry in self._of_event.pop(event.facts.position, ()):
+                    self._valid[entry["unit"]].remove(entry)
+            for entry in self._stated_by(event):
+                self._valid[entry["unit"]].append(entry)
+                self._of_event.setdefault(event.position, []).append(entry)
 
     def __iter__(self) -> Iterator[RecordedFact]:
-        return (entry for entries in self.valid.values() for entry in entries)
+        return (entry for entries in self._valid.values() for entry in entries)
+
+    def of_unit(self, unit: str) -> list[RecordedFact]:
+        """Return a unit's valid facts."""
+        return [*self._valid.get(unit, ())]
+
+    def of_event(self, event: AnyRecorded) -> list[RecordedFact]:
+        """Return the facts that an event states, if it is valid."""
+        return [*self._of_event.get(event.position, ())]
+
+    def find(self, fact: Fact) -> RecordedFact | None:
+        """Return the valid fact that says the same as a row, or as a fact that was since copied."""
+        for entry in self._valid.get(fact["unit"], ()):
+            if entry.key == fact.key and not differences(entry.stated, fact.stated):
+                return entry
+        return None
 
     def _stated_by(self, event: AnyRecorded) -> Iterator[RecordedFact]:
         for file, cells in self._rows(event):
@@ -162,12 +229,18 @@ class RecordedFacts:
             yield RecordedFact(file, common | cells, event)
 
     def _rows(self, event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]]]:
+        author = {"by": event.whose, "role": event.author.role.value}
         match event.facts:
             case CriterionAdjusted(restates=None) | CriterionScored() | ReprimandApplied() as line:
                 applied = line.document if isinstance(line, ReprimandApplied) else None
                 paper = next(iter(vars(line).get("documents", ())), event.source or applied)
                 yield ADJUSTMENTS.file, _points(line) | {
                     "document": paper and paper.printed, "reprimand": applied and applied.printed,
+                } | author  # fmt: skip
+            case ReprimandReversed() as line:
+                yield ADJUSTMENTS.file, _points(line) | author | {
+                    "document": (event.source or line.document).printed,
+                    "reprimand": line.withdrawn.printed,
                 }  # fmt: skip
             case CouncilScoreDetermined() as decision:
                 cited = (
@@ -182,27 +255,45 @@ class RecordedFacts:
                         "document": decision.document.printed, "file": decision.document.file,
                         "reprimand": printed,
                     }  # fmt: skip
-            case ReprimandBatchForwarded() as batch:
-                for reprimand in batch.documents:
-                    document = reprimand.document
-                    for unit in reprimand.units:
-                        yield REPRIMANDS.file, {
-                            "unit": unit, "kind": reprimand.kind, "issued_on": document.date,
-                            "document": document.printed, "subject": document.subject,
-                            "sent_on": batch.asked()["sent_on"], "code": reprimand.code,
-                        }  # fmt: skip
-            case PartyRatingRecorded() | PartyRatingRevised() as rating:
-                for unit in rating.covers:
-                    yield RATINGS.file, {
-                        "unit": unit, "party_rating": rating.asked()["level"],
-                        "document": rating.document.printed, "status": rating.status,
-                        "rated_by": rating.rated_by,
-                    }  # fmt: skip
-            case AwardDecided() as award:
-                yield AWARDS.file, {
-                    "level": award.level, "status": award.outcome, "decided_on": event.on,
-                    "document": award.document.printed,
+            case _:
+                yield from _rows_of_registers(event)
+
+
+def _rows_of_registers(event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield the rows that state an event about reprimands, ratings or awards."""
+    match event.facts:
+        case ReprimandDocumentWithdrawn() as withdrawal:
+            for unit in withdrawal.units:
+                yield WITHDRAWALS, {
+                    "unit": unit, "document": withdrawal.withdrawn.printed,
+                    "withdrawn_on": event.on, "subject": withdrawal.document.printed,
                 }  # fmt: skip
+        case ReprimandBatchForwarded() as batch:
+            for reprimand in batch.documents:
+                document = reprimand.document
+                for unit in reprimand.units:
+                    yield REPRIMANDS.file, {
+                        "unit": unit, "kind": reprimand.kind, "issued_on": document.date,
+                        "document": document.printed, "subject": document.subject,
+                        "sent_on": batch.asked()["sent_on"], "code": reprimand.code,
+                    }  # fmt: skip
+        case PartyRatingRecorded() | PartyRatingRevised() as rating:
+            for unit in rating.covers:
+                yield RATINGS.file, {
+                    "unit": unit, "party_rating": rating.asked()["level"],
+                    "document": rating.document.printed, "status": rating.status,
+                    "rated_by": rating.rated_by,
+                }  # fmt: skip
+        case AwardDecided() as award:
+            yield AWARDS.file, {
+                "level": award.level, "status": award.outcome, "decided_on": event.on,
+                "document": award.document.printed,
+            }  # fmt: skip
+
+
+def name_of(document: str | None) -> str | None:
+    """Return what identifies the document that a cell cites."""
+    return document and document_name(DocumentRef.model_construct(printed=document))
 
 
 def _points(change: object) -> dict[str, Any]:

@@ -6,27 +6,37 @@ from itertools import count
 from typing import Any
 
 from ledger.acts.act import ACTIONS, Desk
+from ledger.acts.awarding.award_flags import step_verdict
 from ledger.acts.lookups import with_groups
 from ledger.acts.organising.new_codes import NewCodes
-from ledger.acts.scope import Scope, cluster_of
+from ledger.acts.scope import Scope, cluster_of, scope_of
 from ledger.acts.submitting import put
+from ledger.aggregates.award import Award
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating, PartyRatingRevised
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import CardStage, CriterionScored, Scorecard
+from ledger.aggregates.scorecard import (
+    CardStage,
+    CriterionScored,
+    ReprimandReversed,
+    ReviewOpened,
+    Scorecard,
+)
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.office.flat_files.facts import RecordedFact, Row
-from ledger.office.flat_files.tables import AWARDS, COUNCIL, RATINGS, REPRIMANDS
+from ledger.office.flat_files.facts import ROLES, Fact, RecordedFact, Row, name_of
+from ledger.office.flat_files.tables import AWARDS, COUNCIL, RATINGS, REPRIMANDS, WITHDRAWALS
+from ledger.rulebook.leadership import Leads
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
 
@@ -53,6 +63,8 @@ class RowActs:
         row = rows[0]
         if row.file == REPRIMANDS.file:
             name, given = self._reprimand(rows, wrong)
+        elif row.file == WITHDRAWALS:
+            name, given = self._withdrawal(row)
         elif row.file == RATINGS.file:
             name, given = self._rating(row, wrong)
         elif row.file == AWARDS.file:
@@ -67,6 +79,45 @@ class RowActs:
             at = {"position": wrong.event.position, "keep_size": False}
             common["corrects"] = at | {"reason": self._correcting}
         return self._put(name, **common | {"document": _paper(row)} | given)
+
+    def void(self, position: int, reason: str) -> Receipt:
+        """Declare an event entered in error, with what depends on it."""
+        return self._put("event.declare-error", position=position, reason=reason, along="DEPENDENT")
+
+    def close_empty_review(self, unit: str) -> None:
+        """Void the opening of a review that only a row implied, once no row is left."""
+        last = self.card(unit).past[-1:]
+        if last and isinstance(last[0].facts, ReviewOpened) and last[0].facts.implied:
+            self.void(last[0].position, self._correcting or "")
+
+    def open_review_earlier(self, row: Row, reason: str) -> Sequence[AnyRecorded]:
+        """Move the opening of a review that a later row implied to the day of this row."""
+        for event in self.card(row["unit"]).past:
+            if isinstance(event.facts, ReviewOpened) and event.facts.implied and event.on > row.day:
+                corrects = {"position": event.position, "reason": reason}
+                stated = {"on": row.day, "unit": row["unit"], **self._leader(row, "HEAD")}
+                return self._put("scorecard.open-review", corrects=corrects, **stated).events
+        return ()
+
+    def is_outdated(self, award: RecordedFact) -> bool:
+        """Return whether an award's verdict or flags differ from those that it would get now."""
+        event, unit, level = award.event, award["unit"], award["level"]
+        mandate = Mandate(by=self._by, on=event.on, dated=True)
+        desk = Desk(self._ledger, mandate, scope_of(self._ledger, event, event.on))
+        verdict = step_verdict(desk, self._code, unit, level)
+        decision = self._ledger.state(Award, self._code, unit).decisions[level]
+        is_flagged_in_vain = (
+            decision.position == event.position and decision.flags and not verdict.cause
+        )
+        return verdict.then.differs(event.facts.verdict) or bool(is_flagged_in_vain)
+
+    def overlap(self, fact: Fact, criterion: str) -> bool:
+        """Return whether a criterion or a group shares any points with that of a fact."""
+        if criterion == fact["criterion"]:
+            return True
+        groups = self.card(fact["unit"], [criterion, fact["criterion"]]).groups
+        own, other = (groups.get(code, (code,)) for code in (fact["criterion"], criterion))
+        return not {*own}.isdisjoint(other)
 
     def cluster_of(self, row: Row) -> str:
         """Return the cluster of a row's unit. Refused: the season has no such unit."""
@@ -130,6 +181,15 @@ class RowActs:
             "on": sent_on or max(one["document"]["date"] for one in documents),
             "sent_on": sent_on, "assumed": ["sent_on"], "batch": batch, "month": month,
             "documents": documents, "on_behalf_of": self._body(BodyKind.OFFICE),
+        }  # fmt: skip
+
+    def _withdrawal(self, row: Row) -> _Request:
+        cited = self._cited(row["unit"], row["document"])
+        return "reprimand.withdraw", {
+            "batch": cited["batch"], "code": cited["document"], "units": [row["unit"]],
+            "document": {"printed": row["subject"] or REPRIMANDS.file, "date": row.day},
+            "reason": row["reason"] or f"Theo {REPRIMANDS.file}",
+            "on_behalf_of": self._body(BodyKind.OFFICE),
         }  # fmt: skip
 
     def _rating(self, row: Row, wrong: RecordedFact | None) -> _Request:
@@ -200,14 +260,17 @@ class RowActs:
     def _adjustment(self, row: Row, wrong: RecordedFact | None) -> _Request:
         card, line = self._line(row, wrong, Layer.AGREED)
         leaf, paper = card.leaves.get(row["criterion"]), _paper(row)
+        row = row.completed_by(wrong)
         if wrong:
             is_first = isinstance(wrong.event.facts, CriterionScored)
         else:
             is_first = not row["reprimand"] and card.figure(row["criterion"], Layer.AGREED) is None
+        is_of_cluster = not (leaf and is_first) or leaf.scored_by == "HEAD"
+        author = self._author(row) if is_of_cluster else self._leader(row, "HEAD")
         if card.stage is CardStage.SUBMITTED:
             # A table marks the opening as implied: no document states it.
             self._put(
-                "cluster.adjust", on=row.day, cluster=self.cluster_of(row), **self._head(row),
+                "cluster.adjust", on=row.day, cluster=self.cluster_of(row), **author,
                 table=[{"unit": row["unit"], "opened": True}],
             )  # fmt: skip
         if leaf and is_first:
@@ -218,17 +281,22 @@ class RowActs:
                 )
                 raise Refused(says, field="from_points")
             if leaf.scored_by == "HEAD":
-                line |= self._head(row)
+                line |= author
             elif leaf.scored_by != "STANDING_BODY":
                 line |= {"on_behalf_of": leaf.scored_by, "source": paper}
             return "scorecard.score", line | {"documents": [paper]}
         if not row["reprimand"]:
-            return "scorecard.adjust", line | self._head(row) | {"documents": [paper]}
+            return "scorecard.adjust", line | author | {"documents": [paper]}
+        cited = self._cited(row["unit"], row["reprimand"])
+        batch = self._ledger.state(ReprimandBatch, self._code, cited["batch"])
+        withdrawal = batch.withdrawal(cited["document"], row["unit"])
+        is_reversal = isinstance(wrong.event.facts, ReprimandReversed) if wrong else withdrawal
+        if is_reversal and (batch.stream, cited["document"]) in card.reprimands:
+            return "scorecard.reverse-reprimand", line | author | {"withdrawal": withdrawal}
         # With both the amount and the points, a later correction keeps the row's points.
         before = wrong["from_points"] if wrong else card.figure(row["criterion"], Layer.AGREED)
         amount = before - row["to_points"] if before and before > row["to_points"] else None
-        cited = self._cited(row["unit"], row["reprimand"]) | {"amount": amount}
-        return "scorecard.apply-reprimand", line | self._head(row) | cited
+        return "scorecard.apply-reprimand", line | author | cited | {"amount": amount}
 
     def _line(
         self, row: Row, wrong: RecordedFact | None, layer: Layer
@@ -264,11 +332,36 @@ class RowActs:
             "itemises": wrong["itemises"] if wrong and row["itemises"] is None else row["itemises"],
         }  # fmt: skip
 
-    def _head(self, row: Row) -> dict[str, Any]:
-        """Return the fields that attribute an act to the head of the unit's cluster on that day."""
+    def _author(self, row: Row) -> dict[str, Any]:
+        """Return the fields that attribute a change to the head, or to the deputy if it says so."""
+        cluster = self._ledger.state(Cluster, self.cluster_of(row))
+        head, deputy = (cluster.holder(role, row.day, self._code) for role in ROLES)
+        named = row["by"] or row["role"]
+        if deputy and named in {"DEPUTY", deputy}:
+            return self._leader(row, "DEPUTY")
+        if head and named not in {None, "HEAD", head}:
+            says = both(
+                "chỉ cụm, khối trưởng hoặc phó của ngày đó điều chỉnh điểm; việc của Hội đồng thì "
+                f"ghi ở {COUNCIL.file}",
+                "Only that day's head or deputy of the unit's cluster adjusts points. The "
+                f"council's rows belong in {COUNCIL.file}.",
+            )
+            raise Refused(
+                says, field="by", code="invalid", expected=(*filter(None, (head, deputy)),)
+            )
+        if deputy and not named and row["unit"] == head:
+            says = both(
+                f"{head} là cụm, khối trưởng; hãy ghi ở cột by ai đã sửa điểm của đơn vị này",
+                f"{head} heads the cluster. Say in a column «by» who changed its own points.",
+            )
+            raise Refused(says, field="by", code="invalid", expected=(deputy, head))
+        return self._leader(row, "HEAD")
+
+    def _leader(self, row: Row, role: Leads) -> dict[str, Any]:
+        """Return the fields that attribute an act to a leader of the unit's cluster on that day."""
         cluster = self.cluster_of(row)
-        if head := self._ledger.state(Cluster, cluster).holder("HEAD", row.day, self._code):
-            return {"on_behalf_of": head, "represented": "HEAD", "source": _paper(row)}
+        if leader := self._ledger.state(Cluster, cluster).holder(role, row.day, self._code):
+            return {"on_behalf_of": leader, "represented": role, "source": _paper(row)}
         if not self._rules(row).scoring.review:  # then the standing body acts in its own name
             return {}
         says = both(
@@ -286,13 +379,14 @@ class RowActs:
             for reprimand in batch.documents.values()
             if unit in reprimand.units
         }
-        if document not in named:
+        by_name = {name_of(printed): cited for printed, cited in named.items()}
+        if name_of(document) not in by_name:
             says = both(
                 f"đến ngày này {unit} không có văn bản phê bình, nhắc nhở đó",
                 f"{unit} has no such reprimand up to this day; see reprimands.csv.",
             )
             raise Refused(says, field="reprimand", expected=tuple(named))
-        return named[document]
+        return by_name[name_of(document)]
 
     def _rules(self, row: Row) -> Regulation:
         return self._ledger.regulations.of(self._season, self._season.within(row.day))

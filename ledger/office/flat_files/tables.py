@@ -99,8 +99,13 @@ REPRIMANDS = Layout("reprimands.csv", (
     _DOCUMENT,
     spare("subject", a_text),
     spare("sent_on", a_day),
+    spare("withdrawn_on", a_day, "withdrawal_date", "withdrawn_date", "date_withdrawn"),
+    spare("withdrawal", a_text, "withdrawal_document", "withdrawn_by"),
+    spare("withdrawal_reason", a_text),
 ))  # fmt: skip
-ADJUSTMENTS = Layout("adjustments.csv", _LINE)
+WITHDRAWALS = "withdrawals"
+"""The kind of the second fact in a row of `reprimands.csv` that has `withdrawn_on`."""
+ADJUSTMENTS = Layout("adjustments.csv", (*_LINE, spare("by", a_code, "adjusted_by", "author")))
 COUNCIL = Layout("council_decisions.csv", (*_LINE, Column("file", a_text)))
 RATINGS = Layout("party_ratings.csv", (
     _UNIT,
@@ -121,7 +126,6 @@ AWARDS = Layout("awards.csv", (
     _REASON,
 ))  # fmt: skip
 LAYOUTS = (REPRIMANDS, ADJUSTMENTS, COUNCIL, RATINGS, AWARDS)
-"""In the order in which the facts of one day are recorded."""
 
 
 def read_tables(
@@ -140,7 +144,7 @@ def read_tables(
     tables = []
     for layout in LAYOUTS:
         if layout.file in files:
-            knowing = accepting_names(with_readers(layout, **readers), {"unit": units})
+            knowing = accepting_names(with_readers(layout, **readers), {"unit": units, "by": units})
             table = read_flat(knowing, files.content(layout.file), answers)
             tables.append(replace(table, layout=layout))
     return tables

@@ -20,6 +20,7 @@ from ledger.kernel.bilingual import both, english_of, extended
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet_day
+from ledger.office.matching import was_loaded
 from ledger.office.season_files.check import (
     DAY_ASSUMED,
     IF_MISTYPED,
@@ -189,7 +190,8 @@ def _same_table(
     check: Check, rows: Sequence[FileRow], draft: CriteriaDraft, held: CriteriaSet
 ) -> int | None:
     """Return the ledger's version with the same table; add errors where the latest differs."""
-    if same := [n for n in sorted(held.sets) if _is(check, draft, held.sets[n])]:
+    same = [n for n in sorted(held.sets) if _is(check, draft, held.sets[n])]
+    if same and not any(_was_corrected(check, held, n) for n in held.sets if n > same[-1]):
         _same_day(check, rows[0]["cluster"], _issued(check, held, same[0]))
         return same[-1]
     table, latest = check.files.criteria, held.sets[held.latest]
@@ -223,6 +225,15 @@ def _same_table(
         )
         check.differs(at, ", ".join(_codes(latest)), by, way)
     return None
+
+
+def _was_corrected(check: Check, held: CriteriaSet, version: int) -> bool:
+    """Return whether a version came from corrected files, rather than from a later decision."""
+    issued = _issued(check, held, version)
+    before = held.sets.get(version - 1)
+    return bool(
+        issued and was_loaded(issued) and before and before.criteria != issued.facts.criteria
+    )
 
 
 def _cells(criterion: Criterion) -> dict[str, object]:

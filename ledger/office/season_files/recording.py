@@ -13,6 +13,7 @@ from datetime import date
 from decimal import Decimal
 from pathlib import Path, PurePath
 from typing import Any, NamedTuple
+from uuid import uuid4
 
 from psycopg import Connection
 
@@ -40,6 +41,7 @@ from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
+from ledger.office.matching import load_key, was_loaded
 from ledger.office.season_files.check import CODED, Check, KnownElsewhere
 from ledger.office.season_files.computing import cards_about, cards_compared
 from ledger.office.season_files.criteria import check_criteria
@@ -178,16 +180,14 @@ def season_load(
     mandate = Mandate(
         by=by,
         on=day,
-        command=command or f"{SEASON_LOAD.act}.{season}.{digest[:32]}",
+        command=command or load_key(season, digest[:32]),
         regulation=of_season["regulation"],
     )
     content = canonical({"act": SEASON_LOAD.act, "season": season, "digest": digest})
     while season and (first := ledger.journal.first_answer(mandate, content)):
-        begun = first.events[0]
-        if command or begun.position not in voided(ledger.journal.history(begun.stream)):
+        if command or not _is_overtaken(ledger, first.events):
             return Loaded(season, first.events, again=True, remarks=found.left_out)
-        # That load was taken back, so this one is another command.
-        mandate = replace(mandate, command=f"{SEASON_LOAD.act}.{begun.position}.{digest[:32]}")
+        mandate = replace(mandate, command=load_key(first.events[0].position, digest[:32]))
     council = of_season["council"]
     if council and ledger.journal.history(
         Council.stream_id(council)
@@ -216,6 +216,17 @@ def season_load(
     return Loaded(season, corrected + receipt.events, receipt.again, remarks, totals)
 
 
+def _is_overtaken(ledger: Ledger, events: Sequence[AnyRecorded]) -> bool:
+    """Return whether a load was since voided in part, or followed by one of other files."""
+    positions = {event.position for event in events}
+    histories = ledger.journal.histories([*{event.stream for event in events}]).values()
+    return any(
+        not positions.isdisjoint(voided(history))
+        or any(was_loaded(event) and event.position > events[-1].position for event in history)
+        for history in histories
+    )
+
+
 def _correct(
     ledger: Ledger, by: Actor, requests: InPlace, answers: Answers
 ) -> tuple[tuple[AnyRecorded, ...], tuple[str, ...]]:
@@ -240,7 +251,10 @@ def _correct(
         raise FaultyFiles(
             tuple(FileFault(SELF_SCORES.file, 0, "", f"{s}. Nếu {way}") for s in moved)
         )
-    receipts = [put(ledger, _SUBMIT, path, body, by=by) for path, body in bodies]
+    receipts = [
+        put(ledger, _SUBMIT, path, body, by=by, command=load_key(path["season"], uuid4().hex))
+        for path, body in bodies
+    ]
     remarks = (
         *(f"{says}; {LOOK_AGAIN}" for says in moved),
         *(n for r in receipts for n in r.notices),

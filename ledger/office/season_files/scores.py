@@ -6,13 +6,13 @@ rule, the file gives the achieved result. Points next to it must equal those com
 the whole load, because other scorecards may change them.
 """
 
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from datetime import date
 from decimal import Decimal
 
 from ledger.acts.scoring.cited_numbers import with_noted_papers
-from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import (
     CardStage,
     Line,
@@ -23,10 +23,18 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both, english_of, extended
-from ledger.kernel.events import AnyRecorded, voided
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet, viet_day
+from ledger.office.matching import (
+    Values,
+    compare,
+    differences,
+    goes_by_file,
+    voided_on_purpose,
+    was_loaded,
+)
 from ledger.office.season_files.check import (
     DAY_ASSUMED,
     IF_MISTYPED,
@@ -48,15 +56,13 @@ from ledger.office.season_files.rules import is_measure
 from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
 from ledger.rulebook.leaf import Leaf, compares
 from ledger.rulebook.tariffs import TARIFF_LINE
-from ledger.tables.candidates import YES
 from ledger.tables.cells import MEASURED
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileRow
 from ledger.tables.printed_sums import LOOK_AGAIN
+from ledger.tables.table import TableReading
 
 _WITH_REASON = "nạp lại kèm lý do thay (--correct)"
-_AS_FILE = "chon-theo-tep"
-_BY_FILE = f"dùng «Sửa sai», hoặc nạp lại kèm --correct và --choose {_AS_FILE}={YES}"
 _BULLET = re.compile(r"^\s*[-+•*]\s+")
 
 
@@ -66,9 +72,8 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
     table, units = check.files.self_scores, check.files.units
     codes = units.rows_by("unit").keys()
     of_unit = {unit: rows for unit, rows in table.rows_by("unit").items() if unit is not None}
-    standing = {unit: _standing(check, unit) for unit in of_unit}
-    _gone(check, {sent.command for sent in standing.values() if sent and sent.command}, of_unit)
-    has_standing, void = any(standing.values()), set[str]()
+    _ask_about_unlisted(check, of_unit.keys())
+    void = set[str]()
     for unit, rows in of_unit.items():
         at = At(table, rows[0], "unit")
         on = _sent_on(check, rows)
@@ -84,22 +89,7 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
                 table.file,
                 both(f"{where}, vì dòng của đơn vị này còn lỗi", f"the points of {unit}"),
             )
-        elif (
-            has_standing
-            and not _goes_by_file(check)
-            and (taken_back := _taken_back(check, unit, rows))
-        ):
-            says = (
-                f"{unit}: giống sự kiện số {taken_back.position} đã bỏ hoặc đã sửa, nên không ghi"
-            )
-            check.remark(
-                table.file,
-                both(
-                    f"{says} lại; {LOOK_AGAIN}; muốn lấy lại thì {_BY_FILE}",
-                    f"{unit} is skipped: it repeats event {taken_back.position}, which was voided "
-                    "or corrected.",
-                ),
-            )
+        elif _repeats_void(check, unit, rows) and not _is_revived(check, at):
             void.add(unit)
         elif tabled:
             _card(check, unit, rows, on, tabled)
@@ -108,11 +98,6 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
     for unit, rows in of_unit.items():
         if unit not in void:
             _computed_points(check, unit, rows)
-
-
-def _goes_by_file(check: Check) -> bool:
-    """Tell whether a correction is to drop omitted units, and to bring back void self-scores."""
-    return bool(check.correcting) and (_AS_FILE, YES) in check.files.answers.chosen
 
 
 def _standing(check: Check, unit: str) -> AnyRecorded | None:
@@ -126,42 +111,77 @@ def _stated_day(check: Check, rows: Sequence[FileRow]) -> date | None:
     return day
 
 
-def _taken_back(check: Check, unit: str, rows: Sequence[FileRow]) -> AnyRecorded | None:
-    """Return the void self-score that these rows repeat, unless a valid one says the same."""
+def _repeats_void(check: Check, unit: str, rows: Sequence[FileRow]) -> bool:
+    """Return whether rows repeat a self-score that an act, not a load, has voided or corrected."""
     history = check.plan.histories.get(Scorecard.stream_id(check.season, unit), ())
-    same = [
-        r
-        for r in history
-        if isinstance(r.facts, SelfScoreSubmitted)
-        and _stated_day(check, rows) in {None, r.on}
-        and _lines(r).keys() - {TARIFF_LINE} == {row["code"] for row in rows} - {TARIFF_LINE}
-        and not any(_other(row, _lines(r).get(row["code"]), r) for row in rows)
-    ]
-    if not same or {r.position for r in same} - voided(history):
-        return None
-    last = same[-1]
-    issued = check.recorded(last.facts.criteria, CriteriaSetIssued)
-    is_current = issued and issued.position < last.position  # else it fell with its criteria
-    return last if is_current or _standing(check, unit) else None
+    valid, positions = _standing(check, unit), voided_on_purpose(history)
+    taken_back = (
+        e for e in history if e.position in positions and type(e.facts) is SelfScoreSubmitted
+    )
+    void = [(unit, _recorded_card(sent, rows)) for sent in taken_back]
+    stated = {"on": _stated_day(check, rows), "criteria": _codes(row["code"] for row in rows)}
+    stated |= {f"{r['code']} {name}": cell for r in rows for name, cell in _stated_cells(r).items()}
+    recorded = {unit: _recorded_card(valid, rows)} if valid else {}
+    return bool(void and compare({unit: stated}, recorded, void).former)
 
 
-def _gone(check: Check, loads: AbstractSet[str], listed: Container[str]) -> None:
-    """Name the self-scores of the same load that the files now omit; drop them if that is asked."""
+def _recorded_card(sent: AnyRecorded, rows: Sequence[FileRow]) -> Values:
+    """Return a self-score's values under the labels that `_repeats_void` gives to the rows."""
+    lines = _lines(sent)
+    return {"on": sent.on, "criteria": _codes(lines)} | {
+        f"{row['code']} {column}": value
+        for row in rows
+        for column, value in _recorded_cells(row, lines.get(row["code"]), sent).items()
+    }
+
+
+def _codes(codes: Iterable[str | None]) -> list[str]:
+    return sorted(code for code in codes if code and code != TARIFF_LINE)
+
+
+def _is_revived(check: Check, at: At) -> bool | None:
+    says = both(
+        "điểm tự chấm này từng có trong sổ, sau đó đã được sửa hoặc đã bỏ",
+        "The ledger had this self-score, and it was since corrected or voided.",
+    )
+    return _goes_by_file(check, at.table.fault(at.row, at.column, says, at.row["unit"]))
+
+
+def _goes_by_file(check: Check, at: FileFault) -> bool | None:
     table = check.files.self_scores
-    for stream in filter(Scorecard.owns, check.plan.histories) if table.knows_all("unit") else ():
-        unit = Scorecard.part(stream, "unit")
-        sent = None if unit in listed else _standing(check, unit)
-        if sent is None or sent.command not in loads:
+    reading = TableReading(table.layout, table.file, check.files.answers)
+    answer = goes_by_file(reading, at, check.correcting)
+    check.faults += reading.faults
+    return answer
+
+
+def _ask_about_unlisted(check: Check, listed: AbstractSet[str]) -> None:
+    """Ask whether to void the self-scores that were loaded with these, and have no rows now."""
+    table = check.files.self_scores
+    units = (Scorecard.part(s, "unit") for s in check.plan.histories if Scorecard.owns(s))
+    recorded = {unit: sent for unit in units if (sent := _standing(check, unit))}
+    loads = {_first_load(check, sent) for unit, sent in recorded.items() if unit in listed}
+    for unit in sorted(recorded.keys() - listed) if table.knows_all("unit") else ():
+        sent = recorded[unit]
+        if not (was_loaded(sent) and _first_load(check, sent) in loads):
             continue
-        says = f"không còn điểm tự chấm của {unit} (sự kiện số {sent.position})"
-        if _goes_by_file(check) and _corrects(check, check.held(Scorecard, stream)):
-            check.remark(table.file, f"{says}, nên đã bỏ khỏi sổ; {LOOK_AGAIN}")
+        says = both(
+            f"không còn điểm tự chấm của {unit} (sự kiện số {sent.position})",
+            f"The self-score of {unit}, event {sent.position}, has no rows any more.",
+        )
+        if not _goes_by_file(check, at := FileFault(table.file, 0, "", says)):
             continue
-        english = f"The self-score of {unit} is missing; the ledger keeps event {sent.position}."
-        is_open = check.held(Scorecard, stream).stage is CardStage.SUBMITTED
-        way = f"muốn bỏ thì {_BY_FILE if is_open else 'dùng «Sửa sai»'}"
-        check.remark(table.file, says := both(f"{says}, sổ vẫn giữ; {LOOK_AGAIN}; {way}", english))
-        check.unjudged.append(FileFault(table.file, 0, "", says))  # shown beside any errors
+        if _corrects(check, check.held(Scorecard, sent.stream)):
+            then = both(f", nên đã bỏ khỏi sổ; {LOOK_AGAIN}", "It is voided.")
+            check.remark(table.file, extended(says, after=then))
+        else:
+            way = extended(by_declaring(sent), before=both("; ", ""))
+            check.faults.append(at._replace(says=extended(says, after=way)))
+
+
+def _first_load(check: Check, sent: AnyRecorded) -> object:
+    """Return the transaction that first gave a unit a self-score, though that was corrected."""
+    return check.plan.histories[sent.stream][0].act
 
 
 def _no_table(check: Check, at: At, home: Group, tables: Mapping[Group, Tabled]) -> None:
@@ -419,7 +439,7 @@ def _computed_points(check: Check, unit: str, rows: Sequence[FileRow]) -> None:
     for row in rows:
         code, points = row["code"], row["points"]
         leaf = card.leaves.get(code)
-        same = _alike(row["measured"], card.entered.get(code))
+        same = _measure(row["measured"]) == _measure(card.entered.get(code))
         if points is None or leaf is None or not leaf.compares or not same:
             continue
         first = lines[code].points if code in lines else None
@@ -512,37 +532,41 @@ def _lines(sent: AnyRecorded) -> dict[str, Line]:
 
 
 def _other(row: FileRow, line: Line | None, sent: AnyRecorded) -> dict[str, object]:
-    """Return the columns in which a row differs from a recorded line, with the recorded values.
-
-    Missing columns and erased notes are not compared. Neither are omitted points that a rule
-    computes or that other cards change.
-    """
+    """Return the columns in which a row differs from a recorded line, with the recorded values."""
     if line is None:
         return {"points": None} if row["code"] is not None else {}
+    differing = differences(_recorded_cells(row, line, sent), _stated_cells(row))
+    return {difference.label: difference.recorded for difference in differing}
+
+
+def _recorded_cells(row: FileRow, line: Line | None, sent: AnyRecorded) -> Values:
+    """Return a recorded line as cells, without erased notes and points that the ledger computes."""
+    if line is None:
+        return {}
     notes = {note.criterion: note.note for note in sent.facts.notes}
-    held: dict[str, object] = {
-        "points": line.points,
-        "measured": line.key or line.measured,
-        "evidence": " | ".join(paper.printed for paper in line.evidence) or None,
-    }
-    if line.rule is not None and (row["points"] is None or compares(line.rule)):
-        del held["points"]
-    if not sent.erased:
-        held["note"] = notes.get(line.criterion)
-    given = {column: row[column] for column in held}
-    given["evidence"] = " | ".join(p.printed for p in _papers(row["evidence"])) or None
+    is_computed = line.rule is not None and (row["points"] is None or compares(line.rule))
     return {
-        column: value
-        for column, value in held.items()
-        if column in row.cells and not _alike(given[column], value)
+        "points": None if is_computed else line.points,
+        "measured": _measure(line.key or line.measured),
+        "evidence": " | ".join(paper.printed for paper in line.evidence),
+        "note": None if sent.erased else notes.get(line.criterion, ""),
     }
 
 
-def _alike(given: object, held: object) -> bool:
-    """Tell whether two values are equal; zeros at the end of a measured value do not matter."""
-    if isinstance(given, str) and isinstance(held, str) and given != held:
-        try:
-            return Decimal(given) == Decimal(held)
-        except ArithmeticError:
-            return False
-    return given == held
+def _stated_cells(row: FileRow) -> Values:
+    """Return the cells of the columns that a row's table has; an empty one states emptiness."""
+    cells = {
+        "points": "" if row["points"] is None else row["points"],
+        "measured": _measure(row["measured"]),
+        "evidence": " | ".join(paper.printed for paper in _papers(row["evidence"])),
+        "note": row["note"] or "",
+    }
+    return {column: cell for column, cell in cells.items() if column in row.cells}
+
+
+def _measure(value: str | None) -> str:
+    """Return a measured value without the zeros at its end, which do not matter."""
+    try:
+        return f"{Decimal(value or '').normalize():f}"
+    except ArithmeticError:
+        return value or ""

@@ -9,7 +9,7 @@ from ledger.aggregates.award import Award, AwardDecided
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded
 from ledger.office.desk.choices import Choices
-from ledger.office.filling.plan import HEAD, NEW, FilePlan, Key, Row
+from ledger.office.filling.plan import HEAD, NEW, FilePlan, Key
 from ledger.office.filling.resent.entries import (
     PaperEntry,
     correction,
@@ -18,6 +18,7 @@ from ledger.office.filling.resent.entries import (
     of_paper,
     with_heading,
 )
+from ledger.office.matching import Values
 
 _GRANTED = "GRANTED"
 _OUTCOMES = names_of(AwardDecided.model_fields["outcome"].annotation)
@@ -81,11 +82,11 @@ def compare(
     return taken, held
 
 
-def _row(outcome: str) -> Row:
+def _row(outcome: str) -> Values:
     return {"": _OUTCOMES[outcome]}
 
 
-def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Row]:
+def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Values]:
     return {(Award.part(r.stream, "unit"), r.facts.level): _row(r.facts.outcome) for r in events}
 
 

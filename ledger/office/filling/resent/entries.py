@@ -18,17 +18,8 @@ from ledger.aggregates.paper import number_of, same_paper
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.values import DocumentRef
 from ledger.office.desk.filled import typed_fields
-from ledger.office.filling.plan import (
-    DAY_LABEL,
-    HEAD,
-    PAPER,
-    FilePlan,
-    Key,
-    PlannedAct,
-    Row,
-    day_of,
-    is_one_paper,
-)
+from ledger.office.filling.plan import HEAD, PAPER, FilePlan, Key, PlannedAct
+from ledger.office.matching import DAY_LABEL, Values, day_of, is_one_paper
 from ledger.questions.inspecting.corrected import first_acts
 from ledger.questions.organising.directory import names_now
 
@@ -116,18 +107,18 @@ def headings(
     plan: FilePlan,
     entries: Sequence[PaperEntry],
     stated: Mapping[str, object] = {},
-    entered: Callable[[Sequence[AnyRecorded]], Row] = lambda _: {},
-) -> tuple[dict[Key, Row], dict[Key, Row], list[tuple[Key, Row]]]:
+    entered: Callable[[Sequence[AnyRecorded]], Values] = lambda _: {},
+) -> tuple[dict[Key, Values], dict[Key, Values], list[tuple[Key, Values]]]:
     """Return the heading as a row for each entry: the file's, the entry's, and its former ones."""
     names = names_now(plan.ledger) if entries else {}
 
     def row(paper: DocumentRef | None, day: date | None, author: str | None) -> dict[str, object]:
         return {PAPER: paper, DAY_LABEL: day, _AUTHOR: names.get(author or "", author) or None}
 
-    def of(r: AnyRecorded, events: Sequence[AnyRecorded]) -> Row:
+    def of(r: AnyRecorded, events: Sequence[AnyRecorded]) -> Values:
         return row(paper_of(r), r.on if r.dated else None, r.on_behalf_of) | {**entered(events)}
 
-    def former(entry: PaperEntry) -> Iterator[Row]:
+    def former(entry: PaperEntry) -> Iterator[Values]:
         for act in {r.act for r in entry.void}:  # what a correction kept is in both versions
             events = [*(r for r in entry.void if r.act == act), *entry.events]
             yield of(PaperEntry(events).lead, events)

@@ -10,7 +10,7 @@ from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded, Par
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded
 from ledger.office.filling.filled_form import FileDifference
-from ledger.office.filling.plan import HEAD, NEW, UNSTATED, FilePlan, Key, PlannedAct, Row
+from ledger.office.filling.plan import HEAD, NEW, FilePlan, Key, PlannedAct
 from ledger.office.filling.resent.entries import (
     PaperEntry,
     correction,
@@ -19,6 +19,7 @@ from ledger.office.filling.resent.entries import (
     of_paper,
     with_heading,
 )
+from ledger.office.matching import UNSTATED, Values
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables.cells import typed_day
 from ledger.tables.headings import plain
@@ -36,7 +37,7 @@ def compare(
 ) -> set[str]:
     """Plan the levels of some organisations; return those for the act's own form."""
     stated = plan.stated
-    rows: dict[Key, Row] = {(code,): {"": PARTY_LEVELS[level]} for code, level in levels.items()}
+    rows: dict[Key, Values] = {(code,): {"": PARTY_LEVELS[level]} for code, level in levels.items()}
     histories = plan.ledger.journal.below(PartyRating.stream_prefix(plan.place["season"])).values()
 
     def is_probable(entry: PaperEntry) -> bool:
@@ -90,14 +91,14 @@ def _mending(plan: FilePlan, entry: PaperEntry, levels: Mapping[str, PartyLevel]
     return correction(plan, entry, REVISE, patch)
 
 
-def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Row]:
+def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Values]:
     return {
         (PartyRating.part(r.stream, "organisation"),): {"": PARTY_LEVELS[r.facts.asked()["level"]]}
         for r in events
     }
 
 
-def _heading(events: Sequence[AnyRecorded]) -> Row:
+def _heading(events: Sequence[AnyRecorded]) -> Values:
     """Return what a rating's paper said of all its rows; a revision says only who made it."""
     e = events[0].facts
     own = {_STATUS: _STATUSES[e.status], _AS_OF: UNSTATED if "as_of" in e.stand_ins else e.as_of}

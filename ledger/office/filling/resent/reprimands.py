@@ -1,7 +1,7 @@
 """A list of reprimands that is sent again. A row is one document, in whichever batch it stands."""
 
-from collections import defaultdict, deque
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from functools import partial
 from itertools import count, product
@@ -20,20 +20,18 @@ from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.values import PRINTED_SUBJECT, DocumentRef
-from ledger.office.filling.plan import (
-    ANSWER,
-    HEAD,
+from ledger.office.filling.plan import ANSWER, HEAD, PAPER, PART, FilePlan
+from ledger.office.filling.resent.entries import PaperEntry, correction, mended
+from ledger.office.matching import (
     ISSUER,
     NUMBER,
-    PAPER,
-    PART,
     UNSTATED,
-    FilePlan,
-    Row,
+    Values,
     day_of,
+    document_name,
     is_one_paper,
+    pair,
 )
-from ledger.office.filling.resent.entries import PaperEntry, correction, mended
 from ledger.questions.inspecting.corrected import first_acts
 from ledger.tables.headings import plain
 
@@ -98,7 +96,7 @@ def compare(
     number = number_of(plan.paper) if plan.paper else ""
     is_again &= not any(_is_other_list(r, number, plan.day) for r in batches.values())
     heads = {(HEAD, str(at)): r for at, r in batches.items() if is_again and not omitted}
-    stated: Row = {_SENT: plan.day, _MONTH: month and batch_named(month), _LIST: number or None}
+    stated: Values = {_SENT: plan.day, _MONTH: month and batch_named(month), _LIST: number or None}
     foreign = {  # an issuer that the ledger lacks matters only if it is another body
         title: {ISSUER: listed[title][0].document.issuer}
         for title, (first, *_) in entered.items()
@@ -220,8 +218,8 @@ def _shared_out(
     """
     parts = [p._replace(units=own) for p in wanted if (own := (*filter(p.units.count, units),))]
 
-    def fit(pair: tuple[_Copy, ListedReprimand]) -> tuple[bool, ...]:
-        (batch, paper), part = pair
+    def fit(candidate: tuple[_Copy, ListedReprimand]) -> tuple[bool, ...]:
+        (batch, paper), part = candidate
         shared = {*paper.units} & {*part.units}
         cards = (plan.ledger.state(Scorecard, plan.place["season"], unit) for unit in shared)
         is_charged = any((batch.stream, paper.code) in card.reprimands for card in cards)
@@ -237,7 +235,7 @@ def _shared_out(
     yield from (_Mended(copies[0].paper.code, part, is_split=True) for part in parts)
 
 
-def _heading(batch: AnyRecorded) -> Row:
+def _heading(batch: AnyRecorded) -> Values:
     e = batch.facts
     said = {"sent_on": e.sent_on, "month": batch_named(e.month)}
     said |= dict.fromkeys(e.stand_ins, UNSTATED)
@@ -263,11 +261,11 @@ def _matched(
     """Return each document's copies: those with its number, or one alike but for number or day."""
     named = defaultdict[str, list[_Copy]](list)
     for copy in copies:
-        named[_name(copy.paper.document)].append(copy)
+        named[document_name(copy.paper.document)].append(copy)
     found = {
         title: [
             copy
-            for copy in named[_name(one.document)]
+            for copy in named[document_name(one.document)]
             if is_one_paper(copy.paper.document, one.document) or not number_of(one.document)
         ]
         for title, (one, *_) in listed.items()
@@ -277,26 +275,19 @@ def _matched(
     for copy in (copy for copy in copies if id(copy) not in taken):
         paper = copy.paper.document
         free[copy.batch.position, paper.printed, paper.date, paper.issuer].append(copy)
-    alike = defaultdict[object, deque[object]](deque)
-    for key, of in free.items():
-        for likeness in _likenesses([copy.paper for copy in of]):
-            alike[likeness].append(key)
-    for title in (title for title, of in found.items() if not of):
-        for keys in (alike[likeness] for likeness in _likenesses(listed[title])):
-            while keys and not found[title]:
-                found[title] = free.pop(keys.popleft(), [])
+    alike = pair(
+        {title: _likenesses(listed[title]) for title, of in found.items() if not of},
+        {key: _likenesses([copy.paper for copy in of]) for key, of in free.items()},
+    )
+    found |= {title: free[key] for title, key in alike.items()}
     return {title: of for title, of in found.items() if of}
 
 
-def _name(document: DocumentRef) -> str:
-    return number_of(document) or plain(document.printed)
-
-
-def _likenesses(parts: _Parts) -> Iterator[object]:
-    """Yield what stays the same if only a document's number, or only its year, is mended."""
+def _likenesses(parts: _Parts) -> list[Hashable]:
+    """Return what stays the same if only a document's number, or only its year, is mended."""
     subjects = frozenset(plain(part.document.subject or "") for part in parts)
-    for rest in (day_of(parts[0].document), _name(parts[0].document)):
-        yield rest, frozenset(_kinds(parts)), subjects
+    rests = day_of(parts[0].document), document_name(parts[0].document)
+    return [(rest, frozenset(_kinds(parts)), subjects) for rest in rests]
 
 
 def _patch(

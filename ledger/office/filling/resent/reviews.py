@@ -31,7 +31,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.attendance import IN_PROSE, MeetingRows
 from ledger.office.filling.cards import ReadLine
-from ledger.office.filling.plan import HEAD, NEW, UNSTATED, FilePlan, Key, Row
+from ledger.office.filling.plan import HEAD, NEW, FilePlan, Key
 from ledger.office.filling.resent.entries import (
     PaperEntry,
     correction,
@@ -42,6 +42,7 @@ from ledger.office.filling.resent.entries import (
     with_heading,
 )
 from ledger.office.filling.resent.review_lines import MendedTable, is_self_score, with_lines
+from ledger.office.matching import UNSTATED, Values
 from ledger.rulebook.total_line import TOTAL_LINE
 
 ACT = "cluster.adjust"
@@ -66,7 +67,7 @@ class ResentReview:
         self._card_of, self._award_name = choices.card_of, choices.rules.award_name
         self._groups_of = choices.groups_of
         self._names_nominees = any(IN_PROSE in row for row in meeting.values())
-        self._nominees: dict[Key, Row] = {
+        self._nominees: dict[Key, Values] = {
             (_NOMINATED, unit, level): {}
             for unit, row in meeting.items()
             for level in row.get("nominated", "").split()
@@ -89,7 +90,7 @@ class ResentReview:
         self._of_nomination: dict[Key, PaperEntry] = {}
 
     def compare(
-        self, rows: Mapping[Key, Row], kind: str, *, is_whole: bool, listed: Collection[str]
+        self, rows: Mapping[Key, Values], kind: str, *, is_whole: bool, listed: Collection[str]
     ) -> set[str]:
         """Plan a file's rows; return the units that its paper has entered already.
 
@@ -110,14 +111,14 @@ class ResentReview:
             return not {r.stream for r in events}.isdisjoint(map(self._streams.get, listed))
 
         self.own = own = of_paper(plan, self._entries, shares_a_row=shares, is_probable=is_probable)
-        entered = dict[Key, Row]()
+        entered = dict[Key, Values]()
         for entry in own:
             entered |= (its := self._rows(entry))
             self._of_unit |= {unit: entry for unit, _ in its}
         stated, standing_, former = headings(plan, own, self._roll, self._roll_of)
         moved = [key for entry in own for key, _ in self._moves(entry.events)]
         known = {key: row for key, row in rows.items() if key[0] in self._of_unit}
-        added: dict[Key, Row] = {(unit,): {} for unit in sorted({*listed} - {*self._of_unit})}
+        added: dict[Key, Values] = {(unit,): {} for unit in sorted({*listed} - {*self._of_unit})}
         sharing = {entry for entry in own if is_whole and shares(entry.events)}
         nominated = {key: entry for entry in own for key in _nominations(entry.events)}
         voided = [key for entry in own for key in _nominations(entry.void)]
@@ -193,12 +194,12 @@ class ResentReview:
         known["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
 
     @property
-    def _roll(self) -> Row:
+    def _roll(self) -> Values:
         """Return who was absent and who chaired, as far as the file states it."""
         absent = self._named(self._names.keys() - self._came) if self._came else None
         return {_ABSENT: absent, _CHAIR: self._names.get(self._chair or "")}
 
-    def _roll_of(self, events: Sequence[AnyRecorded]) -> Row:
+    def _roll_of(self, events: Sequence[AnyRecorded]) -> Values:
         for e in (r.facts for r in events if isinstance(r.facts, MeetingHeld)):
             roll = {"present": self._named(self._names.keys() - {*e.present})}
             roll["chair"] = self._names.get(e.chair, e.chair)
@@ -227,9 +228,9 @@ class ResentReview:
         line = (f", {'tổng điểm' if code == TOTAL_LINE else code}" for code in key[1:])
         return self._names[key[0]] + "".join(line)
 
-    def _rows(self, entry: PaperEntry) -> dict[Key, Row]:
+    def _rows(self, entry: PaperEntry) -> dict[Key, Values]:
         """Return the lines and totals of the cards whose review an entry left complete."""
-        rows, last = dict[Key, Row](), {r.stream: r for r in entry.events}
+        rows, last = dict[Key, Values](), {r.stream: r for r in entry.events}
         reasons = {key: row.get(_REASON) for key, row in self._moves(entry.events)}
         sent = {r.stream for r in entry.events if is_self_score(r)}
         for unit, stream in ((u, s) for u, s in self._streams.items() if s in last):
@@ -247,14 +248,14 @@ class ResentReview:
                 rows[unit, code] = {_POINTS: figure, _REASON: reasons.get((unit, code)), _OWN: own}
         return rows
 
-    def _moves(self, events: Sequence[AnyRecorded]) -> Iterator[tuple[Key, Row]]:
+    def _moves(self, events: Sequence[AnyRecorded]) -> Iterator[tuple[Key, Values]]:
         for r in (r for r in events if isinstance(r.facts, _MOVES)):
             key = Scorecard.part(r.stream, "unit"), r.facts.criterion
             yield key, {_POINTS: r.facts.after, _REASON: vars(r.facts).get("reason")}
 
-    def _former(self, entry: PaperEntry) -> Iterator[tuple[Key, Row]]:
+    def _former(self, entry: PaperEntry) -> Iterator[tuple[Key, Values]]:
         """Yield the lines and totals as they were before each correction."""
-        versions = dict[tuple[object, Key], Row]()
+        versions = dict[tuple[object, Key], Values]()
         for r in (r for r in entry.void if Scorecard.owns(r.stream)):
             unit = Scorecard.part(r.stream, "unit")
             if isinstance(r.facts, SelfScoreSubmitted) and r.facts.entered_by:
@@ -276,7 +277,7 @@ def _nominations(events: Sequence[AnyRecorded]) -> Iterator[Key]:
         yield _NOMINATED, Award.part(r.stream, "unit"), r.facts.level
 
 
-def row_of(line: ReadLine, own: ReadLine | None = None) -> Row:
+def row_of(line: ReadLine, own: ReadLine | None = None) -> Values:
     """Return a line of a file as a row; `own` is the self-score that the file repeats."""
     return {_POINTS: line.figure, _REASON: line.note or None, _OWN: own.figure if own else None}
 

@@ -11,8 +11,9 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, typed_points
 from ledger.office.desk.choices import Choices
 from ledger.office.filling.cards import ReadCard, line_values
-from ledger.office.filling.plan import ANSWER, NEW, FilePlan, Key, Row
+from ledger.office.filling.plan import ANSWER, NEW, FilePlan, Key
 from ledger.office.filling.resent.entries import PaperEntry, correction, entries_in
+from ledger.office.matching import Values
 
 _ACT = "cluster.submit-scores"
 
@@ -23,7 +24,7 @@ def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> 
     Return the units that stay out of the act's own form. What a unit sends itself, sends after its
     card was returned, or scores under other criteria is a new submission, and is not asked about.
     """
-    rows, entered, former = dict[Key, Row](), dict[Key, Row](), list[tuple[Key, Row]]()
+    rows, entered, former = dict[Key, Values](), dict[Key, Values](), list[tuple[Key, Values]]()
     copied: dict[str, AnyRecorded] = {}
     for unit, card in cards.items():
         stream, codes = Scorecard.stream_id(choices.season, unit), choices.sent_as(unit)
@@ -61,7 +62,7 @@ def _values(card: ReadCard) -> dict[str, dict[str, str]]:
     return {code: line_values(line, card.leaves[code]) for code, line in card.lines.items()}
 
 
-def _row(values: Mapping[str, str]) -> Row:
+def _row(values: Mapping[str, str]) -> Values:
     """Return the one thing that a unit enters on a line: its points, its result or its level."""
     ((part, text),) = values.items()
     with suppress(InvalidOperation):
@@ -71,7 +72,7 @@ def _row(values: Mapping[str, str]) -> Row:
     return {"": text}
 
 
-def _rows(unit: str, sent: AnyRecorded, codes: Mapping[str, str]) -> Iterator[tuple[Key, Row]]:
+def _rows(unit: str, sent: AnyRecorded, codes: Mapping[str, str]) -> Iterator[tuple[Key, Values]]:
     """Yield the rows of a self-score, under the present codes of its criteria."""
     lines = {line.criterion: line for line in sent.facts.lines}
     for code, line in ((now, lines[then]) for now, then in codes.items() if then in lines):

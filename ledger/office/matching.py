@@ -1,0 +1,203 @@
+"""Decide which recorded fact a row of a file is, and whether it is the same, changed or gone.
+
+Every importer describes its rows and the ledger's facts as values by label, and asks here. `pair`
+finds the fact of a row whose identifying cells may have been corrected. `compare` then sorts the
+rows. Where the ledger and the file disagree and neither is plainly newer, `goes_by_file` asks.
+"""
+
+from collections import defaultdict, deque
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from decimal import Decimal
+from typing import Generic, NamedTuple, TypeVar
+from unicodedata import normalize
+
+from ledger.acts.policy import SEASON_LOAD
+from ledger.aggregates.paper import number_of, same_numbered, same_paper
+from ledger.kernel.bilingual import both
+from ledger.kernel.events import AnyRecorded, EnteredInError, voided
+from ledger.kernel.values import PRINTED_DAY, DocumentRef, printed_day, viet, viet_day
+from ledger.tables.candidates import NO, YES, FileReading, choose
+from ledger.tables.faults import FileFault
+from ledger.tables.headings import plain
+
+K = TypeVar("K", bound=Hashable)
+F = TypeVar("F", bound=Hashable)
+Values = Mapping[str, object]
+"""A row's or a fact's values by label. A value that either side lacks is not compared."""
+
+NUMBER, DAY_LABEL, ISSUER = "số", "ngày", "nơi ban hành"
+"""The labels of a document's number, day and issuer."""
+UNSTATED = "không ghi"
+"""Stands for a recorded value that is empty, and that a row may contradict."""
+BY_FILE = "chon-theo-tep"
+"""The key of the question whether the files or the ledger are right."""
+
+
+class Difference(NamedTuple):
+    """A value that the ledger and a row state differently."""
+
+    label: str
+    recorded: object
+    stated: object
+
+
+@dataclass
+class Comparison(Generic[K]):
+    """The keys of a file's rows, sorted by how they relate to the ledger.
+
+    Attributes:
+        former: The rows that repeat a voided or corrected version of their fact, and not a valid
+            one. They are in none of the other sets.
+        unlisted: The recorded facts that have no row.
+        differences: For each row whose fact is recorded, the values that differ.
+    """
+
+    same: set[K] = field(default_factory=set)
+    changed: set[K] = field(default_factory=set)
+    added: set[K] = field(default_factory=set)
+    former: set[K] = field(default_factory=set)
+    unlisted: set[K] = field(default_factory=set)
+    differences: dict[K, list[Difference]] = field(default_factory=dict)
+
+
+def compare(
+    rows: Mapping[K, Values], recorded: Mapping[K, Values], void: Iterable[tuple[K, Values]] = ()
+) -> Comparison[K]:
+    """Compare rows with the valid facts of the same keys, and with the `void` versions of facts."""
+    versions = defaultdict[K, list[Values]](list)
+    for key, version in void:
+        versions[key].append(version)
+    result = Comparison(unlisted=recorded.keys() - rows.keys())
+    for key, row in rows.items():
+        if key in recorded:
+            result.differences[key] = differences(recorded[key], row)
+        if result.differences.get(key) == []:
+            result.same.add(key)
+        elif any(not differences(version, row) for version in versions[key]):
+            result.former.add(key)
+        else:
+            (result.changed if key in recorded else result.added).add(key)
+    return result
+
+
+def pair(rows: Mapping[K, Sequence[Hashable]], facts: Mapping[F, Sequence[Hashable]]) -> dict[K, F]:
+    """Pair rows and facts, each at most once, by the marks that they share.
+
+    Each has its marks from the most telling to the least; None matches nothing. All first marks are
+    tried before any second one, so a weak likeness never takes the fact of another row.
+
+    >>> pair({"new": [1, "x"], "kept": [2, "x"]}, {"a": [2, "x"], "b": [3, "x"]})
+    {'kept': 'a', 'new': 'b'}
+    """
+    pairs: dict[K, F] = {}
+    for strength in range(max(map(len, rows.values()), default=0)):
+        taken, free = {*pairs.values()}, defaultdict[Hashable, deque[F]](deque)
+        for fact, marks in facts.items():
+            if fact not in taken and marks[strength] is not None:
+                free[marks[strength]].append(fact)
+        for row, marks in rows.items():
+            if row not in pairs and free[marks[strength]]:
+                pairs[row] = free[marks[strength]].popleft()
+    return pairs
+
+
+def differences(recorded: Values, row: Values) -> list[Difference]:
+    """Return the values in which a row contradicts a fact. Case and spacing do not count."""
+    return [
+        value
+        for label, stated in row.items()
+        if stated is not None
+        for value in _parts(Difference(label, recorded.get(label), stated))
+        if value.recorded is not None
+        and as_text(value.recorded).casefold() != as_text(value.stated).casefold()
+    ]
+
+
+def _parts(value: Difference) -> Iterator[Difference]:
+    """Yield the values to compare. Those of a document are its number, day, issuer and subject."""
+    _, was, now = value
+    if not (isinstance(was, DocumentRef) and isinstance(now, DocumentRef)):
+        yield value
+        return
+    if number_of(now) not in {"", number_of(was)}:
+        old, new = (f"{p.number}/{p.symbol}" if p.number else p.printed for p in (was, now))
+        yield Difference(NUMBER, old, new)
+    if day := day_of(now):
+        yield Difference(DAY_LABEL, day_of(was) or UNSTATED, day)
+    issuers = (DocumentRef(printed="?", issuer=paper.issuer) for paper in (was, now))
+    if now.issuer and not same_paper(*issuers):
+        yield Difference(ISSUER, was.issuer, now.issuer)
+    if now.subject:
+        yield Difference("trích yếu", was.subject, now.subject)
+
+
+def as_text(value: object) -> str:
+    """Return a value as an official writes it."""
+    if isinstance(value, Decimal):
+        return viet(value)
+    if isinstance(value, date):
+        return viet_day(value)
+    return " ".join(normalize("NFC", str(value)).split()).rstrip(".")
+
+
+def document_name(document: DocumentRef) -> str:
+    """Return what identifies a document however it is cited: its number, or else its title."""
+    return number_of(document) or plain(document.printed)
+
+
+def is_one_paper(one: DocumentRef | None, other: DocumentRef | None) -> bool:
+    """Return whether two references have the same issuer, number, symbol and year."""
+    if not (one and other):
+        return False
+    years = {day.year for day in (day_of(one), day_of(other)) if day}
+    return len(years) <= 1 and same_numbered(_undated(one), _undated(other))
+
+
+def day_of(paper: DocumentRef) -> date | None:
+    """Return a document's day, from its field or else from its title."""
+    return paper.date or printed_day(paper.printed)
+
+
+def _undated(paper: DocumentRef) -> DocumentRef:
+    return paper.model_copy(update={"date": None, "printed": PRINTED_DAY.sub("", paper.printed)})
+
+
+def load_key(season: object, name: object) -> str:
+    """Return the command key of a load, by which `was_loaded` knows its events."""
+    return f"{SEASON_LOAD.act}.{season}.{name}"
+
+
+def was_loaded(event: AnyRecorded) -> bool:
+    """Return whether an event was recorded from a folder, so that a later folder may replace it."""
+    return (event.command or "").startswith(f"{SEASON_LOAD.act}.")
+
+
+def goes_by_file(reading: FileReading, at: FileFault, correcting: str | None) -> bool | None:
+    """Ask whether to void what the files no longer list, and to record again what was voided.
+
+    While that is unanswered, or the reason for it is missing, add the question to the faults and
+    return None.
+    """
+    if not correcting and (BY_FILE, YES) in reading.answers.chosen:
+        way = both("nạp lại kèm lý do thay (--correct)", "--correct REASON, to go by the files")
+        reading.faults.append(at._replace(accepts=way))
+        return None
+    answers = {
+        YES: both("tệp đúng; cần cả lý do thay", "the files are right; add --correct REASON too"),
+        NO: both("sổ đúng, giữ như đã ghi", "keep what the ledger has"),
+    }
+    asks = both("Tệp hay sổ đúng?", "Are the files right, or the ledger?")
+    answer = choose(reading, at, asks, answers, BY_FILE)
+    return None if answer is None else answer == YES
+
+
+def voided_on_purpose(history: Sequence[AnyRecorded]) -> set[int]:
+    """Return the positions of a stream's events that an act voided or corrected.
+
+    That leaves out what a load replaced, and what only fell with another event.
+    """
+    declarations = (event for event in history if isinstance(event.facts, EnteredInError))
+    meant = (e for e in declarations if not was_loaded(e) and (e.corrects or not e.causation))
+    return voided(history) & {event.facts.position for event in meant}
