@@ -429,6 +429,13 @@ class Corrects(Value):
             "Lần điều chỉnh lẻ sau đó giữ mức tăng, giảm đã ghi. Nếu không, nó giữ số điểm đã ghi.",
         ),
     ] = None
+    keep_stated: Annotated[
+        bool | None,
+        Called(
+            "Giữ điểm của cụm, khối",
+            "Khi sửa điểm tự chấm: văn bản của cụm, khối có ghi điểm cũ, nên điểm đó giữ nguyên.",
+        ),
+    ] = None
     keep_files: Annotated[
         bool | None,
         Called("Giữ tệp cũ", "Việc nào chỉ khác ở tệp kèm văn bản thì giữ nguyên như đã ghi."),

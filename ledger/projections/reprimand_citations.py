@@ -24,6 +24,7 @@ from ledger.aggregates.scorecard import (
     ReprimandReversed,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.scorecard.movements import keeps_stated
 from ledger.kernel import patterns as re
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.values import DocumentRef, fold_marks
@@ -129,7 +130,7 @@ def _documents(facts: Event) -> Iterator[tuple[str | None, Sequence[DocumentRef]
             yield from (
                 (n.criterion, n.evidence) for n in lines if n.evidence and n.scored_by == "SELF"
             )
-        case CriterionScored() | CriterionAdjusted() if facts.documents:
+        case CriterionScored() | CriterionAdjusted() if facts.documents and not keeps_stated(facts):
             yield facts.criterion, facts.documents
         case ReprimandApplied():
             yield facts.criterion, (facts.document,)

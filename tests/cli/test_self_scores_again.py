@@ -1,11 +1,15 @@
 """A self-score file that differs from the last one: a typo to correct, or a new submission?"""
 
 from contextlib import closing
+from datetime import date
 from types import SimpleNamespace
 
 import pytest
 
-from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
 from ledger.office.filling.whole_file import WholeFile
 from ledger.questions.scoring.standings import standings
 from tests.cli.issued import AS, dropped, signed_in
@@ -66,6 +70,32 @@ def test_the_command_asks_and_a_typo_is_corrected_for_good(stand, record):
     head = stand.journal.head()
     assert [record(more)[0] for more in (2, 0)] == [0, 0]  # the same file, and the wrong one
     assert stand.journal.head() == head
+
+
+def reviewed(stand):
+    cards = (stand.ledger.state(Scorecard, "2024", unit) for unit in ("DAO", "CUC"))
+    return [card.sum(Layer.COUNCIL)[0] for card in cards]
+
+
+def test_a_corrected_self_score_leaves_the_points_of_the_clusters_table(stand, record):
+    WholeFile("bang.csv", REVIEW.content(), REVIEW.answers).record(stand.ledger, CLERK)
+    before = reviewed(stand)
+    status, said = record(2, "--correct", "Gõ nhầm")
+    assert (status, sent(stand), reviewed(stand)) == (0, [[932], [862]], before), said
+
+
+@pytest.mark.parametrize(("answer", "points"), [("khong", 930), ("co", 932)])
+def test_the_command_asks_whether_another_document_states_the_points(stand, record, answer, points):
+    head = stand.ledger.state(Cluster, "C1").holder("HEAD", date(2024, 12, 9), "2024")
+    for act in ("scorecard.open-review", "scorecard.complete-review"):
+        paper = {"printed": "Báo cáo rà soát"}
+        body = ACTIONS[act].body(on=date(2024, 12, 9), on_behalf_of=head, source=paper)
+        put(stand.ledger, act, {"season": "2024", "unit": "DAO"}, body, by=CLERK)
+    status, said = record(2, "--correct", "Gõ nhầm")
+    assert status > 0
+    assert "chon-doi-tong" in said
+    status, said = record(2, "--correct", "Gõ nhầm", "--choose", f"chon-doi-tong={answer}")
+    assert (status, reviewed(stand)[0]) == (0, points), said
 
 
 def test_a_new_submission_stands_beside_the_first(stand, record):

@@ -12,6 +12,7 @@ from api.desk.hats import Hat
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.in_place import TO_THE_COUNCIL, entry_at
+from ledger.acts.correcting.stated_points import KEEP_STATED
 from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
@@ -69,6 +70,13 @@ def correcting_slip(
         ),
     )
     fields = [_losing_nothing(field, names) for field in asked]
+    if KEEP_STATED in filled.faults or filled.value(KEEP_STATED):
+        answers = {"1": "Giữ điểm của cụm, khối", "0": "Đổi theo điểm tự chấm"}
+        question = FormField(
+            KEEP_STATED, "radio", "Điểm của cụm, khối", value=filled.value(KEEP_STATED),
+            groups=(ChoiceGroup("", answers),), faults=tuple(filled.faults.get(KEEP_STATED, ())),
+        )  # fmt: skip
+        fields.insert(0, question)
     reason = FormField(
         REASON, "line", "Nhầm ở chỗ nào?", required=True, value=filled.value(REASON),
         faults=tuple(filled.faults.get(REASON, ())),

@@ -61,6 +61,7 @@ from ledger.kernel.refusals import LedgerError, NotAllowed, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Position
 from ledger.ledger import Ledger
+from ledger.projections.entry_keys import entry_keys
 from ledger.projections.projection import kind_of
 from ledger.questions.organising.directory import usable_roles
 from ledger.rulebook.steps import stages_under
@@ -230,8 +231,9 @@ def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str
     not declare one. Refused: a decision would fall, or what is restored cannot stand.
     """
     ledger, by, on = desk.ledger, desk.mandate.by, desk.mandate.on
+    entry_of = entry_keys(of.events.values())
     for recorded in others:
-        is_own = recorded.position not in of.along or recorded.act == of.meant[0].act
+        is_own = recorded.position not in of.along or entry_of(recorded) == entry_of(of.meant[0])
         desk.faults.check(
             is_own or recorded.facts.nature != "DECISION",
             f"đã có quyết định dựa vào việc này: {_said(recorded)}; nếu quyết định đó cũng ghi "

@@ -34,6 +34,7 @@ from ledger.kernel.events import (
 )
 from ledger.kernel.fields import names_something, values_in
 from ledger.ledger import Ledger
+from ledger.projections.entry_keys import entered_with
 from ledger.projections.projection import kind_of
 from ledger.questions.inspecting.entry import positions_named
 from ledger.questions.supposing.causes import (
@@ -92,12 +93,11 @@ def usual_along(named: AnyRecorded) -> Along:
 
 
 def falling(ledger: Ledger, position: int, along: Along) -> Falling:
-    """Return what falls with an event, or with its whole act. Unknown: there is no such event."""
+    """Return what falls with an event, or with its whole entry. Unknown: there is no such event."""
     named = ledger.journal.at(position)
     if along == "NOTHING":
         return Falling((named,), {}, {}, (), {position: named})
-    entered = named.corrects.act_from if named.corrects and named.corrects.replaced else position
-    meant = ledger.journal.with_its_act(ledger.journal.at(entered)) if along == "ACT" else [named]
+    meant = _first_entry_of(ledger, named) if along == "ACT" else [named]
     if along == "ACT" and meant[0].makes_room and not named.corrects:  # a late paper is undone
         named, position = meant[0], meant[0].position
     histories = ledger.journal.below(*_prefixes([named, *meant]), Overrulings.stream_prefix())
@@ -127,6 +127,15 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     }
     staying = {**leaning, **resting(touched, out, counted)}
     return Falling(tuple(meant), fallen, staying, restored, {r.position: r for r in events})
+
+
+def _first_entry_of(ledger: Ledger, named: AnyRecorded) -> list[AnyRecorded]:
+    """Return the events of the entry that recorded an event, or the one that it replaces."""
+    if not (named.corrects and named.corrects.replaced):
+        return entered_with(named, ledger.journal.with_its_act(named))
+    transaction = ledger.journal.with_its_act(ledger.journal.at(named.corrects.act_from))
+    originals = (event for event in transaction if event.position == named.corrects.replaced[0])
+    return entered_with(next(originals, transaction[0]), transaction)
 
 
 def _overrulings_left(

@@ -26,6 +26,7 @@ from ledger.aggregates.scorecard import (
     ReprimandApplied,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.scorecard.movements import keeps_stated
 from ledger.aggregates.unit import Unit
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.fields import blank_counts, plain
@@ -80,8 +81,10 @@ def acts_that_record(events: Sequence[AnyRecorded]) -> list[Action]:
 
 
 def _typed(events: Sequence[AnyRecorded]) -> Sequence[AnyRecorded]:
-    """Return an act's events without the restatements, which follow from `itemises`."""
-    return [r for r in events if not vars(r.facts).get("restates")] or events
+    """Return an act's events without the restatements that follow from `itemises`."""
+    return [
+        r for r in events if keeps_stated(r.facts) or not vars(r.facts).get("restates")
+    ] or events
 
 
 def leading(events: Sequence[AnyRecorded]) -> AnyRecorded:

@@ -75,6 +75,11 @@ def is_restatement(facts: Event, criterion: str | None) -> bool:
     return type(facts) is CriterionAdjusted and bool(facts.restates)
 
 
+def keeps_stated(facts: Event) -> bool:
+    """Return whether an event only keeps a cluster's figure over a corrected self-score."""
+    return type(facts) is CriterionAdjusted and facts.restates == facts.criterion
+
+
 def moves_by_amount(facts: Event) -> bool:
     """Return whether an event changes points by a relative amount, rather than to a stated value.
 

@@ -17,16 +17,17 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import is_early
+from ledger.aggregates.scorecard.movements import is_early, keeps_stated
 from ledger.aggregates.scorecard.statement import Posting, statement
 from ledger.audit.signals.view import NO_POINTS, SignalFigure
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Recorded
 from ledger.kernel.values import SCALE, DocumentRef
 from ledger.projections.cluster_result import MemberResult
+from ledger.projections.entry_keys import EntryKey
 from ledger.projections.reprimand_account import Account, DeductedBy
 from ledger.questions.answer import documents_of
-from ledger.questions.inspecting.corrected import is_reasoned
+from ledger.questions.inspecting.corrected import first_acts, is_reasoned
 from ledger.questions.scoring.reprimand_states import Listed, accounts_on
 from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
@@ -290,7 +291,7 @@ def unit_record(
             ScoreChange(r, criterion, before, after, deduction, judged, prompted, late, explained)
         )
     if card.groups:
-        changes = _without_itemising(card, changes)
+        changes = _without_itemising(card, changes, first_acts(member.card_events))
     return UnitRecord(
         code=member.unit, name=name, cluster=cluster, left=left, card=card, self_score=self_score,
         notice=notice, lines=present_points(card), total=postings[-1].total, changes=tuple(changes),
@@ -299,7 +300,9 @@ def unit_record(
     )  # fmt: skip
 
 
-def _without_itemising(card: Scorecard, changes: Sequence[ScoreChange]) -> list[ScoreChange]:
+def _without_itemising(
+    card: Scorecard, changes: Sequence[ScoreChange], entry_of: EntryKey
+) -> list[ScoreChange]:
     """Return changes without the points that a command only shifted within a group.
 
     A group's figure offsets the opposite changes that its command made below it. A deduction for a
@@ -316,7 +319,7 @@ def _without_itemising(card: Scorecard, changes: Sequence[ScoreChange]) -> list[
     for n, change in enumerate(changes):
         below, deducted = codes_below(card.groups, change.criterion), NO_POINTS
         for m, earlier in enumerate(changes[:n] if below else ()):
-            if earlier.criterion in below and earlier.event.act == change.event.act:
+            if earlier.criterion in below and entry_of(earlier.event) == entry_of(change.event):
                 if earlier.deduction:
                     deducted += earlier.points
                 else:
@@ -340,7 +343,8 @@ def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Deci
         facts, line = row.event.facts, row.criterion
         provisional = type(facts) is CriterionScored and facts.no_self_score and line not in scored
         scored.add(line)
-        if line and row.amount and row.kind in {"SCORING", "CHANGE"} and not provisional:
+        is_change = row.kind in {"SCORING", "CHANGE"} and not keeps_stated(facts)
+        if line and row.amount and is_change and not provisional:
             yield row.event, line, row.before, row.after
 
 

@@ -206,13 +206,13 @@ def overrides_of_body(
     """
     in_cluster = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
     acts = {
-        one.event.act: one
+        one.entry: one
         for season in seasons
         for one in changes_in(read, season, [Unit.stream_id(body)] if in_cluster else None)
         if body in bodies_concerned(one) and one.kinds != ("CONTESTED",)
     }
-    undoings = sorted((o.event.position, o.undoes) for o in acts.values() if o.undoes)
-    is_valid = {undone.declaration.act: undone.is_again for _, undone in undoings}
+    in_order = sorted(acts.values(), key=lambda one: one.event.position)
+    is_valid = {one.undone_entry: one.undoes.is_again for one in in_order if one.undoes}
     return sorted(
         (one for act, one in acts.items() if is_valid.get(act, True)),
         key=lambda one: (

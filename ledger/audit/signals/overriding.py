@@ -56,6 +56,7 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrect
 from ledger.kernel.fields import STATED, fields_with, words_of
 from ledger.kernel.values import fold_marks, viet_day
 from ledger.projections.cluster_result import cluster_result
+from ledger.projections.entry_keys import entered_with
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
 from ledger.projections.versions import is_correction, mistaken
@@ -238,8 +239,8 @@ def override_signals(
     The undoing of a correction is told with that correction, if both are strong.
     """
     told = {at: s for s in reversed(others) if s.strength == "STRONG" for at in s.positions}
-    strong = {one.event.act: one for one in overrides if is_strong(read, one, on)}
-    undone = {act: one.undoes.declaration.act for act, one in strong.items() if one.undoes}
+    strong = {one.entry: one for one in overrides if is_strong(read, one, on)}
+    undone = {act: one.undone_entry for act, one in strong.items() if one.undoes}
     for act, one in strong.items():
         if undone.get(act) in strong and not one.objections:
             continue
@@ -295,7 +296,7 @@ def _stake(
     if not (record and (unit := record.units.get(units[0]))) or override.undoes:
         return None
     # One error declaration stands for the whole correction that recorded it.
-    act = (r for r in record.events.in_order if r.act == override.event.act)
+    act = entered_with(override.event, record.events.in_order)
     without = [*filter(is_correction, act)][:1] or [link.event for link in override.links]
     for event in without:
         is_voiding = type(event.facts) is EnteredInError and not is_correction(event)

@@ -24,6 +24,7 @@ from ledger.audit.signals.stake import Stakes
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.projections.cluster_result import ClusterResult, cluster_result
+from ledger.projections.entry_keys import EntryKey, entry_keys
 from ledger.projections.rosters import rosters
 from ledger.projections.versions import FactVersions, figures_of
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
@@ -114,8 +115,20 @@ class ClusterRecord:
     def is_refigured(self, event: AnyRecorded, since: AnyRecorded) -> bool:
         """Tell whether a correction has changed an event's figures after the act of another."""
         versions = self._versions.of(self._versions.present(event))
-        then = [r for r in versions if r.position <= since.position or r.act == since.act]
+        then = [
+            r
+            for r in versions
+            if r.position <= since.position or self._entry_of(r) == self._entry_of(since)
+        ]
         return bool(then) and figures_of(then[-1]) != figures_of(versions[-1])
+
+    def is_clerical(self, event: AnyRecorded) -> bool:
+        """Return whether an event belongs to one of the `clerical` corrections."""
+        return self._entry_of(event) in self.clerical
+
+    @cached_property
+    def _entry_of(self) -> EntryKey:
+        return entry_keys(self._versions.events.values())
 
     @cached_property
     def _versions(self) -> FactVersions:

@@ -98,7 +98,7 @@ def _replaces_card(step: OutcomeStep) -> bool:
 def _is_clerks_mend(record: ClusterRecord, step: OutcomeStep) -> bool:
     """Return whether a clerk only put right her own entry, in place or by typing it again."""
     typist = step.corrector or step.events[0].by
-    is_mend = step.corrector or step.events[0].act in record.clerical
+    is_mend = step.corrector or record.is_clerical(step.events[0])
     return bool(is_mend) and typist.role not in _INTERESTED
 
 
@@ -137,7 +137,7 @@ def _weight(record: ClusterRecord, step: OutcomeStep, ordinary: Collection[int])
             for one in facts
         ):
             return "MEETING"
-    is_copying = step.corrector and step.events[0].source and step.events[0].act in record.clerical
+    is_copying = step.corrector and step.events[0].source and record.is_clerical(step.events[0])
     as_reviewer = role is Role.STANDING_BODY and (voids or not record.rules.scoring.review)
     on_cards = any(Scorecard.owns(r.stream) for r in step.events)
     is_interested = role in _INTERESTED or (as_reviewer and on_cards and not is_copying)

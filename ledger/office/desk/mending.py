@@ -23,6 +23,7 @@ from ledger.kernel.events import (
 )
 from ledger.kernel.refusals import NotAllowed, Unknown
 from ledger.ledger import Ledger
+from ledger.projections.entry_keys import entered_with, entry_keys
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventTold, version_view, voiders
 from ledger.questions.inspecting.attribution import objections_at
@@ -163,8 +164,10 @@ def correcting_role(ledger: Ledger, person: str, position: int, *, along: bool) 
 def acts_to_mend(ledger: Ledger, person: str) -> list[list[AnyRecorded]]:
     """Return the events of the latest acts that a person may correct, the last act first."""
     head, acts = ledger.journal.head()[0], dict[object, list[AnyRecorded]]()
-    for recorded in ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK):
-        acts.setdefault(recorded.act, []).append(recorded)
+    latest = ledger.journal.since(max(0, head - _LOOKED_BACK), limit=_LOOKED_BACK)
+    entry_of = entry_keys(latest)
+    for recorded in latest:
+        acts.setdefault(entry_of(recorded), []).append(recorded)
     own = (a for a in reversed(acts.values()) if role_to_mend(ledger, person, a[0].stream, a[0].by))
     return [act for act, _ in zip(own, range(_LISTED), strict=False)]
 
@@ -182,7 +185,8 @@ def voiding_of(ledger: Ledger, named: AnyRecorded) -> int | None:
 
 def correction_at(ledger: Ledger, position: int) -> list[AnyRecorded]:
     """Return all events of the correction that has one at a position. Unknown: none has."""
-    events = ledger.journal.with_its_act(ledger.journal.at(position))
+    named = ledger.journal.at(position)
+    events = entered_with(named, ledger.journal.with_its_act(named))
     in_place = any(r.corrects and not r.makes_room for r in events)
     if not in_place and not isinstance(events[0].facts, EnteredInError | NameCorrected):
         raise Unknown(f"sự kiện số {position} không phải là một lần sửa sai")
@@ -201,7 +205,8 @@ class ActAround(NamedTuple):
 
 def act_around(ledger: Ledger, named: AnyRecorded, along: Along) -> ActAround:
     """Return an event's act, and which corrections go if it is taken back with `along`."""
-    events = [r for r in ledger.journal.with_its_act(named) if not isinstance(r.facts, DERIVED)]
+    entry = entered_with(named, ledger.journal.with_its_act(named))
+    events = [r for r in entry if not isinstance(r.facts, DERIVED)]
     undoes = along == "ACT" and not (named.corrects and named.corrects.replaced)
     copies = [r for r in events if r.corrects and undoes]
     histories = ledger.journal.histories([*{r.stream for r in copies}]).values()

@@ -160,7 +160,7 @@ def _overridden(ledger: Ledger, address: str, since: int, upto: int) -> dict[str
         is_news = one.event.position > since and not (one.is_plain and one.is_clerical)
         for body in bodies_concerned(one) if is_news else ():
             says = override_deed(one)
-            lines[body][one.event.act] = f"{names.get(one.by.body, one.by.body)} {says}"
+            lines[body][one.entry] = f"{names.get(one.by.body, one.by.body)} {says}"
     return {
         body: "\n".join((
             f"Ghi đè liên quan đến {names.get(body, body)}:", *_listed([*own.values()]),

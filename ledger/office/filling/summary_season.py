@@ -420,7 +420,10 @@ class SummarySeason:
             if any(self._card(card).figures(Layer.REVIEW)[c] != p for c, p in unmoved.items()):
                 self._replace("scorecard.enter", sent, unmoved, reason)
         elif first != was.figures(Layer.SELF):
-            self._replace("cluster.submit-scores", sent, first, reason)
+            reviewed = self._card(card).figures(Layer.REVIEW)
+            changed = (c for c in first if first[c] != was.own.get(c) and c not in last)
+            keep = all(card.stated.get(c) in {None, reviewed.get(c)} for c in changed)
+            self._replace("cluster.submit-scores", sent, first, reason, keep_stated=keep)
         self._add_omitted(card, [sent, *events], reason)
         self._tell_corrected(card, was)
 
@@ -459,7 +462,15 @@ class SummarySeason:
     def _card(self, card: _Card) -> Scorecard:
         return self._ledger.state(Scorecard, self.season, card.unit)
 
-    def _replace(self, act: str, wrong: AnyRecorded, right: LinePoints, reason: str) -> None:
+    def _replace(
+        self,
+        act: str,
+        wrong: AnyRecorded,
+        right: LinePoints,
+        reason: str,
+        *,
+        keep_stated: bool | None = None,
+    ) -> None:
         """Record an entry in its own place (ADR 51), with other points and all else as it was."""
         known = request_of(self._ledger, ACTIONS[act], [wrong])
         typed = known | typed_into(ACTIONS[act].body, known) | _envelope(wrong)
@@ -468,7 +479,11 @@ class SummarySeason:
         for line in typed["lines"]:
             line["points"] = right.get(line["criterion"], line.get("points"))
             line.update({"seen": wrong.facts.before} if act == "cluster.adjust" else {})
-        typed["corrects"] = {"position": wrong.position, "reason": reason}
+        typed["corrects"] = {
+            "position": wrong.position,
+            "reason": reason,
+            "keep_stated": keep_stated,
+        }
         names = {*ACTIONS[act].parameters, *ACTIONS[act].body.model_fields} & typed.keys()
         self.series.put(act, **{name: typed[name] for name in names})
 

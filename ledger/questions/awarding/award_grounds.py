@@ -27,6 +27,7 @@ from ledger.projections.eligibility import (
     known_in_memory,
     verdict_for,
 )
+from ledger.projections.entry_keys import entry_keys
 from ledger.projections.history import units_of
 from ledger.projections.inversions import happened_after
 from ledger.projections.projection import kind_of
@@ -96,7 +97,7 @@ def _giving_the_total(card: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
     if not any(r.corrects for r in card):
         return
     total = after = _total(card)
-    for _, events in groupby(reversed(card), lambda r: r.act):
+    for _, events in groupby(reversed(card), entry_keys(card)):
         act = [*events]
         card = card[: -len(act)]
         if (before := _total(card)) != after == total:

@@ -19,7 +19,7 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.grade import UnitGrade
 from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
 from ledger.aggregates.scorecard import ReprimandApplied, Scorecard, SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import moves_by_amount
+from ledger.aggregates.scorecard.movements import keeps_stated, moves_by_amount
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -31,6 +31,7 @@ from ledger.projections.versions import is_correction
 from ledger.questions.answer import documents_of
 from ledger.questions.awarding.deciding_acts import CauseClaim, cause_claim, causes_among
 from ledger.questions.awarding.obstacles import Contender, Obstacle
+from ledger.questions.inspecting.corrected import first_acts
 
 
 class CostlyPaper(NamedTuple):
@@ -153,12 +154,12 @@ def _changes_of_points(unit: str, card: Sequence[AnyRecorded]) -> Iterator[Costl
     events: dict[object, dict[int, AnyRecorded]] = defaultdict(dict)
     points: dict[object, Decimal] = defaultdict(Decimal)
     rows = [row for row in statement(card) if row.amount and row.kind not in {"FIRST", "REMAINDER"}]
+    rows = [row for row in rows if not keeps_stated(row.event.facts)]
+    entry_of = first_acts(card)
     for row in rows:
         event, facts = row.event, row.event.facts
-        # A replayed copy belongs to the command that first recorded it.
-        command = (event.corrects.act_from,) if event.corrects else event.act
         reprimand = facts.reprimand_code if type(facts) is ReprimandApplied else None
-        paper = command, event.on, reprimand, *(one.printed for one in documents_of(facts))
+        paper = entry_of(event), event.on, reprimand, *(one.printed for one in documents_of(facts))
         events[paper][event.position] = event
         points[paper] += row.amount
     for key, net in points.items():

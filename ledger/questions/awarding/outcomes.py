@@ -43,6 +43,7 @@ from ledger.projections.cluster_result import (
     MemberResult,
     result_of,
 )
+from ledger.projections.entry_keys import entry_keys
 from ledger.projections.projection import carry_on
 from ledger.projections.rosters import MemberPlace, bearing_on, places
 from ledger.projections.scores import SCORE, CardDraft
@@ -312,8 +313,9 @@ def replayed_year(
     start.sort(key=lambda r: not Guidance.owns(r.stream))
     later = [r for r in events if r.position >= begins and r.position not in older]
     # What a command recorded for several bodies is an act of each, unless it is a correction.
-    corrections = {r.act for r in later if r.corrects}
-    by_act = groupby(later, lambda r: (r.act, r.act in corrections or r.on_behalf_of))
+    entry_of = entry_keys(events)
+    corrections = {entry_of(r) for r in later if r.corrects}
+    by_act = groupby(later, lambda r: (entry_of(r), entry_of(r) in corrections or r.on_behalf_of))
     acts = [tuple(act) for _, act in by_act]
     for act in (tuple(start), *acts):
         replay.take(act)

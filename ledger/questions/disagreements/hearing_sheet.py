@@ -60,6 +60,7 @@ from ledger.questions.disagreements.rulings import RulingView, ruling_of
 from ledger.questions.disagreements.stake import DisputeStake, stake_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.disagreements.ties import open_levels, tied_units
+from ledger.questions.inspecting.corrected import first_acts
 from ledger.questions.organising.council_size import ballot_notes, council_size
 from ledger.questions.owed.debts import debts_around
 from ledger.questions.owed.terms import Debt
@@ -459,11 +460,12 @@ def _figures_set(
         )
         return
     lines, then, last = {code, *codes_below(card.groups, code)}, Scorecard(stream=card.stream), {}
+    entry_of = first_acts(history)
     for recorded, moves in moved:
         then = then.after(recorded).knowing(code, card.groups[code])
         if any(move.criterion in lines for move in moves):
             layer = Layer.SELF if moves[0].layer == "SELF" else Layer.COUNCIL
-            last[recorded.act] = recorded, then.figure(code, layer)
+            last[entry_of(recorded)] = recorded, then.figure(code, layer)
     yield from last.values()
 
 

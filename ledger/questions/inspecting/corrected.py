@@ -1,12 +1,13 @@
 """Queries on corrections in place (sửa sai, ADR 51): where they are, and which acts they copy."""
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from ledger.aggregates.inquiry import ReasonVolunteered
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import VIETNAM, viet_day
 from ledger.ledger import Ledger
+from ledger.projections.entry_keys import EntryKey, entry_keys
 from ledger.projections.history import units_of
 from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.organising.directory import NamesView
@@ -57,13 +58,27 @@ def corrected_figures(
                     yield step, for_officials(note, names)
 
 
-def first_acts(events: Iterable[AnyRecorded]) -> Callable[[AnyRecorded], object]:
-    """Return what tells, among some events, the act that first entered a step.
+def first_acts(events: Iterable[AnyRecorded]) -> EntryKey:
+    """Return a key function that groups `events` by the entry that first recorded each fact.
 
-    A copy names its act by position, which events before format 5 do not know; it has their time.
+    Pass the void events too: a corrected or replayed event has the key of its original.
     """
-    older = {r.recorded_at: r.act for r in events if not r.act_from}
-    return lambda r: older.get(r.first_recorded_at, (r.corrects.act_from,)) if r.corrects else r.act
+    known = {event.position: event for event in events}
+    entry_of = entry_keys(known.values())
+    # A copy names its transaction by position, which events before format 5 do not know.
+    by_time = {event.recorded_at: event.act for event in known.values() if not event.act_from}
+
+    def first_entry_of(event: AnyRecorded) -> object:
+        if (corrects := event.corrects) is None:
+            return entry_of(event)
+        transaction = by_time.get(event.first_recorded_at, (corrects.act_from,))
+        # An event that a correction added belongs to the event beside which it stands.
+        for original in map(known.get, (*corrects.replaced[:1], corrects.stands_at)):
+            if original and not original.corrects and original.act == transaction:
+                return entry_of(original)
+        return transaction
+
+    return first_entry_of
 
 
 def reasoned_acts(events: Iterable[AnyRecorded]) -> set[object]:

@@ -43,7 +43,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import keeps_stated, lines_set
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor
@@ -51,6 +51,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event
 from ledger.kernel.fields import STATED, fields_with, values_in
 from ledger.kernel.values import LAST_POSITION, printed_day
+from ledger.projections.entry_keys import entry_keys
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.projections.versions import (
@@ -131,6 +132,7 @@ class Override:
     anything rested on that; both within `GRACE`. Or a body restores its own event.
     `undoes` is the correction that it takes back, or puts in force again.
     `is_after_awards`: one of its clusters had a nomination, proposal or decision on an award.
+    `entry` and `undone_entry` are the keys (`entry_keys`) of itself and of what it `undoes`.
     """
 
     season: str
@@ -141,6 +143,8 @@ class Override:
     council: str = ""
     undoes: Undoing | None = None
     is_after_awards: bool = False
+    entry: object = None
+    undone_entry: object = None
 
     @property
     def is_plain(self) -> bool:
@@ -227,8 +231,8 @@ def changes_in(
     found = [o for part in parts_of(read, season, streams) for o in _of_cluster(read, season, part)]
     found += _of_texts(read, season)
     joined, council = [], read.state(Season, season).council
-    for act, (*parts,) in groupby(
-        sorted(found, key=lambda o: o.event.position), lambda o: o.event.act
+    for entry, (*parts,) in groupby(
+        sorted(found, key=lambda o: o.event.position), attrgetter("entry")
     ):
         first, *more = [part for part in parts if not part.is_plain] or parts
         own = {link.event.position for link in first.links}
@@ -239,10 +243,12 @@ def changes_in(
                 (*first.links, *(links[at] for at in sorted(links))),
                 tuple(span for part in parts for span in part.spans),
                 all(part.is_clerical for part in parts),
-                _objections(read).get(act, ()),
+                _objections(read).get(first.event.act, ()),
                 council,
                 next((part.undoes for part in parts if part.undoes), None),
                 any(part.is_after_awards for part in parts),
+                entry,
+                next((part.undone_entry for part in parts if part.undoes), None),
             )
         )
     return joined
@@ -266,7 +272,7 @@ def changes_by(read: Reckoning, act: Sequence[AnyRecorded]) -> list[Override]:
 
 def clerical_acts(read: Reckoning, season: str, cluster: str) -> set[object]:
     """Return the acts of a cluster that override only as typing does."""
-    return {one.event.act for one in _of_cluster(read, season, cluster) if one.is_clerical}
+    return {one.entry for one in _of_cluster(read, season, cluster) if one.is_clerical}
 
 
 @reckoned
@@ -313,7 +319,7 @@ def _of_texts(read: Reckoning, season: str) -> list[Override]:
         theirs = (r for r in earlier if person and person in (v for *_, v in values_in(r.facts)))
         plain = [OverrideLink("OWN", change)] if _latest_season(read, change) == season else []
         found.append([OverrideLink("ANEW", change, None, vote) for vote in theirs] or plain)
-    return [Override(season, tuple(links)) for links in found if links]
+    return [Override(season, tuple(links), entry=links[0].event.act) for links in found if links]
 
 
 @reckoned
@@ -333,29 +339,41 @@ def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
     slips: set[object] = set()
     steps = (r.position for r in versions.events.values() if type(r.facts) in _AWARD_STEPS)
     first_award = next(steps, LAST_POSITION)
-    for _, (*act,) in groupby(versions.events.values(), attrgetter("act")):
+    entry_of, transaction = entry_keys(versions.events.values()), None
+    for entry, (*act,) in groupby(versions.events.values(), entry_of):
+        is_within_load = entry != act[0].act or transaction == act[0].act
+        begins = act[0].position if is_within_load else act[0].act_from or act[0].position
+        transaction = act[0].act
         links = past.links(act)
         retyped = past.retypes(act)
         past.take(act, links)
         contested = (r for r in act if r.position in entries and r.entered_for and past.bears(r))
-        span, mended = ((act[0].act_from or act[0].position) - 1, act[-1].position), {*retyped}
+        span, mended = (begins - 1, act[-1].position), {*retyped}
         if links := links or [OverrideLink("CONTESTED", r) for r in contested]:
             is_first = _is_first_entry(act, links) and not past.unsettled_by(act)
             is_clerical = is_first or past.restores_own(links)
             if all(map(past.mends_slip, links)):
-                mended |= {link.earlier.act for link in links if link.earlier}
+                mended |= {entry_of(link.earlier) for link in links if link.earlier}
                 if all(is_soon(link.event, link.rested) for link in links if link.rested):
-                    slips.add(act[0].act)
+                    slips.add(entry)
                     is_clerical = all(_keeps_to_the_paper(link, act) for link in links)
             spans, undoes = (ClusterSpan(cluster, span, span),), versions.undoing(act)
-            override = Override(season, tuple(links), spans, is_clerical, undoes=undoes)
+            override = Override(
+                season,
+                tuple(links),
+                spans,
+                is_clerical,
+                undoes=undoes,
+                entry=entry,
+                undone_entry=undoes and entry_of(undoes.declaration),
+            )
             found.append(replace(override, is_after_awards=first_award <= span[0]))
         if mended:
             excused = {at for at in slips & retyped.keys() if _same_source(retyped[at], act[0])}
-            found = _together(found, {*mended, act[0].act}, span[1], excused)
-        if retyped and (begun := [o.spans[0].own[0] for o in found if o.event.act in retyped]):
+            found = _together(found, {*mended, entry}, span[1], excused)
+        if retyped and (begun := [o.spans[0].own[0] for o in found if o.entry in retyped]):
             for n, one in enumerate(found):
-                if one.event.act in {*retyped, act[0].act}:
+                if one.entry in {*retyped, entry}:
                     pair = one.spans[0]._replace(retyped=(min(begun), span[1]))
                     found[n] = replace(one, spans=(pair,))
     return found
@@ -365,9 +383,9 @@ def _together(
     found: Sequence[Override], acts: Collection[object], until: int, excused: Collection[object]
 ) -> list[Override]:
     """Weigh an act as one with the overrides that it mends; it is clerical only if they all are."""
-    begun = {o.spans[0].mended[0] for o in found if o.event.act in acts}
+    begun = {o.spans[0].mended[0] for o in found if o.entry in acts}
     story = {n: o for n, o in enumerate(found) if o.spans[0].mended[0] in begun}
-    weighty = [o for o in story.values() if not (o.is_clerical or o.event.act in excused)]
+    weighty = [o for o in story.values() if not (o.is_clerical or o.entry in excused)]
     since = min((o.spans[0].own[0] for o in weighty), default=until)
     for n, one in story.items():
         [span] = one.spans
@@ -479,6 +497,8 @@ class _Settled:
         """Return how the events of the next act override; failing that, what they correct."""
         links, plain = [], []
         for r in self.versions.done_in(act):
+            if keeps_stated(r.facts):
+                continue
             if is_inserted(r):
                 links += self._late(r, act)
                 continue

@@ -10,6 +10,7 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.card_score import scores_of
+from ledger.projections.entry_keys import entry_keys
 from ledger.projections.versions import FactVersions, is_soon, went_by_paper
 
 
@@ -61,9 +62,10 @@ def corrected_after(notice: AnyRecorded, card: Sequence[AnyRecorded]) -> list[An
     if versions.first_told(notice) is None:
         return []
     copies = pairwise(versions.of(notice))
-    acts = {new.act for old, new in copies if old.facts.total != new.facts.total}
+    entry_of = entry_keys(card)
+    acts = {entry_of(new) for old, new in copies if old.facts.total != new.facts.total}
     found = []
-    for act in ([r for r in card if r.act == one] for one in acts):
+    for act in ([r for r in card if entry_of(r) == one] for one in acts):
         changed = next(versions.done_in(act), act[0])
         slip = versions.fact(changed)
         if not (slip.source and went_by_paper(notice, slip) and is_soon(changed, slip)):

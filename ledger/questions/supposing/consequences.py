@@ -12,6 +12,7 @@ from typing import NamedTuple
 from ledger.aggregates.conduct import ConductAttributed
 from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
+from ledger.projections.entry_keys import entry_keys
 from ledger.projections.versions import carried_from, is_correction
 from ledger.questions.inspecting.entry import positions_named
 from ledger.questions.supposing.causes import Key, given_before, gives, leanings, needs, rested_on
@@ -52,10 +53,13 @@ def dependants(
     The correction's events drop out with their later copies, and the versions that they replaced
     count again. So nothing else drops out with them.
     """
-    corrections = {r.act: r.position for r in events if r.position in gone and is_correction(r)}
+    entry_of = entry_keys(events)
+    corrections = {
+        entry_of(r): r.position for r in events if r.position in gone and is_correction(r)
+    }
     undone: dict[int, ExclusionCause] = {}
     for event in events if corrections else ():
-        if named := corrections.get(event.act):
+        if named := corrections.get(entry_of(event)):
             undone[event.position] = ExclusionCause(named, f"cùng lần sửa với sự kiện số {named}")
         elif cause := undone.get(carried_from(event) or 0):
             undone[event.position] = cause

@@ -13,7 +13,6 @@ from collections.abc import Collection, Container, Iterator, Mapping, Sequence
 from datetime import UTC, date, datetime
 from decimal import Decimal
 from itertools import groupby
-from operator import attrgetter
 
 from ledger.aggregates.scorecard import (
     CardStage,
@@ -31,6 +30,8 @@ from ledger.aggregates.scorecard.terms import AdjustedLayer
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.values import DocumentRef
+from ledger.projections.entry_keys import EntryKey
+from ledger.questions.inspecting.corrected import first_acts
 from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.unitemised import Groups, above, inner_first, rest_of, within
 
@@ -49,21 +50,27 @@ def points_without(history: Sequence[AnyRecorded], gone: Collection[int]) -> dic
     if not history:
         return {}
     dropped = (event for event in history if event.position in gone)
-    tables = {r.first_recorded_at for r in dropped if type(r.facts) is ReprimandApplied}
+    entry_of = first_acts(history)
+    entries = {entry_of(r) for r in dropped if type(r.facts) is ReprimandApplied}
+    applications = (r for r in history if type(r.facts) is ReprimandApplied)
+    table_rows = {r.position for r in applications if entry_of(r) in entries}
     card = Scorecard.folded(history[0].stream, history, gone)
-    today, supposed = (_carried(events, tables) for events in (standing(history), card.past))
+    today, supposed = (_carried(events, table_rows) for events in (standing(history), card.past))
     points = {c: points - supposed[c] + today[c] for c, points in present_points(card).items()}
     if card.groups:
         recorded = Scorecard.folded(card.stream, history)
-        present, meant = present_points(recorded), _differences(recorded, recorded, tables)
-        for line, difference in _differences(card, recorded, tables).items():
+        present, meant = (
+            present_points(recorded),
+            _differences(recorded, recorded, table_rows, entry_of),
+        )
+        for line, difference in _differences(card, recorded, table_rows, entry_of).items():
             # A remainder that a voided event has left today is no effect of the scenario.
             points[line] = difference + present.get(line, NOTHING) - meant.get(line, NOTHING)
     return points
 
 
 def _differences(  # noqa: C901 — one case for each meaning of a figure
-    supposed: Scorecard, recorded: Scorecard, tables: Container[datetime]
+    supposed: Scorecard, recorded: Scorecard, table_rows: Container[int], entry_of: EntryKey
 ) -> dict[str, Decimal]:
     """Return the differences of groups that the authors of a scorecard's events meant.
 
@@ -72,11 +79,11 @@ def _differences(  # noqa: C901 — one case for each meaning of a figure
     """
     card, known = Scorecard(stream=supposed.stream), dict[str, Decimal]()
     differences: dict[str, Decimal] = {}
-    for _, command in groupby(supposed.past, attrgetter("act")):
+    for _, command in groupby(supposed.past, entry_of):
         held, before_change = {**differences}, dict[str, dict[str, Decimal]]()
         for event in command:
             card = card.after(event).but(past=(*card.past, event))
-            leaves = _leaf_points(card, recorded, tables)
+            leaves = _leaf_points(card, recorded, table_rows)
             if type(event.facts) is SelfScoreSubmitted:
                 known, differences = leaves, {}
                 continue
@@ -88,12 +95,12 @@ def _differences(  # noqa: C901 — one case for each meaning of a figure
                     continue
                 differences.setdefault(line, NOTHING)
                 figures: dict[str, Decimal | None] = {}
-                if itemised:
-                    if earlier := before_change.get(itemised):
+                if itemised not in {None, code}:
+                    if earlier := before_change.get(itemised or ""):
                         outer = (code, *above(card.groups, code))
-                        kept = (group for group in outer if held.get(rest_of(group)))
+                        kept = (g for g in outer if held.get(rest_of(g)) or earlier.get(rest_of(g)))
                         figures = {group: card.group_figure(group, earlier) for group in kept}
-                elif move.before is not None and _moves_by_amount(event, tables):
+                elif move.before is not None and _moves_by_amount(event, table_rows):
                     differences[line] += move.after - move.before
                 elif move.before != move.after:
                     figures = {code: move.after}
@@ -104,34 +111,34 @@ def _differences(  # noqa: C901 — one case for each meaning of a figure
 
 
 def _leaf_points(
-    card: Scorecard, recorded: Scorecard, tables: Container[datetime]
+    card: Scorecard, recorded: Scorecard, table_rows: Container[int]
 ) -> dict[str, Decimal]:
     """Return the points that the criteria would have after the events that `card` has so far."""
     points = {c: p for c, p in present_points(card).items() if c in card.leaves}
     so_far = tuple(r for r in recorded.past if r.order <= card.past[-1].order)
     if so_far == card.past:
         return points
-    supposed, today = _carried(card.past, tables), _carried(so_far, tables)
+    supposed, today = _carried(card.past, table_rows), _carried(so_far, table_rows)
     return {c: p - supposed[c] + today[c] for c, p in points.items()}
 
 
-def _moves_by_amount(event: AnyRecorded, tables: Container[datetime]) -> bool:
-    is_row = type(event.facts) is ReprimandApplied and event.first_recorded_at in tables
+def _moves_by_amount(event: AnyRecorded, table_rows: Container[int]) -> bool:
+    is_row = event.position in table_rows
     return is_row or moves_by_amount(event.facts)
 
 
-def _carried(events: Sequence[AnyRecorded], tables: Container[datetime]) -> dict[str, Decimal]:
+def _carried(events: Sequence[AnyRecorded], table_rows: Container[int]) -> dict[str, Decimal]:
     """Return by criterion the points that come from absent events, and that no later author chose.
 
-    A table of reprimands that loses a row keeps only the amounts of its other rows. `tables` holds
-    the times at which such tables were entered.
+    A table of reprimands that loses a row keeps only the amounts of its other rows. `table_rows`
+    has their positions.
     """
     carried = defaultdict[str, Decimal](Decimal)
     for (_, code), (*rows,) in groupby(
         statement(events), lambda r: (r.event.position, r.criterion)
     ):
         event, last = rows[0].event, rows[-1]
-        is_row = type(event.facts) is ReprimandApplied and event.first_recorded_at in tables
+        is_row = event.position in table_rows
         if code is None:
             carried.clear()
         elif last.kind == "REMAINDER":

@@ -221,6 +221,15 @@ def test_an_undone_correction_moves_no_total_in_the_story(clerk, cut):
     assert "Bỏ vì ghi nhầm" not in story.text
 
 
+def test_the_form_asks_whether_the_clusters_document_states_a_corrected_figure(office, clerk):
+    sheet = step(office, CARD, "submitted").position
+    asked = checked(clerk, sheet, {"lines.0.points": "379"})
+    answers = [node.attributes["value"] for node in asked.main.all("input", type="radio")]
+    assert {"1", "0"} <= {*answers}
+    assert "có ghi I.1" in asked.main.text
+    assert "giữ nguyên 380" in resent(clerk, asked, {"corrects.keep_stated": "1"}).main.text
+
+
 def test_a_reviewed_sheet_of_the_wrong_unit_is_led_to_two_entries(office, clerk):
     refused = checked(clerk, step(office, CARD, "submitted").position, {"o.unit": UNSCORED})
     assert "rà soát" in refused.main.one(class_="faults").text

@@ -44,6 +44,7 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
     head_alone,
 )
+from ledger.aggregates.scorecard.movements import keeps_stated
 from ledger.aggregates.season import RegulationAdopted
 from ledger.aggregates.unit import UnitDissolved
 from ledger.aggregates.year import DocumentAdopted
@@ -214,7 +215,7 @@ def moved_after_notice(of: Dossier) -> Iterator[Finding]:
             *of.of(CriterionAdjusted, stream),
             *of.of(ReprimandApplied, stream),
         ]
-        moves = [r for r in moves if not is_forestalled(r)]
+        moves = [r for r in moves if not (is_forestalled(r) or keeps_stated(r.facts))]
         after = sorted((r for r in moves if r.position > first), key=lambda r: r.position)
         if not after:
             continue
