@@ -31,7 +31,7 @@ def correct(ledger, position, line=None, **right):
         (act.path if name in act.path else act.body)[name] = value
     if line:
         next(v for v in act.body.values() if type(v) is list and v)[0].update(line)
-    act.body["corrects"] = {"position": position, "reason": "gõ nhầm"}
+    act.body["corrects"] = {"position": position, "reason": "gõ nhầm", "keep_stated": False}
     return accepted(ledger, act)
 
 

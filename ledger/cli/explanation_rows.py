@@ -226,7 +226,12 @@ def step_notes(step: FigureStep, posting: PostingView | None = None) -> Iterator
         )
     elif step.conflict:
         yield StepNote("tự chấm đơn vị mình", "Its author decided on their own unit.")
-    if change.restates:
+    if change.restates and change.restates == change.criterion:
+        yield StepNote(
+            "điểm tự chấm được sửa sai, điểm này giữ nguyên",
+            "The self-score was corrected, and this stated figure stays.",
+        )
+    elif change.restates:
         yield StepNote(
             f"thay đổi ở {change.restates} đã tính trong điểm này",
             f"The stated figure already included the change in {change.restates}.",

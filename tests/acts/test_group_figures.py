@@ -247,7 +247,7 @@ def test_a_stated_figure_holds_after_corrections_voidings_and_late_documents(off
     for what in rng.sample(("typo", "late", "void"), 3):
         if what == "typo":
             typed = lines(I_2="118" if is_exact else "120", I_3="74")
-            corrects = {"position": sent, "reason": "nhầm"}
+            corrects = {"position": sent, "reason": "nhầm", "keep_stated": False}
             office.put("scorecard.submit", STANDING, on(1), lines=typed, corrects=corrects, **own)
         elif what == "late":
             adjust(office, "I.1", late - rng.randint(1, 5), late, on(5))

@@ -134,7 +134,7 @@ def test_an_award_is_flagged_once_by_the_net_change(office):
     locked(office)
     office.rated(A)
     office.granted(A)
-    (flag,) = flags(sheet(office, A, lines=lines(I_2="70"), **mends(wrong)))
+    (flag,) = flags(sheet(office, A, lines=lines(I_2="70"), **mends(wrong, keep_stated=False)))
     assert (flag.before.points, flag.after.points) == (Decimal("947.5"), Decimal("897.5"))
 
 
@@ -325,7 +325,7 @@ def test_two_sheets_of_a_table_are_swapped_after_the_lock_by_naming_their_paper(
     for unit in (A, B):
         office.put("scorecard.open-review", STANDING, day(5), **office.of(unit), **FOR_HEAD)
         locked(office, unit)
-    swap = partial(table_of_sheets, office, right, **mends(wrong, whole=True))
+    swap = partial(table_of_sheets, office, right, **mends(wrong, whole=True, keep_stated=False))
     assert "phải dẫn văn bản" in refusal(Refused, swap, office)
     swap(document=PAPER)
     assert [office.total(unit, "council") for unit in (A, B)] == [937.5, 927.5]
@@ -468,7 +468,7 @@ def test_a_grant_whose_day_is_mended_keeps_the_verdict_that_it_went_by(office):
     locked(office)
     office.granted(A)
     wrong = office.stand.journal.at(office.stand.journal.head()[0])
-    sheet(office, A, lines=lines(I_2="119"), **mends(sent))
+    sheet(office, A, lines=lines(I_2="119"), **mends(sent, keep_stated=False))
     given = {"outcome": "GRANTED", "level": "CITY_FLAG", "document": PAPER, **office.of(A)}
     receipt = office.put("award.decide", CITY, day(25), **given, **mends(wrong.position))
     assert [r.facts for r in receipt.events if r.topic == wrong.topic] == [wrong.facts]

@@ -198,7 +198,7 @@ def test_a_signal_quotes_no_points_that_a_later_correction_has_changed(office):
     assert told() == (14, True)
     office.put(
         "scorecard.submit", STANDING, lines=lines(**{"I.1": "340", "I.3": "66"}), **typed,
-        corrects={"position": sent.events[0].position, "reason": "gõ nhầm"},
+        corrects={"position": sent.events[0].position, "reason": "gõ nhầm", "keep_stated": False},
     )  # fmt: skip
     assert told() == (0, False)
 

@@ -69,7 +69,7 @@ def test_correcting_a_self_score_preserves_the_total_of_a_completed_table(office
 @pytest.mark.parametrize("unit", [A, HEAD_UNIT])
 def test_a_kept_figure_is_neither_a_raise_nor_a_cut(office, unit, own):
     def findings():
-        return [one.code for one in findings_of_season(office.stand.ledger, "2024").findings]
+        return [one.finding for one in findings_of_season(office.stand.ledger, "2024").findings]
 
     send(office, unit)
     review(office, unit)

@@ -40,7 +40,7 @@ class TypedYear:
 
     def mend(self, name, **right):
         act, by, given, _ = self.entries[name]
-        corrects = {"position": self.position(name), "reason": "gõ nhầm"}
+        corrects = {"position": self.position(name), "reason": "gõ nhầm", "keep_stated": False}
         return self.put("", act, by, **given | right, corrects=corrects)
 
     def reviewed(self):

@@ -78,10 +78,17 @@ def reviewed(stand):
 
 
 def test_a_corrected_self_score_leaves_the_points_of_the_clusters_table(stand, record):
-    WholeFile("bang.csv", REVIEW.content(), REVIEW.answers).record(stand.ledger, CLERK)
+    for paper in REPRIMANDS, REVIEW:
+        WholeFile(paper.name, paper.content(), paper.answers).record(stand.ledger, CLERK)
     before = reviewed(stand)
     status, said = record(2, "--correct", "Gõ nhầm")
     assert (status, sent(stand), reviewed(stand)) == (0, [[932], [862]], before), said
+    mended = REVIEW.content().replace(b"405", b"404")
+    answers = REVIEW.answers | {"correct": "Gõ nhầm"}
+    WholeFile(REVIEW.name, mended, answers | {"anyway": "co"}).record(stand.ledger, CLERK)
+    assert reviewed(stand) == [before[0], before[1] - 1]
+    card = stand.ledger.state(Scorecard, "2024", "DAO")
+    assert [r.facts.restates for r in card.past if "adjusted" in r.topic] == ["I.1"]
 
 
 @pytest.mark.parametrize(("answer", "points"), [("khong", 930), ("co", 932)])
@@ -107,9 +114,10 @@ def test_after_the_review_it_can_only_be_a_typo(stand, record):
     for paper in REPRIMANDS, REVIEW:
         WholeFile(paper.name, paper.content(), paper.answers).record(stand.ledger, CLERK)
     assert "lần gửi mới" not in record(2)[1]
-    status, said = record(2, "--correct", "Gõ nhầm")
+    following = "--correct", "Gõ nhầm", "--choose", "chon-doi-tong=co"
+    status, said = record(2, *following)
     assert (status > 0, "đổi từ 855,00 thành 857,00" in said) == (True, True), said
-    status, said = record(2, "--correct", "Gõ nhầm", "--choose", "anyway=co")
+    status, said = record(2, *following, "--choose", "anyway=co")
     totals = {row.unit: row.figure for row in standings(stand.ledger, "2024", "C1").rows}
     assert (status, totals["DAO"], totals["CUC"]) == (0, 932, 857), said
 

@@ -214,7 +214,7 @@ class Mending:
         rewind(self.twin, corrected)
 
     def _corrected(self, act: Put, position: int) -> Events:
-        corrects = {"position": position, "whole": True, "reason": "gõ nhầm"}
+        corrects = {"position": position, "whole": True, "reason": "gõ nhầm", "keep_stated": False}
         events, *_ = told(self.twin, replace(act, body=act.body | {"corrects": corrects}))
         self.counted["corrections accepted" if events else "corrections refused"] += 1
         forgets_nothing(self.twin, events)

@@ -556,7 +556,11 @@ class _Plot:
                 body |= {
                     k: v for k in ("on_behalf_of", "represented", "source") if (v := getattr(r, k))
                 }
-                body["corrects"] = {"position": r.position, "reason": "gõ nhầm"}
+                body["corrects"] = {
+                    "position": r.position,
+                    "reason": "gõ nhầm",
+                    "keep_stated": False,
+                }
                 path = {name: known[name] for name in action.parameters}
                 return Put(action.name, path, body, who(r.by), body.pop("on", None))
         return None

@@ -197,5 +197,5 @@ class _Desk:
             self.counts["voided and restored"] += 1
             self.put(replace(void, path={"position": declared[0].position}))
         self.counts["corrected in place"] += 1
-        corrects = {"position": at, "whole": True, "reason": "gõ nhầm"}
+        corrects = {"position": at, "whole": True, "reason": "gõ nhầm", "keep_stated": False}
         self.put(replace(act, body=act.body | {"corrects": corrects}))

@@ -93,7 +93,7 @@ def test_a_refusal_leads_to_the_step_and_to_the_council(office, clerk):
     assert late.main.one(class_="faults").all(
         "a", href=f"/events/{office.card(A).past[1].position}"
     )
-    decided = checked(clerk, sheet, {"lines.2.points": "74"})
+    decided = checked(clerk, sheet, {"lines.2.points": "74", "corrects.keep_stated": "0"})
     (way,) = [link for link in decided.links if "scorecard.determine" in link]
     assert f"Phường {A}" in clerk.read(way).main.text
 
@@ -233,7 +233,10 @@ def test_the_form_asks_whether_the_clusters_document_states_a_corrected_figure(o
 def test_a_reviewed_sheet_of_the_wrong_unit_is_led_to_two_entries(office, clerk):
     refused = checked(clerk, step(office, CARD, "submitted").position, {"o.unit": UNSCORED})
     assert "rà soát" in refused.main.one(class_="faults").text
-    for right in ({"document.printed": "Báo cáo số 8/UBND"}, {"lines.0.points": "381"}):
+    for right in (
+        {"document.printed": "Báo cáo số 8/UBND"},
+        {"lines.0.points": "381", "corrects.keep_stated": "0"},
+    ):
         confirm(clerk, resent(clerk, clerk.read(way(refused, "tự chấm thật")), right))
     assert office.card(A).stage == "VERIFIED"
     assert f"Phường {UNSCORED}" in clerk.read(way(refused, "ghi điểm tự chấm")).main.text
