@@ -20,7 +20,7 @@ from ledger.journal.journal import Act, Cut, Mandate, Receipt
 from ledger.journal.kept import Kept
 from ledger.journal.regulations import Regulations
 from ledger.journal.statements import Write
-from ledger.kernel.actors import Actor
+from ledger.kernel.actors import Actor, pass_correlation
 from ledger.kernel.events import Event
 from ledger.kernel.refusals import Conflict, Refused
 from ledger.ledger import Ledger
@@ -29,12 +29,16 @@ from ledger.ledger import Ledger
 class ActSeries(Gathering):
     """The acts so far; `ledger` is as they would leave it, but for its read models."""
 
-    def __init__(self, ledger: Ledger, by: Actor) -> None:
-        """Begin a series of one author. It sees nothing that others record from now on."""
+    def __init__(self, ledger: Ledger, by: Actor, correlation: str | None = None) -> None:
+        """Begin a series of one author, which sees nothing that others record from now on.
+
+        All its events get the `correlation`, if given.
+        """
         super().__init__(ledger.journal)
         self._head = ledger.journal.head()
         self._until = Cut(self._head[0])
         self.has_read_models = False
+        self._correlation = correlation or pass_correlation()
         self._under = Mandate(by=by, on=ledger.today())
         self._desk = Desk(ledger, self._under, Scope())
         self.ledger = ledger.over(self)
@@ -42,7 +46,10 @@ class ActSeries(Gathering):
 
     def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **more: Any) -> Receipt:  # noqa: ANN401
         """Gather the acts, each with its whole mandate."""
-        own = [replace(act, mandate=act.under(under)) for act in acts]
+        own = [
+            replace(act, mandate=replace(act.under(under), correlation=self._correlation))
+            for act in acts
+        ]
         return super().record(own, under=under, **more)
 
     def put(self, name: str, /, **given: object) -> None:

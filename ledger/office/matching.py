@@ -18,6 +18,7 @@ from ledger.aggregates.paper import number_of, same_numbered, same_paper
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.kernel.values import PRINTED_DAY, DocumentRef, printed_day, viet, viet_day
+from ledger.projections.entry_keys import LOAD
 from ledger.tables.candidates import NO, YES, FileReading, choose
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
@@ -165,13 +166,13 @@ def _undated(paper: DocumentRef) -> DocumentRef:
 
 
 def load_key(season: object, name: object) -> str:
-    """Return the command key of a load, by which `was_loaded` knows its events."""
+    """Return the command key of a `season load`, by which `was_loaded` knows its events."""
     return f"{SEASON_LOAD.act}.{season}.{name}"
 
 
 def was_loaded(event: AnyRecorded) -> bool:
     """Return whether an event was recorded from a folder, so that a later folder may replace it."""
-    return (event.command or "").startswith(f"{SEASON_LOAD.act}.")
+    return event.correlation == LOAD or (event.command or "").startswith(f"{SEASON_LOAD.act}.")
 
 
 def goes_by_file(reading: FileReading, at: FileFault, correcting: str | None) -> bool | None:

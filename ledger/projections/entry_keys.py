@@ -14,12 +14,13 @@ from operator import attrgetter
 
 from ledger.aggregates.award import AwardDecided
 from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.reprimand import ReprimandBatchForwarded
+from ledger.aggregates.reprimand import ReprimandBatchForwarded, ReprimandDocumentWithdrawn
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
     CriterionScored,
     ReprimandApplied,
+    ReprimandReversed,
     ReviewOpened,
     SelfScoreSubmitted,
 )
@@ -30,7 +31,7 @@ LOAD = "load"
 EntryKey = Callable[[AnyRecorded], object]
 _ROW_KINDS = frozenset(
     {CriterionAdjusted, CriterionScored, ReprimandApplied, CouncilScoreDetermined}
-    | {AwardDecided, ReprimandBatchForwarded}
+    | {ReprimandReversed, AwardDecided, ReprimandBatchForwarded, ReprimandDocumentWithdrawn}
 )
 
 

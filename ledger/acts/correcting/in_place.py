@@ -49,6 +49,7 @@ from ledger.acts.correcting.replaying import (
 )
 from ledger.acts.correcting.requests import acts_that_record, leading
 from ledger.acts.correcting.sizes import resized
+from ledger.acts.correcting.stated_points import notice_of, restatements
 from ledger.acts.days import overrules
 from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import RECORDER
@@ -75,11 +76,13 @@ from ledger.aggregates.scorecard import (
     LineRecomputed,
     RecomputationFlagged,
     RecomputedFigure,
+    ReviewCompleted,
     Scorecard,
     ScoresAgreed,
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.figures import Move
+from ledger.aggregates.scorecard.movements import keeps_stated
 from ledger.journal.journal import Act, Cut, Mandate, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
@@ -108,6 +111,7 @@ from ledger.kernel.refusals import (
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import LAST_POSITION, viet, viet_day
 from ledger.ledger import Ledger
+from ledger.projections.entry_keys import LOAD, entered_with
 from ledger.projections.inversions import day_on_paper, inversions
 from ledger.projections.projection import kind_of
 from ledger.projections.versions import carried_from
@@ -127,17 +131,20 @@ _COMPUTED = (LineRecomputed, RecomputationFlagged)
 def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyRecorded]:
     """Return the valid events that a correction of an event replaces.
 
-    That is its `whole` act, or the event and what cannot be recorded without it. Refused: the event
-    is void, was replaced, or was typed by nobody.
+    That is its `whole` entry, or the event and what cannot be recorded without it. Refused: it is
+    void, was replaced, or was typed by nobody.
     """
     journal, named = ledger.journal, ledger.journal.at(position, "corrects")
     if position not in {r.position for r in standing(journal.history(named.stream))}:
         raise Refused(f"sự kiện số {position} đã được sửa hoặc đã bỏ", field="corrects")
     if named.facts.nature == "DERIVED":
         raise Refused(f"sự kiện số {position} do phần mềm tự ghi", field="corrects")
-    act = journal.with_its_act(_first_entry(ledger, named))
+    first = _first_entry(ledger, named)
+    act = journal.with_its_act(first)
     begins, act = act[0].position, [r for r in act if not r.makes_room]
     act += [r for r in copies_from(ledger, begins) if r.corrects and r.corrects.act_from == begins]
+    entry_of = first_acts(act)
+    act = [r for r in act if entry_of(r) == entry_of(first)]
     void = voided(journal.errors([*{r.stream for r in act}], Cut(LAST_POSITION)))
     events = [
         r
@@ -151,29 +158,31 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
         return events or [named]
     past = Past(ledger)
     for lead in (events[0], named):  # a decision on a disagreement also sets lines, for one
-        subjects = {r.subject for r in reproduced(lead, past)[1]} - {lead.subject}
-        own = {None, vars(lead.facts).get("criterion")}  # not the restatements for other lines
-        together = [
-            r
-            for r in events
-            if r.position == lead.position
-            or (r.subject in subjects and vars(r.facts).get("restates") in own)
-        ]
+        made = {_purpose(r) for r in reproduced(lead, past)[1] if r.subject != lead.subject}
+        together = [r for r in events if r.position == lead.position or _purpose(r) in made]
         if position in {r.position for r in together}:
             return together
     return [named]
+
+
+def _purpose(event: AnyRecorded) -> object:
+    """Return an event's subject, with a restatement kept apart from the figure that it repeats."""
+    return event.subject, vars(event.facts).get("restates")
 
 
 def is_single_adjustment(ledger: Ledger, step: AnyRecorded) -> bool:
     """Tell whether a step is an adjustment whose figure no table, minutes or formula gave."""
     if not isinstance(e := step.facts, CriterionAdjusted) or e.by_meeting or e.computed:
         return False
+    if keeps_stated(e):
+        return False
     return len(typed_with(ledger, step)) == 1
 
 
 def typed_with(ledger: Ledger, step: AnyRecorded) -> list[AnyRecorded]:
-    """Return what was typed in the act that first entered a step."""
-    act = (r for r in ledger.journal.with_its_act(_first_entry(ledger, step)) if not r.makes_room)
+    """Return what was typed in the entry that first recorded a step."""
+    first = _first_entry(ledger, step)
+    act = (r for r in entered_with(first, ledger.journal.with_its_act(first)) if not r.makes_room)
     return [r for r in act if r.facts.nature != "DERIVED" and acts_that_record([r])]
 
 
@@ -221,10 +230,12 @@ def doubts_of_correction(ledger: Ledger, events: Steps) -> list[str]:
 
 
 def _first_entry(ledger: Ledger, step: AnyRecorded) -> AnyRecorded:
-    """Return an event of the act that first entered a step, or omitted it."""
+    """Return an event of the entry that first recorded a step, or omitted it."""
     if (corrects := step.corrects) is None:
         return step
-    first = ledger.journal.at((*corrects.replaced, corrects.act_from)[0])
+    first = ledger.journal.at((*corrects.replaced, corrects.stands_at)[0])
+    if not corrects.replaced and first.act_from != corrects.act_from:
+        first = ledger.journal.at(corrects.act_from)
     return _first_entry(ledger, first)
 
 
@@ -277,7 +288,9 @@ def correct(
 
     mandate = replace(today, regulation=scope.regulation, rules=scope.rules)
     desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
-    rewriting = Rewriting(desk, present, past, keep_size=corrects.keep_size)
+    rewriting = Rewriting(
+        desk, present, past, keep_size=corrects.keep_size, keep_stated=corrects.keep_stated
+    )
     rewriting.pair(wrong, right.events, after, keep_files=bool(corrects.keep_files))
     for _, steps in groupby(later, first_acts(later)):
         for step in steps:
@@ -355,9 +368,17 @@ def _date_back_the_role(past: Past, typed: AnyRecorded) -> None:
 class Rewriting:
     """The past as it is rewritten step by step. An event keeps its old position until the end."""
 
-    def __init__(self, desk: Desk, present: Past, past: Past, *, keep_size: bool | None) -> None:
+    def __init__(
+        self,
+        desk: Desk,
+        present: Past,
+        past: Past,
+        *,
+        keep_size: bool | None,
+        keep_stated: bool | None = None,
+    ) -> None:
         self._desk, self._present, self._past = desk, present, past
-        self._keep_size = keep_size
+        self._keep_size, self._keep_stated = keep_size, keep_stated
         self.notices: list[str] = []
         """The later steps that get another size."""
         self._unused = count(LAST_POSITION // 2)
@@ -446,6 +467,8 @@ class Rewriting:
         if is_wrong and step.position not in self._unchanged:
             self._drop(step)
         elif is_near(step, self.near):
+            if not is_wrong:
+                self._keep_stated_points(step)
             facts = self._again(step)
             if facts != step.facts or step.stream in self._past.rewritten or self._goes_along(step):
                 self._drop(step)
@@ -457,6 +480,31 @@ class Rewriting:
         for new in self._coming.get(step.position, ()):
             self._add(new)
             self._last = new
+
+    def _keep_stated_points(self, step: AnyRecorded) -> None:
+        """If a step closes a review of a corrected self-score, restate the cluster's points."""
+        if type(step.facts) not in {ReviewCompleted, ScoresAgreed}:
+            return
+        if not self._corrects_self_score(step.stream):
+            return
+        entry, is_own = (
+            typed_with(self._desk.ledger, step),
+            step.by.body == self._desk.mandate.by.body,
+        )
+        for facts in restatements(
+            step, entry, self._present, self._past, keep=self._keep_stated, may_ask=is_own
+        ):
+            added = {"position": next(self._unused), "topic": facts.topic, "causation": None}
+            added |= {"facts": facts, "corrects": self._in_place(None, step)}
+            self._add(step.model_copy(update=added))
+            self.notices.append(notice_of(step, facts))
+
+    def _corrects_self_score(self, stream: str) -> bool:
+        return any(
+            isinstance(wrong.facts, SelfScoreSubmitted) and not wrong.facts.entered_by
+            for wrong, right in self._mended
+            if wrong.stream == right.stream == stream
+        )
 
     def recompute(self) -> None:
         """Add the lines that the last act now moves on cards that are scored against the leader."""
@@ -551,7 +599,7 @@ class Rewriting:
         return any(r.position == old.position for r in self.new)
 
     def _again(self, step: AnyRecorded) -> Event | None:
-        """Return what a later step says now; None if the ledger would no longer derive it."""
+        """Return what a later step says now; None if the ledger would no longer add it."""
         e: Event = step.facts
         if e.nature == "DERIVED":
             return self._derived(step)
@@ -567,10 +615,11 @@ class Rewriting:
                 + (_ASK_THE_COUNCIL if e.nature == "DECISION" else "Correct or void it first.")
             )
             raise Refused(both(says, english), under=refusal.under) from None
+        if keeps_stated(facts):
+            follows = self._keep_stated is False and self._corrects_self_score(step.stream)
+            return None if follows or vars(facts)["before"] == vars(facts)["after"] else facts
         # A flat table need not say which points a decision started from; if it does, it is checked.
-        is_row = (step.command or "").startswith(
-            "season.load"
-        ) and not self._desk.ledger.journal.has_read_models
+        is_row = step.correlation == LOAD and not self._desk.ledger.journal.has_read_models
         names = differing(_as_stated(e, is_row=is_row), _as_stated(facts, is_row=is_row))
         is_anothers = step.by.body != self._desk.mandate.by.body
         moves_points = _figures(e, names) != _figures(facts, names)

@@ -14,6 +14,13 @@ from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.in_place import doubts_of_correction
+from ledger.acts.correcting.stated_points import (
+    FOLLOW_ANSWERS,
+    FOLLOW_CHOICE,
+    KEEP_STATED,
+    asks_to_keep,
+    keep_stated,
+)
 from ledger.acts.days import out_of_order
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
@@ -193,7 +200,13 @@ class WholeFile(UnderstoodTable):
         for act, place, typed, paper in self.plan.acts:
             copy = signed or (as_paper(self.file) if paper and self._keeps_file() else None)
             papers = [copy._replace(field=f"{paper}.upload")] if copy and paper else []
-            body = self._body(act, typed, papers)
+            keep = (
+                keep_stated(self._answers.get(FOLLOW_CHOICE))
+                if "corrects.position" in dict(typed)
+                else None
+            )
+            answer = {} if keep is None else {KEEP_STATED: str(int(keep))}
+            body = self._body(act, with_values(typed, answer), papers)
             own = self.before._replace(act=act, place=place, typed=typed)
             steps.append(_Step(act, place_for(self.ledger, own, body), body, papers))
         if form.is_empty:
@@ -219,7 +232,9 @@ class WholeFile(UnderstoodTable):
         except LedgerError as refusal:
             wrong = {fault.path[0] for fault in refusal.errors if fault.path}
             self.unanswered = [f for f in self.asked() if f.name.removesuffix(".printed") in wrong]
-            if vars(step.body).get("corrects"):
+            if asks_to_keep(refusal):
+                self.unanswered = [_question(FOLLOW_CHOICE, refusal.says, FOLLOW_ANSWERS)]
+            elif vars(step.body).get("corrects"):
                 plan = self.plan
                 others = {a: plan.labels[a] for a in plan.options if a not in {CORRECT, AGAIN}}
                 asked = _question(ANSWER, "Không sửa sai được theo tệp; có thể chọn", others)

@@ -19,6 +19,11 @@ from psycopg import Connection
 
 from ledger.acts.act import ACTIONS, Desk
 from ledger.acts.correcting.in_place import doubts_of_correction
+from ledger.acts.correcting.stated_points import (
+    FOLLOW_CHOICE,
+    asks_to_keep,
+    keep_stated,
+)
 from ledger.acts.judging import Rehearsing
 from ledger.acts.notices import notices_on
 from ledger.acts.overrulings import noting_rulings
@@ -82,7 +87,7 @@ _COUNTED = {
 
 Totals = tuple[tuple[str, Decimal | None], ...]
 InPlace = Sequence[tuple[dict[str, str], dict[str, Any]]]
-_SUBMIT, _ANYWAY = "cluster.submit-scores", ("chon-doi-tong", "co")
+_SUBMIT, _ANYWAY = "cluster.submit-scores", (FOLLOW_CHOICE, "co")
 
 
 class Loaded(NamedTuple):
@@ -235,7 +240,11 @@ def _correct(
     Each is a transaction of its own, so all are tried first. After a crash, a new load resumes.
     """
     model = ACTIONS[_SUBMIT].body
-    bodies = [(path, model.model_validate(body)) for path, body in requests]
+    answer = {"keep_stated": keep_stated(dict(answers.chosen).get(FOLLOW_CHOICE))}
+    bodies = [
+        (path, model.model_validate(body | {"corrects": body["corrects"] | answer}))
+        for path, body in requests
+    ]
     moved = list[str]()
     for path, body in bodies:
         try:
@@ -244,6 +253,12 @@ def _correct(
             )
         except (Refused, NotAllowed) as refusal:
             says = f"chưa thay được điểm của {dict(body)['lines'][0].unit}: {refusal.says}"
+            if asks_to_keep(refusal):
+                keep, follow = (f"--choose {FOLLOW_CHOICE}={word}" for word in ("khong", "co"))
+                says = both(
+                    f"{says}. Muốn giữ thì thêm {keep}; muốn đổi thì thêm {follow}",
+                    f"{english_of(refusal.says)} Add {keep} to keep it, or {follow} to change it.",
+                )
             raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),)) from None
     is_previewed = isinstance(ledger.journal, Rehearsing) or answers.preview
     if moved and not (is_previewed or _ANYWAY in answers.chosen):

@@ -1,4 +1,4 @@
-"""A season's files that come again: what is void stays void, and what is gone is named."""
+"""A season's files that come again: what is void or gone is asked about."""
 
 from datetime import date
 
@@ -30,8 +30,13 @@ UBND phường Mẫu 01,I.2,430,Lấn vỉa hè
 """
 
 
-def load(stand, files, correcting=None, *, by_file=False, anyway=False):
-    answers = answered({"chon-theo-tep": "co" * by_file, "chon-doi-tong": "co" * anyway})
+def load(stand, files, correcting=None, *, by_file=None, anyway=False):
+    answers = answered(
+        {
+            "chon-theo-tep": {None: "", True: "co", False: "khong"}[by_file],
+            "chon-doi-tong": "co" * anyway,
+        }
+    )
     more = {"on": date(2024, 12, 5), "correcting": correcting, "answers": answers}
     return season_load(stand.ledger, files, by=OFFICER, **more)
 
@@ -52,27 +57,43 @@ def test_a_file_saved_anew_does_not_revive_a_void_self_score(founded, directory,
     (sent,), act = self_scores(founded, "TH01"), "event.declare-error"
     void = ACTIONS[act].body(reason="nhầm")
     put(founded.ledger, act, {"position": sent.position}, void, by=OFFICER)
-    again = load(founded, directory(self_scores=SELF_SCORES + "\n"), correcting)
-    assert again.events == ()
-    assert f"TH01: giống sự kiện số {sent.position} đã bỏ" in again.words()
+    for files in (directory(), directory(self_scores=SELF_SCORES + "\n")):
+        with pytest.raises(FaultyFiles, match=r"TH01.*đã bỏ.*chon-theo-tep=khong"):
+            load(founded, files, correcting)
+        assert load(founded, files, correcting, by_file=False).events == ()
     load(founded, directory(self_scores=SELF_SCORES.replace("590", "580")))
     assert points(founded, "TH01", "I") == 580
 
 
-def test_an_old_file_does_not_undo_a_correction(founded, directory):
+def test_an_old_file_undoes_a_correction_only_with_a_reason(founded, directory):
     load(founded, directory())
-    load(founded, directory(self_scores=SELF_SCORES.replace("440", "430")), REASON)
-    assert load(founded, directory(self_scores=SELF_SCORES + "\n"), REASON).doubts
-    assert points(founded, "PX01", "I.2") == 430
-    load(founded, directory(self_scores=SELF_SCORES + "\n"), REASON, by_file=True)
-    assert points(founded, "PX01", "I.2") == 440
+    for _ in range(2):
+        load(founded, directory(self_scores=SELF_SCORES.replace("440", "430")), REASON)
+        assert "--correct" in faults(founded.ledger, directory())[0]
+        assert points(founded, "PX01", "I.2") == 430
+        load(founded, directory(), REASON)
+        assert points(founded, "PX01", "I.2") == 440
+
+
+def test_criteria_that_are_corrected_back_are_issued_again(founded, directory):
+    load(founded, directory(self_scores=None))
+    load(
+        founded,
+        directory(criteria=CRITERIA.replace("Thu ngân", "Chi ngân"), self_scores=None),
+        REASON,
+    )
+    assert "khác với sổ cái" in faults(founded.ledger, directory(self_scores=None))[0]
+    (issued,) = load(founded, directory(self_scores=None), REASON).events
+    assert issued.facts.criteria[1].name.startswith("Thu ngân")
 
 
 def test_a_unit_that_the_file_has_lost_is_named_and_dropped_only_if_asked(founded, directory):
     load(founded, directory())
     files = directory(self_scores=SELF_SCORES.partition("TH01")[0])
-    assert "không còn điểm tự chấm của TH01" in load(founded, files).words()
-    assert "--choose chon-theo-tep=co" in load(founded, files, REASON).words()
+    for reason in (None, REASON):
+        with pytest.raises(FaultyFiles, match=r"không còn điểm tự chấm của TH01.*chon-theo-tep=co"):
+            load(founded, files, reason)
+    load(founded, files, REASON, by_file=False)
     assert self_scores(founded, "TH01")
     assert "nên đã bỏ khỏi sổ" in load(founded, files, REASON, by_file=True).words()
     assert not self_scores(founded, "TH01")
@@ -117,20 +138,37 @@ def test_a_criterion_whose_points_went_to_another_goes_and_is_named(founded, dir
     assert "không còn tiêu chí I.2 của C1" in again.words()
 
 
-def test_a_correction_shows_the_agreed_total_that_it_moves(founded, directory):
+@pytest.mark.parametrize("anyway", [False, True])
+def test_a_correction_moves_the_total_of_minutes_only_if_asked(founded, directory, anyway):
     scores = SELF_SCORES + "PX02,I.1,400,,,\nPX02,I.2,400,,,\nPX02,V,0,,,\nPX02,P.1,0,,,\n"
     criteria = CRITERIA.replace("HEAD", "SELF")
     load(founded, directory(self_scores=scores, criteria=criteria))
     WholeFile("bien-ban.csv", MINUTES.encode(), {"cluster": "C1"}).record(founded.ledger, OFFICER)
     files = directory(self_scores=scores.replace("480.5", "470.5"), criteria=criteria)
     assert "--correct" in faults(founded.ledger, files)[0]
-    with pytest.raises(FaultyFiles, match="--choose chon-doi-tong=co"):
-        load(founded, files, REASON)
-    said = load(founded, files, REASON, anyway=True).words()
-    assert "Mẫu 01 đã thống nhất ngày 13/12/2024 đổi từ 915,50 thành 905,50" in said
+    said = load(founded, files, REASON, anyway=anyway).words()
+    assert ("Mẫu 01 đã thống nhất ngày 13/12/2024 đổi từ 915,50 thành 905,50" in said) == anyway
+    assert ("I.1 giữ nguyên 480,50 điểm" in said) != anyway
+    agreed = founded.ledger.state(Scorecard, "2024", "PX01").past[-1]
+    assert agreed.facts.total == (905.5 if anyway else 915.5)
     assert points(founded, "PX01", "I.1") == 470.5
     assert self_scores(founded, "PX01")[0].facts.assumed == ("on",)
     assert load(founded, files, REASON).events == ()
+
+
+def test_a_correction_asks_whether_a_review_that_is_no_table_states_the_figure(founded, directory):
+    criteria = CRITERIA.replace("HEAD", "SELF")
+    load(founded, directory(criteria=criteria))
+    for act in ("scorecard.open-review", "scorecard.complete-review"):
+        paper = {"printed": "Báo cáo rà soát"}
+        body = ACTIONS[act].body(on=date(2024, 12, 6), on_behalf_of="PX01", source=paper)
+        put(founded.ledger, act, {"season": "2024", "unit": "PX01"}, body, by=OFFICER)
+    files = directory(self_scores=SELF_SCORES.replace("480.5", "470.5"), criteria=criteria)
+    with pytest.raises(FaultyFiles, match="--choose chon-doi-tong=khong"):
+        load(founded, files, REASON)
+    answers = answered({"chon-doi-tong": "khong"})
+    loaded = season_load(founded.ledger, files, by=OFFICER, correcting=REASON, answers=answers)
+    assert "I.1 giữ nguyên 480,50 điểm" in loaded.words()
 
 
 @pytest.mark.parametrize(("season", "mark"), [(SEASON, ("on",)), (DATED, None)])
