@@ -102,7 +102,7 @@ class RowComparison:
             self._attempt(row, partial(self._make_room, row))
         for row in sorted([*rows, *self._displaced()], key=self._order):
             self._attempt(row, partial(self._record, row))
-            if any(self._may_rest_on(row, other) for other in self._doubtful):
+            if any(self._may_rest_on(row, f) for f in self._doubtful if f.key != row.key):
                 self._outcomes.setdefault(row, "unchecked")
         if not self.faults:
             self._judge_again(awards)
@@ -285,7 +285,7 @@ class RowComparison:
     def _warn(self, row: Row, notices: Sequence[str], events: Sequence[AnyRecorded]) -> None:
         if row.file != RATINGS.file:  # those would repeat one default for each unit
             self.warnings += (row.remark("", says) for says in notices)
-        elif row["reason"] and not any("reason" in vars(event.facts) for event in events):
+        elif row.source["reason"] and not any("reason" in vars(event.facts) for event in events):
             says = both(
                 "không ghi vào sổ: chỉ lần điều chỉnh xếp loại mới có lý do",
                 "Not recorded: only the revision of a rating has a reason.",

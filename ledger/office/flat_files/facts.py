@@ -164,7 +164,10 @@ class RecordedFact(Fact):
         """Return a row that records the fact again, whatever the points before it are by then."""
         file = REPRIMANDS.file if self.file == WITHDRAWALS else self.file
         table = FileTable(next(layout for layout in LAYOUTS if layout.file == file))
-        return Row(self.file, {**self.cells, "from_points": None}, table, FileRow(0, self.cells))
+        cells = {**self.cells, "from_points": None}
+        if self.file == RATINGS.file:  # A first rating keeps no reason, and may become a revision.
+            cells["reason"] = self["reason"] or f"Xếp loại lại theo {self['document']}"
+        return Row(self.file, cells, table, FileRow(0, self.cells))
 
     @property
     def cites_several(self) -> bool:
