@@ -1,8 +1,10 @@
 """Read text files of rows (CSV, TSV, «Unicode text») as offices and their programs save them."""
 
 import csv
-from collections import Counter
 from collections.abc import Iterator
+from math import inf
+
+from charset_normalizer import from_bytes
 
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
@@ -15,15 +17,9 @@ UTF8 = both(
     "UTF-8 (trong Excel: «Lưu thành», kiểu «CSV UTF-8»)", "UTF-8 (in Excel, save as «CSV UTF-8»)"
 )
 
-_BOMS = (
-    (b"\xef\xbb\xbf", "utf-8"),
-    (b"\xff\xfe\x00\x00", "utf-32"),
-    (b"\x00\x00\xfe\xff", "utf-32"),
-    (b"\xff\xfe", "utf-16"),
-    (b"\xfe\xff", "utf-16"),
-)
-_SAMPLE = 100_000
-_SOME_NULS = 0.2
+_ENCODINGS = ["utf_8", "cp1258", "utf_16", "utf_16_le", "utf_16_be", "utf_32"]
+_DELIMITERS = [",", ";", "\t"]
+_SAMPLE, _SAMPLE_LINES = 4_000, 40
 _MOSTLY = 10
 _LINE = re.compile(r"[^\r\n]+\r?\n?|\r\n?|\n")
 _SEP = re.compile(r'\s*"?sep=(.)"?[,;\t]*\r?\n?', re.IGNORECASE)
@@ -34,23 +30,17 @@ def decode(raw: bytes) -> tuple[str, str | None]:
 
     UnreadableFile: it is no text, or its code page is not certain.
     """
-    for mark, name in _BOMS:
-        if raw.startswith(mark):
-            try:
-                return _whole(raw.decode(name).removeprefix("\ufeff")), None
-            except UnicodeDecodeError as error:
-                raise _not_utf8(raw, error.start, "") from None
-    head = raw[:_SAMPLE]
-    if head.count(0) > len(head) * _SOME_NULS:
-        name = "utf-16-le" if head[1::2].count(0) > head[::2].count(0) else "utf-16-be"
-        try:
-            return _whole(raw.decode(name)), None
-        except UnicodeDecodeError:
-            pass
-    try:
-        return _whole(raw.decode()), None
-    except UnicodeDecodeError as error:
-        return _old_page(raw, error.start)
+    # No threshold: odd characters are reported later, with their cell.
+    matches = from_bytes(raw, cp_isolation=_ENCODINGS, threshold=inf)
+    # A short UTF-8 file with a few symbols can score better as UTF-16, which always has NULs.
+    first = min(matches, key=lambda match: _ENCODINGS.index(match.encoding), default=None)
+    match = matches.best() if 0 in raw else first
+    if match is not None and match.encoding != "cp1258":
+        return _whole(str(match).removeprefix("\ufeff")), None
+    good, bad = marked_words(text := str(match or ""))
+    if good and bad * _MOSTLY <= good:
+        return _whole(text), "tệp dùng bảng mã cũ Windows-1258, đã đọc đủ dấu"
+    raise _unknown_encoding(raw)
 
 
 def _whole(text: str) -> str:
@@ -67,33 +57,20 @@ def _whole(text: str) -> str:
     return text
 
 
-def _old_page(raw: bytes, at: int) -> tuple[str, str]:
-    """Return text in Windows-1258 if its words are Vietnamese; other code pages are refused."""
-    try:
-        text = raw.decode("cp1258")
-    except UnicodeDecodeError:
-        text = ""
-    good, bad = marked_words(text)
-    if good and bad * _MOSTLY <= good:
-        return text, "tệp dùng bảng mã cũ Windows-1258, đã đọc đủ dấu"
+def _unknown_encoding(raw: bytes) -> UnreadableFile:
+    """Return the refusal of text that is neither Unicode nor Vietnamese in Windows-1258."""
+    valid = raw[:-1].decode(errors="replace").partition("\ufffd")[0].encode()
+    line, byte = valid.count(b"\n") + 1, raw[len(valid)]
     shown = raw.decode("cp1252", "replace")
     for font, read in (("TCVN3 (ABC)", from_tcvn3), ("VNI", from_vni)):
         good, bad = marked_words(read(shown))
         if good > bad * 2:
-            raise UnreadableFile(f"gõ bằng phông chữ cũ {font}", CONVERT, _line(raw, at))
-    raise _not_utf8(raw, at, ", không rõ bảng mã")
-
-
-def _line(raw: bytes, at: int) -> int:
-    return raw[:at].count(b"\n") + 1
-
-
-def _not_utf8(raw: bytes, at: int, more: str) -> UnreadableFile:
+            return UnreadableFile(f"gõ bằng phông chữ cũ {font}", CONVERT, line)
     says = both(
-        f"không phải UTF-8 (gặp byte 0x{raw[at]:02X}){more}",
-        f"This is not UTF-8 (byte 0x{raw[at]:02X}).",
+        f"không phải UTF-8 (gặp byte 0x{byte:02X}), không rõ bảng mã",
+        f"This is not UTF-8 (byte 0x{byte:02X}).",
     )
-    return UnreadableFile(says, UTF8, _line(raw, at))
+    return UnreadableFile(says, UTF8, line)
 
 
 def read_text(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
@@ -109,16 +86,12 @@ def read_text(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
 
 
 def _delimiter(text: str) -> str:
-    """Return the mark that stands equally often in most lines, outside quotation marks."""
-    bare = "".join(text[:_SAMPLE].split('"')[::2])
-    lines = [line for line in bare.splitlines() if line.strip()]
-    best, most = ",", 0
-    for mark in ",;\t":
-        counts = Counter(n for line in lines if (n := line.count(mark)))
-        weight = max((times * n for n, times in counts.items()), default=0)
-        if weight > most:
-            best, most = mark, weight
-    return best
+    """Return the separator of cells; a comma if the text has only one column."""
+    from clevercsv import Detector  # noqa: PLC0415 — it takes 0.2 s, and most commands read no CSV
+
+    sample = "\n".join(text[:_SAMPLE].splitlines()[:_SAMPLE_LINES])
+    dialect = Detector().detect(sample, delimiters=_DELIMITERS)
+    return (dialect and dialect.delimiter) or ","
 
 
 def _rows(text: str, delimiter: str, first_line: int, counting: Counting) -> Iterator[SheetRow]:
