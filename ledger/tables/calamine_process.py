@@ -7,25 +7,25 @@ ledger, so that it starts quickly.
 The first line lists the sheets, or is a word for why there are none. Each further line is a row
 that is not blank: the sheet's number, the row's number and its cells. Dates and times are lists
 with one ISO text. A number that is shown rounded is a list of what is read, stored and shown.
-Text of an .xlsx, .xls or .ods with raised or lowered parts is an object with its `runs`.
+Text with raised or lowered parts is an object with its `runs`. A fraction that is shown with zeros
+at its end, or with too few decimals, is an object with its `number` and what is `shown`.
 After the rows of a sheet comes row 0, with what is struck out, hidden or merged in it.
 
 The library gives no formats, and returns errors and formulas without a value as empty text. So
-these are read here: of .xlsx, .ods and .xlsb (ECMA-376, ODF, MS-XLSB), and with xlrd of .xls.
-What is struck out or hidden is not read of .xlsb, and merged cells only of .xlsx and .xls.
+these are read here: of .xlsx and .ods (ECMA-376, ODF), and with xlrd of .xls.
+Merged cells are read only of .xlsx and .xls.
 """
 
 import io
 import json
 import re
 import resource
-import struct
 import sys
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date, time, timedelta
 from decimal import ROUND_HALF_UP, Decimal
-from functools import cache
+from functools import cache, partial
 from itertools import pairwise, product
 from xml.etree.ElementTree import Element, iterparse
 from zipfile import ZipFile
@@ -55,14 +55,16 @@ _RUNS = "runs"
 _OFF = frozenset({"0", "false"})
 
 _UNCOMPUTED = "=…"
-_ERRORS = {
-    0x00: "#NULL!", 0x07: "#DIV/0!", 0x0F: "#VALUE!", 0x17: "#REF!", 0x1D: "#NAME?", 0x24: "#NUM!",
-}  # fmt: skip
 _ERROR = re.compile(r"#[A-Z][A-Z0-9/_]*[!?]|#N/A|Err:\d+")
 _OTHER_ERROR = "#N/A"
-_BUILT_IN = {9: "0%", 10: "0.00%", **dict.fromkeys((2, 4, 7, 8, 39, 40, 43, 44), "0.00")}
+_BUILT_IN = {
+    9: "0%", 10: "0.00%", **dict.fromkeys((1, 3, 5, 6, 37, 38, 41, 42), "0"),
+    **dict.fromkeys((2, 4, 7, 8, 39, 40, 43, 44), "0.00"),
+}  # fmt: skip
 """Number formats that no workbook needs to declare, by id."""
 _LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[[^\]<>=]*\]')
+_CODE_FORMAT = re.compile(r'(?:"[^"]*"|\\.)*0+(?:(?:-|"[^"]*"|\\.)+0+)*')
+"""A format that writes a whole number as a code: 00000, "P"00 or 00-000."""
 _LEAST_PLACES = 2
 """Points have two decimals, so a format with fewer would hide a part of them."""
 _NOISE = Decimal("1e-9")
@@ -73,17 +75,33 @@ _ZIP, _LARGEST = b"PK\x03\x04", 50 * 2**20
 
 
 @cache
-def _format(code: str, *, negative: bool = False) -> tuple[bool, int]:
+def _format(code: str, *, negative: bool = False) -> tuple[bool, int | None]:
     r"""Return whether a format shows hundredths, and its decimals if it surely rounds to them.
 
     >>> _format("0.00%"), _format('0.0"%"'), _format(r"#,##0.00\%"), _format("0.00E+00")
-    ((True, 2), (False, 0), (False, 2), (False, 0))
+    ((True, 2), (False, 1), (False, 2), (False, None))
     """
     sections = _LITERAL.sub("", code).split(";")
     section = sections[1] if negative and len(sections) > 1 else sections[0]
-    decimals = re.fullmatch(r"[^\[.]*\.([0#?]+)[^0#?,eE]*", section)
-    places = len(decimals[1]) if decimals else 0
-    return "%" in section, places if places >= _LEAST_PLACES else 0
+    decimals = re.fullmatch(r"[^\[.eE/]*?(?:0|\.([0#?]+))[^0#?,.eE/]*", section)
+    return "%" in section, len(decimals[1] or "") if decimals else None
+
+
+def _as_code(number: float, code: str) -> str | None:
+    """Return a whole number as a format for codes shows it; None if that only shows its digits.
+
+    >>> _as_code(9538, "00000"), _as_code(7, '"P"00'), _as_code(1234, "00-000"), _as_code(25, "00")
+    ('09538', 'P07', '01-234', None)
+    """
+    if not (_CODE_FORMAT.fullmatch(code) and number >= 0 and number % 1 == 0):
+        return None
+    parts = re.findall(r'"([^"]*)"|\\(.)|(-)|0', code)
+    places = [*map("".join, parts)]
+    digits = f"{number:0{places.count('')}.0f}"
+    more = len(digits) - places.count("") + 1  # the first place takes all digits that are left
+    filling = iter([digits[:more], *digits[more:]])
+    shown = "".join(literal or next(filling) for literal in places)
+    return None if shown == f"{number:.0f}" else shown
 
 
 def _rounded(number: Decimal, places: int) -> Decimal:
@@ -101,12 +119,25 @@ def _seen(cell: object, look: _Look | None) -> object:
         return [cell.isoformat()]
     if not code or isinstance(cell, bool) or not isinstance(cell, int | float):
         return str(cell) if isinstance(cell, timedelta) else cell
+    return _as_code(cell, code) or _formatted(cell, code)
+
+
+def _formatted(cell: float, code: str) -> object:
+    """Return a number as it is written out under a format."""
     percent, places = _format(code, negative=cell < 0)
     stored = Decimal(f"{cell * 100:.10g}" if percent else f"{cell:.15g}")
-    shown = _rounded(stored, places) if places else stored
-    read = _as_percentage(shown) if percent else cell if shown == stored else float(shown)
-    sign = "%" if percent else ""
-    return [read, f"{stored:f}{sign}", f"{shown:f}{sign}"] if abs(shown - stored) > _NOISE else read
+    shown = stored if places is None else _rounded(stored, places)
+    sign = "%" if "%" in code else ""
+    if (places or 0) < _LEAST_PLACES:
+        if not sign and abs(shown - stored) > _NOISE:
+            return {"number": cell, "shown": f"{shown:f}", "rounded": True}
+        return _as_percentage(stored) if sign else cell
+    read = _as_percentage(shown) if sign else cell if shown == stored else float(shown)
+    if abs(shown - stored) > _NOISE:
+        return [read, f"{stored:f}{sign}", f"{shown:f}{sign}"]
+    if not sign and shown % 1 and (padded := f"{shown:.{places}f}").endswith("0"):
+        return {"number": read, "shown": padded}
+    return read
 
 
 def _as_percentage(number: Decimal) -> str:
@@ -121,12 +152,8 @@ def _telling(formats: Mapping[int, str], used: Iterable[int]) -> dict[int, _Look
     return {
         n: (code, "")
         for n, code in enumerate(codes)
-        if any(_format(code)) or any(_format(code, negative=True))
+        if "%" in code or {_format(code)[1], _format(code, negative=True)[1]} != {None}
     }
-
-
-def _error(code: int) -> _Look:
-    return "", _ERRORS.get(code, _OTHER_ERROR)
 
 
 # Packages of XML
@@ -183,10 +210,17 @@ def _in_xlsx(package: ZipFile) -> dict[str, _Looks]:
     looks, targets = _telling(formats, used), _targets(package, "workbook.xml")
     texts = enumerate(_elements(package, "xl/sharedStrings.xml", "si"))
     shifted = {str(n): look for n, (_, text) in texts if (look := _shifted(text))}
+    # XlsxWriter stores 0 for each formula, and asks whoever opens the file to compute them all.
+    settings = _elements(package, "xl/workbook.xml", "calcPr")
+    is_uncomputed = any(one.get("fullCalcOnLoad", "0") not in _OFF for _, one in settings)
+    look_of = partial(_xlsx_look, looks, shifted, {"", "0"} if is_uncomputed else {""})
+    has_styles = bool(looks or struck or shifted)
     sheets = (_attributes(sheet) for _, sheet in _elements(package, "xl/workbook.xml", "sheet"))
     return {
-        s["name"]: _xlsx_sheet(package, targets.get(s.get("id", ""), ""), looks, struck, shifted)
-        for s in sheets
+        sheet["name"]: _xlsx_sheet(
+            package, targets.get(sheet.get("id", ""), ""), look_of, struck, has_styles=has_styles
+        )
+        for sheet in sheets
     }
 
 
@@ -207,18 +241,14 @@ _NOT_PLAIN = re.compile(rb"""vertAlign|[<:]f[\s/>]|t=["']e["']|hidden=["'][1t]""
 def _xlsx_sheet(
     package: ZipFile,
     name: str,
-    looks: Mapping[int, _Look],
+    look_of: Callable[[Element], _Look | None],
     struck: Collection[int],
-    shifted: Mapping[str, _Look],
+    *,
+    has_styles: bool,
 ) -> _Looks:
     part = _part(package, name)
     small = part and package.getinfo(part).file_size <= _LARGEST
-    if (
-        part
-        and small
-        and not (looks or struck or shifted)
-        and not _NOT_PLAIN.search(package.read(part))
-    ):
+    if part and small and not has_styles and not _NOT_PLAIN.search(package.read(part)):
         return
     row = 0
     for tag, cells in _elements(package, name, "col", "row"):
@@ -234,7 +264,7 @@ def _xlsx_sheet(
             if place := cell.get("r"):
                 letters = place.rstrip("0123456789")
                 row, column = int(place[len(letters) :]), _column(letters)
-            if look := _xlsx_look(cell, looks, shifted):
+            if look := look_of(cell):
                 yield row - 1, column, look
             if int(cell.get("s") or 0) in struck:
                 yield row - 1, column, _STRUCK
@@ -242,8 +272,9 @@ def _xlsx_sheet(
 
 
 def _xlsx_look(
-    cell: Element, looks: Mapping[int, _Look], shifted: Mapping[str, _Look]
+    looks: Mapping[int, _Look], shifted: Mapping[str, _Look], no_results: set[str], cell: Element
 ) -> _Look | None:
+    """Return the look of a cell; `no_results` are what is stored for a formula never computed."""
     within = {_local(child.tag): child.text for child in cell}
     kind, value = cell.get("t"), within.get("v") or ""
     if kind == "e":
@@ -253,7 +284,7 @@ def _xlsx_look(
     if "is" in within:
         return _shifted(cell.findall("{*}is")[0])
     is_text = kind == "str" and "v" in within
-    if "f" in within and not value and not is_text:
+    if "f" in within and value in no_results and not is_text:
         return "", _UNCOMPUTED
     return looks.get(int(cell.get("s") or 0)) if value else None
 
@@ -324,6 +355,9 @@ def _ods_shifted(cell: Element, shifts: Mapping[str, str]) -> _Look | None:
     return (_RUNS, json.dumps([run for run in runs if run[0]])) if any(s for _, s in runs) else None
 
 
+_ODS_CODE = re.compile(r"0\d+|[A-Za-z]+[-.]?\d+|\d+(?:-\d+)+")
+
+
 def _ods_look(cell: Element) -> _Look | None:
     """Return the look of a cell; the text that it shows is stored with it and tells its format."""
     kinds = {value for name, value in cell.attrib.items() if _local(name) == "value-type"}
@@ -335,61 +369,19 @@ def _ods_look(cell: Element) -> _Look | None:
         return "", _UNCOMPUTED
     if "value" not in given:
         return None
-    sign = "%" if "percentage" in kinds else ""
+    if "float" in kinds and _ODS_CODE.fullmatch(text):
+        digits = re.sub(r"\D", "", text)
+        if Decimal(digits) == Decimal(given["value"]):
+            return "", text
+    percent = "percentage" in kinds
+    sign = "%" if percent else '"%"' if text.endswith("%") else ""
     if decimals := re.search(r"[.,](\d+)\D*$", text):
-        number = abs(Decimal(given["value"])) * (100 if sign else 1)
+        number = abs(Decimal(given["value"])) * (100 if percent else 1)
         shown = Decimal(re.sub(r"\D", "", text)).scaleb(-len(decimals[1]))
         if _rounded(Decimal(f"{number:.15g}"), len(decimals[1])) == shown:
             return f"0.{'0' * len(decimals[1])}{sign}", ""
-    return ("0%", "") if sign else None
-
-
-# Records of .xlsb
-
-_B_ROW, _B_FORMAT, _B_LOOK, _B_SHEET, _B_CELL_LOOKS = 0, 44, 47, 156, 617
-_B_NUMBERS, _B_ERRORS = {2, 5, 9}, {3, 11}
-
-
-def _in_xlsb(package: ZipFile) -> dict[str, _Looks]:
-    formats: dict[int, str] = {}
-    used: list[int] = []
-    for kind, data in _xlsb_records(package, "xl/styles.bin"):
-        if kind == _B_FORMAT:
-            formats[struct.unpack_from("<H", data)[0]] = data[6:].decode("utf-16-le", "replace")
-        elif kind == _B_CELL_LOOKS:
-            used.clear()  # the looks before it are those of named styles
-        elif kind == _B_LOOK:
-            used.append(struct.unpack_from("<H", data, 2)[0])
-    looks, targets = _telling(formats, used), _targets(package, "workbook.bin")
-    sheets = {}
-    for kind, data in _xlsb_records(package, "xl/workbook.bin"):
-        if kind == _B_SHEET:
-            end = 12 + 2 * struct.unpack_from("<I", data, 8)[0]
-            link, name = (t.decode("utf-16-le") for t in (data[12:end], data[end + 4 :]))
-            sheets[name] = _xlsb_sheet(package, targets.get(link, ""), looks)
-    return sheets
-
-
-def _xlsb_sheet(package: ZipFile, name: str, looks: Mapping[int, _Look]) -> _Looks:
-    row = 0
-    for kind, data in _xlsb_records(package, name):
-        if kind == _B_ROW:
-            (row,) = struct.unpack_from("<I", data)
-        elif kind in _B_NUMBERS or kind in _B_ERRORS:
-            column, style, value = struct.unpack_from("<IH2xB", data)
-            if look := _error(value) if kind in _B_ERRORS else looks.get(style):
-                yield row, column, look
-
-
-def _xlsb_records(package: ZipFile, name: str) -> Iterator[tuple[int, bytes]]:
-    """Yield the records of a part; their kinds and sizes are written with seven bits a byte."""
-    part = _part(package, name)
-    content = package.read(part) if part else b""
-    head, at = re.compile(rb"([\x80-\xff]?[\x00-\x7f])([\x80-\xff]{0,3}[\x00-\x7f])"), 0
-    while found := head.match(content, at):
-        kind, size = (sum((b & 0x7F) << 7 * n for n, b in enumerate(g)) for g in found.groups())
-        at = found.end() + size
-        yield kind, content[found.end() : at]
+    is_whole = re.fullmatch(r"-?\d+", text) and "." in given["value"]
+    return (f"0{sign}", "") if sign or is_whole else None
 
 
 # Formats of .xls
@@ -422,7 +414,7 @@ def _xls_sheet(book: xlrd.Book, sheet: xlrd.sheet.Sheet, looks: Mapping[int, _Lo
             if font in struck:
                 yield row, column, _STRUCK
             if cell.ctype == xlrd.XL_CELL_ERROR:
-                yield row, column, _error(cell.value)
+                yield row, column, ("", xlrd.error_text_from_code.get(cell.value, _OTHER_ERROR))
             elif changes := sheet.rich_text_runlist_map.get((row, column)):
                 if look := _xls_shifted(book, cell.value, [(0, font), *changes]):
                     yield row, column, look
@@ -464,9 +456,7 @@ def _looks(raw: bytes) -> Mapping[str, _Looks]:
     if not raw.startswith(_ZIP):
         return _in_xls(raw)
     package = ZipFile(io.BytesIO(raw))
-    if _part(package, "content.xml"):
-        return _in_ods(package)
-    return _in_xlsb(package) if _part(package, "xl/workbook.bin") else _in_xlsx(package)
+    return _in_ods(package) if _part(package, "content.xml") else _in_xlsx(package)
 
 
 def _without_dimensions(raw: bytes) -> io.BytesIO:

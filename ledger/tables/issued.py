@@ -4,6 +4,8 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.rulebook.scale import Summing
 from ledger.tables.file_table import Layout
 from ledger.tables.self_scores import SELF_SCORES
@@ -27,6 +29,16 @@ class Issued(NamedTuple):
     """Which points are wanted."""
     lines: Layout = SELF_SCORES
     """The columns of a table with one row for each unit and criterion."""
+
+
+def dropped_zero(code: str) -> str:
+    """Return what to add to the error of a code that stands twice, if a spreadsheet may be why."""
+    if not re.fullmatch(r"[0-9]+\.[0-9]", code):
+        return ""
+    return both(
+        f"; bảng tính có thể đã đổi {code}0 thành {code}, hãy đặt kiểu ô là «Text»",
+        f"A spreadsheet may have changed {code}0 to {code}; format the cell as text.",
+    )
 
 
 def code_meant(written: str, codes: Collection[str]) -> str:

@@ -10,8 +10,9 @@ from dataclasses import replace
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
 from ledger.tables.candidates import NO, YES, FileReading, at_header, choose, column_of, remark
-from ledger.tables.cells import words
+from ledger.tables.cells import AS_TEXT, MADE_A_DAY, changed_by_spreadsheet, words
 from ledger.tables.faults import FileFault, shown
+from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.headings import YEARLY, Header, plain
 from ledger.tables.left_out import row_words, rows_left_out
 from ledger.tables.paper_head import other_year, years_in
@@ -27,6 +28,13 @@ AS_WRITTEN = ("note", "number", "measured")
 
 _SHARED = ("unit", "units", "cluster", "level", "award", "title", "year", "document")
 """Columns in which a merged cell speaks for each of its rows. Merged points are not repeated."""
+_DOCUMENTS = ("document", "decision", "printed", "reprimand")
+"""Columns with the numbers of documents."""
+_SAVED_AS_DAY = re.compile(
+    r"(?i)(?:\d\d?-(?P<month>jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|thg ?\d\d?)"
+    r"|(?&month)-\d\d)"
+)
+"""How Excel writes 5/12 and 12/2024 to a text file, once it has made days of them."""
 _A_YEAR = re.compile(r"(?:\w{1,3} )?nam(?: hoc)? 20\d\d(?: 20\d\d)?")
 _TITLE_CELLS, _TITLE_ROWS, _NAMED = 2, 3, 12
 
@@ -74,8 +82,26 @@ def meant_rows(
         if any(column_of(sheet, header, at)):
             says = f"{header.label(at)} đang bị ẩn; {LOOK_AGAIN}"
             remark(reading, on_line(sheet.name, head[header.first].number, says))
+    _check_document_numbers(reading, sheet, header, rows)
     unsettled = marks._replace(struck_rows=frozenset(), hidden_rows=frozenset())
     return replace(sheet, rows=[*head, *rows], marks=unsettled)
+
+
+def _check_document_numbers(
+    reading: FileReading, sheet: Sheet, header: Header, rows: Sequence[SheetRow]
+) -> None:
+    """Add an error for each document number that a spreadsheet has made a day or a fraction."""
+    for column in filter(header.places.__contains__, _DOCUMENTS):
+        at = header.places[column]
+        part = TablePart(sheet.name, header.places, {column: header.heading(at)})
+        for number, cells, _ in rows:
+            cell = cells[at] if cells and at < len(cells) else ""
+            is_day = isinstance(cell, str) and _SAVED_AS_DAY.fullmatch(cell.strip())
+            says = MADE_A_DAY if is_day else changed_by_spreadsheet(cell)
+            # A day that stands alone in its row is that of the signatures.
+            if says and sum(bool(words(other)) for other in cells or ()) > 1:
+                fault = fault_at(reading.file, part, number, column, says, words(cell), AS_TEXT)
+                reading.faults.append(fault)
 
 
 def with_merged(sheet: Sheet, header: Header, shared: Container[int | None]) -> Sequence[SheetRow]:

@@ -54,6 +54,7 @@ _MARKED = PatternFill("solid", fgColor="FFF2A8")
 _NOT_PRINTABLE = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")
 _FORMULA = re.compile(r'<c r="(\w+)"( s="\d+")?[^>]*>(<f[^>]*/>|<f[^>]*>[^<]*</f>)<v ?(?:/>|></v>)')
 """A formula as openpyxl writes it: always without its value."""
+_FULL_CALCULATION = re.compile(rb"fullCalcOnLoad=.[1t]")
 _SPLIT = "dấu ngăn cột"
 """Stands in the fault of a line of text whose cells cannot be told apart."""
 
@@ -150,6 +151,10 @@ def _kept(raw: bytes) -> Any:  # noqa: ANN401 — openpyxl has no types
         book = load_workbook(io.BytesIO(raw))
     except Exception:  # noqa: BLE001 — openpyxl has no error of its own for what it cannot read
         return None
+    if book.calculation:  # openpyxl turns this on, and a result of 0 then counts as not computed
+        with ZipFile(io.BytesIO(raw)) as package:
+            is_asked = _FULL_CALCULATION.search(package.read("xl/workbook.xml"))
+        book.calculation.fullCalcOnLoad = bool(is_asked)
     return book if book.worksheets and not _hides_values(book, raw) else None
 
 

@@ -14,6 +14,12 @@ Listed = Literal["units", "ratings", "awards", "proposals", "reprimands"]
 """What a paper lists in its prose."""
 
 
+class PaddedNumber(float):
+    """A number that its format shows with zeros at the end. As a code, 1.10 is not 1.1."""
+
+    shown: str
+
+
 class SheetRow(NamedTuple):
     """A row that is not blank, and its number as editors and spreadsheets show it.
 

@@ -29,7 +29,16 @@ from ledger.tables.limits import (
     check_unpacked,
 )
 from ledger.tables.note_marks import joined_runs
-from ledger.tables.sheets import Cell, Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile, letters
+from ledger.tables.sheets import (
+    Cell,
+    PaddedNumber,
+    Sheet,
+    SheetMarks,
+    SheetRow,
+    Sheets,
+    UnreadableFile,
+    letters,
+)
 from ledger.tables.word_tables import main_part, read_word
 
 KINDS = both(
@@ -48,6 +57,10 @@ _NO_SHEETS = {
         both("bỏ mật khẩu rồi lưu lại", "the file, saved without it"),
     ),
     "word": ("là văn bản Word kiểu cũ (.doc)", "mở bằng Word, chọn «Lưu thành» kiểu .docx"),
+    "binary": (
+        both("là sổ tính kiểu .xlsb", "This is a binary workbook (.xlsb)."),
+        both("mở bằng Excel rồi lưu lại thành .xlsx", "the file, saved from Excel as .xlsx"),
+    ),
     "other": (both("không phải bảng tính", "This is not a workbook."), KINDS),
 }
 _UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA)
@@ -105,9 +118,9 @@ def with_comments_marked(sheets: Sheets, raw: bytes) -> Sheets:
 
 
 def _has_unread_merges(raw: bytes) -> bool:
-    """Tell whether an .ods or .xlsb may have merged cells, which the library does not report."""
+    """Tell whether an .ods may have merged cells, which the library does not report."""
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
-        return "xl/workbook.bin" in package.namelist() or _has(package, _SPANNED)
+        return _has(package, _SPANNED)
 
 
 def _has(package: zipfile.ZipFile, markup: re.Pattern[bytes]) -> bool:
@@ -152,6 +165,8 @@ def _checked_package(raw: bytes, most_rows: int) -> str | None:
                 raise UnreadableFile(*_NO_SHEETS["password"])
             if "ppt/presentation.xml" in names or (kind and b"spreadsheet" not in kind):
                 raise UnreadableFile(*_NO_SHEETS["other"])
+            if "xl/workbook.bin" in names:
+                raise UnreadableFile(*_NO_SHEETS["binary"])
             is_workbook = any(name.startswith("xl/") or name == "content.xml" for name in names)
             document = None if is_workbook else main_part(package)
             if not (is_workbook or document):
@@ -196,6 +211,7 @@ def _sheets(file: str, lines: IO[bytes], counting: Counting) -> Sheets:
     rows: list[list[SheetRow]] = [[] for _ in listed]
     rounded: list[list[str]] = [[] for _ in listed]
     rounded_rows: list[set[int]] = [set() for _ in listed]
+    shortened: list[list[str]] = [[] for _ in listed]
     marks = [SheetMarks() for _ in listed]
     for line in lines:
         try:
@@ -212,6 +228,9 @@ def _sheets(file: str, lines: IO[bytes], counting: Counting) -> Sheets:
                 says = f"ô {letters(n)}{number} lưu {stored}, đọc là {shown}"
                 rounded_rows[nth].add(number)
                 rounded[nth].append(says.replace(".", ","))
+            elif isinstance(cell, dict) and "rounded" in cell:
+                cells[n] = cell["number"]
+                shortened[nth].append(f"{letters(n)}{number} ({cell['shown']}: {cells[n]:.15g})")
         rows[nth].append(SheetRow(number, tuple(map(_cell, cells))))
     sheets = tuple(
         Sheet(name, tuple(found), hidden, marks=marked._replace(rounded_rows=frozenset(own)))
@@ -222,7 +241,12 @@ def _sheets(file: str, lines: IO[bytes], counting: Counting) -> Sheets:
     remarks = (
         _as_shown(s, of) for s, of in zip(sheets, rounded, strict=True) if of and not s.hidden
     )
-    return Sheets(file, sheets, tuple(remarks))
+    warnings = (
+        _as_stored(sheet, cells)
+        for sheet, cells in zip(sheets, shortened, strict=True)
+        if cells and not sheet.hidden
+    )
+    return Sheets(file, sheets, (*remarks, *warnings))
 
 
 def _marks(rows: list[SheetRow], *marks: list[Any]) -> SheetMarks:
@@ -249,10 +273,25 @@ def _as_shown(sheet: Sheet, cells: list[str]) -> str:
     return f"trang «{sheet.name}», số được đọc như ô hiển thị: {'; '.join(cells[:_NAMED])}{more}"
 
 
+def _as_stored(sheet: Sheet, cells: list[str]) -> str:
+    """Return the warning about numbers whose format hides decimals that points can have."""
+    named = ", ".join(cells[:_NAMED]) + (", …" if len(cells) > _NAMED else "")
+    return both(
+        f"trang «{sheet.name}», ô hiển thị số đã làm tròn được đọc theo số đã gõ, hãy xem lại: "
+        f"{named}",
+        f"Sheet «{sheet.name}»: These cells show a rounded number, and are read with all their "
+        f"decimals: {named}.",
+    )
+
+
 def _cell(given: Any) -> Cell:  # noqa: ANN401 — what JSON can hold
     """Return a cell; dates and times come as lists with one ISO text."""
-    if isinstance(given, dict):
+    if isinstance(given, dict) and "runs" in given:
         return joined_runs(given["runs"])
+    if isinstance(given, dict):
+        number = PaddedNumber(given["number"])
+        number.shown = given["shown"]
+        return number
     if not isinstance(given, list):
         return given  # type: ignore[no-any-return]
     (text,) = given

@@ -12,6 +12,7 @@ import xlsxwriter
 from ledger.tables import Column, Layout, UnreadableFile, open_sheets, read_table
 from ledger.tables.cells import a_code, a_text, scored
 from ledger.tables.noted import with_notes
+from tests.tables.saving import changed, container, packed
 
 pytestmark = pytest.mark.filterwarnings("ignore:Workbook contains no default style")
 
@@ -28,21 +29,13 @@ NUMBERS = [
     (2.675, "0.00", 2.68),
     (899.6, "0", 899.6),
     (899.65, "0.0", 899.65),
-    (97.25, '0.00"%"', 97.25),
-    (97.25, "0.00\\%", 97.25),
+    (97.25, '0.00"%"', "97.25%"),
+    (97.25, "0.00\\%", "97.25%"),
     (0.972549, "0.00%", "97.25%"),
     (0.9725, "0%", "97.25%"),
     (-5.004, "0.00;[Red]-0.00", -5),
 ]
 """What is stored, its format, and what is read."""
-
-
-def packed(parts):
-    out = io.BytesIO()
-    with zipfile.ZipFile(out, "w") as package:
-        for name, content in parts.items():
-            package.writestr(name, content)
-    return out.getvalue()
 
 
 def xlsx(*formulas):
@@ -57,35 +50,10 @@ def xlsx(*formulas):
     return out.getvalue()
 
 
-def changed(raw, *pairs):
-    with zipfile.ZipFile(io.BytesIO(raw)) as package:
-        parts = {name: package.read(name) for name in package.namelist()}
-    for old, new in pairs:
-        parts = {name: part.replace(old, new) for name, part in parts.items()}
-    return packed(parts)
-
-
 def strict(raw):
     old, new = b"http://schemas.openxmlformats.org/", b"http://purl.oclc.org/ooxml/"
     kinds = (b"spreadsheetml/2006/main", b"officeDocument/2006/relationships")
     return changed(raw, *((old + kind, new + kind.replace(b"2006/", b"")) for kind in kinds))
-
-
-def container(name, stream):
-    """The file system of an .xls with one stream."""
-    stream = stream.ljust(4096, b"\0")
-    free, end = 0xFFFFFFFF, 0xFFFFFFFE
-    head = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(16)
-    head += struct.pack("<5H6x9I", 0x3E, 3, 0xFFFE, 9, 6, 0, 1, 1, 0, 4096, end, 0, end, 0)
-    head += struct.pack("<109I", 0, *[free] * 108)
-    chain = struct.pack("<128I", 0xFFFFFFFD, end, *range(3, 10), end, *[free] * 118)
-    entries = b"".join(
-        struct.pack(
-            "<64sH2B3I36xIQ", n.encode("utf-16-le"), 2 * len(n) + 2, kind, 1, free, free, *at
-        )
-        for n, kind, *at in (("Root Entry", 5, 1, end, 0), (name, 2, free, 2, 4096))
-    )
-    return head + chain + entries.ljust(512, b"\0") + stream
 
 
 def xls(first=(), last=b""):
@@ -105,43 +73,6 @@ def xls(first=(), last=b""):
     begins = len(part(5, looks)) + 13
     listed = (0x85, struct.pack("<I2x2B", begins, 1, 0) + b"S")
     return container("Workbook", part(5, [*looks, listed]) + part(0x10, cells) + last)
-
-
-def xlsb():
-    """The same column."""
-
-    def part(*records):
-        return b"".join(
-            bytes([kind] if kind < 128 else [kind & 127 | 128, kind >> 7])
-            + bytes([len(data)])
-            + data
-            for kind, data in records
-        )
-
-    def text(words):
-        return struct.pack("<I", len(words)) + words.encode("utf-16-le")
-
-    count = struct.pack("<I", len(NUMBERS))
-    formats = [(44, struct.pack("<H", 164 + n) + text(one[1])) for n, one in enumerate(NUMBERS)]
-    looks = [(47, struct.pack("<2H12x", 0, 164 + n)) for n in range(len(NUMBERS))]
-    cells = [(5, struct.pack("<2Id", 0, n, one[0])) for n, one in enumerate(NUMBERS)]
-    cells += [(3, struct.pack("<8xB", 0x17)), (11, struct.pack("<8xB10x", 0x0F))]
-    rows = [r for n, cell in enumerate(cells) for r in ((0, struct.pack("<I13x", n)), cell)]
-    link = '<Relationship Id="r1" Type="x/worksheet" Target="worksheets/sheet1.bin"/>'
-    return packed(
-        {
-            "_rels/.rels": '<Relationships><Relationship Id="r1" Target="xl/workbook.bin" Type="http://'
-            'schemas.openxmlformats.org/officeDocument/2006/relationships/officeDocument"/></Relationships>',
-            "xl/_rels/workbook.bin.rels": f"<Relationships>{link}</Relationships>",
-            "xl/workbook.bin": part(
-                (156, bytes(8) + text("r1") + text("S")), (144, b""), (157, b"")
-            ),
-            "xl/styles.bin": part((615, count), *formats, (616, b""), (617, count), *looks),
-            "xl/worksheets/sheet1.bin": part(
-                (148, bytes(16)), (145, b""), *rows, (146, b""), (130, b"")
-            ),
-        }
-    )
 
 
 def ods(*cells, manifest=""):
@@ -175,12 +106,13 @@ def test_a_number_is_read_as_shown_unless_its_format_has_fewer_than_two_decimals
     assert open_sheets("diem.xlsx", raw).remarks == (
         "trang «Điểm», số được đọc như ô hiển thị: ô B2 lưu 240,5037, đọc là 240,50; "
         "ô B3 lưu 2,675, đọc là 2,68; ô B8 lưu 97,2549%, đọc là 97,25%; ô B10 lưu -5,004, đọc là -5,00",
+        "trang «Điểm», ô hiển thị số đã làm tròn được đọc theo số đã gõ, hãy xem lại: "
+        "B4 (900: 899.6), B5 (899.7: 899.65)",
     )
 
 
-@pytest.mark.parametrize("make", [xls, xlsb])
-def test_a_binary_workbook_is_read_as_shown_with_its_errors(make):
-    assert column(make()) == [*(read for *_, read in NUMBERS), "#REF!", "#VALUE!"]
+def test_a_binary_workbook_is_read_as_shown_with_its_errors():
+    assert column(xls()) == [*(read for *_, read in NUMBERS), "#REF!", "#VALUE!"]
 
 
 def test_a_workbook_of_libreoffice_is_read_as_shown_with_its_errors():
@@ -194,7 +126,7 @@ def test_a_workbook_of_libreoffice_is_read_as_shown_with_its_errors():
         (f'{formula}office:value-type="string" calcext:value-type="error"', "Err:502"),
         (formula, ""),
     )
-    assert column(raw) == [240.5, 899.6, 1234.4, 97.25, "#DIV/0!", "Err:502", "=…"]
+    assert column(raw) == [240.5, 899.6, 1234.4, "97.25%", "#DIV/0!", "Err:502", "=…"]
 
 
 def test_errors_and_formulas_without_a_value_are_faults_and_no_blanks():
@@ -250,6 +182,7 @@ def test_an_xls_with_a_package_inside_is_an_xls():
         (lambda: xls(first=[(0x2F, bytes(6))]), "có đặt mật khẩu"),
         (lambda: ods(manifest="<manifest:encryption-data/>"), "có đặt mật khẩu"),
         (lambda: container("WordDocument", b"x"), "là văn bản Word"),
+        (lambda: packed({"xl/workbook.bin": b"x"}), "là sổ tính kiểu .xlsb"),
         (lambda: b"Rar!\x1a\x07\x00", "là tệp nén"),
     ],
 )

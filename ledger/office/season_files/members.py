@@ -37,7 +37,7 @@ from ledger.office.season_files.check import (
     some,
 )
 from ledger.rulebook.binding import Binding, Names
-from ledger.tables.candidates import NO, choose
+from ledger.tables.candidates import NO, YES, choose
 from ledger.tables.file_table import FileRow, FileTable
 from ledger.tables.headings import plain
 from ledger.tables.names import Namesakes, spelling
@@ -89,6 +89,26 @@ def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
         check.remark(table.file, says)
 
 
+def _ask_about_lost_zeros(check: Check, table: FileTable, kind: str) -> None:
+    """Ask about each new code that differs from another only in its leading zeros."""
+    asking = TableReading(table.layout, table.file, check.files.answers)
+    by_number = {code.lstrip("0"): code for code in check.known.names.get(kind, {})}
+    for code, (row, *_) in table.rows_by(kind).items():
+        if not code or not code.isdigit():
+            continue
+        other = by_number.setdefault(code.lstrip("0"), code)
+        if other == code or standing(check.plan.histories.get(f"{kind}/{code}", ())):
+            continue
+        says = both(
+            f"chỉ khác mã {other} ở số 0 đứng đầu, mà bảng tính thường làm mất",
+            f"This differs from the code {other} only in leading zeros, which spreadsheets drop.",
+        )
+        at = table.fault(row, kind, says, code)
+        is_apart = {YES: both(f"là {CODED[kind]} khác", f"it is another {kind}")}
+        choose(asking, at, f"Mã {code} có phải là {CODED[kind]} khác với {other} không?", is_apart)
+    check.faults.extend(asking.faults)
+
+
 # Clusters
 
 
@@ -121,6 +141,7 @@ def check_clusters(check: Check) -> None:
             _same_cluster(check, row)
     if not table.knows_all("cluster"):
         _stand_in(check, seen)
+    _ask_about_lost_zeros(check, table, "cluster")
     _ask_about_namesakes(check, table, "cluster")
 
 
@@ -274,6 +295,7 @@ def check_units(check: Check) -> set[str]:
     twice = each_once(check, table, ("unit", "cluster", "from"))
     for code, rows in of_unit.items():
         _register(check, code, rows)
+    _ask_about_lost_zeros(check, table, "unit")
     _ask_about_namesakes(check, table, "unit")
     doubtful: set[str] = set()
     for row in table.rows:

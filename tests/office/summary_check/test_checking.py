@@ -77,7 +77,7 @@ def test_maxima_stand_in_or_below_the_headings(header, expected):
 
 
 def test_a_group_whose_figures_are_all_unreadable_is_not_left_out_of_the_sum():
-    table = "Đơn vị;I (60 điểm);II (40 điểm);Tổng\nA;5.5E+01;35;90"
+    table = "Đơn vị;I (60 điểm);II (40 điểm);Tổng\nA;5.5E1;35;90"
     assert answered(table.encode()) == ["?", "B2", ""]
 
 

@@ -1,0 +1,91 @@
+"""Read a day that is written with a time, a time zone or a month's name.
+
+dateutil does the parsing. It completes whatever a text lacks, so a result counts only if the text
+states the year, the month and the day.
+"""
+
+from datetime import date, datetime, timedelta, timezone, tzinfo
+
+from dateutil import parser
+
+from ledger.kernel import patterns as re
+from ledger.kernel.values import VIETNAM
+
+NUMERIC_DAY = re.compile(
+    r"(?<![\w:+/.-])(?:"
+    r"(?P<year>[0-9]{4})(?P<mark>[-/.])(?P<month>[0-9]{1,2})(?P=mark)(?P<day>[0-9]{1,2})"
+    r"|(?P<first>[0-9]{1,2})\s*(?P<sign>[-/.])\s*(?P<second>[0-9]{1,2})\s*(?P=sign)\s*"
+    r"(?P<last_year>[0-9]{4}|[0-9]{2}))(?![0-9/:])"
+)
+"""A day in figures. The caller settles whether day or month comes first, and writes it as ISO."""
+
+_LONGEST = 80
+_MONTH_NUMBERS = {
+    "mười một": 11, "mười hai": 12, "chạp": 12, "một": 1, "giêng": 1, "hai": 2, "ba": 3, "tư": 4,
+    "bốn": 4, "năm": 5, "sáu": 6, "bảy": 7, "tám": 8, "chín": 9, "mười": 10,
+    **{f"{n:0{width}}": n for n in range(1, 13) for width in (1, 2)},
+}  # fmt: skip
+_VIETNAMESE_MONTH = re.compile(rf"(?i)\bth(?:áng|ang|g)\.?\s*({'|'.join(_MONTH_NUMBERS)})\b")
+_LEFT_OUT = re.compile(r"(?i)^(?:thứ \w+|chủ nhật)|\b(?:GMT|UTC)(?=[-+])|\([A-Z ]+ Time\)$")
+"""Weekdays and names of zones. dateutil would read GMT+7 as POSIX does: seven hours behind."""
+_VIETNAMESE_TIME = re.compile(r"(?i)(?<=[0-9]) ?giờ(?: ?([0-9]{1,2})\b(?![-/.])(?: ?phút)?)?")
+_TIME_SPAN = re.compile(r"(?<!\S)[0-9]{1,2}:[0-9]{2}-[0-9]{1,2}:[0-9]{2}")
+"""From 8:00 to 11:00, say. dateutil would take its end for a time zone."""
+_ISO_DAY = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}")
+_DEFAULTS = (datetime(2000, 1, 1), datetime(2004, 3, 3))  # noqa: DTZ001 — only their days count
+
+
+class _Words(parser.parserinfo):
+    """dateutil's English words, with the Vietnamese ones."""
+
+    JUMP = [*parser.parserinfo.JUMP, "ngày", "ngay", "năm", "nam", "lúc"]  # noqa: RUF012
+    AMPM = [("am", "sa"), ("pm", "ch")]  # noqa: RUF012
+
+    def convertyear(self, year: int, century_specified: bool = False) -> int:  # noqa: FBT001, FBT002
+        """Return a year of two digits as one of 2000–2099, whatever today's date is."""
+        return year if century_specified or year > 99 else 2000 + year  # noqa: PLR2004
+
+
+_WORDS = _Words()
+
+
+def day_in_text(text: str) -> date | None:
+    """Return the day in Vietnam that a text states in full; None if it states none.
+
+    >>> str(day_in_text("2024-12-16T20:00:00Z")), str(day_in_text("ngày 5 tháng Tư năm 2024"))
+    ('2024-12-17', '2024-04-05')
+    >>> day_in_text("December 2024"), day_in_text("5 12 2024"), day_in_text("2024-12-16 9:00 CST")
+    (None, None, None)
+    """
+    if len(text) > _LONGEST or _TIME_SPAN.search(text):
+        return None
+    text = _VIETNAMESE_TIME.sub(lambda found: f":{found[1] or 0:0>2}", text)
+    text = _LEFT_OUT.sub("", _VIETNAMESE_MONTH.sub(_english_month, text))
+    has_month_name = any(map(_WORDS.month, re.findall(r"[A-Za-z]+", text)))
+    if not (has_month_name or _ISO_DAY.search(text)):
+        return None
+    try:
+        moment, other = (
+            parser.parse(text, _WORDS, default=default, dayfirst=has_month_name, tzinfos=_zone)
+            for default in _DEFAULTS
+        )
+        # The year must follow the day unless it has four digits: 32-Dec-24 is no day of 2032.
+        year = rf"{moment.year}|\b0?{moment.day}\D.*\b{moment:%y}\b"
+        if moment != other or not re.search(year, text):
+            return None
+        return (moment.astimezone(VIETNAM) if moment.tzinfo else moment).date()
+    except (ValueError, ArithmeticError):
+        return None
+
+
+def _english_month(found: re.Match[str]) -> str:
+    return _WORDS.MONTHS[_MONTH_NUMBERS[found[1].lower()] - 1][0]
+
+
+def _zone(name: str | None, offset: int | None) -> tzinfo | None:
+    """Return a text's time zone. ValueError: it has only a name, and CST, say, names several."""
+    if offset is not None:
+        return timezone(timedelta(seconds=offset))
+    if name not in {None, "ICT"}:
+        raise ValueError(name)
+    return None
