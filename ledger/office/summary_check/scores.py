@@ -25,7 +25,9 @@ def unfit_for_cards(rows: Sequence[SummaryRow]) -> Iterator[FileFault]:
     for row in rows:
         for at in (total.at for total in totals_in(row.table) if total.at in row.figures):
             try:
-                points(float(row.figures[at]))
+                points(
+                    f"{row.figures[at]:.2f}%" if at in row.percentages else float(row.figures[at])
+                )
             except BadCell as bad:
                 yield row.at(at, bad.says)
 

@@ -281,7 +281,7 @@ def _with_rows_below(
         headings, blocks = dict(enumerate(header.headings)), {**header.blocks}
         for at, text in texts.items():
             is_divided = texts.get(at + 1) and not header.heading(at + 1)
-            if most := most_in(one_line(text)) or _figure(one_line(text.strip("()"))):
+            if most := most_in(one_line(text)) or _figure(one_line(text.strip("()%"))):
                 maxima[at] = most
             is_heading = at > unit_at and plain(text) and not is_figure(one_line(text))
             if is_heading and (is_divided or plain(header.heading(at)) not in layers):

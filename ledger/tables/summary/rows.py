@@ -37,6 +37,7 @@ from ledger.tables.summary.columns import (
     summary_columns,
 )
 from ledger.tables.summary.contents import MISSING, decimal_mark
+from ledger.tables.summary.stacked import stacked_tables
 from ledger.tables.table import TableReading, cell_at
 
 SAYS = (
@@ -110,6 +111,8 @@ class SummaryRow:
     """The other filled cells, and the ranks as they are written."""
     decimals: dict[int, int] = field(default_factory=dict)
     """How many decimals each figure has that is typed as text with some."""
+    percentages: frozenset[int] = frozenset()
+    """The figures that are written with a per cent sign."""
 
     def said(self, column: str) -> str:
         """Return its award, grade or reason; empty if it has none."""
@@ -206,7 +209,7 @@ def whole_summary(
         WHOLE_TABLE,
         freely=freely,
     )
-    for table in summary.tables if summary and answers.preview else ():
+    for table in reversed(summary.tables) if summary and answers.preview else ():
         table.columns.show(table.sheet)
     for row in summary.rows if summary else ():
         row.table.sheet.grid.took(row.number, "line")
@@ -226,12 +229,20 @@ def _meant(
     asking: TableReading, sheets: Sheets, declared: Declared, *, freely: bool = False
 ) -> ClusterSummary | None:
     """Return a summary of the rows that are meant; ask about years, struck rows and reasons."""
-    known = {sheet.name: summary_columns(sheet, declared) for sheet in sheets.visible}
+    if freely:
+        tables = (
+            table
+            for sheet in sheets.sheets
+            for table in ([sheet] if sheet.hidden else stacked_tables(sheet, _cluster_named))
+        )
+        sheets = replace(sheets, sheets=tuple(tables))
+    known = {id(sheet): summary_columns(sheet, declared) for sheet in sheets.visible}
     aside = TableReading(asking.layout, asking.file, asking.answers)
 
     def meant(sheet: Sheet) -> tuple[Sheet, SummaryColumns | None]:
-        columns = known.get(sheet.name)
-        is_main = not any(known.values()) or sheet is sheets.visible[0] or sheet.grid.ruled_columns
+        columns = known.get(id(sheet))
+        is_first = any(sheet.name == first.name for first in sheets.visible[:1])
+        is_main = not any(known.values()) or is_first or sheet.grid.ruled_columns
         if freely and not (columns or sheet.hidden):
             columns = summary_columns(sheet, declared, guess=True)
             columns = (
@@ -447,7 +458,10 @@ def _read(summary: ClusterSummary, row: SummaryRow, written: SheetRow, answers: 
 def _read_figure(row: SummaryRow, at: int, cell: Cell, answers: Answers) -> str:
     """Take a figure or a rank; return why it cannot be read, if so."""
     column, mark, text = row.table.columns.figures.get(at), row.table.marks.get(at), one_line(cell)
-    figure = text.rstrip("% ") if isinstance(cell, str) else cell
+    is_points = not mark and at in row.table.columns.sums
+    figure = text.rstrip("" if is_points else "% ") if isinstance(cell, str) else cell
+    if text.endswith("%"):
+        row.percentages |= {at}
     try:
         if not column or column.kind == "place":
             row.figures[at], row.texts[at] = _rank(text), text
