@@ -573,7 +573,7 @@ class TableReading:
             cells = [cell_at(row, part.places.get(column.name)) for row in rows]
             self._has_text_days[place] = any(map(written_day_first, cells))
             if any(
-                type(one) is date and one.day != one.month and not swapped(one) for one in cells
+                isinstance(one, date) and one.day != one.month and not swapped(one) for one in cells
             ):
                 self._has_true_days.add(place)
         if not self._has_text_days[place]:

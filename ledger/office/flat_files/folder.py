@@ -13,6 +13,7 @@ from typing import Any, ClassVar
 
 from ledger.aggregates.cluster import Cluster, ClusterEstablished
 from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.kernel import patterns as re
@@ -150,7 +151,7 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
         files,
         answers,
         units=names_by_code(units, "unit"),
-        criteria={code for code in criteria.rows_by("code") if code},
+        criteria={code for code in criteria.rows_by("code") if code} or reading.issued_codes(),
         levels=reading.levels(),
     )
     contents = [files.content(name) for name in (SEASON, *(table.file for table in LAYOUTS[:4]))]
@@ -271,6 +272,12 @@ class _Reading:
         """Return the codes of the awards under the season's regulations."""
         adopted = (self._ledger.regulations.by_id(a.regulation) for a in self._stored.regulations)
         return [*dict.fromkeys(code for rules in (self.rules, *adopted) for code in rules.rank)]
+
+    def issued_codes(self) -> set[str]:
+        """Return the codes of the criteria that the ledger has for the season."""
+        tables = self._ledger.states(CriteriaSet, self.season["id"] or STAND_IN).values()
+        versions = (issued for table in tables for issued in table.sets.values())
+        return {criterion.code for issued in versions for criterion in issued.criteria}
 
     def listed_clusters(self) -> FileTable | None:
         """Return `clusters.csv`, if there is one."""

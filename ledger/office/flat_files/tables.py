@@ -15,8 +15,8 @@ from ledger.tables.cells import (
     a_criterion,
     a_day,
     a_text,
+    code_as_shown,
     points,
-    words,
 )
 from ledger.tables.file_table import Column, FileTable, Layout, spare
 from ledger.tables.issued import code_meant
@@ -49,7 +49,7 @@ def a_criterion_among(codes: Collection[str]) -> Reader:
 
     @wraps(a_criterion)
     def criterion(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
-        whole, comma, decimals = words(cell).partition(",")
+        whole, comma, decimals = code_as_shown(cell).partition(",")
         if not (comma and whole.isdigit() and decimals.isdigit()):
             return code_meant(a_criterion(cell), codes)
         code = f"{whole}.{decimals}"

@@ -59,6 +59,7 @@ from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.tables.cells import MEASURED
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileRow
+from ledger.tables.issued import dropped_zero
 from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.table import TableReading
 
@@ -259,7 +260,7 @@ def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Ta
                 f"đơn vị {unit} đã chấm tiêu chí này ở dòng {first.line}",
                 f"{unit} has this criterion already in row {first.line}.",
             )
-            check.fault(At(table, row, "code"), says)
+            check.fault(At(table, row, "code"), extended(says, after=dropped_zero(code)))
         else:
             _line(check, row, leaves, tabled)
     whole = table.knows_all("unit") and all(row["code"] is not None for row in rows)
