@@ -16,7 +16,7 @@ from ledger.tables.faults import FileFault, questions_of, shown
 from ledger.tables.grids import IGNORED, ROW_ROLES
 from ledger.tables.headings import plain
 from ledger.tables.overruling import EMPTIED, not_followed, rulings_said
-from ledger.tables.questions import RULING, TICKS, FileQuestion
+from ledger.tables.questions import NAMES, RULING, TICKS, FileQuestion
 from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.table import cell_at
 
@@ -41,7 +41,9 @@ def said_about(before: Mapping[str, str], sent: Sent) -> dict[str, str]:
     said = {k: v for k, v in before.items() if not (k in typed and k.startswith(DEFAULT))}
     said |= answers_in(typed)
     for key, value in typed.items():
-        if key.startswith(RULING):
+        if key.startswith(NAMES) and value.strip() in {"", sent.own.get(_WAS + key)}:
+            said.pop(key, None)
+        elif key.startswith(RULING):
             said[key] = value.strip() or EMPTIED
             if _lines(value) == _lines(sent.own.get(_WAS + key, "")):
                 del said[key]

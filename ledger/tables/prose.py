@@ -3,13 +3,13 @@
     title -> what the paper is about -> clauses that open a list -> the names in and below them
 
 A list is the units of a cluster, or those that get one rating, award or reprimand. The table has
-the usual headings, so the usual reader takes it. These rows are only presets: `prose_check.py`
-decides whether a person must confirm them, so a new wording needs no new pattern here.
+the usual headings, so the usual reader takes it. `prose_check.py` decides whether these rows are
+beyond doubt. If not, a person chooses the rows, so a new wording needs no new pattern here.
 
 The table is made when the file is opened, so previews and corrections need no second code path.
 """
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -18,10 +18,10 @@ from ledger.kernel.values import viet_day
 from ledger.tables import prose_clauses as clauses
 from ledger.tables.headings import plain
 from ledger.tables.mentions import UnitFinder, tokens_of
-from ledger.tables.names import spelling, unit_named
+from ledger.tables.names import is_collective, spelling, unit_named
 from ledger.tables.paper_head import TableHead
-from ledger.tables.prose_clauses import ADDRESSEE, BLAME, COUNT, DENIED, Given
-from ledger.tables.prose_names import LEADING, is_name, names_in_row, shared_kind
+from ledger.tables.prose_clauses import ADDRESSEE, BLAME, COUNT, DENIED, VALUE_WORDS, Given
+from ledger.tables.prose_names import LEADING, PROPER_NAME, is_name, names_in_row, shared_kind
 from ledger.tables.sheets import Listed, Prose, ProseRow
 
 SOURCE = "Theo câu"
@@ -34,8 +34,6 @@ _MARKER = re.compile(
 )
 _CLAUSE_ENDS = re.compile(
     r";\s*(?![^();]{0,80}\))|(?<!\bTP)(?<!\b\w)\.\s+(?=[^a-z])|(?<=\d)\.\s+(?=\D)"
-    r"|(?<![pP]hê bình)(?<![nN]hắc nhở)(?:,? và|,)(?: đồng thời)? "
-    r"(?=(?:(?:nghiêm khắc )?phê bình|nhắc nhở|tặng) (?!và|bằng văn))"
 )
 _CITES = re.compile(r"(?i)(?:căn cứ|theo đề nghị|xét (?!tặng)|về việc|v/v|kính gửi)")
 _ANNEX = re.compile(r"(?i)\(.*\)\.?$|(?:danh sách|phụ lục)\b(?!.*:.)")
@@ -119,9 +117,9 @@ def prose_table(paragraphs: Mapping[int, str], head: TableHead) -> ProseTable | 
         for at, text in paragraphs.items():
             for line in text.split("\n"):
                 reading.paragraph(at, line)
-        # A letter titled as a reprimand gets its table even without rows, so that it is checked.
+        # A paper that surely has a list gets its table even without rows, for a person to fill.
         is_reprimand = subject is _REPRIMANDS and re.match(BLAME, _about(head))
-        if is_reprimand or any(one.bodies for one in reading.lists):
+        if is_reprimand or reading.may_have_list(paragraphs.values()):
             break
     else:
         return None
@@ -212,6 +210,15 @@ class _Reading:
     is_in_row: bool = False
     """Whether the last clause had names, so that the next may have more."""
 
+    def may_have_list(self, paragraphs: Iterable[str]) -> bool:
+        """Tell whether a body was read, or a paragraph has a name and what the title announces."""
+        if any(one.bodies or any(map(is_collective, one.persons)) for one in self.lists):
+            return True
+        if self.subject in (_CONCLUSIONS, _REPRIMANDS):
+            return False  # their titles announce no list
+        words = VALUE_WORDS[self.subject.listed]
+        return any(PROPER_NAME.search(words.sub("", p)) for p in paragraphs if words.search(p))
+
     def paragraph(self, at: int, text: str) -> None:
         """Read a paragraph as clauses that open a list, add to the open one, or end it."""
         marked = _MARKER.match(text)
@@ -229,8 +236,9 @@ class _Reading:
             self.clauses.append(clause)
             if topic := self.subject.topic(clause):
                 whom = topic.whom.replace(ADDRESSEE, self.addressee)
-                is_of_persons = bool(re.search(r"^(?!.*tập thể).*\bcá nhân", clause))
-                self.open = _List(topic.value, _abridged(clause), marker, is_of_persons)
+                opening = clause.removesuffix(whom)
+                is_of_persons = bool(re.search(r"^(?!.*tập thể).*\bcá nhân", opening))
+                self.open = _List(topic.value, abridged(clause), marker, is_of_persons)
                 self.lists.append(self.open)
                 self._add(self.open, at, whom, clause)
                 is_whole = bool(whom) or (self.subject is _REPRIMANDS and bool(n))
@@ -303,7 +311,7 @@ class _Reading:
         return leads
 
 
-def _abridged(clause: str) -> str:
+def abridged(clause: str) -> str:
     """Return a clause without the middle of a long list; its ends say what is given, and why."""
     if len(clause) <= 2 * _SOURCE_LENGTH:
         return clause

@@ -1,43 +1,31 @@
 """Check the rows that were read from prose, without the grammar that read them.
 
-A person must confirm the rows unless all of this holds:
+The rows are beyond doubt only if all of this holds:
 
 1. Every known unit that the operative text names is a row.
-2. Every row is a known unit, or stands in the text word for word.
+2. Every row is a known unit, or a whole name that stands in the text word for word.
 3. Stated counts equal the rows.
 4. The lists are plain: only commas, semicolons or «và» stand between names.
+5. A clause gives one thing, and makes no exception.
 
-The check cannot tell a wrong award or level, so the confirmation shows each row's value.
+Otherwise none of them is taken, and a person chooses what each name gets.
 """
 
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from itertools import pairwise
+from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
 from ledger.tables.faults import shown
 from ledger.tables.mentions import Token, UnitFinder, UnitMention, tokens_of
 from ledger.tables.names import spelling
-from ledger.tables.prose_clauses import COUNT, DENIED, LEVEL
+from ledger.tables.prose_clauses import COUNT, DENIED, VALUE_WORDS
+from ledger.tables.prose_names import LEADING, LOWER, PROPER_NAME, UPPER, is_name
 from ledger.tables.sheets import Listed, Prose, ProseRow
 
-_AWARD = re.compile(
-    r"(?i)cờ thi đua|(?:bằng|giấy) khen|huân chương|tập thể lao động(?: tiên tiến| xuất sắc)?"
-)
-_VALUES: dict[Listed, re.Pattern[str]] = {
-    "units": re.compile(r"(?i)\b(?:cụm|khối) (?!trưởng|phó)[^.,;:(]{1,80}?(?=,? (?:bao )?gồm|:)"),
-    "ratings": LEVEL,
-    "awards": _AWARD,
-    "proposals": _AWARD,
-    "reprimands": re.compile(r"(?i)phê bình|nhắc nhở"),
-}
-"""The words by which a sentence says what its units get."""
-_LETTERS = [chr(code) for code in (*range(0x1B1), *range(0x1EA0, 0x1EFA))]
-_UPPER = f"[{''.join(filter(str.isupper, _LETTERS))}]"
-_LOWER = f"[{''.join(filter(str.islower, _LETTERS))}]"
 _SENTENCE_END = re.compile(
     r"(?:(?<=[^\W\d_]{2})|(?<=[)”\"])|(?<=\w \d)|(?<=\w \d\d)|(?<=\w \d{3})|(?<=\w \d{4}))"
     r"(?<!TP)(?<!Điều \d)(?<!Điều \d\d)\. (?=[^a-z])|\n"
@@ -51,9 +39,8 @@ _OTHER_BUSINESS = re.compile(
 )
 _ATTENDANCE = re.compile(r"/\d+ thành viên")
 _ON_POINTS = re.compile(r"\b(?:điểm|kiến nghị)\b")
-_TURNS = re.compile(r"(?i)\b(?:không|chưa|nếu|sẽ|đã|từng|trừ|ngoài|thay|tự|trước|ông|bà)\b")
-_RECEIVES = re.compile(r":| (?:được|bị|đạt) ")
-_PROPER_NAME = re.compile(rf"(?<=[^\W\d_]|[,:]) {_UPPER}{_LOWER}* (?:{_UPPER}{_LOWER}|\d)")
+_EXCEPTION = re.compile(r"\b(?:nếu|trừ(?! \d| điểm)|thay (?:cho|vì)|riêng|lần lượt)\b")
+_AFTER_NEW_NAME = re.compile(rf"(?i)$| ?[,;.(:]| và | (?:[-–] |làm? )?(?:{LEADING}|phó|thành viên)")
 _WITHIN_LIST = re.compile(
     r"(?i)\W*(?:\w{1,3}[.)] )?(?:(?:các |đơn vị )*(?:tập thể|thành viên|cá nhân|khối|cụm)[^,]{0,25}"
     r"(?:(?<=thể|phó|gồm)|(?<=viên|nhân)|(?<=trưởng))\W*$|(?:đã )?có thành tích)|\("
@@ -62,7 +49,7 @@ _WITHIN_LIST = re.compile(
 _ASIDE = re.compile(r"\([^()]*\)")
 _BETWEEN = re.compile(r" ?(?:[,;]|[,;]? và) (?:tập thể |đơn vị )?")
 _GOES_ON = re.compile(
-    rf",? (?:và|cùng|hoặc)\b|, (?:các|những) |[^;]*?(?:,| và) (?:{_LOWER}+ )?{_UPPER}"
+    rf",? (?:và|cùng|hoặc)\b|, (?:các|những) |[^;]*?(?:,| và) (?:{LOWER}+ )?{UPPER}"
 )
 _OF_ALL = re.compile(r"$| ?[^\w ]| (?:do|vì|về|đã có|có thành|đạt|được|bị|năm|xếp loại)\b")
 _BEFORE_NAME = frozenset({",", ";", ":", ".", ")", "-", "và", "là", "gồm", "có"})
@@ -70,22 +57,30 @@ _TRIED = 50
 """How many later occurrences of a name's last word are tried, which keeps the search linear."""
 
 
-class OfferedRow(NamedTuple):
-    """A row that a person can tick. `row` is None for a unit that is named, but was not read."""
+class OfferedName(NamedTuple):
+    """A name for which a person can choose a value. `row` is None if it was only mentioned.
+
+    `clause` is the nearest sentence that gives something, and `values` has what may be meant there.
+    """
 
     name: str
-    value: str
-    is_preset: bool
+    is_known: bool
     row: ProseRow | None
     paragraph: int
-    span: tuple[int, int] | None
+    clause: str
+    values: Sequence[str]
 
 
 class ProseCheck(NamedTuple):
-    """Why a person must confirm the rows, in Vietnamese; no `doubts` if nobody must."""
+    """Why the rows are in doubt, in Vietnamese, and the names in the order of the text.
 
-    doubts: Sequence[str]
-    candidates: Sequence[OfferedRow]
+    `values` has what the text gives, by paragraph. `mistaken` are units that were read as persons.
+    """
+
+    doubts: Sequence[str] = ()
+    names: Sequence[OfferedName] = ()
+    values: Mapping[int, Sequence[str]] = {}
+    mistaken: Sequence[ProseRow] = ()
 
 
 class _Placed(NamedTuple):
@@ -116,41 +111,37 @@ class _Sentence:
 def check_prose(prose: Prose, listed: Listed, units: Mapping[str, str]) -> ProseCheck:
     """Return the doubts about a document's rows; `units` has the ledger's names by code."""
     finder = UnitFinder(units)
+    mistaken = [row for row in prose.rows if row.is_person and finder.unit_of(row.name)]
+    prose = prose._replace(rows=[row for row in prose.rows if row not in mistaken])
     sentences, unplaced = _sentences(prose, listed, finder)
     _mark_operative(sentences, prose, listed)
-    placed = [one for sentence in sentences for one in sentence.rows]
     doubts = [*_wrong_counts(sentences, prose)]
-    unticked = set[ProseRow]()
-    for sentence, interruption in _interrupted(sentences):
+    for interruption in _interruptions(sentences):
         doubts.append(f"không rõ từ câu «{shown(interruption.text)}» có còn là danh sách trên")
-        if interruption is sentence or interruption.text.endswith(":"):
-            unticked.update(one.row for one in sentence.rows)
-    for sentence in sentences:
-        unticked.update(extra := _second_names(sentence))
-        if extra or not _is_plain(sentence):
+    for sentence in (one for one in sentences if one.rows):
+        if _has_second_name(sentence) or not _is_plain(sentence) or not _gives_one_thing(sentence):
             doubts.append(f"không rõ câu «{shown(sentence.text)}» kể những đơn vị nào")
-        for start, end, row, unit in sentence.rows:
-            if not unit and spelling(sentence.part(start, end)) != spelling(row.name):
-                doubts.append("có tên do sổ tự ghép, không đúng từng chữ như văn bản")
-    unknown = [row for row in prose.rows if not (row.is_person or finder.unit_of(row.name))]
-    if listed == "units" and unknown:  # rule 1 cannot protect units that the list creates
-        doubts.append(f"có {len(unknown)} đơn vị mới; hãy xem đã đủ và đúng tên chưa")
-    doubts += (f"không thấy «{shown(r.name)}» trong câu" for r in unknown if r in unplaced)
+        elif not _has_whole_names(sentence, listed):
+            doubts.append(f"không rõ từng tên trong câu «{shown(sentence.text)}»")
+    unknown = (row for row in prose.rows if row in unplaced and not finder.unit_of(row.name))
+    doubts += (f"không thấy «{shown(row.name)}» trong câu" for row in unknown)
 
     # A value without rows may refer to names anywhere, as «phê bình các đơn vị nêu trên» does.
     loose = [*_without_rows(sentences)]
     doubts += (f"có thể chưa đọc hết câu «{shown(s.text)}»" for s in loose if _may_matter(s))
-    omitted = _named_not_taken(sentences, prose, finder)
-    if names := [one.name for one, is_operative in omitted if is_operative or loose or unplaced]:
+    unread = _unread_units(sentences, prose, listed, finder)
+    if names := [units[code] for code, where in unread if where.is_operative or loose or unplaced]:
         doubts.append(f"văn bản còn nêu {', '.join(dict.fromkeys(names))}")
 
-    spans = {one.row: (one.start, one.end) for one in placed}
-    read = (
-        OfferedRow(row.name, row.value, row not in unticked, row, row.paragraph, spans.get(row))
-        for row in prose.rows
-        if not row.is_person
-    )
-    return ProseCheck([*dict.fromkeys(doubts)], [*read, *(one for one, _ in omitted)])
+    values = defaultdict[int, list[str]](list)
+    for row in prose.rows:
+        values[row.paragraph] += [] if row.value in values[row.paragraph] else [row.value]
+    for sentence in sentences:
+        for text in (value.text[0].upper() + value.text[1:] for value in sentence.values):
+            if not any(_is_same(text, read) for read in values[sentence.paragraph]):
+                values[sentence.paragraph].append(text)
+    offered = _offered_names(sentences, prose, listed, finder, values)
+    return ProseCheck([*dict.fromkeys(doubts)], offered, dict(values), mistaken)
 
 
 def _sentences(
@@ -169,7 +160,7 @@ def _sentences(
         tokens, starts = tokens_of(text), [0, *(end.end() for end in _SENTENCE_END.finditer(text))]
         own = []
         for start, end in pairwise([*starts, len(text)]):
-            values = _VALUES[listed].finditer(text, start, end)
+            values = VALUE_WORDS[listed].finditer(text, start, end)
             own.append(
                 _Sentence(at, start, text[start:end], [Token(v[0], *v.span()) for v in values])
             )
@@ -193,7 +184,7 @@ def _located(
     """Yield each row with its place: its whole name, or the end of it as an item of a list."""
     words, places = [token.text.lower() for token in tokens], defaultdict[str, list[int]](list)
     for at, word in enumerate(words):
-        places[word].append(at)
+        places[word] += [at] if at or not word.isdigit() else []  # not the number of an item
     cursor = 0
     for row in rows:
         name, span = [token.text.lower() for token in tokens_of(row.name)], None
@@ -257,11 +248,11 @@ def _without_rows(sentences: Sequence[_Sentence]) -> Iterator[_Sentence]:
 
 def _may_matter(sentence: _Sentence) -> bool:
     """Tell whether an unread sentence may take a row back, or have a misspelt unit's name."""
-    return bool((DENIED if sentence.mentions else _PROPER_NAME).search(sentence.text))
+    return bool((DENIED if sentence.mentions else PROPER_NAME).search(sentence.text))
 
 
-def _interrupted(sentences: Sequence[_Sentence]) -> Iterator[tuple[_Sentence, _Sentence]]:
-    """Yield each sentence whose rows got their value from above other words, with those words."""
+def _interruptions(sentences: Sequence[_Sentence]) -> Iterator[_Sentence]:
+    """Yield the words that stand between some rows and the value that they got from above."""
     has_rows, interruption = False, None
     for sentence in sentences:
         if sentence.values:
@@ -270,55 +261,67 @@ def _interrupted(sentences: Sequence[_Sentence]) -> Iterator[tuple[_Sentence, _S
             before = sentence.part(sentence.start, sentence.rows[0].start)
             is_item = not sentence.start or _MARKER.match(before) or _WITHIN_LIST.match(before)
             if interruption or (has_rows and not is_item):
-                yield sentence, interruption or sentence
+                yield interruption or sentence
             has_rows = True
         elif has_rows and not sentence.start and not _WITHIN_LIST.match(sentence.text):
             interruption = sentence
 
 
-def _named_not_taken(
-    sentences: Sequence[_Sentence], prose: Prose, finder: UnitFinder
-) -> list[tuple[OfferedRow, bool]]:
-    """Return the units that lack a row with the value nearest to them, and if that is operative."""
+def _unread_units(
+    sentences: Sequence[_Sentence], prose: Prose, listed: Listed, finder: UnitFinder
+) -> Iterator[tuple[str, _Sentence]]:
+    """Yield the code of each unit that a sentence names without giving it a row."""
     taken = defaultdict[str | None, list[str]](list)
     for row in prose.rows:
         taken[None if row.is_person else finder.unit_of(row.name)].append(row.value)
-    values = (value.text for sentence in sentences for value in sentence.values)
-    latest = prose.rows[0].value if prose.rows else next(values, "Phê bình")
-    offered = dict[tuple[str, str], tuple[OfferedRow, bool]]()
     for sentence in sentences:
         read = {(one.end, one.unit) for one in sentence.rows}
-        starts, is_clear = [value.start for value in sentence.values], _is_clear(sentence)
+        # Members are named again as heads, and reprimanded units in the account of the facts.
+        may_repeat = listed in {"units", "reprimands"} or not sentence.is_operative
         for start, end, codes in sentence.mentions:
-            if any((end, code) in read for code in codes):
-                continue
-            at = bisect_left(starts, start)
-            near = [value.text for value in sentence.values[max(at - 1, 0) : at + 1]]
-            is_item = len(sentence.text) - (end - start) <= len("100. UBND ;")
             had = [value for code in codes for value in taken[code]]
-            for word in near or [latest]:
-                if had and (not (near or is_item) or any(_is_same(word, v) for v in had)):
-                    continue
-                value = latest if _is_same(word, latest) else word
-                value = value[0].upper() + value[1:]
-                for code in codes:
-                    key, is_preset = (code, spelling(word)), is_clear and len(codes) == 1
-                    if key not in offered or sentence.is_operative > offered[key][1]:
-                        place = sentence.paragraph, (start, end)
-                        candidate = OfferedRow(finder.units[code], value, is_preset, None, *place)
-                        offered[key] = candidate, sentence.is_operative
-        stated = [one.row.value for one in sentence.rows] or [v.text for v in sentence.values]
-        latest = stated[-1] if stated else latest
-    return [*offered.values()]
+            is_item = len(sentence.text) - (end - start) <= len("100. UBND ;")
+            is_same = all(any(_is_same(v.text, value) for value in had) for v in sentence.values)
+            is_repeated = may_repeat and had and is_same and not is_item
+            if not (is_repeated or any((end, code) in read for code in codes)):
+                yield from ((code, sentence) for code in codes)
 
 
-def _is_clear(sentence: _Sentence) -> bool:
-    """Tell whether a sentence without rows names units, and then the one thing that they get."""
-    if len(sentence.values) != 1 or sentence.rows or not sentence.mentions:
-        return False
-    (value,) = sentence.values
-    receives = _RECEIVES.match(sentence.part(sentence.mentions[-1].end, value.start))
-    return bool(receives) and not _TURNS.search(sentence.text.replace(value.text, ""))
+def _offered_names(
+    sentences: Sequence[_Sentence],
+    prose: Prose,
+    listed: Listed,
+    finder: UnitFinder,
+    values: Mapping[int, Sequence[str]],
+) -> list[OfferedName]:
+    """Return the rows' names and the known units; a unit again only where something is given."""
+    rows = defaultdict[int, list[ProseRow]](list)
+    for row in prose.rows:
+        # An unknown name around a unit's was cut wrongly; only a list of units can make it a unit.
+        is_miscut = any(finder.mentions(tokens_of(row.name))) and not finder.unit_of(row.name)
+        if not (row.is_person or (is_miscut and listed != "units")):
+            rows[row.paragraph].append(row)
+    seen = {finder.unit_of(row.name) for own in rows.values() for row in own}
+    clause = next((sentence.text for sentence in sentences if sentence.values), "")
+    nearest = next(filter(None, values.values()), ())
+    offered = []
+    for at, group in groupby(sentences, lambda sentence: sentence.paragraph):
+        own = [*group]
+        clause = " ".join(sentence.text for sentence in own if sentence.values) or clause
+        nearest = values.get(at) or nearest
+        starts = {one.row: one.start for sentence in own for one in sentence.rows}
+        names = {finder.unit_of(r.name) or r.name: (starts.get(r, 0), r.name, r) for r in rows[at]}
+        mentioned = {
+            code: (mention.start, finder.units[code], None)
+            for sentence in own
+            for mention in sentence.mentions
+            for code in mention.codes
+            if sentence.values or code not in seen
+        }
+        seen.update(mentioned)
+        for key, (_, name, read) in sorted((mentioned | names).items(), key=lambda n: n[1][0]):
+            offered.append(OfferedName(name, key in finder.units, read, at, clause, nearest))
+    return offered
 
 
 def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]:
@@ -347,13 +350,46 @@ def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]
     yield from reversed(doubts)
 
 
-def _second_names(sentence: _Sentence) -> list[ProseRow]:
-    """Return the further names of a numbered item; they may say whose the first one is."""
+def _has_second_name(sentence: _Sentence) -> bool:
+    """Tell whether a numbered item has a further name, which may say whose the first one is."""
     marker = None if sentence.start or sentence.values else _MARKER.match(sentence.text)
-    if not (marker and sentence.rows) or ":" in sentence.part(0, sentence.rows[0].start):
-        return []
-    pairs = pairwise(sentence.rows)
-    return [b.row for a, b in pairs if sentence.part(a.end, b.start).strip() == ","]
+    if not marker or ":" in sentence.part(0, sentence.rows[0].start):
+        return False
+    return any(sentence.part(a.end, b.start).strip() == "," for a, b in pairwise(sentence.rows))
+
+
+def _gives_one_thing(sentence: _Sentence) -> bool:
+    """Tell whether the rows between two semicolons have the only value that is stated there."""
+    ends = [sentence.start + mark.start() for mark in re.finditer(";", sentence.text)]
+    stated = defaultdict[int, set[str]](set)
+    for value in sentence.values:
+        stated[bisect_left(ends, value.start)].add(value.text)
+    return not _EXCEPTION.search(sentence.text) and all(
+        _is_same(value, one.row.value)
+        for one in sentence.rows
+        for value in stated[bisect_left(ends, one.start)]
+    )
+
+
+def _has_whole_names(sentence: _Sentence, listed: Listed) -> bool:
+    """Tell whether each name that the ledger lacks is one name, written out in full."""
+    previous_kind = ""
+    for start, end, row, unit in sentence.rows:
+        written, kind = sentence.part(start, end), row.name.split()[0].lower()
+        if not unit and spelling(written) != spelling(row.name):
+            return False
+        if not unit and listed == "units":  # other lists ask about each unknown name anyway
+            is_alone = len(sentence.rows) == 1 and not sentence.values
+            may_be_several = re.search(r",|\bcác\b", written) or (
+                " và " in written and not is_alone
+            )
+            # In «UBND xã Một, xã Hai» the second name may be a unit, a part of one, or an address.
+            may_go_on = written[0].islower() and previous_kind not in {"", kind}
+            is_cut = not _AFTER_NEW_NAME.match(sentence.text, end - sentence.start)
+            if may_be_several or may_go_on or is_cut or not is_name(written):
+                return False
+        previous_kind = kind
+    return True
 
 
 def _is_plain(sentence: _Sentence) -> bool:

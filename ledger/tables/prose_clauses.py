@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from ledger.kernel import patterns as re
 from ledger.tables.prose_names import LEADING, is_name, shared_kind
+from ledger.tables.sheets import Listed
 
 ADDRESSEE = "\0"
 """Stands for the names after «Kính gửi»."""
@@ -120,6 +121,17 @@ def rating_in(clause: str) -> Given | None:
 _AWARD = (
     r"(?i:cờ thi đua|(?:bằng|giấy) khen|huân chương|danh hiệu|tập thể lao động|chiến s[ĩỹ] thi đua)"
 )
+_AWARD_WORDS = re.compile(
+    r"(?i)cờ thi đua|(?:bằng|giấy) khen|huân chương|tập thể lao động(?: tiên tiến| xuất sắc)?"
+)
+VALUE_WORDS: dict[Listed, re.Pattern[str]] = {
+    "units": re.compile(r"(?i)\b(?:cụm|khối) (?!trưởng|phó)[^.,;:(]{1,80}?(?=,? (?:bao )?gồm|:)"),
+    "ratings": LEVEL,
+    "awards": _AWARD_WORDS,
+    "proposals": _AWARD_WORDS,
+    "reprimands": re.compile(r"(?i)phê bình|nhắc nhở"),
+}
+"""The words by which a sentence says what its units get."""
 GRANTS = re.compile(rf"(?i)\b(?:tặng|đề nghị|công nhận)\b.*{_AWARD}")
 _GRANT = re.compile(
     rf"(?P<before>.*?)(?P<award>{_AWARD}.*?)"
@@ -133,19 +145,15 @@ _GIVES = re.compile(
     r"(?:(?:tặng(?: thưởng| bổ sung)?|công nhận|khen thưởng(?: bằng hình thức)?|đối với|về) ?)?"
     r"(?:\d+ )?"
 )
-_GETS = re.compile(r"(?i)(.+?)(?: ?[:–-]| được(?: đề nghị)?(?: tặng| công nhận)?| đạt)(?: tặng)? ")
 _OF_OTHERS = re.compile(r"(?i)\b(?:cụm|khối|kiến nghị|ý kiến|đã)\b")
 
 
 def award_in(clause: str) -> Given | None:
     """Return the award that a clause grants or proposes, with its giver if that is asked."""
-    listed = re.sub(r"(?<=tập thể) \(([^()]*)\)", _as_list, clause)
-    grant = _GRANT.fullmatch(_BRACKETS.sub("", listed))
+    grant = _GRANT.fullmatch(_BRACKETS.sub("", clause))
     if not grant or DENIED.search(grant["before"] + grant["award"]):
         return None
     award = re.sub(r"(?i)^danh hiệu ", "", grant["award"])
-    if (gets := _GETS.fullmatch(grant["before"])) and (whom := _subject(gets[1])):
-        return Given(award, whom)
     if not (gives := _GIVES.fullmatch(grant["before"])):
         return None
     is_title = award != grant["award"] or "lao động" in award.lower()
@@ -153,11 +161,6 @@ def award_in(clause: str) -> Given | None:
         f" của {gives['giver']}" if gives["giver"] and not (is_title or " của " in award) else ""
     )
     return Given(award + whose, _object(grant["whom"] or "") or _introduced(grant["rest"] or ""))
-
-
-def _as_list(brackets: re.Match[str]) -> str:
-    """Return names in brackets, as in «02 tập thể (Thôn A, Thôn B)», as names after a colon."""
-    return f": {brackets[1]}" if is_name(brackets[1]) else ""
 
 
 def conclusion_in(clause: str) -> Given | None:

@@ -3,17 +3,19 @@
 A name that is cut wrongly is no unit's, so the reader of its table asks about it.
 """
 
-from collections.abc import Sequence
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
 
 LEADING = r"(?:(?:cụm|khối) (?:trưởng|phó)|(?:trưởng|phó) (?:cụm|khối))"
-_LEVELS = (
-    "ấp|thôn|bản|buôn|làng|xóm|khóm|khu phố|tổ dân phố", "xã|phường|thị trấn|đặc khu",
-    "quận|huyện|thị xã|thành phố", "tỉnh",
-)  # fmt: skip
-_PLACES = "|".join(_LEVELS)
+_LETTERS = [chr(code) for code in (*range(0x1B1), *range(0x1EA0, 0x1EFA))]
+UPPER = f"[{''.join(filter(str.isupper, _LETTERS))}]"
+LOWER = f"[{''.join(filter(str.islower, _LETTERS))}]"
+PROPER_NAME = re.compile(rf"(?<=[^\W\d_]|[,:]) {UPPER}{LOWER}* (?:{UPPER}{LOWER}|\d)")
+_PLACES = (
+    "ấp|thôn|bản|buôn|làng|xóm|khóm|khu phố|tổ dân phố|xã|phường|thị trấn|đặc khu"
+    "|quận|huyện|thị xã|thành phố|tỉnh"
+)
 _OFFICES = (
     r"sở|phòng|ban|văn phòng|trung tâm|chi cục|cục|hội|đài|viện|công ty|ngân hàng|đội|liên đoàn"
     r"|(?:ủy|uỷ) ban(?! nhân dân)|hợp tác xã|htx|xí nghiệp|bql|doanh nghiệp|báo|quỹ|hạt"
@@ -94,13 +96,7 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
     for n in range(0, len(parts), 2):
         written = _IDLE.sub("", parts[n])
         piece, last = written[: _end_of_name(written)], names[-1] if names else ""
-        word = begins[0] if (begins := _BEGINS.match(piece)) else ""
-        before = re.search(rf"(?i)\b{word} ", last) if word.islower() else None
-        if before:  # «UBND xã Một, xã Hai»
-            names.append(last[: before.start()] + piece)
-        elif last and not kind and _is_address(piece, last, parts[n + 1 : n + 3], parts[n - 1]):
-            pass
-        elif word or _OF_UNIT.match(piece):
+        if _BEGINS.match(piece) or _OF_UNIT.match(piece):
             names.append(piece)
         elif last and piece and not kind and _belongs_to(piece, last):
             names[-1] += parts[n - 1] + piece
@@ -112,18 +108,6 @@ def names_in_row(text: str, kind: str = "") -> NamesInRow:
         if piece != written:
             return _listed(names, written[len(piece) :] + "".join(parts[n + 1 :]))
     return _listed(names, "")
-
-
-def _is_address(piece: str, name: str, rest: Sequence[str], before: str) -> bool:
-    """Tell whether a place says where a name is: it is higher, and none as high follows it."""
-
-    def level(text: str) -> int:
-        named = (n for n, kinds in enumerate(_LEVELS, 1) if re.search(rf"\b(?:{kinds}) ", text))
-        return max(named, default=0)
-
-    own = level(piece) if re.match(rf"(?:{_PLACES}) ", piece) else 0
-    goes_on = rest[1:] and rest[1][:1].islower() and 0 < level(rest[1]) <= own
-    return before == ", " and own > max(level(name[0].lower() + name[1:]), 1) and not goes_on
 
 
 def _belongs_to(piece: str, name: str) -> bool:

@@ -14,6 +14,8 @@ CHOICE = "chon-"
 """Begins the key of each question whose candidates come from the file (`candidates.py`)."""
 TICKS = f"{CHOICE}dong-"
 """Begins the key of each confirmation of rows (`prose_confirming.py`)."""
+NAMES = f"{CHOICE}ten-dong-"
+"""Begins the key of each name that is edited in such a confirmation."""
 RULING = "sua-"
 """Begins the key of each ruling (`overruling.py`)."""
 
@@ -31,24 +33,31 @@ class FileQuestion(NamedTuple):
 
 
 class RowTick(NamedTuple):
-    """A row of a confirmation. `is_read` is false for a unit that the document only names."""
+    """One thing that a name may get; `code` stands for both in the answer, as `2b` does."""
+
+    code: str
+    says: str
+    is_ticked: bool
+
+
+class NameChoice(NamedTuple):
+    """A name with what it may get. `key` is that of its edit, and empty for a known unit."""
 
     number: int
     name: str
-    value: str
-    is_ticked: bool
-    is_preset: bool
-    is_read: bool
+    as_read: str
+    key: str
+    ticks: Sequence[RowTick]
 
 
 class RowConfirmation(NamedTuple):
-    """The rows read from a document, beside its paragraphs; a piece of text has a row's number."""
+    """A document's paragraphs, each with its names. `preset` has the ticks that need no answer."""
 
     key: str
     asks: str
     doubts: Sequence[str]
-    ticks: Sequence[RowTick]
-    paragraphs: Sequence[Sequence[tuple[str, int]]]
+    preset: str
+    paragraphs: Sequence[tuple[str, Sequence[NameChoice]]]
 
 
 QUESTIONS: dict[str, FileQuestion] = {

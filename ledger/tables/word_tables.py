@@ -129,7 +129,8 @@ def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
     if has_tables:
         sheets = tuple(_sheet(f"Bảng {n}", rows) for n, rows in enumerate(parts, start=1))
         # A decision that forms a cluster may have the criteria as its annex.
-        if not (table and table.listed == "units") or any(map(_heads_units, chain(*parts))):
+        has_unit_table = any(map(_heads_units, chain(*parts)))
+        if not (table and table.rows and table.listed == "units") or has_unit_table:
             return Sheets(file, sheets)
         return Sheets(file, (_listing(rows, table), *sheets), (*table.remarks, _HAS_ANNEX))
     if table:

@@ -131,6 +131,15 @@ def enter_ballot(clerk: Clerk) -> None:
 
 
 def enter_proposals(clerk: Clerk) -> None:
+    awards = {
+        "Sở Tài chính": "Cờ thi đua",
+        "Văn phòng UBND": "Bằng khen",
+        "Sở Tư pháp": "Bằng khen",
+    }
+    for unit, award in awards.items():
+        clerk.clicks += 1
+        clerk.page.get_by_role("group", name=unit).last.get_by_label(award).check()
+    clerk.click("Trả lời và đọc lại")
     assert NOT_PROPOSED in clerk.record(ON)
 
 

@@ -65,9 +65,9 @@ READ = [
      [(f"Chi bộ {A}", BEST), (f"Chi bộ {B}", GOOD), (f"Chi bộ {C}", GOOD)]),
     (RATING, [f"1. Chi bộ {A}: {BEST}.", f"2. Chi bộ {B} và Chi bộ {C} được xếp loại “{GOOD}”."],
      [(f"Chi bộ {A}", BEST), (f"Chi bộ {B}", GOOD), (f"Chi bộ {C}", GOOD)]),
-    (RATING, [f"Điều 1. Xếp loại {GOOD.lower()} đối với các chi bộ thôn 1, 2 và thôn Mẫu Hạ."],
+    (RATING, [f"Điều 1. Xếp loại {GOOD.lower()} đối với các chi bộ thôn 1, 2 và Mẫu Hạ."],
      [("Chi bộ thôn 1", GOOD), ("Chi bộ thôn 2", GOOD), ("Chi bộ thôn Mẫu Hạ", GOOD)]),
-    (AWARD, [f"Điều 1. Tặng Cờ thi đua cho {A} đã dẫn đầu khối.", "Điều 2. Tặng Giấy khen cho 02 tập thể và 01 cá nhân:", "a) Tập thể:", f"1. {B}, phường Mẫu;", f"2. {C}.", "b) Cá nhân:", f"1. Bà Lê Thị Mẫu, Hiệu trưởng {A}.", f"Điều 3. {A} chịu trách nhiệm thi hành."],
+    (AWARD, [f"Điều 1. Tặng Cờ thi đua cho {A} đã dẫn đầu khối.", "Điều 2. Tặng Giấy khen cho 02 tập thể và 01 cá nhân:", "a) Tập thể:", f"1. {B};", f"2. {C}.", "b) Cá nhân:", f"1. Bà Lê Thị Mẫu, Hiệu trưởng {A}.", f"Điều 3. {A} chịu trách nhiệm thi hành."],
      [(A, "Cờ thi đua"), (B, "Giấy khen"), (C, "Giấy khen"), ("Bà Lê Thị Mẫu", "Giấy khen")]),
     (AWARD, [f"Xét đề nghị tặng Bằng khen cho {C},", f"Điều 1. Tặng danh hiệu “Tập thể lao động tiên tiến” năm 2024 cho {A}, {B}."],
      [(A, "Tập thể lao động tiên tiến"), (B, "Tập thể lao động tiên tiến")]),
@@ -75,7 +75,7 @@ READ = [
      [(A, "Giấy khen"), (B, "Giấy khen")]),
     (LETTER, [f"{C} báo cáo đúng hạn. UBND quận đã nhiều lần nhắc nhở {B}.", f"1. Nghiêm khắc phê bình {A} báo cáo sai; yêu cầu {C} giúp đỡ.", f"2. Nhắc nhở {B} chưa gửi báo cáo.", f"3. {C} theo dõi. Nếu còn chậm sẽ phê bình {B}."],
      [(A, "Phê bình"), (B, "Nhắc nhở")]),
-    (LETTER, [f"Chủ tịch UBND quận phê bình nhà trường và nhắc nhở {B}, {C}."],
+    (LETTER, [f"Chủ tịch UBND quận phê bình nhà trường; nhắc nhở {B}, {C}."],
      [(A, "Phê bình"), (B, "Nhắc nhở"), (C, "Nhắc nhở")]),
     (LETTER, ["1. Phê bình 02 đơn vị sau:", f"- {A} (chậm 5 ngày);", f"- {B}: không gửi.", f"2. Biểu dương {C}."],
      [(A, "Phê bình"), (B, "Phê bình")]),
@@ -88,6 +88,8 @@ def test_each_name_gets_what_its_clause_or_heading_says(kind, paragraphs, rows):
 
 
 DOUBTED = [
+    (LETTER, [f"Chủ tịch UBND quận phê bình nhà trường và nhắc nhở {B}, {C}."], [A], B),
+    (AWARD, ["Điều 1. Tặng Giấy khen cho các tập thể:", f"1. {B}, phường Mẫu."], [B, "Phường Mẫu"], "không rõ câu"),
     (CLUSTER, [f"Điều 1. {ONE} gồm 03 đơn vị: {A}, {B}."], [A, B], "«03 đơn vị»"),
     (RATING, [f"1. {GOOD} (2 chi bộ): Chi bộ {A}."], [f"Chi bộ {A}"], "đọc được 1"),
     (RATING, [f"1. Chi bộ {A}: {GOOD}.", f"2. Chi bộ {B} tự xếp loại {BEST.lower()}."], [f"Chi bộ {A}"], B),

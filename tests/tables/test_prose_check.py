@@ -93,6 +93,7 @@ def test_each_known_name_ends_as_a_right_row_or_in_a_question(kind):
             assert rows == true, wording
             continue
         (question,) = questions
+        assert not rows, wording
         assert all(name in question.says for name, _ in true), (wording, question.says)
 
 
@@ -108,10 +109,12 @@ def test_an_answer_names_the_rows_to_record_and_a_wrong_one_is_asked_again():
     a, b = NAMES[:2]
     raw = paper(*KINDS["awards"][0], f"Tặng Giấy khen cho {a}. Tương tự đối với {b}.")
     key = read(raw)[1][0].question
-    assert read(raw, **{key: "co"}) == ({(a, "Giấy khen")}, [])
-    assert read(raw, **{key: "2"}) == ({(b, "Giấy khen")}, [])
+    assert read(raw)[0] == set()
+    assert read(raw, **{key: "1d"}) == ({(a, "Giấy khen")}, [])
+    assert read(raw, **{key: "2b"}) == ({(b, "Cờ thi đua Thành phố")}, [])
     assert read(raw, **{key: "0"}) == (set(), [])
-    assert read(raw, **{key: "1,3"})[1][0].question == key
+    for wrong in ("co", "1", "1d,4d", "1e"):
+        assert read(raw, **{key: wrong})[1][0].question == key
 
 
 def test_a_sentence_of_1200_names_is_read_whole_and_no_row_repeats_it():

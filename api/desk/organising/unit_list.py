@@ -134,11 +134,13 @@ class _UnitList(FileFlow):
     def asked(self) -> Sequence[FormField]:
         terms, line = self.changes.terms, self.file.answers.get("document", "")
         name, read = (self.signed.name, self.signed.line) if self.signed else ("", "")
-        since = "Ngày các đơn vị vào cụm, khối. Sổ không đọc từ tệp, và ghi là do anh/chị chọn."
+        typed = self.file.answers.get("from_day", "")
+        since = "Ngày các đơn vị vào cụm, khối."
+        if terms.from_day and not typed:
+            since += f" Để trống thì sổ ghi: {viet_day(terms.from_day)}."
         hint = "Có quyết định thì ghi số và ngày của quyết định."
         hint += "" if line else f" Để trống thì sổ ghi: {terms.document}."
         shared = "Văn bản xác nhận tổ chức đảng của nhiều đơn vị"
-        day = viet_day(terms.from_day) if terms.from_day else ""
         appointers = self.changes.appointers
         appointer = FormField(
             "appointer", "select", "Nơi phân công trưởng, phó",
@@ -147,7 +149,7 @@ class _UnitList(FileFlow):
             groups=(ChoiceGroup("", {"": "Theo văn bản", **appointers}),),
         )  # fmt: skip
         return [
-            FormField("from_day", "day", "Từ ngày", since, required=True, value=day),
+            FormField("from_day", "day", "Từ ngày", since, value=typed),
             FormField("document", "line", "Văn bản chia cụm, khối", hint, value=line),
             FormField("document.upload", "upload", "Bản đã ký", value=name, values=("", read)),
             *([keeping_offer(self.file.answers, self.preview)] if self.own else ()),

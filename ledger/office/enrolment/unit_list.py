@@ -172,10 +172,13 @@ def read_unit_list(
         sheets = open_sheets(file, raw, most_rows=_MOST_ROWS + _OTHER_ROWS)
     except UnreadableFile as unreadable:
         return unreadable_table(UNIT_LIST, file, unreadable)
-    sheets = overruled(confirmed(sheets, answers, units)[0], answers)
+    sheets, unconfirmed = confirmed(sheets, answers, units)
+    sheets = overruled(sheets, answers)
     columns = (c._replace(asked=c.name not in {"number", "note"}) for c in UNIT_LIST.columns)
     table = find_table(Layout(UNIT_LIST.file, tuple(columns)), sheets, answers, read=_read)
-    if not table.readable and not table.questions:
+    if unconfirmed:
+        table.faults[:0] = unconfirmed
+    elif not table.readable and not table.questions:
         says, accepts = "không thấy bảng đơn vị", "bảng có hai cột «Tên đơn vị» và «Cụm, khối»"
         table.faults[-1] = table.faults[-1]._replace(says=says, accepts=accepts)
     elif not table.rows and not table.faults:

@@ -154,7 +154,8 @@ class UnderstoodTable:
         self.choices = Choices(ledger, file.by, self.action, file.place)
         is_listed = any(sheet.marks.listed for sheet in self.sheets.visible)
         units = self.choices.named_in_season(*self.choices.names("unit")) if is_listed else {}
-        sheets, self.unconfirmed = confirmed(self.sheets, answers, units)
+        awards = self.choices.names("award") if is_listed else {}
+        sheets, unconfirmed = confirmed(self.sheets, answers, units, awards)
         sheets = overruled(sheets, answers)
         self.heads = [paper_head(sheet) for sheet in sheets.visible if not self.files[1:]]
         self.heads = list_heads(sheets) if file.act == reprimands.ACT else self.heads
@@ -165,6 +166,7 @@ class UnderstoodTable:
         self.table: TableReading = read_sheets(
             sheets, self.kind.columns, answers, file.meanings, years
         )
+        self.table.faults[:0] = unconfirmed
         is_bare = file.act == reviews.ACT and reviews.has_no_scores(sheets)
         is_scoring = file.act in {reviews.ACT, verifications.ACT}
         if is_bare := is_bare or (is_scoring and bool(prose_totals(self.table, self.choices))):

@@ -323,7 +323,9 @@ def test_units_that_are_not_ticked_are_not_said_to_be_missing_from_the_file(offi
         "Chi bộ Phường PX04 cũng như vậy.",
     )  # fmt: skip
     clerk = dropped(at_desk(STANDING.person), **{"a.docx": letter})
-    shown = clerk.click("Xếp loại tổ chức đảng: a")
+    clerk.click("Xếp loại tổ chức đảng: a")
+    (key,) = {name for name in clerk.named("") if name.startswith("chon-dong-")}
+    shown = clerk.press("Trả lời", {key: "1b"})
     assert re.search("Lần này không ghi xếp loại của [^.]*PX04", shown)
     assert "Tệp không có" not in shown
 

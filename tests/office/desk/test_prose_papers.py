@@ -28,6 +28,8 @@ def test_a_decision_forms_its_cluster_and_a_wrong_count_is_shown_first(office, a
     clerk = dropped(browser := at_desk(STANDING.person), **{"a.docx": decision})
     shown = clerk.click("Danh sách đơn vị: a.docx")
     assert "Văn bản ghi «03 đơn vị», đọc được 2" in shown
+    (key,) = {name for name in clerk.named("") if name.startswith("chon-dong-")}
+    shown = clerk.press("Trả lời", {key: ["1a", "2b"]})
     assert "Trường Hai Đơn vị mới (trường học). Vào Khối các trường. Làm khối trưởng" in shown
     clerk.press("Ghi vào sổ")
     names = names_now(browser.ledger)
@@ -80,7 +82,9 @@ def test_conclusions_propose_on_their_sessions_day_and_say_why_a_unit_is_left_ou
         by="HỘI ĐỒNG THI ĐUA - KHEN THƯỞNG",
     )  # fmt: skip
     clerk = dropped(browser := at_desk(STANDING.person), **{"a.docx": notice})
-    assert "không đề nghị Phường PX02: xếp sau" in clerk.click("Đề nghị khen thưởng: a.docx")
+    clerk.click("Đề nghị khen thưởng: a.docx")
+    (key,) = {name for name in clerk.named("") if name.startswith("chon-dong-")}
+    assert "không đề nghị Phường PX02: xếp sau" in clerk.press("Trả lời", {key: "2d"})
     clerk.press("Đưa vào phiếu")
     clerk.press("Ghi vào sổ")
     proposal = browser.ledger.journal.at(browser.recorded)
