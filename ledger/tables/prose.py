@@ -20,7 +20,7 @@ from ledger.tables.headings import plain
 from ledger.tables.mentions import UnitFinder, tokens_of
 from ledger.tables.names import is_collective, spelling, unit_named
 from ledger.tables.paper_head import TableHead
-from ledger.tables.prose_clauses import ADDRESSEE, BLAME, COUNT, DENIED, VALUE_WORDS, Given
+from ledger.tables.prose_clauses import BLAME, COUNT, DENIED, VALUE_WORDS, Given
 from ledger.tables.prose_names import LEADING, PROPER_NAME, is_name, names_in_row, shared_kind
 from ledger.tables.sheets import Listed, Prose, ProseRow
 
@@ -107,13 +107,12 @@ _BY_TITLE = (
 
 def prose_table(paragraphs: Mapping[int, str], head: TableHead) -> ProseTable | None:
     """Return the table of a paper's lists; None if it has none."""
-    to = next((line.partition(":")[2] for line in head.lines if line.startswith("Kính gửi")), "")
     paragraphs = {
         at: "\n".join(" ".join(line.split()) for line in text.split("\n"))
         for at, text in paragraphs.items()
     }
     for subject in _subjects(head):
-        reading = _Reading(subject, to.strip())
+        reading = _Reading(subject)
         for at, text in paragraphs.items():
             for line in text.split("\n"):
                 reading.paragraph(at, line)
@@ -202,7 +201,6 @@ class _Reading:
     """Goes through the paragraphs; at most one list is open."""
 
     subject: _Subject
-    addressee: str
     lists: list[_List] = field(default_factory=list)
     items: set[int] = field(default_factory=set)
     clauses: list[str] = field(default_factory=list)
@@ -235,13 +233,12 @@ class _Reading:
         for n, clause in enumerate(filter(None, (part.strip(" .;/") for part in parts))):
             self.clauses.append(clause)
             if topic := self.subject.topic(clause):
-                whom = topic.whom.replace(ADDRESSEE, self.addressee)
-                opening = clause.removesuffix(whom)
+                opening = clause.removesuffix(topic.whom)
                 is_of_persons = bool(re.search(r"^(?!.*tập thể).*\bcá nhân", opening))
                 self.open = _List(topic.value, abridged(clause), marker, is_of_persons)
                 self.lists.append(self.open)
-                self._add(self.open, at, whom, clause)
-                is_whole = bool(whom) or (self.subject is _REPRIMANDS and bool(n))
+                self._add(self.open, at, topic.whom, clause)
+                is_whole = bool(topic.whom) or (self.subject is _REPRIMANDS and bool(n))
             else:
                 self._other(at, clause, None if n else marker)
         if is_whole and self.subject is not _CLUSTERS and not text.endswith(":"):
@@ -260,9 +257,10 @@ class _Reading:
             self.items.add(at)
             self._add(own, at, clause, own.clause)
         elif marker is not None:
-            # A remark between two items has no marker.
-            self.open = own if own and own.item_marker and not marker else None
-        elif own and self.is_in_row and _is_only_names(clause):
+            self.open = None
+        elif (
+            own and self.is_in_row and is_name(clause) and _NO_VERB.match(names_in_row(clause).tail)
+        ):
             self._add(own, at, clause, own.clause)
         else:
             self.is_in_row = False
@@ -316,8 +314,3 @@ def abridged(clause: str) -> str:
     if len(clause) <= 2 * _SOURCE_LENGTH:
         return clause
     return f"{clause[:_SOURCE_LENGTH]} … {clause[-_SOURCE_LENGTH:]}"
-
-
-def _is_only_names(clause: str) -> bool:
-    """Tell whether a clause has names, at most with a cause, a figure or a title, and no verb."""
-    return is_name(clause) and bool(_NO_VERB.match(names_in_row(clause).tail))

@@ -23,7 +23,7 @@ from ledger.tables.faults import shown
 from ledger.tables.mentions import Token, UnitFinder, UnitMention, tokens_of
 from ledger.tables.names import spelling
 from ledger.tables.prose_clauses import COUNT, DENIED, VALUE_WORDS
-from ledger.tables.prose_names import LEADING, LOWER, PROPER_NAME, UPPER, is_name
+from ledger.tables.prose_names import LEADING, LOWER, PROPER_NAME, UPPER, is_name, names_in_row
 from ledger.tables.sheets import Listed, Prose, ProseRow
 
 _SENTENCE_END = re.compile(
@@ -40,12 +40,8 @@ _OTHER_BUSINESS = re.compile(
 _ATTENDANCE = re.compile(r"/\d+ thành viên")
 _ON_POINTS = re.compile(r"\b(?:điểm|kiến nghị)\b")
 _EXCEPTION = re.compile(r"\b(?:nếu|trừ(?! \d| điểm)|thay (?:cho|vì)|riêng|lần lượt)\b")
+_OTHER_HEAD = re.compile(rf"(?i)(?=.*{LEADING}).*\b(?:không làm|thôi|thay|luân phiên|năm trước)\b")
 _AFTER_NEW_NAME = re.compile(rf"(?i)$| ?[,;.(:]| và | (?:[-–] |làm? )?(?:{LEADING}|phó|thành viên)")
-_WITHIN_LIST = re.compile(
-    r"(?i)\W*(?:\w{1,3}[.)] )?(?:(?:các |đơn vị )*(?:tập thể|thành viên|cá nhân|khối|cụm)[^,]{0,25}"
-    r"(?:(?<=thể|phó|gồm)|(?<=viên|nhân)|(?<=trưởng))\W*$|(?:đã )?có thành tích)|\("
-)
-"""Labels and remarks after which a list goes on."""
 _ASIDE = re.compile(r"\([^()]*\)")
 _BETWEEN = re.compile(r" ?(?:[,;]|[,;]? và) (?:tập thể |đơn vị )?")
 _GOES_ON = re.compile(
@@ -66,21 +62,9 @@ class OfferedName(NamedTuple):
     name: str
     is_known: bool
     row: ProseRow | None
-    paragraph: int
+    paragraph: int | None
     clause: str
     values: Sequence[str]
-
-
-class ProseCheck(NamedTuple):
-    """Why the rows are in doubt, in Vietnamese, and the names in the order of the text.
-
-    `values` has what the text gives, by paragraph. `mistaken` are units that were read as persons.
-    """
-
-    doubts: Sequence[str] = ()
-    names: Sequence[OfferedName] = ()
-    values: Mapping[int, Sequence[str]] = {}
-    mistaken: Sequence[ProseRow] = ()
 
 
 class _Placed(NamedTuple):
@@ -108,40 +92,33 @@ class _Sentence:
         return self.text[start - self.start : end - self.start]
 
 
-def check_prose(prose: Prose, listed: Listed, units: Mapping[str, str]) -> ProseCheck:
-    """Return the doubts about a document's rows; `units` has the ledger's names by code."""
+def check_prose(
+    prose: Prose, listed: Listed, units: Mapping[str, str]
+) -> tuple[list[str], list[OfferedName]]:
+    """Return the doubts about a document's rows, and its names; `units` has names by code."""
     finder = UnitFinder(units)
-    mistaken = [row for row in prose.rows if row.is_person and finder.unit_of(row.name)]
-    prose = prose._replace(rows=[row for row in prose.rows if row not in mistaken])
+    rows = [row for row in prose.rows if not (row.is_person and finder.unit_of(row.name))]
+    prose = prose._replace(rows=rows)
     sentences, unplaced = _sentences(prose, listed, finder)
     _mark_operative(sentences, prose, listed)
     doubts = [*_wrong_counts(sentences, prose)]
-    for interruption in _interruptions(sentences):
-        doubts.append(f"không rõ từ câu «{shown(interruption.text)}» có còn là danh sách trên")
     for sentence in (one for one in sentences if one.rows):
         if _has_second_name(sentence) or not _is_plain(sentence) or not _gives_one_thing(sentence):
             doubts.append(f"không rõ câu «{shown(sentence.text)}» kể những đơn vị nào")
         elif not _has_whole_names(sentence, listed):
             doubts.append(f"không rõ từng tên trong câu «{shown(sentence.text)}»")
-    unknown = (row for row in prose.rows if row in unplaced and not finder.unit_of(row.name))
-    doubts += (f"không thấy «{shown(row.name)}» trong câu" for row in unknown)
+    doubts += (f"không thấy «{shown(row.name)}» trong câu" for row in rows if row in unplaced)
 
     # A value without rows may refer to names anywhere, as «phê bình các đơn vị nêu trên» does.
     loose = [*_without_rows(sentences)]
-    doubts += (f"có thể chưa đọc hết câu «{shown(s.text)}»" for s in loose if _may_matter(s))
+    # An unread sentence may take a row back, or have a misspelt unit's name.
+    missed = [one for one in loose if (DENIED if one.mentions else PROPER_NAME).search(one.text)]
+    missed += filter(_may_change_list, sentences)
+    doubts += (f"có thể chưa đọc hết câu «{shown(one.text)}»" for one in missed)
     unread = _unread_units(sentences, prose, listed, finder)
-    if names := [units[code] for code, where in unread if where.is_operative or loose or unplaced]:
+    if names := [units[code] for code, where in unread if where.is_operative or loose]:
         doubts.append(f"văn bản còn nêu {', '.join(dict.fromkeys(names))}")
-
-    values = defaultdict[int, list[str]](list)
-    for row in prose.rows:
-        values[row.paragraph] += [] if row.value in values[row.paragraph] else [row.value]
-    for sentence in sentences:
-        for text in (value.text[0].upper() + value.text[1:] for value in sentence.values):
-            if not any(_is_same(text, read) for read in values[sentence.paragraph]):
-                values[sentence.paragraph].append(text)
-    offered = _offered_names(sentences, prose, listed, finder, values)
-    return ProseCheck([*dict.fromkeys(doubts)], offered, dict(values), mistaken)
+    return [*dict.fromkeys(doubts)], _offered_names(sentences, listed, finder)
 
 
 def _sentences(
@@ -195,14 +172,11 @@ def _located(
             while size < len(name) and size <= last and words[last - size] == name[-size - 1]:
                 size += 1
             is_item = size > last or words[last - size] in _BEFORE_NAME
-            if size == len(name) or (is_item and not _runs_on(tokens, last)):
+            runs_on = any(token.text.istitle() for token in tokens[last + 1 : last + 2])
+            if size == len(name) or (is_item and not runs_on):
                 span, cursor = (tokens[last - size + 1].start, tokens[last].end), last + 1
                 break
         yield row, span
-
-
-def _runs_on(tokens: Sequence[Token], last: int) -> bool:
-    return any(token.text.istitle() for token in tokens[last + 1 : last + 2])
 
 
 def _mark_operative(sentences: Sequence[_Sentence], prose: Prose, listed: Listed) -> None:
@@ -246,25 +220,13 @@ def _without_rows(sentences: Sequence[_Sentence]) -> Iterator[_Sentence]:
         below = [one.row for one in sentence.rows[:1]] or below
 
 
-def _may_matter(sentence: _Sentence) -> bool:
-    """Tell whether an unread sentence may take a row back, or have a misspelt unit's name."""
-    return bool((DENIED if sentence.mentions else PROPER_NAME).search(sentence.text))
-
-
-def _interruptions(sentences: Sequence[_Sentence]) -> Iterator[_Sentence]:
-    """Yield the words that stand between some rows and the value that they got from above."""
-    has_rows, interruption = False, None
-    for sentence in sentences:
-        if sentence.values:
-            has_rows, interruption = bool(sentence.rows), None
-        elif sentence.rows:
-            before = sentence.part(sentence.start, sentence.rows[0].start)
-            is_item = not sentence.start or _MARKER.match(before) or _WITHIN_LIST.match(before)
-            if interruption or (has_rows and not is_item):
-                yield interruption or sentence
-            has_rows = True
-        elif has_rows and not sentence.start and not _WITHIN_LIST.match(sentence.text):
-            interruption = sentence
+def _may_change_list(sentence: _Sentence) -> bool:
+    """Tell whether a sentence without rows is an item with a name, or qualifies who is head."""
+    if sentence.rows or not sentence.is_operative:
+        return False
+    text = _MARKER.sub("", sentence.text, 1) if _MARKER.match(sentence.text) else ""
+    is_item = is_name(text) and not names_in_row(text).tail and not sentence.mentions
+    return is_item or bool(_OTHER_HEAD.match(sentence.text))
 
 
 def _unread_units(
@@ -288,40 +250,35 @@ def _unread_units(
 
 
 def _offered_names(
-    sentences: Sequence[_Sentence],
-    prose: Prose,
-    listed: Listed,
-    finder: UnitFinder,
-    values: Mapping[int, Sequence[str]],
+    sentences: Sequence[_Sentence], listed: Listed, finder: UnitFinder
 ) -> list[OfferedName]:
-    """Return the rows' names and the known units; a unit again only where something is given."""
-    rows = defaultdict[int, list[ProseRow]](list)
-    for row in prose.rows:
-        # An unknown name around a unit's was cut wrongly; only a list of units can make it a unit.
-        is_miscut = any(finder.mentions(tokens_of(row.name))) and not finder.unit_of(row.name)
-        if not (row.is_person or (is_miscut and listed != "units")):
-            rows[row.paragraph].append(row)
-    seen = {finder.unit_of(row.name) for own in rows.values() for row in own}
-    clause = next((sentence.text for sentence in sentences if sentence.values), "")
-    nearest = next(filter(None, values.values()), ())
-    offered = []
+    """Return the rows' names and the known units, and a blank name for each value of the text."""
+    offered, seen = list[OfferedName](), {one.unit for s in sentences for one in s.rows}
+    clause, values, all_values = "", list[str](), dict[str, str]()
     for at, group in groupby(sentences, lambda sentence: sentence.paragraph):
         own = [*group]
+        rows = [one for sentence in own for one in sentence.rows]
         clause = " ".join(sentence.text for sentence in own if sentence.values) or clause
-        nearest = values.get(at) or nearest
-        starts = {one.row: one.start for sentence in own for one in sentence.rows}
-        names = {finder.unit_of(r.name) or r.name: (starts.get(r, 0), r.name, r) for r in rows[at]}
-        mentioned = {
+        read = [*dict.fromkeys(one.row.value for one in rows)]
+        stated = (v.text[0].upper() + v.text[1:] for sentence in own for v in sentence.values)
+        values = [*read, *(v for v in stated if not any(_is_same(v, r) for r in read))] or values
+        all_values |= dict.fromkeys(values, clause)
+        names: dict[str, tuple[int, str, ProseRow | None]] = {
             code: (mention.start, finder.units[code], None)
             for sentence in own
             for mention in sentence.mentions
             for code in mention.codes
-            if sentence.values or code not in seen
+            if sentence.values or rows or code not in seen
         }
-        seen.update(mentioned)
-        for key, (_, name, read) in sorted((mentioned | names).items(), key=lambda n: n[1][0]):
-            offered.append(OfferedName(name, key in finder.units, read, at, clause, nearest))
-    return offered
+        for start, _, row, unit in rows:
+            # An unknown name around a unit's was cut wrongly, unless the list makes new units.
+            if unit or listed == "units" or not any(finder.mentions(tokens_of(row.name))):
+                names[unit or row.name] = start, row.name, row
+        seen.update(names)
+        for key, (_, name, source) in sorted(names.items(), key=lambda item: item[1][0]):
+            offered.append(OfferedName(name, key in finder.units, source, at, clause, values))
+    blank = OfferedName("", is_known=False, row=None, paragraph=None, clause="", values=())
+    return offered + [blank._replace(clause=c, values=[v]) for v, c in all_values.items()]
 
 
 def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]:
@@ -364,7 +321,11 @@ def _gives_one_thing(sentence: _Sentence) -> bool:
     stated = defaultdict[int, set[str]](set)
     for value in sentence.values:
         stated[bisect_left(ends, value.start)].add(value.text)
-    return not _EXCEPTION.search(sentence.text) and all(
+    before = sentence.part(sentence.start, sentence.rows[0].start)
+    is_afterthought = sentence.start and not (stated or _MARKER.match(before) or ":" in before)
+    if _EXCEPTION.search(sentence.text) or is_afterthought:
+        return False
+    return all(
         _is_same(value, one.row.value)
         for one in sentence.rows
         for value in stated[bisect_left(ends, one.start)]

@@ -7,8 +7,6 @@ from ledger.kernel import patterns as re
 from ledger.tables.prose_names import LEADING, is_name, shared_kind
 from ledger.tables.sheets import Listed
 
-ADDRESSEE = "\0"
-"""Stands for the names after «Kính gửi»."""
 COUNT = re.compile(
     r"(?i)(?<![\d/.,])(?<!số )(?<!năm )(\d{1,3})(?:/\d+)?(?: \(\w+(?: \w+)?\))? (?:đơn vị|tập thể"
     r"|thành viên|chi bộ|đảng bộ|tổ chức|trường|thôn|tổ dân phố|xã|phường|cơ quan)"
@@ -42,9 +40,8 @@ def _introduced(text: str) -> str:
 
 
 def _subject(text: str) -> str:
-    """Return the names before a verb, without an opening such as «Theo đó,»."""
-    rest = re.sub(r"^[^,:]*[,:] ", "", text)
-    return next((one.rstrip(" -–,") for one in (text, rest) if is_name(one)), "")
+    """Return the names before a verb."""
+    return text.rstrip(" -–,") if is_name(text) else ""
 
 
 _CLUSTER = re.compile(
@@ -180,7 +177,6 @@ _BLAMING = re.compile(
     r"(?: nghiêm khắc| chung| lần (?:thứ )?\w+)?(?: đối với)?(?P<whom>.*)"
 )
 _IS_BLAMED = re.compile(rf"(.+?)(?<! không) bị (?:nghiêm khắc )?({BLAME}).*")
-_YOU = re.compile(r"(?i) (?:nhà trường|(?:quý )?(?:đơn vị|cơ quan)(?! (?:sau|có tên|nào)))\b")
 
 
 def reprimand_in(clause: str) -> Given | None:
@@ -191,5 +187,4 @@ def reprimand_in(clause: str) -> Given | None:
     if not blames or not BLAMES.match(clause[: blames.end("kind")]):
         return None
     item = blames["before"] if ":" in clause and is_name(blames["before"] or "") else ""
-    whom = blames["about"] or _object(blames["whom"]) or item
-    return Given(blames["kind"].capitalize(), whom or ADDRESSEE * bool(_YOU.match(blames["whom"])))
+    return Given(blames["kind"].capitalize(), blames["about"] or _object(blames["whom"]) or item)

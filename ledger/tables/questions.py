@@ -37,7 +37,7 @@ class RowTick(NamedTuple):
 
     code: str
     says: str
-    is_ticked: bool
+    cells: tuple[str, ...]
 
 
 class NameChoice(NamedTuple):
@@ -56,7 +56,8 @@ class RowConfirmation(NamedTuple):
     key: str
     asks: str
     doubts: Sequence[str]
-    preset: str
+    preset: Sequence[str]
+    ticked: set[str]
     paragraphs: Sequence[tuple[str, Sequence[NameChoice]]]
 
 

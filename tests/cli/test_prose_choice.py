@@ -20,9 +20,5 @@ def test_the_command_shows_the_sentence_and_takes_awards_and_an_edited_name(dist
     assert "1b Cờ thi đua Thành phố" in said
     (key,) = district.asks(file)
     edit = re.search(r"3\. UBND phường Mẫu Xen \(sửa tên: --choose (\S+)=", said)[1]
-    district.record(file, f"{key}=1b,2d,3d", f"{edit}=UBND phường Mẫu Sen", "anyway=co")
-    assert district.granted == {
-        ("DAO", "CITY_FLAG"),
-        ("MAI", "LOCAL_MERIT"),
-        ("SEN", "LOCAL_MERIT"),
-    }
+    district.record(file, f"{key}=2d,3d", f"{edit}=UBND phường Mẫu Sen", "anyway=co")
+    assert district.granted == {("MAI", "LOCAL_MERIT"), ("SEN", "LOCAL_MERIT")}

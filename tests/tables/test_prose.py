@@ -34,10 +34,10 @@ def read(kind, *paragraphs):
     sheets = open_sheets("a.docx", paper(*kind, *paragraphs))
     glance, marks = glance_at(sheets, ""), sheets.sheets[0].marks
     assert (glance.kind or glance.by_hand) == KINDS[kind]
-    check = check_prose(marks.prose, marks.listed, {name: name for name in (A, B, C, OFFICE)})
+    doubts, _ = check_prose(marks.prose, marks.listed, {name: name for name in (A, B, C, OFFICE)})
     last = 4 if kind == CLUSTER else 3
     rows = [r.cells[1:last] for r in sheets.sheets[0].rows if r.cells[0].isdigit()]
-    return [tuple(filter(None, row)) for row in rows], check.doubts
+    return [tuple(filter(None, row)) for row in rows], doubts
 
 
 READ = [
@@ -57,7 +57,7 @@ READ = [
      [(B, "Phê bình"), (C, "Nhắc nhở")]),
     (CLUSTER, [f"{ONE} gồm: phường An Mẫu, phường Bình Mẫu, xã Cát Mẫu, thị trấn Mẫu Lạ.", f"{TWO} gồm: Phòng Nội vụ, xã Mẫu Hạ và xã Mẫu Thượng."],
      [(name, ONE) for name in ("Phường An Mẫu", "Phường Bình Mẫu", "Xã Cát Mẫu", "Thị trấn Mẫu Lạ")] + [(name, TWO) for name in ("Phòng Nội vụ", "Xã Mẫu Hạ", "Xã Mẫu Thượng")]),
-    (AWARD, ["Điều 1. Tặng Giấy khen cho các tập thể sau:", f"1. {A}", "Đã có thành tích xuất sắc.", "(Tiền thưởng theo quy định)", f"2. {B}"],
+    (AWARD, ["Điều 1. Tặng Giấy khen cho các tập thể sau:", f"1. {A}", "(Tiền thưởng theo quy định)", f"2. {B}"],
      [(A, "Giấy khen"), (B, "Giấy khen")]),
     (AWARD, [f"Điều 1. Tặng Giấy khen cho {A} đạt 95 điểm; {B} đạt 93 điểm."],
      [(A, "Giấy khen"), (B, "Giấy khen")]),
@@ -75,7 +75,7 @@ READ = [
      [(A, "Giấy khen"), (B, "Giấy khen")]),
     (LETTER, [f"{C} báo cáo đúng hạn. UBND quận đã nhiều lần nhắc nhở {B}.", f"1. Nghiêm khắc phê bình {A} báo cáo sai; yêu cầu {C} giúp đỡ.", f"2. Nhắc nhở {B} chưa gửi báo cáo.", f"3. {C} theo dõi. Nếu còn chậm sẽ phê bình {B}."],
      [(A, "Phê bình"), (B, "Nhắc nhở")]),
-    (LETTER, [f"Chủ tịch UBND quận phê bình nhà trường; nhắc nhở {B}, {C}."],
+    (LETTER, [f"Chủ tịch UBND quận phê bình {A}; nhắc nhở {B}, {C}."],
      [(A, "Phê bình"), (B, "Nhắc nhở"), (C, "Nhắc nhở")]),
     (LETTER, ["1. Phê bình 02 đơn vị sau:", f"- {A} (chậm 5 ngày);", f"- {B}: không gửi.", f"2. Biểu dương {C}."],
      [(A, "Phê bình"), (B, "Phê bình")]),
@@ -88,7 +88,11 @@ def test_each_name_gets_what_its_clause_or_heading_says(kind, paragraphs, rows):
 
 
 DOUBTED = [
-    (LETTER, [f"Chủ tịch UBND quận phê bình nhà trường và nhắc nhở {B}, {C}."], [A], B),
+    (LETTER, [f"Chủ tịch UBND quận phê bình {A} và nhắc nhở {B}, {C}."], [A], B),
+    (LETTER, [f"Chủ tịch UBND quận phê bình nhà trường; nhắc nhở {B}."], [B], A),
+    (AWARD, ["Điều 1. Tặng Giấy khen cho các tập thể sau:", f"1. {A}", "Đã có thành tích xuất sắc.", f"2. {B}"], [A], B),
+    (CLUSTER, [f"Điều 1. {ONE} gồm:", "1. Thôn Đông", "Mới sáp nhập.", "2. Thôn Đoài"], ["Thôn Đông"], "Thôn Đoài"),
+    (CLUSTER, [f"Điều 1. {ONE} gồm {A} và {B}.", f"Điều 2. {A} làm Khối trưởng thay {B}."], [A, B], "Điều 2"),
     (AWARD, ["Điều 1. Tặng Giấy khen cho các tập thể:", f"1. {B}, phường Mẫu."], [B, "Phường Mẫu"], "không rõ câu"),
     (CLUSTER, [f"Điều 1. {ONE} gồm 03 đơn vị: {A}, {B}."], [A, B], "«03 đơn vị»"),
     (RATING, [f"1. {GOOD} (2 chi bộ): Chi bộ {A}."], [f"Chi bộ {A}"], "đọc được 1"),

@@ -73,8 +73,7 @@ def test_a_list_is_read_rightly_or_nothing_is_ticked_and_each_unit_has_a_choice(
         assert taken == sorted(right)
         return
     names = [name for _, own in asked.paragraphs for name in own]
-    assert not any(tick.is_ticked for name in names for tick in name.ticks)
-    assert not any(name in UNITS for name, _ in taken)
+    assert (asked.ticked, taken) == (set(), [])
     codes, edits = ["0"], {}
     for unit, value in right:
         name = next((one for one in names if unit_named(one.name, UNITS) == unit), None)
@@ -84,7 +83,7 @@ def test_a_list_is_read_rightly_or_nothing_is_ticked_and_each_unit_has_a_choice(
             edits[name.key] = unit
         codes += [tick.code for tick in name.ticks if tick.says == value]
     taken, _ = read(raw, {asked.key: ",".join(codes), **edits})
-    assert [row for row in taken if not row[0].startswith("ông ")] == sorted(right)
+    assert taken == sorted(right)
 
 
 @pytest.mark.parametrize(("text", "right"), NEW)
@@ -93,7 +92,7 @@ def test_new_names_that_may_be_cut_wrongly_are_not_ticked_and_can_be_edited(text
     table = read_unit_list("a.docx", raw, Answers(preview=(preview := Preview())))
     (asked,) = preview.confirmations.values()
     assert (table.rows, [one.key for one in table.questions]) == ((), [asked.key])
-    name = asked.paragraphs[0][1][0]
+    name = next(name for _, names in asked.paragraphs for name in names)
     chosen = (asked.key, name.ticks[0].code), (name.key, "; ".join(right))
     table = read_unit_list("a.docx", raw, Answers(chosen=chosen))
     assert [(row["unit"], row["cluster"]) for row in table.rows] == [(n, ONE) for n in right]

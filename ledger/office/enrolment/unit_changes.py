@@ -154,8 +154,9 @@ class UnitChanges:
 
         ours = [c for c in self._all(Cluster, Cluster.stream_prefix()) if c.council == of.council]
         begun = any(b.overlaps(of.starts_on, of.ends_on) for c in ours for b in c.memberships)
-        decided_on = of.within(terms.signed_on or today)
-        self._day = day = terms.from_day or (decided_on if begun else of.starts_on)
+        self._day = day = terms.from_day or (
+            of.within(terms.signed_on or today) if begun else of.starts_on
+        )
         paper = terms.document or f"Danh sách đơn vị, {of.name}"
         self._paper = DocumentRef(printed=paper, date=terms.signed_on, file=terms.file)
         # No other body has a right to appoint, so another's paper is cited in the clerk's own name.
