@@ -292,7 +292,6 @@ class WholeFile(UnderstoodTable):
         self.remarks += [*form.read, *table.remarks, *form.doubts]
         self.assumed = [one for one in every(form.defaults) if not one.parts]
         self.assumed = [one for one in self.assumed if one not in form.unanswered]
-        table.faults[:0] = self.unconfirmed
         self._refuse(
             (f._replace(accepts=None) if f.question else f for f in table.faults),
             (_question(q.key, q.asks, dict(q.choices)) for q in table.questions),
