@@ -175,6 +175,22 @@ def same_numbered(one: DocumentRef, other: DocumentRef) -> bool:
     return number_of(one) == number_of(other) != "" and same_paper(one, other)
 
 
+def is_one_paper(one: DocumentRef | None, other: DocumentRef | None) -> bool:
+    """Return whether two references have the same issuer, number, symbol and year.
+
+    Their days may differ, as those of a document and its corrected copy do.
+    """
+    if not (one and other):
+        return False
+    days = (paper.date or printed_day(paper.printed) for paper in (one, other))
+    years = {day.year for day in days if day}
+    return len(years) <= 1 and same_numbered(_undated(one), _undated(other))
+
+
+def _undated(paper: DocumentRef) -> DocumentRef:
+    return paper.model_copy(update={"date": None, "printed": PRINTED_DAY.sub("", paper.printed)})
+
+
 def same_paper(one: DocumentRef, other: DocumentRef) -> bool:
     """Return whether two references, which may be incomplete, mean the same document.
 

@@ -55,7 +55,8 @@ def deductions(t: DemoSeeder) -> None:
             "scorecard.apply-reprimand", f"{RUNNING}/{unit}", HEAD, batch=_month(t),
             document=_NUMBER, criterion="P.1", points=-_PRICE, seen=0, with_deputy=True,
         )  # fmt: skip
-    _move(t, CHARGED_TWICE, "I.1", -_PRICE, "Chậm báo cáo chương trình công tác", _reprimand(t))
+    reason = "Chậm báo cáo chương trình công tác"
+    _move(t, CHARGED_TWICE, "I.1", -_PRICE, reason, _reprimand(t), other_matter=True)
 
 
 @ago(17)

@@ -102,7 +102,7 @@ class Clerk:
         batch = f"2024-11-{one.code}"
         if not self.ledger.journal.history(f"reprimand/2024/{batch}"):
             listed = paper(one.code, str(one.day.day), units=[unit])
-            forward(self.office, batch, listed, on=date(2024, 11, 22))
+            forward(self.office, batch, listed, on=date(2024, 11, 22), adds_units=True)
         given = {"batch": batch, "document": one.code, "criterion": line, "amount": -Decimal(size)}
         if self.card(unit).stage is CardStage.SUBMITTED:
             row = {"unit": unit, "opened": True, "reprimands": [given]}

@@ -21,10 +21,10 @@ def paper(code: str = "VB1", number: str = "12", day: str = "2024-11-12", **more
     }  # fmt: skip
 
 
-def forward(office: Office, batch: str, *papers: object, season: str = "2024", on=None):
+def forward(office: Office, batch: str, *papers: object, season: str = "2024", on=None, **more):
     return office.put(
         "reprimand.forward", OFFICE, on or date(2024, 12, 22), season=season, batch=batch,
-        month=batch[:7], documents=list(papers),
+        month=batch[:7], documents=list(papers), **more,
     )  # fmt: skip
 
 

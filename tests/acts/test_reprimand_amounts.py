@@ -228,7 +228,7 @@ def test_one_that_cuts_and_names_none_says_which_stay_unapplied(both):
 
 
 def test_a_withdrawal_for_one_unit_leaves_the_others_also_in_a_copy(both):
-    forward(both, "2024-12", paper("VB7", units=[A, B]))
+    forward(both, "2024-12", paper("VB7", units=[A, B]), adds_units=True)
     for unit in (A, B):
         both.reviewing(unit)
     deduct(both)
@@ -285,7 +285,7 @@ def test_supposing_one_of_two_away_gives_back_what_it_costs(both, code, gain, is
 
 def test_a_withdrawal_for_all_units_of_one_copy_spares_no_other(office):
     forward(office, "2024-11", paper())
-    forward(office, "2024-12", paper("VB7", units=[B]))
+    forward(office, "2024-12", paper("VB7", units=[B]), adds_units=True)
     spare(office, A)
     assert [accounts(office, unit)[0][0] for unit in (A, B)] == ["WITHDRAWN_UNAPPLIED", "UNAPPLIED"]
 

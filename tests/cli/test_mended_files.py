@@ -14,7 +14,7 @@ from bench.calls import counting
 from ledger.kernel import patterns
 from ledger.kernel.refusals import Invalid, NotAllowed, Refused
 from ledger.office.desk import shared
-from ledger.office.filling import KINDS, self_scores
+from ledger.office.filling import KINDS, proposals, self_scores, verifications
 from ledger.office.filling.whole_file import WholeFile
 from ledger.tables import cells
 from tests.cli.issued import AS, dropped, signed_in
@@ -179,7 +179,8 @@ def test_every_form_of_a_day_that_a_cell_may_have_is_among_the_spellings():
 def test_every_column_of_a_reader_with_a_plan_has_its_mistake():
     tried = {(KINDS[p.act].holds, name) for p in (*PAPERS, MARKED_RATINGS) for name in p.rows[0]}
     # Of a self-score only the figures are compared: see test_self_scores_again.py.
-    own = self_scores.ONE, self_scores.MANY
+    # Nor more of a verification, and of a proposal only its awards: see test_corrected_papers.py.
+    own = self_scores.ONE, self_scores.MANY, verifications.ACT, proposals.ACT
     planned = (kind for kind in KINDS.values() if kind.is_planned and kind.act not in own)
     assert {(kind.holds, c.name) for kind in planned for c in kind.columns} <= tried
 

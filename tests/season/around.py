@@ -88,6 +88,7 @@ def reprimand(s: Any) -> Put:
         body["nil"] = True
     else:
         spelt = {"issuer": "Ủy ban nhân dân quận"} if len(s.history) % 2 else {}
+        body["adds_units"] = True  # a number that comes again is no corrected copy
         body["documents"] = [
             {
                 "code": f"VB{n}", "kind": s.one("PHE_BINH", "NHAC_NHO"),

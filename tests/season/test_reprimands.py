@@ -65,7 +65,7 @@ class Papers(Season):
             }
             for n in range(self.one(1, 2))
         ]  # fmt: skip
-        body = {"month": "2024-12", "documents": documents}
+        body = {"month": "2024-12", "documents": documents, "adds_units": True}
         path = {"batch": f"2024-12-{len(self.history)}"}
         return in_season("reprimand.forward", path, body, actor("VP"), self.day)
 

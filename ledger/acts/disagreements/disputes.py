@@ -48,6 +48,12 @@ from ledger.acts.rights import (
 )
 from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.acts.scoring.determining import CitedForUnit, Withdrawals, determining
+from ledger.acts.scoring.repeated_cuts import (
+    OtherMatter,
+    PointCut,
+    places_of_cited,
+    refuse_repeated,
+)
 from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.award import Award
 from ledger.aggregates.criteria import CriteriaSet
@@ -510,6 +516,7 @@ def settle(  # noqa: PLR0913 — each is a field of the body
     cited_numbers: CitedNumbers = None,
     for_other: ForOther = False,
     itemises: Itemises = None,
+    other_matter: OtherMatter = False,
 ) -> Receipt:
     """Record that the cluster settled a dispute itself, without a council decision.
 
@@ -533,7 +540,7 @@ def settle(  # noqa: PLR0913 — each is a field of the body
             seen=figure, reason=outcome or "-", documents=documents or [*dict.fromkeys(shown)],
             meeting=meeting if at and at.kind == scoring_meeting(desk.scope.rules) else None,
             with_deputy=with_deputy, cited_numbers=cited_numbers, for_other=for_other,
-            itemises=itemises,
+            itemises=itemises, other_matter=other_matter,
         )  # fmt: skip
     decision = partial(
         Dispute.settle, outcome=outcome, meeting=at.stream if at else None, points=points,
@@ -845,6 +852,7 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     ] = (),
     withdrawals: Withdrawals = (),
     for_other: ForOther = False,
+    other_matter: OtherMatter = False,
     unreferred: Unreferred = False,
     chosen: ChosenUnit | None = None,
     chosen_level: ChosenLevel | None = None,
@@ -885,6 +893,13 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     answered = {r.position: r.facts.concerns() for r in desk.ledger.journal.chosen(withdrawals)}
     for unit in units:
         mine = {e.criterion: (n, e) for n, e in enumerate(effects) if e.unit == unit}
+        places = places_of_cited(season, (cited for cited in reprimands if cited.unit == unit))
+        cuts = [
+            PointCut(e.criterion, e.seen, e.points, reasons, [document], places=places)
+            for _, e in mine.values()
+            if not (other_matter or e.itemises)
+        ]
+        refuse_repeated(desk, desk.state(Scorecard, Scorecard.stream_id(season, unit)), cuts)
         decision, versions = determining(
             desk, unit, [e for _, e in mine.values()],
             reprimands={n: cited for n, cited in enumerate(reprimands) if cited.unit == unit},

@@ -12,6 +12,12 @@ from ledger.acts.offering import AGREEING, AT_PREPARATORY, Offering
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determining
+from ledger.acts.scoring.repeated_cuts import (
+    OtherMatter,
+    PointCut,
+    places_of_cited,
+    refuse_repeated,
+)
 from ledger.acts.scoring.scorecards import CARD, OF_UNIT
 from ledger.aggregates.scorecard import CardStage, Scorecard, ScoresAgreed
 from ledger.aggregates.scorecard.stages import LOCKED, TAKES, before_agreement, before_council
@@ -168,6 +174,7 @@ def determine(  # noqa: PLR0913 — each is a field of the body
     withdrawals: Withdrawals = (),
     cited_numbers: CitedNumbers = None,
     for_other: ForOther = False,
+    other_matter: OtherMatter = False,
 ) -> Receipt:
     """Determine lines by a decision of the council; an award resting on them is flagged.
 
@@ -175,6 +182,10 @@ def determine(  # noqa: PLR0913 — each is a field of the body
     answer the withdrawal of one that cost points, name its position in `withdrawals` (R-28).
     """
     desk.faults.once((line.criterion for line in lines), field="lines")
+    if not other_matter:
+        grounds = reason, [document], cited_numbers, places_of_cited(season, reprimands)
+        cuts = (PointCut(n.criterion, n.seen, n.points, *grounds) for n in lines if not n.itemises)
+        refuse_repeated(desk, desk.state(Scorecard, Scorecard.stream_id(season, unit)), cuts)
     decision, relies_on = determining(
         desk, unit, lines, reprimands=dict(enumerate(reprimands)),
         withdrawals=dict(enumerate(withdrawals)), document=document, reason=reason,

@@ -5,7 +5,7 @@ separate commands apply each document to a scorecard.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from datetime import date
 from functools import partial
 from itertools import count
@@ -16,8 +16,9 @@ from ledger.acts.lookups import registered_units, rules
 from ledger.acts.needed import NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import FOR_OFFICE, OFFICE
-from ledger.aggregates.paper import paper_marks, same_paper
+from ledger.aggregates.paper import is_one_paper, number_of, paper_marks, same_paper
 from ledger.aggregates.reprimand import (
+    MONTHLY_BATCH,
     Month,
     NoPapers,
     NotInList,
@@ -25,12 +26,14 @@ from ledger.aggregates.reprimand import (
     PapersForwarded,
     ReprimandBatch,
     ReprimandBatchForwarded,
+    ReprimandDocument,
     batch_named,
 )
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
+from ledger.kernel.refusals import Refused
 from ledger.kernel.terms import Listing, SeasonCode, SentOn, UnitCode
 from ledger.kernel.values import Code
 from ledger.rulebook.deadlines import in_batch_of
@@ -67,6 +70,10 @@ def forward(  # noqa: PLR0913 — each is a field of the body
         tuple[NotInList, ...],
         Called("Danh sách không ghi", "Sổ chỉ tạm lấy các mục này.", ["month"]),
     ] = (),
+    adds_units: Annotated[
+        bool,
+        Called("Ghi thêm vào văn bản đã có", "Văn bản cùng số trong sổ vẫn đúng, giữ nguyên."),
+    ] = False,
 ) -> Receipt:
     """Record a month's batch of reprimands and reminders, or that there were none (`nil`).
 
@@ -76,6 +83,9 @@ def forward(  # noqa: PLR0913 — each is a field of the body
     Documents that the council's secretariat enters in its own name, without `sent_on`, are recorded
     as entered directly rather than forwarded. A date listed in `assumed` counts as neither on time
     nor late; an explicit `sent_on` is never treated as assumed.
+
+    A document that another batch has with other units or another kind is refused, because it may be
+    a corrected copy. Correct that batch, or say that this one only `adds_units`.
     """
     is_own = desk.mandate.by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of
     # With `by_month`, a form passes the command's effective date as `sent_on`.
@@ -88,7 +98,11 @@ def forward(  # noqa: PLR0913 — each is a field of the body
     )  # fmt: skip
     named = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
     registered_units(desk, [unit for _, unit in named], "documents", [n for n, _ in named])
-    twice = (*_entered_twice(desk, documents),)
+    batches = desk.ledger.states(ReprimandBatch).values() if documents else ()
+    twice = (*_entered_twice(batches, documents),)
+    if not (adds_units or desk.replays):
+        others = [b for b in batches if b.code(1) == season and b.code(2) != batch]
+        _refuse_corrected_copies(desk, others, documents)
     if by_month:
         # Validate as one batch first, so that errors give a document's index in the request.
         decision(ReprimandBatch(stream=ReprimandBatch.stream_id(season, batch)))
@@ -109,9 +123,37 @@ def forward(  # noqa: PLR0913 — each is a field of the body
     return receipt._replace(notices=(*twice, *elsewhere))
 
 
-def _entered_twice(desk: Desk, documents: PapersForwarded) -> Iterator[str]:
+def _refuse_corrected_copies(
+    desk: Desk, batches: Collection[ReprimandBatch], documents: PapersForwarded
+) -> None:
+    """Add a fault for each recorded document that a request repeats without one of its rows."""
+    by_number = defaultdict[str, list[ReprimandDocument]](list)
+    for new in documents:
+        by_number[number_of(new.document)].append(new)
+    for batch in batches:
+        for old in batch.standing:
+            alike = by_number.get(number_of(old.document), ())
+            copies = [new for new in alike if is_one_paper(old.document, new.document)]
+            repeated = {unit for new in copies if new.kind == old.kind for unit in new.units}
+            lost = ", ".join(unit for unit in batch.still_named(old.code) if unit not in repeated)
+            if copies and lost:
+                printed, position = old.document.printed, batch.position
+                says = both(
+                    f"sổ đã có {printed} đối với {lost} (sự kiện số {position}), khác với lần này. "
+                    "Nếu đây là bản sửa lại, hãy dùng «Sửa sai» ở sự kiện đó. Nếu cả hai đều "
+                    "đúng, hãy đánh dấu «Ghi thêm vào văn bản đã có»",
+                    f"Event {position} has {printed} against {lost}, and this copy differs. If it "
+                    f"is a corrected copy, send all documents of batch {batch.code(2)} again with "
+                    f"corrects.position {position} and a corrects.reason. If both are right, set "
+                    "adds_units.",
+                )
+                desk.faults.add(Refused(says, under=MONTHLY_BATCH, field="adds_units"))
+
+
+def _entered_twice(
+    batches: Collection[ReprimandBatch], documents: PapersForwarded
+) -> Iterator[str]:
     """Yield a warning for each reprimand that duplicates one in this or a stored batch."""
-    batches = desk.ledger.states(ReprimandBatch).values() if documents else ()
     stored = [(one, batch_named(b.code(2))) for b in batches for one in b.documents.values()]
     papers = [*stored, *((new, "này") for new in documents)]
     places = defaultdict[object, list[int]](list)

@@ -163,6 +163,7 @@ def record_table(  # noqa: C901 — one branch per step of a table
     for at, row in () if faults else rows:  # they go on from the adjusted figures
         for n, line in enumerate(row.reprimands):
             cut = dict(line, unit=row.unit, reason=line.reason or reason, with_deputy=with_deputy)
+            cut["other_matter"] = True  # the act has compared the whole table with the stored cards
             with whole.part() as part:
                 card = part.ledger.state(Scorecard, desk.scope.season, row.unit)
                 card = with_groups(part, card, [line.criterion])

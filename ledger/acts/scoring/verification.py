@@ -17,6 +17,12 @@ from ledger.acts.rights import COUNCIL, STANDING_BODY
 from ledger.acts.scope import Scope, resolve
 from ledger.acts.scoring.cited_numbers import CitedNumbers
 from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determining
+from ledger.acts.scoring.repeated_cuts import (
+    OtherMatter,
+    PointCut,
+    places_of_cited,
+    refuse_repeated,
+)
 from ledger.acts.scoring.review import OF_CLUSTER
 from ledger.acts.scoring.whole_cluster import Units, none_waits
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, StatedFigure
@@ -92,6 +98,7 @@ def verify_scores(
         ),
         Field(max_length=1_000),
     ] = (),
+    other_matter: OtherMatter = False,
 ) -> Receipt:
     """Verify several cards: `units`, or else all that wait. Notices name the others.
 
@@ -115,6 +122,11 @@ def verify_scores(
     )  # fmt: skip
     if lines:
         faults.refuse()
+    for line in (line for line in lines if not (other_matter or line.itemises)):
+        places = places_of_cited(season, line.reprimands)
+        grounds = line.reason, [document], line.cited_numbers, places
+        card = desk.state(Scorecard, Scorecard.stream_id(season, line.unit))
+        refuse_repeated(desk, card, [PointCut(line.criterion, line.seen, line.points, *grounds)])
 
     cards = desk.states(Scorecard, [Scorecard.stream_id(season, unit) for unit in within])
     waiting = [card.code(2) for card in cards if card.waits_for_council(rules)]

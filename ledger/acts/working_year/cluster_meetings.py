@@ -22,6 +22,7 @@ from ledger.acts.rights import DELEGATED, HEAD
 from ledger.acts.scope import resolve
 from ledger.acts.scoring.adjustments import Adjusted
 from ledger.acts.scoring.agreement import AGREED_FOR_GOOD, Agreed, agree
+from ledger.acts.scoring.repeated_cuts import OtherMatter
 from ledger.acts.scoring.review import OF_CLUSTER, adjust_all
 from ledger.acts.working_year.meeting_details import UnitCame, detail, record_content
 from ledger.acts.working_year.meetings import MANY, hold
@@ -170,6 +171,7 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     reason: WhyChanged = None,
     settled: Settlements = (),
     cards: AgreedCards = (),
+    other_matter: OtherMatter = False,
 ) -> Receipt:
     """Record the preparatory meeting: who came, the figures changed at it, and the cards agreed.
 
@@ -182,7 +184,10 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
         chair=chair, guests=guests, standing_body=standing_body_present, minutes=minutes,
         items=items, content=content,
     )  # fmt: skip
-    _agree(whole, desk, season, cluster, meeting, minutes, lines, reason, settled, cards)
+    _agree(
+        whole, desk, season, cluster, meeting, minutes, lines, reason, settled, cards,
+        other_matter=other_matter,
+    )  # fmt: skip
     return whole.record()
 
 
@@ -232,6 +237,7 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     reason: WhyChanged = None,
     settled: Settlements = (),
     cards: AgreedCards = (),
+    other_matter: OtherMatter = False,
 ) -> Receipt:
     """Record the year-end conference: who came, the ballots, the nominations, the next leadership.
 
@@ -251,7 +257,10 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     desk.faults.once((one.unit for one in elected), field="elected")
     rules = desk.scope.rules
     if rules.scoring.agreed:
-        _agree(whole, desk, season, cluster, meeting, minutes, lines, reason, settled, cards)
+        _agree(
+            whole, desk, season, cluster, meeting, minutes, lines, reason, settled, cards,
+            other_matter=other_matter,
+        )  # fmt: skip
     else:
         says = "quy định không có bước thống nhất điểm"
         desk.faults.check(not (lines or settled or cards), says, field="cards")
@@ -294,6 +303,8 @@ def _agree(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
     reason: str | None,
     settled: Sequence[SettledHere],
     cards: tuple[AgreedAsSeen, ...],
+    *,
+    other_matter: bool,
 ) -> None:
     """Add the figures changed at a meeting, the disagreements settled, and the cards agreed."""
     _as_seen(desk, season, cards)
@@ -301,7 +312,7 @@ def _agree(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
         with whole.part() as part:
             adjust_all(
                 part, season, cluster, lines=lines, reason=reason, meeting=meeting,
-                documents=(minutes,) if minutes else (),
+                documents=(minutes,) if minutes else (), other_matter=other_matter,
             )  # fmt: skip
     for n, one in enumerate(settled):
         at = resolve(

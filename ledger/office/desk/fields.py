@@ -51,7 +51,7 @@ _LONG = frozenset(
 _SELDOM = frozenset(
     {"on_behalf_of", "source", "number", "symbol", "subject", "batch_season", "offence_unit",
      "disputed", "organisation", "relies_on", "voters_from", "ended_on", "from_version", "ballot",
-     "organisation_name", "cited_numbers"}
+     "organisation_name", "cited_numbers", "other_matter", "adds_units"}
 )  # fmt: skip
 """Fields of an act or a document that are rarely filled in; they stand in a fold."""
 SEEN = "seen"

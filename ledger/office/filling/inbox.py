@@ -17,10 +17,12 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.scoring.criteria import without_criteria
 from ledger.acts.scoring.verification import VERIFY
 from ledger.aggregates.award import Award
+from ledger.aggregates.paper import is_one_paper
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.season import Season
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import printed_number
+from ledger.kernel.values import DocumentRef, printed_number
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.forms import Form, new_id
@@ -190,7 +192,10 @@ def paragraphs(file: OfficeFile) -> list[str]:
 
 
 def needs_confirming(ledger: Ledger, by: Actor, letter: DroppedFile) -> bool:
-    """Tell whether a letter that seems to blame one unit may mean others too."""
+    """Tell whether a letter that seems to blame one unit is to be read as a list.
+
+    It is if it may mean other units too, or if the ledger has a reprimand of its number.
+    """
     season, file = letter.place.get("season"), office_file(ledger, letter.id, by)
     if not (season and file):
         return False
@@ -198,8 +203,17 @@ def needs_confirming(ledger: Ledger, by: Actor, letter: DroppedFile) -> bool:
         sheets = sheets_or_fault(file.name, file.content)
         if isinstance(sheets, str) or sheets.sheets[0].marks.listed != "reprimands":
             return False
+        prose = sheets.sheets[0].marks.prose
+        if prose and prose.rows and _is_forwarded(ledger, season, letter.glance.head.paper):
+            return True
         with reading_in_time(file.name):
             return not is_of_one_unit(sheets.sheets[0], _Known(ledger, season).units)
+
+
+def _is_forwarded(ledger: Ledger, season: str, printed: str) -> bool:
+    letter = DocumentRef(printed=printed) if printed else None
+    batches = ledger.states(ReprimandBatch, season).values()
+    return any(is_one_paper(letter, old.document) for b in batches for old in b.documents.values())
 
 
 def other_units_named(

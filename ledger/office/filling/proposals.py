@@ -85,7 +85,9 @@ def _not_proposed(table: TableReading, units: Mapping[str, str]) -> Iterator[tup
             yield from ((unit, said["reason"].rstrip("./;")) for unit in named if unit)
 
 
-def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+def fill(
+    table: TableReading, choices: Choices, typed: Typed, plan: FilePlan | None = None
+) -> FilledForm:
     """Return the form of many proposals with the units in a file, without those known already."""
     read, listed = _read(table, choices)
     names, proposed = choices.named_in_season(*choices.names("unit")), choices.proposed_levels
@@ -94,6 +96,11 @@ def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
     if any(one.in_favour is not None for one in listed):
         table.remarks.append("số phiếu trong tệp không đưa vào phiếu này")
     new = [one for one in listed if one.level not in proposed.get(one.unit, ())]
+    if plan:
+        keys = [(one.unit, one.level) for one in listed]
+        taken = decisions.compare_proposals(plan, choices, keys, is_whole=not table.faults)
+        corrected = [one for one in new if (one.unit, one.level) not in taken]
+        listed, new = ([one for one in rows if one not in corrected] for rows in (listed, new))
     reasons, present = [], Filled(typed)
     rows = {present.value(f"lines.{n}.unit"): n for n in present.rows("lines")}
     free = max(rows.values()) + 1
@@ -212,7 +219,7 @@ def _in_place_of_proposed(
 
 
 KINDS[BALLOT] = FileKind(BALLOT, "kết quả bỏ phiếu", COLUMNS, fill_ballot)
-KINDS[ACT] = FileKind(ACT, "đề nghị khen thưởng", COLUMNS, fill)
+KINDS[ACT] = FileKind(ACT, "đề nghị khen thưởng", COLUMNS, fill, is_planned=True)
 KINDS[DECISION] = FileKind(
     DECISION, "quyết định khen thưởng", COLUMNS, fill_decision, is_planned=True
 )

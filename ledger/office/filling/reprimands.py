@@ -16,7 +16,7 @@ from ledger.office.desk.forms import Typed
 from ledger.office.filling.authorship import is_of_another
 from ledger.office.filling.filled_form import KINDS, STOPPED, FileKind, FilledForm
 from ledger.office.filling.forwarding import as_forwarded, list_heads, titled
-from ledger.office.filling.plan import FilePlan, as_stored
+from ledger.office.filling.plan import NEW, PART, FilePlan, as_stored
 from ledger.office.filling.resent import reprimands as resent
 from ledger.office.filling.row_limits import refuse_if_too_long
 from ledger.tables import Column
@@ -166,6 +166,8 @@ def fill(
         again = [title for title in listed if (title,) in plan.same and title not in taken]
         papers = {t: paper for t, paper in papers.items() if t in taken or t not in listed}
     filled = [(name, value) for name, value in typed if not name.startswith("documents.")]
+    filled = [field for field in filled if field[0] != "adds_units"]
+    filled += [("adds_units", "1")] if plan and plan.answer in {NEW, PART} else []
     rows = list[RowReading]()
     for title, paper in papers.items():
         for kind, part in paper.parts.items():

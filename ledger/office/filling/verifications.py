@@ -1,6 +1,6 @@
 """Fill in a verification (thẩm định) from its table, which has lines or only totals."""
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from copy import deepcopy
 from dataclasses import replace
 from decimal import Decimal
@@ -27,6 +27,8 @@ from ledger.office.filling.filled_form import (
     FilledForm,
 )
 from ledger.office.filling.group_lines import PaperLines, paper_lines
+from ledger.office.filling.plan import FilePlan, Key
+from ledger.office.filling.resent import verifications as resent
 from ledger.office.filling.totals import NO_REASON, TotalsTable, prose_totals
 from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -70,20 +72,32 @@ def is_verification(sheet: Sheet, head: TableHead, *, is_review: bool) -> bool:
     return bool(is_above) and (has_column or (is_review and "tham dinh" in plain(head.title)))
 
 
-def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+def fill(
+    table: TableReading, choices: Choices, typed: Typed, plan: FilePlan | None = None
+) -> FilledForm:
     """Return the form with the table's units, of any cluster, and the lines that differ."""
     names = choices.named_in_season(*choices.names_of_units, *choices.names("unit"))
     own, choices.names_of_units = choices.names_of_units, names
     cards, before = ({}, {}) if prose_totals(table, choices) else _read(table, choices)
     paper = _Verification(table, choices)
     totals = {} if cards else paper.totals.read(_LAYERS)
-    for unit in names:
+    if plan:
+        figures = {u: {TOTAL_LINE: of.get("council", of.get(None))} for u, of in totals.items()}
+        figures |= {u: {c: n.figure for c, n in card.lines.items()} for u, card in cards.items()}
+        paper.recorded = resent.compare(
+            plan, figures, lambda key: f"{names[key[0]]}, {_LINES.get(key[1], key[1])}",
+            is_whole=not table.faults,
+        )  # fmt: skip
+    for unit in () if plan and plan.goes_on else names:
         if unit in cards:
             paper.take(unit, cards[unit], before.get(unit))
         elif unit in totals:
             paper.take_total(unit, totals[unit])
     form, listed = paper.form, {*cards, *totals}
-    if listed and (absent := [n for u, n in names.items() if u not in listed and choices.takes(u)]):
+    is_read = listed and not (plan and plan.goes_on)
+    if is_read and (
+        absent := [n for u, n in names.items() if u not in listed and choices.takes(u)]
+    ):
         form.read.append(f"bảng không có {', '.join(absent)}; phiếu vẫn chờ thẩm định")
     if not own.keys() >= listed:
         paper.fields.append(("all_clusters", "1"))
@@ -171,6 +185,8 @@ class _Verification:
         self.units: list[str] = []
         self.fields: list[tuple[str, str]] = []
         self.totals = TotalsTable(table, choices, self.form)
+        self.recorded: Collection[Key] = ()
+        """The lines that this document has set otherwise; only a correction changes them."""
 
     @cached_property
     def is_councils(self) -> bool:
@@ -244,6 +260,7 @@ class _Verification:
         ) is None:
             return
         changed |= {code for code, cell in cells.items() if cell.shares}
+        changed -= {code for its_unit, code in self.recorded if its_unit == unit}
         lines = {code: line for code, line in listed.items() if code in changed}
         if lines and not self.is_councils and (decided := card.decided_by_council(lines)):
             self.form.leave(
@@ -295,4 +312,6 @@ def _to_verify(choices: Choices) -> Tab:
     return Tab("Thẩm định", tab.columns, tab.rows)
 
 
-KINDS[ACT] = FileKind(ACT, "điểm thẩm định", COLUMNS, fill, has_layouts=True, template=_to_verify)
+KINDS[ACT] = FileKind(
+    ACT, "điểm thẩm định", COLUMNS, fill, has_layouts=True, template=_to_verify, is_planned=True
+)

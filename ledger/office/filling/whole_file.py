@@ -24,6 +24,7 @@ from ledger.acts.correcting.stated_points import (
 from ledger.acts.days import out_of_order
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
+from ledger.acts.scoring.repeated_cuts import OTHER_MATTER, asks_other_matter
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, standing, successors
@@ -232,6 +233,8 @@ class WholeFile(UnderstoodTable):
         except LedgerError as refusal:
             wrong = {fault.path[0] for fault in refusal.errors if fault.path}
             self.unanswered = [f for f in self.asked() if f.name.removesuffix(".printed") in wrong]
+            if asks_other_matter(refusal):
+                self.unanswered = [_question(OTHER_MATTER, "Là việc khác?", {"1": "vẫn trừ"})]
             if asks_to_keep(refusal):
                 self.unanswered = [_question(FOLLOW_CHOICE, refusal.says, FOLLOW_ANSWERS)]
             elif vars(step.body).get("corrects"):

@@ -104,7 +104,14 @@ def dispute(ledger: Ledger, cluster: str, units: Sequence[str]) -> None:
     batch, unit = f"2024-12-{cluster[-1]}", units[3]
     rebuke = {"code": "VB", "kind": "PHE_BINH", "units": [unit]}
     rebuke["document"] = paper(40 + len(units), date="2024-12-12")
-    put("reprimand.forward", OFFICE, batch=batch, month="2024-12", documents=[rebuke])
+    put(
+        "reprimand.forward",
+        OFFICE,
+        batch=batch,
+        month="2024-12",
+        documents=[rebuke],
+        adds_units=True,
+    )
     seen = ledger.state(Scorecard, SEASON, unit).figures("AGREED")["P.1"]
     put("scorecard.apply-reprimand", head, unit=unit, batch=batch, document="VB", criterion="P.1",
         points=seen - 5, seen=seen)  # fmt: skip

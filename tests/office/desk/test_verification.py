@@ -420,10 +420,11 @@ def test_each_paper_of_a_reason_costs_its_amount_and_a_raise_returns_one(ward, a
         documents=[paper | {"kind": "NHAC_NHO", "units": [A]} for paper in papers],
     )  # fmt: skip
 
-    def verify(figure, reason):
+    def verify(figure, reason, number=6):
+        heading = (HEAD_OF_PAPER[0], (f"Số: {number}/BC-TT",), *HEAD_OF_PAPER[2:])
         head = ("Đơn vị", "Mã tiêu chí", "Điểm thẩm định", "Ghi chú")
         book, browser = (
-            workbook(*HEAD_OF_PAPER, head, (f"Phường {A}", 2, figure, reason)),
+            workbook(*heading, head, (f"Phường {A}", 2, figure, reason)),
             at_desk(STANDING.person),
         )
         record(Previewing(browser, load(browser, "PNV:STANDING_BODY", VERIFY, book, **C1)))
@@ -436,7 +437,7 @@ def test_each_paper_of_a_reason_costs_its_amount_and_a_raise_returns_one(ward, a
         (2, 2),
     ]
     assert totals(ward)[0] == (total, True)
-    assert verify(total - 48, "Trả lại 2 điểm đã trừ theo 7/VP") == [(5, 5), (0, 0)]
+    assert verify(total - 48, "Trả lại 2 điểm đã trừ theo 7/VP", 8) == [(5, 5), (0, 0)]
 
 
 @pytest.mark.parametrize(

@@ -1,11 +1,11 @@
-"""A decision on awards that is sent again. A row is one award of one unit."""
+"""A decision or a proposal on awards that is sent again. A row is one award of one unit."""
 
 from collections.abc import Callable, Collection, Iterable, Sequence
 from datetime import date
 from functools import partial
 
 from ledger.acts.correcting.requests import Known
-from ledger.aggregates.award import Award, AwardDecided
+from ledger.aggregates.award import Award, AwardDecided, AwardProposed
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded
 from ledger.office.desk.choices import Choices
@@ -16,11 +16,14 @@ from ledger.office.filling.resent.entries import (
     entries_in,
     headings,
     of_paper,
+    taking_back,
+    with_annexes,
     with_heading,
 )
 from ledger.office.matching import Values
 
 _GRANTED = "GRANTED"
+_PROPOSED: Values = {"": "đề nghị"}
 _OUTCOMES = names_of(AwardDecided.model_fields["outcome"].annotation)
 
 
@@ -37,7 +40,6 @@ def compare(
     Return those for the act's own form, and by their entries those that other papers have granted.
     An early decision and a late one are two papers, though they name the same units.
     """
-    names, awards = choices.named_in_season(*choices.names("unit")), choices.names("award")
     rows = dict.fromkeys(listed, _row(_GRANTED))
     histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
     entries = entries_in(histories, (AwardDecided,))
@@ -58,12 +60,13 @@ def compare(
     sharing = [entry for entry in own if not rows.keys().isdisjoint(entered[entry])]
     if plan.reason and len(own) == 1 and len(entered[own[0]]) > 1:
         sharing = own  # every row may have been wrong
+    sharing = [*with_annexes(plan, sharing, entered)]
     granted = [key for one in sharing for key, row in entered[one].items() if row == _row(_GRANTED)]
     plan.compare(
         stated | rows,
         standing | {key: row for of in entered.values() for key, row in of.items()},
         [*former, *(row for entry in own for r in entry.void for row in _rows([r]).items())],
-        lambda k: "Quyết định" if k[0] == HEAD else f"{names.get(k[0], k[0])}, {awards.get(k[1])}",
+        _naming(choices, "Quyết định"),
         omitted=[key for of in entered.values() for key in of],
         may_go=granted if is_whole else (),
     )
@@ -75,11 +78,44 @@ def compare(
     taken = {key for key in listed if plan.takes(key)}
     added = [key for key in listed if key in taken and not choices.is_granted(*key)]
     for entry in own if plan.corrects else ():
-        if entry.events and {entry.head, *entered[entry]} & (plan.changed | plan.dropped):
+        if not added and entered[entry].keys() <= plan.dropped:
+            plan.acts += taking_back(plan, entry)
+        elif entry.events and {entry.head, *entered[entry]} & (plan.changed | plan.dropped):
             patch = partial(_patch, plan, entry, added)
             plan.acts.append(correction(plan, entry, "award.decide-all", patch))
             taken, added = taken - {*added}, []
     return taken, held
+
+
+def compare_proposals(
+    plan: FilePlan, choices: Choices, listed: Sequence[Key], *, is_whole: bool
+) -> set[Key]:
+    """Plan a file's proposals, each a unit and a level; return those for the act's own form."""
+    histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
+    entries = entries_in(histories, (AwardProposed,))
+    own = of_paper(plan, entries, shares_a_row=lambda _: False, is_probable=lambda _: False)
+    entered = {entry: _rows(entry.events) for entry in own}
+    standing = {key: row for of in entered.values() for key, row in of.items()}
+    plan.compare(
+        dict.fromkeys(listed, _PROPOSED), standing, (), _naming(choices, ""), omitted=standing,
+        may_go=standing if is_whole else (), may_be_new=True,
+    )  # fmt: skip
+    taken = {key for key in listed if plan.takes(key)}
+    proposed = choices.proposed_levels
+    added = [key for key in listed if key in taken and key[1] not in proposed.get(key[0], ())]
+    for entry in own if plan.corrects else ():
+        if not added and entered[entry].keys() <= plan.dropped:
+            plan.acts += taking_back(plan, entry)
+        elif entered[entry].keys() & plan.dropped:
+            patch = partial(_patch, plan, entry, added)
+            plan.acts.append(correction(plan, entry, "award.propose-all", patch))
+            taken, added = taken - {*added}, []
+    return taken
+
+
+def _naming(choices: Choices, heading: str) -> Callable[[Key], str]:
+    names, awards = choices.named_in_season(*choices.names("unit")), choices.names("award")
+    return lambda k: heading if k[0] == HEAD else f"{names.get(k[0], k[0])}, {awards.get(k[1])}"
 
 
 def _row(outcome: str) -> Values:
@@ -87,7 +123,12 @@ def _row(outcome: str) -> Values:
 
 
 def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Values]:
-    return {(Award.part(r.stream, "unit"), r.facts.level): _row(r.facts.outcome) for r in events}
+    return {
+        (Award.part(r.stream, "unit"), r.facts.level): (
+            _row(r.facts.outcome) if isinstance(r.facts, AwardDecided) else _PROPOSED
+        )
+        for r in events
+    }
 
 
 def _patch(plan: FilePlan, entry: PaperEntry, added: Sequence[Key], known: Known) -> None:

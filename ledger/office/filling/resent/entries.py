@@ -4,7 +4,7 @@ A correction patches the request as it is read back from the events. One that wa
 file anew would lose the answers of the first time.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
 from operator import attrgetter
@@ -14,15 +14,16 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.requests import Known, leading, request_of
 from ledger.acts.standing_in import OWN_PAPERS
-from ledger.aggregates.paper import number_of, same_paper
+from ledger.aggregates.paper import is_one_paper, number_of, same_paper
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.values import DocumentRef
 from ledger.office.desk.filled import typed_fields
 from ledger.office.filling.plan import HEAD, PAPER, FilePlan, Key, PlannedAct
-from ledger.office.matching import DAY_LABEL, Values, day_of, is_one_paper
+from ledger.office.matching import DAY_LABEL, Values, day_of
 from ledger.questions.inspecting.corrected import first_acts
 from ledger.questions.organising.directory import names_now
 
+VOID = "event.declare-error"
 _AUTHOR = "ghi thay"
 
 
@@ -154,6 +155,27 @@ def correction(
     typed += ((f"corrects.{name}", value) for name, value in corrects.items())
     place = {name: str(known[name]) for name in action.parameters}
     return PlannedAct(act, place, typed, next(_copied(plan, known), ""))
+
+
+def with_annexes(
+    plan: FilePlan, sharing: Sequence[PaperEntry], entered: Mapping[PaperEntry, Collection[Key]]
+) -> Sequence[PaperEntry]:
+    """Return the entries that may lose rows: if a correction is asked for, all of its paper's.
+
+    One that shares no row with the file may be an annex, or what an earlier version had too much.
+    """
+    if not (plan.reason and sharing):
+        return sharing
+    plan.apart = {key for entry, keys in entered.items() if entry not in sharing for key in keys}
+    return [*entered]
+
+
+def taking_back(plan: FilePlan, entry: PaperEntry) -> list[PlannedAct]:
+    """Return the acts that void an entry of which a correction leaves no row."""
+    return [
+        PlannedAct(VOID, {"position": str(event.position)}, [("reason", plan.reason)], "")
+        for event in entry.events
+    ]
 
 
 def _copied(plan: FilePlan, known: Known) -> Iterator[str]:

@@ -12,11 +12,14 @@ from ledger.kernel.events import AnyRecorded
 from ledger.office.filling.filled_form import FileDifference
 from ledger.office.filling.plan import HEAD, NEW, FilePlan, Key, PlannedAct
 from ledger.office.filling.resent.entries import (
+    VOID,
     PaperEntry,
     correction,
     entries_in,
     headings,
     of_paper,
+    taking_back,
+    with_annexes,
     with_heading,
 )
 from ledger.office.matching import UNSTATED, Values
@@ -25,8 +28,7 @@ from ledger.tables.cells import typed_day
 from ledger.tables.headings import plain
 
 _RECORD, REVISE = "party-rating.record-all", "party-rating.revise"
-_VOID = "event.declare-error"
-STEPS = REVISE, _VOID
+STEPS = REVISE, VOID
 """The planned acts that are no corrections in place."""
 _STATUSES = names_of(PartyRatingRecorded.model_fields["status"].annotation)
 _STATUS, _RATER, _AS_OF = "tình trạng", "nơi xếp loại", "tính đến"
@@ -61,6 +63,7 @@ def compare(
     sharing = [entry for entry in own if not rows.keys().isdisjoint(entered[entry])]
     if any(map(_is_revision, sharing)):  # each revision is an entry of its own
         sharing += filter(_is_revision, own)
+    sharing = [*with_annexes(plan, sharing, entered)]
     plan.compare(
         heads | rows,
         standing | {key: row for of in entered.values() for key, row in of.items()},
@@ -70,7 +73,9 @@ def compare(
         may_go=[key for entry in sharing for key in entered[entry]] if is_whole else (),
     )
     for entry in own if plan.corrects else ():
-        if entry.events and {entry.head, *entered[entry]} & (plan.changed | plan.dropped):
+        if entered[entry].keys() <= plan.dropped:
+            plan.acts += taking_back(plan, entry)
+        elif entry.events and {entry.head, *entered[entry]} & (plan.changed | plan.dropped):
             plan.acts.append(_mending(plan, entry, levels))
     return {code for code in levels if plan.takes((code,))}
 
@@ -85,9 +90,8 @@ def _mending(plan: FilePlan, entry: PaperEntry, levels: Mapping[str, PartyLevel]
     if not _is_revision(entry):
         return correction(plan, entry, _RECORD, patch)
     code = PartyRating.part(lead.stream, "organisation")
-    if (code,) in plan.dropped or ((code,) in plan.changed and levels[code] == lead.facts.before):
-        place = {"position": str(lead.position)}
-        return PlannedAct(_VOID, place, [("reason", plan.reason)], "")
+    if (code,) in plan.changed and levels[code] == lead.facts.before:
+        return taking_back(plan, entry)[0]
     return correction(plan, entry, REVISE, patch)
 
 

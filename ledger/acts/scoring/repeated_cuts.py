@@ -1,0 +1,195 @@
+"""Asks before a reprimand may cost a unit points a second time (trừ điểm hai lần).
+
+A head cuts 5 points with the reason «phê bình tại 412/UBND-VP». The reprimand's account does not
+count that cut, because a reason can be erased. If somebody then applies 412/UBND-VP, only a person
+can know whether it is the same deduction. So the later of two such cuts is refused until its author
+answers with `other_matter`. Two cuts that both state the reprimand leave nothing to ask.
+"""
+
+from collections.abc import Iterable, Sequence
+from decimal import Decimal
+from functools import partial
+from typing import Annotated, NamedTuple
+
+from ledger.acts.act import Desk
+from ledger.acts.scoring.cited_numbers import numbered
+from ledger.acts.scoring.determining import Cited
+from ledger.acts.scoring.reprimand_papers import REPRIMANDS
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    CriterionScored,
+    Paper,
+    ReprimandApplied,
+    Scorecard,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.scorecard.movements import LineMovement, is_early, with_restatements
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
+from ledger.kernel.events import AnyRecorded, Event
+from ledger.kernel.fields import Called
+from ledger.kernel.refusals import LedgerError, Refused
+from ledger.kernel.values import DocumentRef, fold_marks, viet_day
+from ledger.projections.reprimand_citations import cites
+
+OTHER_MATTER = "other_matter"
+OtherMatter = Annotated[
+    bool,
+    Called("Là việc khác", "Lần trừ điểm này không trùng với lần trừ trước nêu cùng văn bản."),
+]
+_FIGURE = re.compile(r"(?<![\d/])0*(\d+)(?!\d|[/.-]\d\d?\b)")
+"""A figure that may be a document's number, and is no part of a day."""
+_CALLED_BY_NUMBER = re.compile(
+    r"\b(?:van ban|cong van|thong bao|phe binh|nhac nho|cv|vb|tb|letter|document|reprimand"
+    r"|reminder)\.? ?(?:so|no|number)?[.:#]? ?0*(\d+)\b(?! ?/|[.,-]\w| (?:diem|lan|point))"
+)
+
+
+class PointCut(NamedTuple):
+    """A change of one criterion from `before` to `after`, and what its author gave as grounds.
+
+    `places` are the batch keys of the reprimands that it applies. None for `before` means the
+    criterion's first points, and for `after` that the cut is given as an amount.
+    """
+
+    criterion: str
+    before: Decimal | None
+    after: Decimal | None
+    reason: str | None = None
+    documents: Sequence[DocumentRef | None] = ()
+    cited_numbers: str | None = None
+    places: Sequence[Paper] = ()
+
+    def lowers(self, card: Scorecard) -> bool:
+        """Return whether it takes points, or keeps some back from a first score."""
+        before, leaf = self.before, card.leaves.get(self.criterion)
+        if before is None and leaf:
+            before = card.own.get(self.criterion, leaf.full)
+        return self.after is None or (before is not None and self.after < before)
+
+    def names(self, reprimand: DocumentRef) -> bool:
+        """Return whether its documents or its reason name a reprimand.
+
+        >>> letter = DocumentRef(printed="Công văn số 412/UBND-VP")
+        >>> reasons = "Theo 412/ubnd-vp", "See letter no. 412", "Còn 412 điểm", "Theo 412/BC-UBND"
+        >>> [PointCut("I", None, None, reason).names(letter) for reason in reasons]
+        [True, True, False, False]
+        """
+        if any(cites(document, reprimand) for document in self.documents if document):
+            return True
+        reason = " ".join(fold_marks(self.reason or "").split())
+        title = fold_marks(reprimand.printed)
+        own_number = _FIGURE.findall(reprimand.number or title)[:1]
+        return (
+            cites(DocumentRef.model_construct(printed=reason), reprimand)
+            or not {*own_number}.isdisjoint(_CALLED_BY_NUMBER.findall(reason))
+            or (not title.isdecimal() and f" {_words(title)} " in f" {_words(reason)} ")
+        )
+
+    @property
+    def is_stated(self) -> bool:
+        """Whether its author has said for which reprimands it is."""
+        return bool(self.places or self.cited_numbers)
+
+    @property
+    def has_number(self) -> bool:
+        """Whether its grounds may have the number of a document."""
+        titles = (f"{d.number or ''}{d.printed}{d.subject or ''}" for d in self.documents if d)
+        return self.is_stated or bool(_FIGURE.search(" ".join([self.reason or "", *titles])))
+
+    def may_be_for(self, place: Paper, reprimand: DocumentRef) -> bool:
+        """Return whether it states a reprimand, or states none and names this one."""
+        if not self.is_stated:
+            return self.names(reprimand)
+        return place in self.places or any(
+            cites(d, reprimand) for d in numbered(self.cited_numbers)
+        )
+
+    def is_undone_by(self, rise: LineMovement) -> bool:
+        """Return whether a rise gives back all its points."""
+        is_back = self.before is not None and rise.after >= self.before
+        return rise.criterion == self.criterion and is_back
+
+
+def _words(text: str) -> str:
+    return " ".join(re.findall(r"\w+", text))
+
+
+def places_of_cited(season: str, cited: Iterable[Cited]) -> list[Paper]:
+    """Return the batch keys of the reprimands that a request applies."""
+    return [
+        (ReprimandBatch.stream_id(one.batch_season or season, one.batch), one.document)
+        for one in cited
+    ]
+
+
+def asks_other_matter(error: LedgerError) -> bool:
+    """Return whether a refusal waits for the answer `other_matter`."""
+    return any(OTHER_MATTER in fault.path for fault in error.errors)
+
+
+def refuse_repeated(desk: Desk, card: Scorecard, cuts: Iterable[PointCut]) -> None:
+    """Raise Refused if one of a request's cuts may repeat a deduction that the card has."""
+    if desk.replays or not (card.moved or card.settled or card.determined or card.early):
+        return
+    unit = card.code(2)
+    # Without a figure in its grounds, a cut can name only a title, and is spared the reading.
+    new_cuts = [cut for cut in cuts if (cut.has_number or card.reprimands) and cut.lowers(card)]
+    batches = desk.ledger.states(ReprimandBatch).values() if new_cuts else ()
+    named = [
+        (new, place, listed.document)
+        for batch in batches
+        for code, listed in batch.documents.items()
+        if unit in listed.units
+        for place in [(batch.stream, code)]
+        for new in new_cuts
+        if new.may_be_for(place, listed.document)
+    ]
+    for event, old in _recorded_cuts(desk, card) if named else ():
+        for new, place, reprimand in named:
+            if not (old.is_stated and new.is_stated) and old.may_be_for(place, reprimand):
+                raise _question(unit, event, old.criterion, reprimand.printed)
+
+
+def _recorded_cuts(desk: Desk, card: Scorecard) -> list[tuple[AnyRecorded, PointCut]]:
+    """Return a card's cuts with their reasons, except those that were given back or discarded."""
+    with_reasons = {event.position: event for event in desk.ledger.journal.history(card.stream)}
+    cuts: list[tuple[AnyRecorded, PointCut]] = []
+    for recorded in (with_reasons.get(event.position, event) for event in card.past):
+        if isinstance(recorded.facts, SelfScoreSubmitted):
+            cuts = [(old, cut) for old, cut in cuts if is_early(old.facts)]
+        for line, restates in with_restatements(recorded.facts):
+            if line.before is not None and line.after > line.before:
+                cuts = [(old, cut) for old, cut in cuts if not cut.is_undone_by(line)]
+            elif not restates and (cut := _as_cut(recorded.facts, line)):
+                cuts += [(recorded, cut)] if cut.places or cut.lowers(card) else []
+    return cuts
+
+
+def _as_cut(event: Event, line: LineMovement) -> PointCut | None:
+    cut = partial(PointCut, line.criterion, line.before, line.after)
+    match event:
+        case ReprimandApplied():
+            return cut(places=[(event.reprimand, event.reprimand_code)])
+        case CriterionScored() | CriterionAdjusted():
+            stated = (d.printed for d in event.documents if [d] == numbered(d.printed))
+            return cut(event.reason, event.documents, "; ".join(stated))
+        case CouncilScoreDetermined():
+            places = [(one.batch, one.code) for one in event.reprimands]
+            return cut(event.reason, [event.document], "; ".join(event.cited_numbers or ()), places)
+    return None
+
+
+def _question(unit: str, earlier: AnyRecorded, criterion: str, reprimand: str) -> Refused:
+    says = both(
+        f"ngày {viet_day(earlier.on)} {unit} đã bị trừ điểm ở {criterion}, cũng nêu {reprimand}. "
+        "Lần này có phải cùng việc đó không? Nếu phải thì đừng trừ nữa; nếu không, hãy đánh dấu "
+        "«Là việc khác»",
+        f"On {earlier.on}, {unit} lost points on {criterion} by a cut that names {reprimand} too. "
+        "Is this the same deduction? If so, leave it out. If it is another matter, set "
+        "other_matter; in a flat table, write no in the column reprimand of the row that is not "
+        "for this reprimand.",
+    )
+    return Refused(says, under=REPRIMANDS, field=OTHER_MATTER)
