@@ -179,7 +179,7 @@ def _review(  # noqa: C901
                 batch=_batch(season, rebuke.month), document=rebuke.number, criterion=code,
                 points=seen - price, seen=seen, with_deputy=True,
             )  # fmt: skip
-    adjust("12-06", "ADJUSTED")
+    adjust("12-06", "ADJUSTED", other_matter=True)  # a planted case deducts twice
     _mistype(ledger, stories, late=False)
     act("12-10", "cluster.complete-reviews", with_deputy=True)
     addressees = [{"kind": "UNIT", "code": unit} for unit in units]

@@ -11,6 +11,7 @@ from ledger.kernel.refusals import Invalid, Refused
 from ledger.office.filling.whole_file import WholeFile
 from ledger.questions.scoring.reprimands import reprimands
 from tests.cli import mended_papers as sample
+from tests.cli.issued import dropped, signed_in
 from tests.cli.mended_papers import CLERK, OWN, PAPERS, found, results
 from tests.conftest import built, standing
 from tests.opening import open_ledger
@@ -194,5 +195,7 @@ def test_a_review_that_deducts_a_reprimand_which_an_earlier_cut_names_asks(postg
         with pytest.raises(Refused, match="45/UBND-VP"):
             file.record(stand.ledger, CLERK)
         assert [question.name for question in file.unanswered] == ["other_matter"]
+        clerk = dropped(signed_in(stand), later.name, later.content())
+        assert clerk.press("Đưa vào phiếu", {"other_matter": "1"}).startswith("Kiểm tra")
         record(stand.ledger, later._replace(answers={"other_matter": "1"}))
         assert ("CUC", 850) in [rank[:2] for rank in results(stand.ledger)["ranks"]]

@@ -32,6 +32,7 @@ from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import LedgerError, Refused
 from ledger.kernel.values import DocumentRef, fold_marks, viet_day
+from ledger.ledger import Ledger
 from ledger.projections.reprimand_citations import cites
 
 OTHER_MATTER = "other_matter"
@@ -132,12 +133,18 @@ def asks_other_matter(error: LedgerError) -> bool:
 
 def refuse_repeated(desk: Desk, card: Scorecard, cuts: Iterable[PointCut]) -> None:
     """Raise Refused if one of a request's cuts may repeat a deduction that the card has."""
-    if desk.replays or not (card.moved or card.settled or card.determined or card.early):
-        return
+    if not desk.replays and (question := question_on_cuts(desk.ledger, card, cuts)):
+        raise question
+
+
+def question_on_cuts(ledger: Ledger, card: Scorecard, cuts: Iterable[PointCut]) -> Refused | None:
+    """Return the refusal that asks about the first cut that may repeat another; None if none."""
+    if not (card.moved or card.settled or card.determined):
+        return None
     unit = card.code(2)
     # Without a figure in its grounds, a cut can name only a title, and is spared the reading.
     new_cuts = [cut for cut in cuts if (cut.has_number or card.reprimands) and cut.lowers(card)]
-    batches = desk.ledger.states(ReprimandBatch).values() if new_cuts else ()
+    batches = ledger.states(ReprimandBatch).values() if new_cuts else ()
     named = [
         (new, place, listed.document)
         for batch in batches
@@ -147,15 +154,16 @@ def refuse_repeated(desk: Desk, card: Scorecard, cuts: Iterable[PointCut]) -> No
         for new in new_cuts
         if new.may_be_for(place, listed.document)
     ]
-    for event, old in _recorded_cuts(desk, card) if named else ():
+    for event, old in _recorded_cuts(ledger, card) if named else ():
         for new, place, reprimand in named:
             if not (old.is_stated and new.is_stated) and old.may_be_for(place, reprimand):
-                raise _question(unit, event, old.criterion, reprimand.printed)
+                return _question(unit, event, old.criterion, reprimand.printed)
+    return None
 
 
-def _recorded_cuts(desk: Desk, card: Scorecard) -> list[tuple[AnyRecorded, PointCut]]:
+def _recorded_cuts(ledger: Ledger, card: Scorecard) -> list[tuple[AnyRecorded, PointCut]]:
     """Return a card's cuts with their reasons, except those that were given back or discarded."""
-    with_reasons = {event.position: event for event in desk.ledger.journal.history(card.stream)}
+    with_reasons = {event.position: event for event in ledger.journal.history(card.stream)}
     cuts: list[tuple[AnyRecorded, PointCut]] = []
     for recorded in (with_reasons.get(event.position, event) for event in card.past):
         if isinstance(recorded.facts, SelfScoreSubmitted):

@@ -10,6 +10,8 @@ from decimal import Decimal
 from functools import partial
 from typing import NamedTuple
 
+from ledger.acts.scoring.repeated_cuts import OTHER_MATTER, PointCut, question_on_cuts
+from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.kernel import patterns as re
 from ledger.kernel.values import numbers_cited, viet, viet_whole
 from ledger.office.desk.choices import Choices
@@ -168,7 +170,20 @@ class Deductions:
         for cell in cells.values():
             self._cite(cell)
             self._tell(cell)
+            self._offer_other_matter(cell)
         return cells
+
+    def _offer_other_matter(self, cell: NotedCell) -> None:
+        """Put the act's question beside the file, if an earlier cut names a paper of a cell."""
+        places = [
+            (ReprimandBatch.stream_id(paper.season, paper.batch), paper.code)
+            for paper, _, included in cell.shares
+            if not included
+        ]
+        cuts = [PointCut(cell.code, cell.was, cell.figure, places=places)] if places else []
+        card = self._choices.card_of(self._unit)
+        if question := question_on_cuts(self._choices.ledger, card, cuts):
+            self._form.offers = {**self._form.offers, OTHER_MATTER: f"Là việc khác ({question})"}
 
     def _paper(self, mention: Mention) -> ReprimandTold | None:
         """Return the unit's paper that a note means; a number without a symbol may fit several."""
