@@ -109,7 +109,7 @@ def record(ledger, paper, meant=()):
             for answer in ("co", *meant)
             if answer in question.choices and question.name not in answers
         }
-        assert asked, (paper, file.unanswered, file.remarks, file.differences)
+        assert asked, f"{paper.name}: {file.unanswered} {file.remarks} {file.differences}"
         answers |= asked
 
 
