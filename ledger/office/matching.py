@@ -14,10 +14,10 @@ from typing import Generic, NamedTuple, TypeVar
 from unicodedata import normalize
 
 from ledger.acts.policy import SEASON_LOAD
-from ledger.aggregates.paper import number_of, same_numbered, same_paper
+from ledger.aggregates.paper import number_of, same_paper
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
-from ledger.kernel.values import PRINTED_DAY, DocumentRef, printed_day, viet, viet_day
+from ledger.kernel.values import DocumentRef, printed_day, viet, viet_day
 from ledger.projections.entry_keys import LOAD
 from ledger.tables.candidates import NO, YES, FileReading, choose
 from ledger.tables.faults import FileFault
@@ -148,21 +148,9 @@ def document_name(document: DocumentRef) -> str:
     return number_of(document) or plain(document.printed)
 
 
-def is_one_paper(one: DocumentRef | None, other: DocumentRef | None) -> bool:
-    """Return whether two references have the same issuer, number, symbol and year."""
-    if not (one and other):
-        return False
-    years = {day.year for day in (day_of(one), day_of(other)) if day}
-    return len(years) <= 1 and same_numbered(_undated(one), _undated(other))
-
-
 def day_of(paper: DocumentRef) -> date | None:
     """Return a document's day, from its field or else from its title."""
     return paper.date or printed_day(paper.printed)
-
-
-def _undated(paper: DocumentRef) -> DocumentRef:
-    return paper.model_copy(update={"date": None, "printed": PRINTED_DAY.sub("", paper.printed)})
 
 
 def load_key(season: object, name: object) -> str:

@@ -20,6 +20,7 @@ from typing import NamedTuple
 
 from pydantic import ValidationError
 
+from ledger.aggregates.paper import is_one_paper
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import ChoiceGroup
@@ -38,7 +39,6 @@ from ledger.office.matching import (
     as_text,
     compare,
     day_of,
-    is_one_paper,
 )
 from ledger.tables.cells import typed_day
 
@@ -85,10 +85,10 @@ class FilePlan:
         self.reason = stated.get(REASON, "").strip()
         self.same, self.added, self.changed = set[Key](), set[Key](), set[Key]()
         self.gone, self.replaced = set[Key](), set[Key]()
+        self.apart = set[Key]()
+        """The entered rows whose entry shares none with the file, and so may be an annex."""
         self._is_doubtful = False
         """Whether a reason alone does not say what is meant."""
-        self._may_revive = False
-        """Whether its void rows may have been taken back only to be sent again."""
         self.options: list[str] = []
         self.labels = {**ANSWERS}
         """What each answer is called for this kind of file."""
@@ -129,7 +129,6 @@ class FilePlan:
         self.same, self.changed, self.added = result.same, result.changed, result.added
         self.replaced, self.gone = result.former, {*may_go} - rows.keys()
         found = {key: _shown(name(key), result.differences.get(key)) for key in rows}
-        self._may_revive = bool(self.replaced) and not (entered or was_corrected)
         papers = (k for k in rows.keys() & entered if k[0] == HEAD or k in self.changed)
         is_one = any(_is_surely(entered[k].get(PAPER), rows[k].get(PAPER)) for k in papers)
         offered = {
@@ -161,8 +160,8 @@ class FilePlan:
         self, rows: Collection[Key], entered: Collection[Key], renumbered: set[Key]
     ) -> Iterator[object]:
         """Yield something true for each sign that a correction may not be what is meant."""
-        yield self.replaced and not (self.changed or self.added)  # an older file
-        yield self.gone and self.replaced.difference(entered)  # it would lose both of two rows
+        yield self.replaced  # an older file, or one that goes back to an earlier value
+        yield self.gone & self.apart
         yield self.gone and all(key[0] == HEAD for key in {*rows}.intersection(entered))  # an annex
         yield SEVERAL in self.stated and (renumbered or self.gone)
         is_other = any(key[0] == HEAD for key in renumbered)
@@ -172,8 +171,8 @@ class FilePlan:
         """Take the answer, if it is among the options. A reason alone asks for a correction."""
         if (said := self.stated.get(ANSWER, "")) in self.options:
             self.answer = said
-        elif self.reason and CORRECT in self.options and not self._is_doubtful:
-            self.answer = CORRECT
+        elif self.reason and CORRECT in self.options and (said == AGAIN or not self._is_doubtful):
+            self.answer = CORRECT  # `AGAIN` is no option once its first steps are recorded
         if self.answer == AGAIN:
             self.changed |= {key for key in self.replaced if key in entered}
             self.added |= self.replaced - self.changed
@@ -205,8 +204,9 @@ class FilePlan:
         """Return the question without whose answer nothing of the file is recorded."""
         if self.answer:
             return self.questions[1:] if self._needs_reason and not self.reason else []
-        is_open = self.changed or (self.gone and self.added) or (self.reason and self._is_doubtful)
-        return self.questions[:1] if is_open or self._may_revive else []
+        contradicts = self.changed or self.replaced or self.gone - self.apart
+        is_open = contradicts or (self.gone and self.added) or (self.reason and self._is_doubtful)
+        return self.questions[:1] if is_open else []
 
     @property
     def questions(self) -> list[FormField]:

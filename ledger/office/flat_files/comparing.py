@@ -37,6 +37,7 @@ _COLUMNS = {
     "points": "to_points", "amount": "to_points", "seen": "from_points", "units": "unit",
     "documents": "document", "source": "document", "printed": "document", "outcome": "status",
     "batch": "reprimand", "reprimands": "reprimand", "level": "party_rating",
+    "other_matter": "reprimand",
 }  # fmt: skip
 """The columns for those fields of the acts that have another name."""
 _OF_THE_ROW_ALONE = {"unknown", "invalid", "out-of-range", "wrong-day"}
@@ -64,7 +65,7 @@ class RowComparison:
     ) -> None:
         self._series, self._answers, self._correcting = series, answers, correcting
         ledger = series.ledger
-        self.acts = RowActs(ledger, season, by, correcting)
+        self.acts = RowActs(ledger, season, by, correcting, rows)
         self.entries = RecordedFacts(ledger, season)
         self._rewinding = Rewinding(ledger, self.acts, self.entries, self._is_from_table)
         self._rows = [stated for row in rows for stated in row.with_withdrawal()]

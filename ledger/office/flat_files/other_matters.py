@@ -22,6 +22,8 @@ def is_other_matter(row: Row, rows: Iterable[Row]) -> bool:
 
     A row says so itself. One that applies a reprimand has its answer from the rows that name it.
     """
+    if not row.source.line:  # a fact that is only recorded again has passed this check
+        return True
     if not row["reprimand"]:
         return is_no(row.source["reprimand"])
     reprimand = DocumentRef(printed=row["reprimand"])
@@ -29,7 +31,7 @@ def is_other_matter(row: Row, rows: Iterable[Row]) -> bool:
         is_no(other.source["reprimand"])
         for other in rows
         if other.sets_points and other["unit"] == row["unit"] and not other["reprimand"]
-        if other.order < row.order and other["document"]
+        if other.day <= row.day and other["document"]
         if PointCut(
             "", None, None, other["reason"], [DocumentRef(printed=other["document"])]
         ).names(reprimand)

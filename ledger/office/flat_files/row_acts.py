@@ -35,6 +35,7 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.flat_files.facts import ROLES, Fact, RecordedFact, Row, name_of
+from ledger.office.flat_files.other_matters import is_other_matter
 from ledger.office.flat_files.tables import AWARDS, COUNCIL, RATINGS, REPRIMANDS, WITHDRAWALS
 from ledger.rulebook.leadership import Leads
 from ledger.rulebook.regulation import Regulation
@@ -53,7 +54,10 @@ _Request = tuple[str, dict[str, Any]]
 class RowActs:
     """Puts the acts for the rows of one season. Its refusals name the row's columns as fields."""
 
-    def __init__(self, ledger: Ledger, season: str, by: Actor, correcting: str | None) -> None:
+    def __init__(
+        self, ledger: Ledger, season: str, by: Actor, correcting: str | None, rows: Sequence[Row]
+    ) -> None:
+        self._rows = rows
         self._ledger, self._code, self._by, self._correcting = ledger, season, by, correcting
         self._season = ledger.state(Season, season)
         self._bodies: dict[BodyKind, str] = {}
@@ -74,6 +78,7 @@ class RowActs:
         else:
             name, given = self._adjustment(row, wrong)
         common = {"on": row.day, "unit": row["unit"], "reason": row["reason"]}
+        common["other_matter"] = is_other_matter(row, self._rows) or None
         if wrong:
             # Rows state points, not amounts, so the later steps of a line keep their points.
             at = {"position": wrong.event.position, "keep_size": False}
@@ -180,6 +185,7 @@ class RowActs:
         return "reprimand.forward", {
             "on": sent_on or max(one["document"]["date"] for one in documents),
             "sent_on": sent_on, "assumed": ["sent_on"], "batch": batch, "month": month,
+            "adds_units": True,  # the rows were compared with the recorded documents
             "documents": documents, "on_behalf_of": self._body(BodyKind.OFFICE),
         }  # fmt: skip
 
