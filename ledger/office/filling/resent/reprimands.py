@@ -8,7 +8,7 @@ from itertools import count, product
 from typing import NamedTuple
 
 from ledger.acts.correcting.requests import Known
-from ledger.aggregates.paper import number_of
+from ledger.aggregates.paper import is_one_paper, number_of
 from ledger.aggregates.reprimand import (
     ReprimandBatch,
     ReprimandBatchForwarded,
@@ -29,7 +29,6 @@ from ledger.office.matching import (
     Values,
     day_of,
     document_name,
-    is_one_paper,
     pair,
 )
 from ledger.questions.inspecting.corrected import first_acts
