@@ -49,10 +49,11 @@ def whole_header(sheet: Sheet, columns: Sequence[Column]) -> Header | None:
 
 @dataclass(frozen=True, slots=True)
 class Layout:
-    """A file's name and its columns."""
+    """A file's name and its columns. `units` has the names of the known units, by code."""
 
     file: str
     columns: tuple[Column, ...]
+    units: Mapping[str, str] = field(default_factory=dict, compare=False)
 
     @property
     def names(self) -> str:

@@ -1,22 +1,33 @@
-"""Name what a reader does not take (phần bỏ qua): sheets, columns and rows, with the reason."""
+"""Account for what a reader does not take (phần bỏ qua): files, sheets, columns and rows.
 
-from collections.abc import Iterable, Iterator, Sequence
+What could change a result is a question, so nothing is recorded until a person has said how to read
+it, or has waived it. A column `result` that says REFUSED is one. The rest is named in a remark.
+"""
+
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from difflib import get_close_matches
+from inspect import unwrap
+from itertools import pairwise
 
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.bilingual import both, extended, joined, prefer_english
 from ledger.kernel.chosen_language import marked
-from ledger.tables.candidates import NO, FileReading, at_header, choose, column_of, remark
-from ledger.tables.cells import words
-from ledger.tables.faults import shown
+from ledger.tables.answers import Answers
+from ledger.tables.candidates import NO, FileReading, at_header, choose, column_of, question_key
+from ledger.tables.cells import BadCell, Reader, a_code, a_criterion, a_day, a_text, entered, words
+from ledger.tables.faults import FileFault, shown
+from ledger.tables.file_table import Column, Layout
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import YEARLY, Header, is_figure, is_total, plain, show_header
-from ledger.tables.printed_sums import LOOK_AGAIN
+from ledger.tables.names import unit_named
 from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 
 _QUOTED = 12
 """So many rows are named with their words; further ones by number."""
 _BESIDE = re.compile(
-    r"^(?:s?tt|so tt|ma|muc$|ngay|cong$|hang$)\b|\b(?:thu tu|toi da|(?:thang|khung) diem|diem chuan"
+    r"^(?:s?tt|so tt|ma|muc$|ngay|cong$|hang$)\b"
+    r"|^(?:(?:row |line |record )?(?:id|no|nr)|row|line|rank|max(?:imum| points)?)$|phone"
+    r"|\b(?:thu tu|toi da|(?:thang|khung) diem|diem chuan"
     r"|tong|t[iy] le|chenh lech|xep (?:hang|thu)|thu hang|dien thoai|s?dt|fax|nam sinh)\b"
 )
 """Headings of figures that label a row, or follow from others."""
@@ -24,56 +35,207 @@ _RESULT = re.compile(
     r"x$|(?:co thi dua|(?:bang|giay) khen|huan chuong|tap the l(?:ao dong|d\w*)|ttld\w+|k?ht\w*nv"
     r"|(?:khong )?hoan thanh(?: tot| xuat sac)?(?: nhiem vu)?$)\b"
 )
-_OF_FIGURES = ("points", "max", "votes", "year", "document")
-_OF_RESULTS = ("award", "title", "grade", "party")
+_LISTED = re.compile(
+    r"(?:not )?(?:yes|no|[yn]|true|false|granted|approved|accepted|refused|rejected|denied|declined"
+    r"|deferred|pending|draft|withdrawn|revoked|cancell?ed|annulled|void(?:ed)?|deleted|official"
+    r"|provisional|excellent|good|completed|head|deputy|council|bonus|penalty|reprimand|reminder"
+    r"|(?:da )?(?:thu hoi|huy(?: bo)?)|tu choi|khong (?:tang|duyet)|du thao)"
+)
+"""Words that say what became of a row, or whose it is."""
+_OF_A_STATE = re.compile(
+    r"\b(?:result|status|state|outcome|verdict|valid|approved|withdrawn|revoked|cancell?ed|void)\b"
+)
+"""Headings under which any word may say so."""
+_FIGURES, _RESULTS = both("số liệu", "figures"), both("kết quả", "listed values")
+_DAYS, _UNITS = both("ngày tháng", "days"), both("tên đơn vị", "units")
+_CONTENT = both("nội dung", "values")
+_USUAL = {
+    _FIGURES: ("points", "max", "votes", "year", "document"),
+    _RESULTS: ("award", "title", "grade", "party"),
+}
+_NO_LAYOUT = Layout("", ())
+_OF_ANY_WORD = (a_text, a_code, a_criterion, entered)
+_FEWEST_RUNNING, _FEWEST_CELLS = 3, 2
+_ALIKE = 0.8
+"""How similar a name must be to count as a misspelling; 1 is equal."""
 
 
-def unread_columns(sheet: Sheet, header: Header) -> list[int]:
-    """Return the columns with figures or results that are not read, and that nobody has judged."""
+def accepts(reader: Reader, text: str, dates: str | None = None) -> bool:
+    """Return whether a reader takes a cell, with this order of day and month or else with any."""
+    for order in [dates] if dates else ["day", "month"]:
+        try:
+            reader(text, Answers(decimal=",", dates=order))
+        except BadCell:
+            continue
+        return True
+    return False
+
+
+def is_misspelling(name: str, known: Iterable[str]) -> bool:
+    """Return whether a name is close to a known one.
+
+    >>> is_misspelling("Staus", ["status"]), is_misspelling("id", ["cluster_id"])
+    (True, False)
+    """
+    return bool(get_close_matches(plain(name), [*map(plain, known)], 1, _ALIKE))
+
+
+def is_choice(column: Column) -> bool:
+    """Return whether a column's reader tells its values from other words."""
+    return unwrap(column.reader) not in _OF_ANY_WORD and not accepts(column.reader, "anything")
+
+
+def _is_day(text: str) -> bool:
+    return any(map(str.isdigit, text)) and accepts(a_day, text)
+
+
+def _is_running(cells: Sequence[str]) -> bool:
+    """Return whether cells only count the rows."""
+    numbers = [int(cell) for cell in cells if cell.isdecimal() and len(cell) < _QUOTED]
+    is_counted = all(after == before + 1 for before, after in pairwise(numbers))
+    return is_counted and len(numbers) == len(cells) >= _FEWEST_RUNNING
+
+
+def _names_other_units(
+    sheet: Sheet, header: Header, cells: Sequence[str], units: Mapping[str, str]
+) -> bool:
+    """Return whether a column names a unit that is not the one of its row."""
+    if "unit" not in header.places:
+        return False
+    owners = column_of(sheet, header, header.places["unit"])
+    units = units or {owner: owner for owner in owners if owner}
+    return any(
+        (unit := unit_named(cell, units)) and unit != unit_named(owner, units)
+        for cell, owner in {*zip(cells, owners, strict=True)}
+        if cell and owner and not is_figure(cell)
+    )
+
+
+def _statement_in(sheet: Sheet, header: Header, at: int, layout: Layout) -> str | None:
+    """Return what an unread column holds; None if it cannot change a result."""
+    cells, heading = column_of(sheet, header, at), plain(header.heading(at))
+    values = {*cells} - {"", "-", "0", header.heading(at)}
+    copies = (cells == column_of(sheet, header, read) for read in header.places.values())
+    if not values or any(copies):
+        return None
+    is_label = _BESIDE.search(heading) or not (heading or at)
+    if any(_is_day(value) for value in values if not (is_label and is_figure(value))):
+        return _DAYS
+    # The ledger has the scores behind an award itself.
+    is_label = is_label or ("diem" in heading.split() and "award" in header.called)
+    if any(map(is_figure, values)) and not (is_label or _is_running([*filter(None, cells)])):
+        return _FIGURES
+    choices = [column.reader for column in layout.columns if is_choice(column)]
+    if _OF_A_STATE.search(heading) or any(
+        _RESULT.match(plain(value))
+        or _LISTED.fullmatch(plain(value))
+        or (value.isascii() and value[0].isalpha() and any(accepts(r, value) for r in choices))
+        for value in values
+    ):
+        return _RESULTS
+    if _names_other_units(sheet, header, cells, layout.units):
+        return _UNITS
+    absent = (c.name for c in layout.columns if c.name not in header.places)
+    return _CONTENT if is_misspelling(heading, absent) else None
+
+
+def _meanings(sheet: Sheet, header: Header, at: int, layout: Layout, holds: str) -> dict[str, str]:
+    """Return the columns that an unread one may be, each with the words of that answer."""
+    values = {*column_of(sheet, header, at)} - {"", "-"}
+    names = [
+        name
+        for name in _USUAL.get(holds, ())
+        if name in header.called and (name in YEARLY or name not in header.places)
+    ]
+    names += (name for name, places in header.rivals.items() if at in places)
+    for column in layout.columns:
+        is_alike = is_misspelling(header.heading(at), [column.name])
+        is_author = holds == _UNITS and column.name.endswith("by")
+        fits = is_choice(column) and all(accepts(column.reader, value) for value in values)
+        is_state = column.name == "status" and _OF_A_STATE.search(plain(header.heading(at)))
+        if column.name not in header.places and (is_alike or is_author or is_state or fits):
+            names.append(column.name)
+    return {
+        name: joined(" ", [both("đọc thay cho", "read it instead of"), header.label(place)])
+        if (place := header.places.get(name)) is not None
+        else both(f"đọc là «{header.called.get(name, name)}»", f"read it as «{name}»")
+        for name in names
+    }
+
+
+def with_unread_asked(
+    reading: FileReading, sheet: Sheet, header: Header, layout: Layout = _NO_LAYOUT
+) -> Header:
+    """Ask about each unread column that could change a result; return the header as answered."""
     judged = {*header.places.values(), *header.declined, *sheet.grid.ruled_columns}
-    unread = []
-    for at in range(width_of(sheet.rows[header.last :])):
+    width = width_of(sheet.rows[header.last :])
+    if sheet.delimiter == ",":  # Further cells come from commas, and are errors of their rows.
+        width = len(header.headings)
+    answered, taken = header, set[str]()
+    for at in range(width):
         if at in judged or header.heading(at) == IGNORED:
             continue
-        cells, heading = column_of(sheet, header, at), plain(header.heading(at))
-        is_beside = _BESIDE.search(heading) or not (heading or at)
-        # The ledger has the scores behind an award itself.
-        is_beside = is_beside or ("diem" in heading.split() and "award" in header.called)
-        telling = [
-            (is_figure(cell) and not is_beside) or bool(_RESULT.match(plain(cell)))
-            for cell in {*cells} - {"", "-", "0"}
-        ]
-        copies = (cells == column_of(sheet, header, read) for read in header.places.values())
-        if any(telling) and not any(copies):
-            unread.append(at)
-    return unread
-
-
-def with_unread_asked(reading: FileReading, sheet: Sheet, header: Header) -> Header:
-    """Ask about each unread column, and return the header as answered. A command only warns."""
-    for at in unread_columns(sheet, header):
-        has_figures = any(map(is_figure, column_of(sheet, header, at)))
-        says = f"{header.label(at)} có {'số liệu' if has_figures else 'kết quả'} chưa được đọc"
-        if not reading.answers.preview:
-            english = f"The values in {prefer_english(header.label(at))} are not read; check that."
-            remark(reading, both(f"{says}, {LOOK_AGAIN}", english))
+        if not (holds := _statement_in(sheet, header, at, layout)):
             continue
-        candidates = {NO: "bỏ qua cột này"}
-        for name in _OF_FIGURES if has_figures else _OF_RESULTS:
-            if name in header.places and name in YEARLY:
-                candidates[name] = f"đọc thay cho {header.label(header.places[name])}"
-            elif name in header.called.keys() - header.places.keys():
-                candidates[name] = f"đọc là «{header.called[name]}»"
+        label, meanings = header.label(at), _meanings(sheet, header, at, layout, holds)
+        says = both(
+            f"{label} có {holds} chưa được đọc",
+            f"The {prefer_english(holds)} in {prefer_english(label)} are not read, and may change "
+            "a result.",
+        )
+        way = both(f"một trong các tiêu đề {layout.names}", f"a heading among {layout.names}")
         fault = at_header(reading, sheet, header, at, says)
-        chosen = choose(reading, fault, f"Có đọc {header.label(at)} không?", candidates) or NO
-        header = header if chosen == NO else header.with_place(chosen, at)
-    return header
+        asks = both(f"Có đọc {label} không?", f"Is {prefer_english(label)} read?")
+        candidates = {NO: both("bỏ qua cột này", "leave it out")}
+        candidates |= {name: text for name, text in meanings.items() if name not in taken}
+        chosen = choose(
+            reading,
+            fault if reading.answers.preview or not layout.columns else fault._replace(accepts=way),
+            asks,
+            candidates,
+            question_key(asks, {layout.file: ""}),
+        )
+        if chosen and chosen != NO:
+            answered = answered.with_place(chosen, at)
+            taken.add(chosen)
+    return answered
 
 
-def sheets_left_out(names: Iterable[str]) -> Iterator[str]:
-    """Yield the remark on sheets that were not read, if there are any."""
-    if quoted := ", ".join(f"«{name}»" for name in names):
-        yield both(f"bỏ qua trang {quoted}", f"Ignored sheets: {quoted}.")
+def ask_to_waive(reading: FileReading, at: FileFault, readings: Mapping[str, str] = {}) -> str:
+    """Ask about the file, sheet or row at a place; return one of `readings`, or else NO."""
+    place = joined(" ", [both(at.place, at.english_place), *filter(None, [at.found])])
+    asks = extended(both("Có đọc ", "Read"), after=extended(place, after=both(" không?", "?")))
+    candidates = {**readings, NO: both("bỏ qua", "leave it out")}
+    return choose(reading, at, asks, candidates, question_key(asks, {})) or NO
+
+
+def holds_table(sheet: Sheet) -> bool:
+    """Return whether a sheet has a row of headings with figures, days or results below it."""
+    rows = ([*filter(None, map(words, row.cells or ()))] for row in sheet.rows)
+    wide = [cells for cells in rows if len(cells) >= _FEWEST_CELLS]
+    return not sheet.marks.is_prose and any(
+        is_figure(cell) or _LISTED.fullmatch(plain(cell)) or _RESULT.match(plain(cell))
+        or (cell[0].isdigit() and _is_day(cell))
+        for cells in wide[1:]
+        for cell in cells
+    )  # fmt: skip
+
+
+def sheets_left_out(
+    reading: FileReading, sheets: Sequence[Sheet], judged: Container[str] = ()
+) -> None:
+    """Name the sheets that were not read. Ask about those with a table, unless `judged`."""
+    for sheet in sheets:
+        if sheet.name in judged or not holds_table(sheet):
+            continue
+        says = both("có bảng chưa được đọc", "This sheet has a table that is not read.")
+        way = both(
+            "trang không bị ẩn, có tiêu đề cột như bảng cần đọc",
+            "a visible sheet with the headings of this file's table",
+        )
+        ask_to_waive(reading, FileFault(reading.file, 0, "", says, None, way, sheet.name))
+    if quoted := ", ".join(f"«{sheet.name}»" for sheet in sheets):
+        reading.remarks.append(both(f"bỏ qua trang {quoted}", f"Ignored sheets: {quoted}."))
 
 
 def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:

@@ -32,4 +32,4 @@ def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) ->
         c._replace(reader=reader(by_name[c.name])) if c.name in by_name else c
         for c in layout.columns
     )
-    return replace(layout, columns=tuple(columns))
+    return replace(layout, columns=tuple(columns), units=by_name.get("unit", layout.units))

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both, english_of, prefer_english
 from ledger.kernel.values import viet
 from ledger.rulebook.scale import Summing
 from ledger.tables.arithmetic import Equation, Summand, ask_about_sums
@@ -193,24 +194,29 @@ class ScoreSheet:
         others = [*self._others(taken, at_most=at_most, adds_up=adds_up)]
         if others:
             places = sorted((taken, *others))
+            self.header = header._replace(declined=header.declined.union(places))
             each = (f"{header.label(at)} cộng lại {viet(self._sum(at))}" for at in places)
             says = f"có {len(places)} cột có thể là điểm tự chấm: {'; '.join(each)}"
             says += f"; cột {letters(taken)} {doubt}" if doubt else ""
-            fault = at_header(self.reading, self.sheet, header, taken, says)
+            english = f"{len(places)} columns can be the self-score. {english_of(doubt) or ''}"
+            fault = at_header(self.reading, self.sheet, header, taken, both(says, english.strip()))
             candidates = {letters(at): header.label(at) for at in places}
             chosen = choose(self.reading, fault, "Cột nào là điểm tự chấm?", candidates)
             return next((at for at in places if letters(at) == chosen), None)
         is_own = self._says_own(taken)
         if not doubt or (is_own and self.reading.answers.previewed):
             return taken
-        fault = at_header(self.reading, self.sheet, header, taken, f"{header.label(taken)} {doubt}")
+        says = both(f"{header.label(taken)} {doubt}", english_of(doubt))
+        fault = at_header(self.reading, self.sheet, header, taken, says)
         where = f"trang «{shown(self.sheet.name)}» của " if self.sheet.name else ""
         asks = f"Ở {where}tệp {self.reading.file}, {header.label(taken)} "
         asks += "có đúng ở từng dòng không?" if is_own else "có phải điểm tự chấm?"
-        chosen = choose(self.reading, fault, asks, {YES: "đúng", NO: "không phải"})
+        asks = both(asks, f"Does {prefer_english(header.label(taken))} have the self-scores?")
+        answers = {YES: both("đúng", "its rows are right"), NO: both("không phải", "they are not")}
+        chosen = choose(self.reading, fault, asks, answers)
         if chosen == NO:
             says = "điểm tự chấm chưa đúng" if is_own else "bảng không có cột điểm tự chấm"
-            self.reading.faults.append(fault._replace(says=says))
+            self.reading.faults.append(fault._replace(says=both(says, "Correct the self-scores.")))
         return taken if chosen == YES or (is_own and chosen is None) else None
 
     def _doubt(self, at: int, *, at_most: bool, adds_up: bool) -> str:
@@ -220,15 +226,16 @@ class ScoreSheet:
         Under «tự chấm», a total that agrees with the lines outweighs a group's sum that does not.
         """
         if at_most and not (self.is_ours or self.header.heading(at) == "points"):
-            return "bằng điểm tối đa ở mọi tiêu chí"
+            return both("bằng điểm tối đa ở mọi tiêu chí", "Every score equals its maximum.")
         if at in self.sheet.marks.hidden_columns:
-            return "đang bị ẩn"
+            return both("đang bị ẩn", "The column of the scores is hidden.")
         is_open = self.reading.answers.preview and not self._says_own(at)
         if is_open and REVIEWED in layers_in(paper_head(self.sheet, self.header).title):
             return "ở trong một bảng thẩm định"
         most = [(self._figure(row, self.places.get("max")), c.max) for row, c in self.lines]
         if 2 * sum(printed not in {None, issued} for printed, issued in most) > len(most):
-            return "chấm theo điểm tối đa khác với bộ tiêu chí đã ban hành"
+            says = "chấm theo điểm tối đa khác với bộ tiêu chí đã ban hành"
+            return both(says, "The maxima differ from those of the criteria.")
         if adds_up or (self.reading.answers.preview and self._says_own(at)):
             return ""
         sure = [printed for printed in self.sums if printed.sure]
@@ -247,7 +254,7 @@ class ScoreSheet:
             for says in self._differences(one, at, at)
         )
         first = next(differing, "")
-        return first and f"không khớp các dòng tổng của bảng ({first})"
+        return first and both(f"không khớp các dòng tổng của bảng ({first})", english_of(first))
 
     def _others(self, taken: int, *, at_most: bool, adds_up: bool) -> Iterator[int]:
         """Yield the other columns that could be the score."""

@@ -231,7 +231,9 @@ def _finished(
 ) -> FileTable:
     if not (reading.taken or reading.faults or layer == REPEATED):
         reading.faults.append(FileFault(sheets.file, 0, "", f"không có {layer} của năm này"))
-    reading.remarks += sheets_left_out(s.name for s in sheets.sheets if s.name not in taken)
+    others = [sheet for sheet in sheets.sheets if sheet.name not in taken]
+    summaries = {s.name for s in others if read_summary(Sheets("", (s,))) is not None}
+    sheets_left_out(reading, others, {MARKS, *summaries})
     reading.faults = [*dict.fromkeys(reading.faults)]
     reading.remarks = [*dict.fromkeys(reading.remarks)]
     return reading.table()

@@ -19,7 +19,7 @@ from ledger.tables.damage import no_value
 from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.headings import Header, is_figure, is_total, plain
 from ledger.tables.issued import code_meant
-from ledger.tables.left_out import rows_left_out
+from ledger.tables.left_out import row_words, rows_left_out, with_unread_asked
 from ledger.tables.printed_sums import figure
 from ledger.tables.score_columns import (
     OUTSIDE,
@@ -33,7 +33,7 @@ from ledger.tables.score_columns import (
 from ledger.tables.self_scores import FORM
 from ledger.tables.sheets import Cell, Sheet, SheetRow
 from ledger.tables.table import TableReading, cell_at
-from ledger.tables.unit_columns import OWN
+from ledger.tables.unit_columns import OWN, layers_in
 
 _BEGINS_A_TOTAL = re.compile(r"(?:tong|cong|(?:grand |sub ?)?total)\b")
 _NONE = Decimal(0)
@@ -70,10 +70,18 @@ def read_lines(
     )
     if (judged := scores.judged()) is None:
         return
+    # Columns with another scorer's points are read when that scorer's table is recorded.
+    layers = (at for at in range(len(header.headings)) if layers_in(_full_heading(header, at)))
+    judged = judged._replace(declined=judged.declined.union(places.values(), layers))
+    judged = with_unread_asked(reading, sheet, judged, reading.layout)
     checks = {one.row.number for one in sums} - {row.number for row in scores.strays}
     rows = [row for row in sheet.rows if row.number not in checks]
     foot: list[SheetRow] = []
-    while lines and rows[-1].number not in sheet.grid.ruled_rows and _is_prose(rows[-1], judged):
+    while (
+        lines
+        and rows[-1].number not in sheet.grid.ruled_rows
+        and _is_prose(rows[-1], judged, reading.layout.units)
+    ):
         foot.append(rows.pop())
     reading.read(replace(sheet, rows=rows), judged)
     reading.remarks += rows_left_out(
@@ -84,10 +92,16 @@ def read_lines(
             _check_beside(scores, kind, judged.places["points"])
 
 
-def _is_prose(row: SheetRow, header: Header) -> bool:
-    """Tell whether a row has neither a criterion's code nor figures, as signatures and notes."""
+def _full_heading(header: Header, at: int) -> str:
+    return f"{header.blocks.get(at, '')} {header.heading(at)}"
+
+
+def _is_prose(row: SheetRow, header: Header, units: Mapping[str, str]) -> bool:
+    """Tell whether a row has neither codes nor figures, as signatures and notes."""
     code, points = (words(cell_at(row, header.places[column])) for column in ("code", "points"))
     if row.cells is None or len(code.split()) == 1 or has_points(points):
+        return False
+    if units.keys() & {*row_words(row).split()}:
         return False
     return not any(map(is_figure, row.cells))
 

@@ -5,10 +5,11 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
+from ledger.kernel.bilingual import both, prefer_english
 from ledger.tables.arithmetic import Equation, ask_about_sums
 from ledger.tables.candidates import NO, at_header, choose, column_of, with_named_columns
 from ledger.tables.cells import words
-from ledger.tables.file_table import FileRow, TablePart
+from ledger.tables.file_table import FileRow, Layout, TablePart
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
     LOOKED_AT,
@@ -21,7 +22,7 @@ from ledger.tables.headings import (
     with_numbers,
 )
 from ledger.tables.issued import Issued
-from ledger.tables.left_out import around_left_out
+from ledger.tables.left_out import around_left_out, with_unread_asked
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.names import unit_named
 from ledger.tables.printed_sums import figure
@@ -57,7 +58,9 @@ class UnitRows(NamedTuple):
 
 def unit_rows(sheet: Sheet, issued: Issued) -> UnitRows | None:
     """Return the columns of such a table; None unless several are single criteria."""
-    header = header_of(sheet, _KNOWN, frozenset(_KNOWN), guess=True)
+    unit_column = issued.lines.columns[0]
+    known = {"unit": (*_KNOWN["unit"], unit_column.name, *unit_column.headings)}
+    header = header_of(sheet, known, frozenset(known), guess=True)
     if header is None or (
         not header.places and _OF_FORMS.intersection(map(plain, header.headings))
     ):
@@ -125,6 +128,8 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
     header = header._replace(
         places={**header.places, **places, **note}, called={**header.called, "note": "Ghi chú"}
     )
+    if issued.layer == OWN:
+        header = _with_day(reading, sheet, header, found, issued)
     again = [row.cells for row in sheet.rows[header.first : header.last + 1]]
     named = {(code, c.name) for code, c in found.criteria.items() if code in places}
     for row in reading.walk(SheetLayout.of(sheet, header)) if places else ():
@@ -132,7 +137,7 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
         is_sum = is_total(name or cell_at(row, 0)) or plain(name) in _NO_UNITS
         is_line = row.ruled == "line" or not (row.ruled or is_sum or row.cells in again)
         if is_line and any(has_points(row.text(code)) for code in places):
-            fault = row.at("unit", "không rõ là đơn vị nào")
+            fault = row.at("unit", both("không rõ là đơn vị nào", "There is no such unit."))
             asks = f"Điểm ở dòng {row.number} «{name}» là của đơn vị nào?"
             unit = unit_named(name, issued.units, whole=True)
             unit = unit or asked_unit(reading, fault, name, asks, issued.units, "bỏ qua dòng này")
@@ -146,24 +151,48 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
     reading.name_left_out()
 
 
+def _with_day(
+    reading: TableReading, sheet: Sheet, header: Header, found: UnitRows, issued: Issued
+) -> Header:
+    """Return the header with the column of the units' days, and ask about other unread ones."""
+    day = next(column for column in issued.lines.columns if column.name == "on")
+    headings, judged = {*map(plain, (day.name, *day.headings))}, set(header.declined)
+    for at, (code, says) in found.columns.items():
+        if code or _may_be_points(sheet, header, at, says):
+            judged.add(at)
+        elif plain(says) in headings and "on" not in header.places:
+            header = header.with_place("on", at)
+    header = header._replace(declined=frozenset(judged), called={**header.called, "on": day.called})
+    layout = Layout(issued.lines.file, (day,), issued.units)
+    return with_unread_asked(reading, sheet, header, layout)
+
+
+def _may_be_points(sheet: Sheet, header: Header, at: int, says: str) -> bool:
+    has_figures = any(figure(cell) is not None for cell in column_of(sheet, header, at))
+    is_scored = layers_in(says) or may_hold(says, REVIEWED)
+    return at > header.places["unit"] and has_figures and bool(is_scored)
+
+
 def _places(reading: TableReading, sheet: Sheet, found: UnitRows, layer: str) -> dict[str, int]:
     """Return the column of each criterion and sum in a layer; ask about any other with figures."""
     header, by_code = found.header, dict[str, dict[int, str]]()
     leaves = {code: f"{code}. {c.name}" for code, c in found.criteria.items() if c.type}
     for at, (code, says) in found.columns.items():
-        cells = column_of(sheet, header, at)
         if (at <= header.places["unit"] and not code) or says == IGNORED:
             continue
         if code and code not in leaves and layer == REVIEWED and layers_in(says) == {OWN}:
             continue  # the sum of a self-score
         if code:
             by_code.setdefault(code, {})[at] = says
-        elif any(map(is_figure, cells)) and (layers_in(says) or may_hold(says, REVIEWED)):
-            fault = at_header(reading, sheet, header, at, "không khớp tiêu chí nào đã ban hành")
-            asks = f"Điểm ở {header.label(at)} là của tiêu chí nào?"
-            if (
-                chosen := choose(reading, fault, asks, leaves | {NO: "không đọc cột này"})
-            ) in leaves:
+        elif _may_be_points(sheet, header, at, says):
+            unmatched = both(
+                "không khớp tiêu chí nào đã ban hành",
+                f"The figures in {prefer_english(header.label(at))} belong to no criterion.",
+            )
+            fault = at_header(reading, sheet, header, at, unmatched)
+            asks = both(f"Điểm ở {header.label(at)} là của tiêu chí nào?", "Which criterion is it?")
+            answers = leaves | {NO: both("không đọc cột này", "leave it out")}
+            if (chosen := choose(reading, fault, asks, answers)) in leaves:
                 by_code.setdefault(chosen, {})[at] = " ".join(sorted(layers_in(says)))
     return {
         code: place
@@ -180,12 +209,14 @@ def _read_row(
     blank = {code: len(header.headings) for code, c in criteria.items() if c.type in OUTSIDE}
     places = {**blank, **header.places}
     note = cell_at(row, places.pop("note")) if "note" in places else ""
+    day = {"on": places.pop("on")} if "on" in places else {}
+    dated = [(c, cell_at(row, day[c.name])) for c in SELF_SCORES.columns if c.name in day]
     for code, criterion in criteria.items():
         if criterion.type and (at := places.get(code)) is not None:
             lines.append(ScoreLine(row, criterion))
-            part = TablePart(sheet.name, {"points": at}, {"points": code})
+            part = TablePart(sheet.name, {"points": at, **day}, {"points": code})
             cells = zip(SELF_SCORES.columns, (unit, code, cell_at(row, at), "", note), strict=False)
-            reading.taken.append(reading.row(row.number, cells, part))
+            reading.taken.append(reading.row(row.number, [*cells, *dated], part))
     sums: list[Equation] = []
     is_bare = not any(has_points(words(cell_at(row, places[n.criterion.code]))) for n in lines)
     if issued.layer == REPEATED and is_bare:

@@ -67,7 +67,11 @@ from ledger.tables.headings import (
     plain,
 )
 from ledger.tables.left_out import (
+    accepts,
     around_left_out,
+    ask_to_waive,
+    is_choice,
+    row_words,
     rows_left_out,
     sheets_left_out,
     with_unread_asked,
@@ -242,7 +246,9 @@ def find_table(
     ask_for_missing(reading)
     if not reading.missing:
         for part in reading.parts:
-            header = part.header if read else with_unread_asked(reading, part.sheet, part.header)
+            header = part.header
+            if not read:
+                header = with_unread_asked(reading, part.sheet, header, layout)
             (read or TableReading.read)(reading, part.sheet, header)
         reading.name_other_sheets()
     elif not reading.faults:
@@ -341,6 +347,7 @@ class TableReading:
         """The names in a list that are of no unit in the ledger."""
         self.whole = True
         """False if rows were not read because a question is open."""
+        self._judged_sheets: set[str] = set()
         self._asked: Counter[str] = Counter()
         self._values: dict[tuple[Reader, str, type, Cell], Any] = {}
         self._has_text_days: dict[tuple[str, str], bool] = {}
@@ -405,6 +412,7 @@ class TableReading:
         """Ask which sheets, rows and columns are meant, and keep only those, also in `sheets`."""
         asked = [column.name for column in self.columns if column.asked]
         parts = {part.sheet.name: part for part in found}
+        self._judged_sheets.update(parts)
         sheets = {
             s.name: replace(s, hidden=s.hidden or s.name in parts) for s in self.sheets.sheets
         }
@@ -495,7 +503,15 @@ class TableReading:
         def is_other(row: RowReading) -> bool:
             return not row.ruled and self._is_other(row.cells, part)
 
-        for row in self.walk(found, is_note=lambda r: is_other(r) and not _has_values(r, columns)):
+        def is_note(row: RowReading) -> bool:
+            if not is_other(row) or _has_values(row, columns):
+                return False
+            if self._may_be_data(row, columns):
+                self._ask_about_row(sheet, SheetRow(row.number, row.cells))
+            return True
+
+        self._ask_about_rows_above(found, columns)
+        for row in self.walk(found, is_note=is_note):
             if figures and is_other(row) and any(map(is_total, row.cells)):
                 sums = {
                     name: figure(cell_at(row, at), self.answers.decimal) for name, at in figures
@@ -510,6 +526,40 @@ class TableReading:
                 given = [(c, cell_at(row, at)) for c, at in columns]
                 self.taken.append(self.row(row.number, given, part))
         self.name_left_out()
+
+    def _may_be_data(self, row: RowReading, columns: Sequence[tuple[Column, int]]) -> bool:
+        """Return whether an incomplete row may state something, unlike a title or a signature."""
+        if is_foot(row.cells) or row.part.header.again(row.cells):
+            return False
+        cells = [(column, text) for column, at in columns if (text := words(cell_at(row, at)))]
+        mentioned = re.findall(r"[\w-]+", " ".join(text for _, text in cells))
+        return (
+            (bool(cells) and len(self._filled) == 1)
+            or (len(cells) > 1 and not is_signing(row.cells) and not any(map(is_total, row.cells)))
+            or any(is_choice(column) and accepts(column.reader, text) for column, text in cells)
+            or any(word in self.layout.units for word in mentioned if len(word) > 1)
+        )
+
+    def _ask_about_rows_above(
+        self, part: SheetLayout, columns: Sequence[tuple[Column, int]]
+    ) -> None:
+        """Ask about the rows above the header that would be complete rows below it."""
+        for above in part.sheet.rows[: part.header.first]:
+            row = RowReading(self, part, above.number, above.cells or ())
+            if not row.ruled and all(map(row.text, self._filled)) and _has_values(row, columns):
+                self._ask_about_row(part.sheet, above)
+
+    def _ask_about_row(self, sheet: Sheet, row: SheetRow) -> None:
+        says = both(
+            "có nội dung nhưng chưa được đọc", "This row is not read, but may state something."
+        )
+        way = both(
+            f"dòng ở dưới tiêu đề, ghi đủ {', '.join(self._filled)}; mã không có dấu cách",
+            f"a row below the header with {', '.join(self._filled)} (a code has no spaces)",
+        )
+        ask_to_waive(
+            self, FileFault(self.file, row.number, "", says, row_words(row), way, sheet.name)
+        )
 
     def _is_other(self, cells: Sequence[Cell], part: TablePart) -> bool:
         """Tell whether a row looks like a group's name, a total or a signature.
@@ -660,7 +710,7 @@ class TableReading:
     def name_ignored(self) -> None:
         """Ask about unread columns with figures or results; name the others, and other sheets."""
         self.parts = tuple(
-            part.with_header(with_unread_asked(self, part.sheet, part.header))
+            part.with_header(with_unread_asked(self, part.sheet, part.header, self.layout))
             for part in self.parts
         )
         for part in self.parts:
@@ -669,9 +719,10 @@ class TableReading:
         self.name_other_sheets()
 
     def name_other_sheets(self) -> None:
-        """Remark on the sheets that are not read."""
+        """Name the sheets that are not read, and ask about those that hold a table."""
         taken = {part.sheet.name for part in self.parts}
-        self.remarks += sheets_left_out(s.name for s in self.sheets.sheets if s.name not in taken)
+        others = [sheet for sheet in self.sheets.sheets if sheet.name not in taken]
+        sheets_left_out(self, others, self._judged_sheets)
 
     def leave_out(self, row: RowReading, why: str) -> None:
         """Note a row that is not taken; `name_left_out` makes one remark for each reason."""

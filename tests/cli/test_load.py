@@ -129,7 +129,9 @@ def test_the_sample_gives_the_results_of_its_readme(office):
     }  # fmt: skip
     for counted in ("reprimands.csv: 3", "adjustments.csv: 7", "ratings.csv: 8", "awards.csv: 5"):
         assert f"{counted} new" in said
-    assert "decided):\n· CEDAR: CITY_MERIT, by Decision 78\n\n" in said
+    assert (
+        "decided):\n· CEDAR: CITY_MERIT, by Decision 78\n    its conditions were not met\n" in said
+    )
     assert "No status in 8 of the rows; taken by default: OFFICIAL" in said
     assert {letter for letter in said if letter.isalpha() and not letter.isascii()} == set()
 
@@ -218,7 +220,7 @@ def test_a_signed_copy_must_be_a_storable_file_inside_the_folder(office, name):
 def test_a_founded_ledger_needs_a_clerk_and_gets_the_bodies_that_it_lacks(office):
     office.run("init", "clerk:TT", "--from", "2024-01-01", "--clerk")
     assert "--as PERSON:BODY:STANDING_BODY" in office.refused()
-    assert "generic ones are registered" in office.load("--as", "clerk:TT:STANDING_BODY")
+    assert "generic ones are registered" in office.load("--as", "clerk:TT:STANDING_BODY", "--all")
     assert office.totals() == TOTALS
 
 
@@ -358,12 +360,12 @@ def test_an_award_that_lost_its_grounds_is_named_by_every_later_load(office):
     assert "No award breaks the rules" in office.load()
     office.add("adjustments", "ELDER,A,,400,2024-12-07,Hill note 3,Late,")
     for said in (office.load(), office.records_nothing()):
-        assert "ELDER: CITY_FLAG, by Decision 77 (by today's facts)" in said
+        assert "ELDER: CITY_FLAG, by Decision 77\n    it has ceased to meet the conditions" in said
 
 
 def test_an_award_that_has_gained_its_grounds_is_marked(loaded):
     loaded.edit("adjustments", "439.99", "445")
-    assert "CEDAR: CITY_MERIT, by Decision 78 (only when it was decided)" in loaded.load(*CORRECT)
+    assert "Decision 78\n    its conditions were not met at the time" in loaded.load(*CORRECT)
 
 
 def test_a_late_row_of_another_line_is_taken_with_a_word_on_the_award(loaded):
@@ -416,7 +418,7 @@ def test_leaders_need_their_cluster_if_a_unit_changed_clusters(office):
     (office.folder / "leaders.csv").write_text("unit,role\nBIRCH,HEAD\nFERN,HEAD\n")
     assert "leaders.csv, row 1: Required columns are missing: cluster" in office.refused()
     (office.folder / "leaders.csv").write_text("cluster,unit\nRIVER,BIRCH\nHILL,FERN\n")
-    assert "the day that the unit joined" in office.load()
+    assert "the day that the unit joined" in office.load("--all")
 
 
 def test_an_erased_reason_is_neither_compared_nor_recorded_again(loaded):

@@ -152,7 +152,11 @@ def smallest(tmp_path):
 
 
 def test_the_smallest_folder_loads_and_shows_each_default(stand, load, smallest):
-    said = load(smallest, "--year", 2024)
+    brief = load(smallest, "--year", 2024, "--dry-run")
+    assert [line.partition(":")[0] for line in brief.splitlines() if line.startswith("·")] == [
+        "· season.toml", "· units.csv", "· criteria.csv",
+    ]  # fmt: skip
+    said = load(smallest, "--year", 2024, "--all")
     assert totals(stand, ["OAK", "ELM"]) == {"OAK": "920.00", "ELM": "910.50"}
     for default in (
         "season.toml.*starts_on = 2024-01-01.*regulation = ha-dong-2024",
@@ -206,9 +210,8 @@ def test_what_cannot_be_guessed_is_asked_for_at_once(load, smallest):
 
 def test_no_file_or_column_is_ignored_in_silence(load, folder):
     (folder / "budget.xlsx").write_bytes(b"")
-    for name, heading in (("awards.csv", "reason"), ("units.csv", "kind")):
-        edit(folder / name, heading, "colour")
-    edit(folder / "awards.csv", "colour", "reason,colour")
+    edit(folder / "awards.csv", "reason", "reason,colour")
+    edit(folder / "units.csv", "kind", "kind,colour")
     (folder / "self_scores.csv").write_text(
         (folder / "self_scores.csv").read_text().replace("\n", ",blue\n").replace("blue", "tint", 1)
     )
@@ -218,19 +221,14 @@ def test_no_file_or_column_is_ignored_in_silence(load, folder):
     assert "bỏ qua" not in said
 
 
-def test_adjustments_that_name_their_authors_are_not_all_recorded_as_the_heads(load, folder):
-    file = folder / "adjustments.csv"
-    rows = file.read_text().replace("\n", ",council\n")
-    file.write_text(rows.replace(",council\n", ",adjusted_by\n", 1))
-    assert re.search("adjusted_by.*council_decisions.csv", english(load(folder, status=1)))
-
-
-def test_a_misspelt_file_or_optional_column_is_a_fault(load, folder):
+def test_a_misspelt_column_is_a_question_and_a_shortened_name_of_a_file_is_read(
+    stand, load, folder
+):
     (folder / "party_ratings.csv").rename(folder / "ratings.csv")
     edit(folder / "awards.csv", "status", "staus")
     said = english(load(folder, status=1))
-    assert re.search("ratings.csv.*Rename it to party_ratings.csv", said)
-    assert re.search("awards.csv.*staus.*Rename it to status", said)
+    answer = re.search(r"awards.csv.*staus.*--choose (\S+=status)", said)[1]
+    assert "  ratings.csv: 8 new" in load(folder, "--choose", answer)
 
 
 # Ordinary mistakes, and what the English must tell
@@ -311,6 +309,6 @@ def test_a_fall_by_over_three_quarters_gets_a_note_unless_from_points_is_given(l
 
 
 def test_the_notes_do_not_repeat_the_defaults(load, folder):
-    said = load(folder)
+    said = load(folder, "--all")
     assert "No sent_on in 3 of the rows" in said
     assert "omits some details" not in said

@@ -320,10 +320,13 @@ def test_a_signed_copy_is_stored_with_its_act_and_not_without(run, stand, tmp_pa
     assert stand.ledger.file(facts(stand)[-1][-1].document.file)[1] == PDF * 2
 
 
-def test_a_load_names_the_tables_that_it_does_not_read(run, tmp_path):
+def test_a_load_stops_at_the_tables_that_it_does_not_read(run, tmp_path):
     folder = shutil.copytree(SEASON, tmp_path / "season")
     shutil.copytree(SEASON / "papers", folder, dirs_exist_ok=True)
-    said = run("season", "load", folder, *AS)
+    refusal = run("season", "load", folder, *AS, status=1)
+    assert {*re.findall(r"(\S+): có bảng chưa được đọc", refusal)} == {p.name for p in PAPERS}
+    waivers = [f"--choose={answer}" for answer in re.findall(r"--choose (\S+)", refusal)]
+    said = run("season", "load", folder, *AS, *waivers)
     assert {*re.findall(r"(\S+): không đọc tệp này", said)} == {paper.name for paper in PAPERS}
 
 

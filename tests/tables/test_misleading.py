@@ -235,9 +235,12 @@ def test_a_deduction_in_a_column_beside_the_lines_is_not_read_as_none():
     assert (fault.cell, fault.finding) == ("D9", "«5» chưa có trong điểm tự chấm của dòng này")
 
 
-def test_figures_under_no_heading_and_above_the_header_are_named():
+def test_figures_under_no_heading_and_above_the_header_are_asked_about():
     table = read([("F00-B", "I.1", 200), *lines(("Điểm tự chấm", "Ghi chú"), OWN, {}, LOWER)])
-    assert points(table) == POINTS
+    assert [fault.says for fault in table.faults if fault.question] == [
+        "cột E không có tiêu đề có số liệu chưa được đọc",
+        "có nội dung nhưng chưa được đọc",
+    ]
     assert table.remarks == [
         "bỏ qua cột E (không có tiêu đề)",
         "bỏ qua dòng 1 «F00-B I.1 200» của trang «Bảng»: ở trên dòng tiêu đề",

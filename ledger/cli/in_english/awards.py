@@ -336,6 +336,11 @@ def _status(award: AwardTold) -> str:
     return "no longer nominated" if has_ended else named(award.status, AWARD_STATUSES)
 
 
+def fault_name(code: str) -> str:
+    """Return in English what the register holds against an award."""
+    return _FAULTS.get(code) or named(code)
+
+
 def _award(words: EnglishWords, award: AwardTold) -> Iterator[str]:
     now, moved = award.verdict_now, award.moved_by
     bar = f" ({named(now.headline, HEADLINES)})" if now and now.headline in _BARS else ""
@@ -352,8 +357,8 @@ def _award(words: EnglishWords, award: AwardTold) -> Iterator[str]:
     )
     for fault in award.faults:
         source = cited(words.rules.cite(fault.clause), fault.positions)
-        yield f"    Against the rules: {_FAULTS.get(fault.code) or named(fault.code)}{source}"
+        yield f"    Against the rules: {fault_name(fault.code)}{source}"
     if award.unrecorded:
-        steps = listed(*(_FAULTS.get(code) or named(code) for code in award.unrecorded))
+        steps = listed(*map(fault_name, award.unrecorded))
         yield f"    Perhaps only not recorded: {steps}"
     yield from (f"    Remark (in Vietnamese): {remark}" for remark in award.remarks)

@@ -1,19 +1,29 @@
-"""Find a folder's tables by name and read them, so that no file or column is ignored in silence.
+"""Find a folder's tables, by the names of files and sheets and by their headings, and read them.
 
-A name that is close to a missing file or column is a fault, because loading without it would record
-something else than was meant. Any other unknown name is a remark.
+`Year 2024 - adjustments.csv` and a sheet «Awards» are read if nothing else claims to be that table.
+Anything else that looks like a table is a question, because loading without it may record something
+else than was meant.
 """
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from difflib import get_close_matches
 from pathlib import Path, PurePath
+from typing import NamedTuple
 
+from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
-from ledger.office.season_files.files import MISSING, SEASON, read_file
+from ledger.office.season_files.files import (
+    MISSING,
+    SEASON,
+    TABLE_SUFFIXES,
+    UNREAD_TABLE,
+    Source,
+    read_file,
+    sheets_in,
+)
 from ledger.rulebook.leaf import NEW_POINTS
 from ledger.tables.answers import Answers
-from ledger.tables.cells import a_day, typed_day, written_day_first
+from ledger.tables.candidates import NO
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import (
     FileTable,
@@ -24,79 +34,161 @@ from ledger.tables.file_table import (
     whole_header,
 )
 from ledger.tables.headings import Header, header_of, plain
+from ledger.tables.left_out import ask_to_waive, holds_table, is_misspelling, with_unread_asked
 from ledger.tables.opening import open_sheets
 from ledger.tables.self_scores import SELF_SCORES
 from ledger.tables.sheets import Sheet, Sheets, UnreadableFile
-from ledger.tables.table import SheetLayout, TableReading, cell_at, find_table
+from ledger.tables.table import TableReading, find_table
 
-Content = tuple[str, bytes | FileFault]
-"""A file's name, with its bytes or the reason why they cannot be had."""
+Content = tuple[str, Source]
+"""A file's name, with what is read of it."""
 
-AMBIGUOUS_DAY = both(
-    "không rõ ngày hay tháng đứng trước; hãy ghi như 2024-12-31, hoặc thêm --dates day hay "
-    "--dates month",
-    "The day or the month may come first. Write days like 2024-12-31, or add --dates day or "
-    "--dates month.",
+_SET_ASIDE = re.compile(
+    r"\b(?:old|draft|copy|backup|bak|archive|previous|last|test|sample|example|template|cu|nhap)\b"
 )
-_AUTHOR_WORDS = frozenset({"by", "author", "actor", "adjuster", "reviewer", "role"})
-_MONTHS = 12
-_TABLES = (".csv", ".tsv", ".xlsx", ".xls", ".ods")
-_ALIKE = 0.75
-"""How similar a name must be to count as a misspelling; 1 is equal."""
+"""Words in a name which suggest that the table is not meant."""
+
+
+class _Stray(NamedTuple):
+    """A sheet that seems to be a table, in a file that has none of the usual names."""
+
+    sheets: Sheets
+    sheet: Sheet
+    tables: Sequence[str]
+    """The usual names of the tables that it may be."""
+    is_plain: bool
+    """Whether its name and headings leave no doubt."""
 
 
 class NamedFiles:
-    """The files of a folder under their usual names, whatever their letter case and format."""
+    """The tables of a folder under their usual names, whatever their files are called."""
 
-    def __init__(self, folder: Path, names: Sequence[str]) -> None:
-        """Sort the folder's files by the usual `names`, and report the other tables."""
+    def __init__(self, folder: Path, layouts: Sequence[Layout], answers: Answers) -> None:
+        """Find `season.toml` and the tables of `layouts`, and ask about any other table."""
+        self.file, self.answers, self._layouts = "", answers, layouts
         self.faults, self.remarks = list[FileFault](), list[str]()
-        self.of_units = list[Path]()
-        """Self-scores in one file for each unit, such as `self_scores-OAK.xlsx`."""
-        self._paths: dict[str, list[Path]] = {}
-        by_stem, unknown = {_stem(name): name for name in names}, list[Path]()
-        for path in sorted(folder.iterdir()):
-            if not path.is_file() or path.name.startswith((".", "~$")):
+        self.of_units = list[Content]()
+        """Further self-scores, such as `self_scores-OAK.xlsx`."""
+        self._contents: dict[str, list[Content]] = {}
+        usual, strays = {_stem(layout.file): layout.file for layout in layouts}, list[_Stray]()
+        for path in sorted(folder.rglob("*")):
+            parts = path.relative_to(folder).parts
+            if not path.is_file() or any(part.startswith((".", "~$", "__")) for part in parts):
                 continue
-            name, suffix = by_stem.get(_stem(path.name)), path.suffix.lower()
-            if name and suffix in ((".toml",) if name == SEASON else (*_TABLES, ".txt")):
-                self._paths.setdefault(name, []).append(path)
-            elif path.name.lower().startswith(f"{PurePath(SELF_SCORES.file).stem}-"):
-                self.of_units.append(path)
-            elif name or suffix in {*_TABLES, ".toml", ".json"}:
-                unknown.append(path)
-        absent = {stem: name for stem, name in by_stem.items() if name not in self}
-        for path in unknown:
-            meant = path.suffix.lower() in _TABLES and _nearest(_stem(path.name), absent)
-            if meant and absent[meant] != SEASON:
-                says = both(
-                    f"không đọc tệp có tên này; hãy đổi tên thành {absent[meant]}, hoặc bỏ ra khỏi "
-                    "thư mục",
-                    f"No file of this name is read. Rename it to {absent[meant]}, or take it out "
-                    "of the folder.",
-                )
-                self.faults.append(FileFault(path.name, 0, "", says))
+            name, is_table = "/".join(parts), path.suffix.lower() in TABLE_SUFFIXES
+            if name.lower() == SEASON:
+                self._contents.setdefault(SEASON, []).append(read_file(path))
+            elif is_table and _stem(name) in usual:
+                self._contents.setdefault(usual[_stem(name)], []).append(_opened(name, path))
+            elif is_table and name.lower().startswith(f"{PurePath(SELF_SCORES.file).stem}-"):
+                self.of_units.append(_opened(name, path))
             else:
-                self.remarks.append(
-                    both(
-                        f"{path.name}: không đọc tệp này; chỉ đọc {', '.join(names)}",
-                        f"{path.name}: This file is not read. Only these are: {', '.join(names)}.",
-                    )
-                )
+                strays += self._strays(name, path)
+        self._place(strays)
 
     def __contains__(self, name: str) -> bool:
         """Return whether the folder has a file for this usual name."""
-        return name in self._paths
+        return name in self._contents
 
     def content(self, name: str) -> Content:
         """Return the file for a usual name; a fault if there is none, or more than one."""
-        paths = self._paths.get(name, ())
-        if len(paths) == 1:
-            return read_file(paths[0])
-        names = ", ".join(path.name for path in paths)
+        contents = self._contents.get(name, ())
+        if len(contents) == 1:
+            return contents[0]
+        names = ", ".join(file for file, _ in contents)
         twice = both(f"có nhiều tệp cùng tên: {names}", f"Keep only one of these files: {names}.")
         missing = both(MISSING, "The folder lacks this file.")
-        return name, FileFault(name, 0, "", twice if paths else missing)
+        return name, FileFault(name, 0, "", twice if contents else missing)
+
+    def sheets(self) -> Iterator[tuple[Layout, str, Sheet]]:
+        """Yield each sheet that is read, with its table and the name of its file."""
+        for layout in self._layouts:
+            further = self.of_units if layout.file == SELF_SCORES.file else ()
+            for file, source in (*self._contents.get(layout.file, ()), *further):
+                for sheet in source.visible if isinstance(source, Sheets) else ():
+                    yield layout, file, sheet
+
+    def _strays(self, file: str, path: Path) -> Iterator[_Stray]:
+        """Yield the sheets of a file that look like tables, and report a file without any."""
+        suffix, named = path.suffix.lower(), self._named(PurePath(file).name)
+        source = _opened(file, path)[1] if suffix in {*TABLE_SUFFIXES, ""} else None
+        if not isinstance(source, Sheets):
+            is_usual = any(plain(path.name.partition(".")[0]) == _stem(n) for n in named)
+            is_broken = suffix in TABLE_SUFFIXES and suffix != ".txt" and path.stat().st_size
+            if is_usual or is_broken:
+                self._ask(file, "", ())
+            elif "/" not in file and suffix in {*TABLE_SUFFIXES, ".toml", ".json"}:
+                self._remark(file)
+            return
+        for sheet in source.sheets:
+            headers = ((one.file, known_header(sheet, one)) for one in self._layouts)
+            known = {name: len(header.places) for name, header in headers if header}
+            by_name = self._named(sheet.name) or named
+            is_named = by_name and sheet.rows and suffix not in {".txt", ""}
+            if not (known or is_named or holds_table(sheet)):
+                if sheet.rows or len(source.sheets) == 1:
+                    self._remark(f"{file}, «{sheet.name}»" if sheet.name else file, file)
+                continue
+            best = [name for name, many in known.items() if many == max(known.values())]
+            is_exact = [*map(_stem, by_name)] == [plain(sheet.name)]
+            is_plain = len(by_name) == 1 and (is_exact or by_name[0] in best)
+            is_plain &= not (
+                sheet.hidden or _SET_ASIDE.search(plain(f"{file} {sheet.name}".replace("(", " ")))
+            )
+            yield _Stray(source, sheet, [*dict.fromkeys((*by_name, *best))], is_plain)
+
+    def _named(self, name: str) -> list[str]:
+        """Return the tables whose usual name is in a name, in full, shortened or misspelt."""
+        stem, usual = _stem(name), {_stem(one.file): one.file for one in self._layouts}
+        whole = [file for own, file in usual.items() if f" {own} " in f" {stem} "]
+        return whole or [
+            file for own, file in usual.items() if is_misspelling(stem, [own, own.split()[-1]])
+        ]
+
+    def _place(self, strays: Sequence[_Stray]) -> None:
+        """Take each stray sheet as the table that it plainly is, or that a person says it is."""
+        taken: dict[tuple[str, str], Sheets] = {}
+        for sheets, sheet, tables, is_plain in strays:
+            free = [name for name in tables if name not in self or name == SELF_SCORES.file]
+            rivals = {stray.sheets.file for stray in strays if stray.tables[:1] == tables[:1]}
+            is_apart = "/" in sheets.file and bool(self._contents.keys() - {SEASON})
+            if is_plain and len(rivals) == 1 and tables[0] not in self and not is_apart:
+                table = tables[0]
+            elif (table := self._ask(sheets.file, sheet.name, free)) == NO:
+                continue
+            before = taken.get((table, sheets.file), replace(sheets, sheets=()))
+            more = (*before.sheets, replace(sheet, hidden=False))
+            taken[table, sheets.file] = replace(before, sheets=more)
+        for (table, file), sheets in taken.items():
+            if table == SELF_SCORES.file:
+                self.of_units.append((file, sheets))
+            else:
+                self._contents.setdefault(table, []).append((file, sheets))
+
+    def _ask(self, file: str, sheet: str, tables: Sequence[str]) -> str:
+        names = ", ".join(layout.file for layout in self._layouts)
+        way = both(f"các dòng này ở một trong các tệp {names}", f"its rows in one of {names}")
+        readings = {name: both(f"đọc là {name}", f"read it as {name}") for name in tables}
+        return ask_to_waive(self, FileFault(file, 0, "", UNREAD_TABLE, None, way, sheet), readings)
+
+    def _remark(self, place: str, file: str = "") -> None:
+        if "/" not in file:  # Subfolders hold the signed documents.
+            self.remarks.append(both(f"{place}: không đọc", f"{place}: This is not read."))
+
+
+def _opened(name: str, path: Path) -> Content:
+    """Return a file's sheets, or why they cannot be had."""
+    _, raw = read_file(path)
+    try:
+        return name, raw if isinstance(raw, FileFault) else open_sheets(name, raw)
+    except UnreadableFile as why:
+        return name, FileFault(name, why.line, "", why.says, accepts=why.accepts)
+
+
+def known_header(sheet: Sheet, layout: Layout) -> Header | None:
+    """Return the header of a sheet that has at least two of a table's columns."""
+    known = {column.name: (column.name, *column.headings) for column in layout.columns}
+    return header_of(sheet, known, frozenset(c.name for c in layout.columns if not c.optional))
 
 
 def read_flat(
@@ -107,28 +199,31 @@ def read_flat(
     if isinstance(raw, FileFault):
         return FileTable(layout, readable=False, faults=[raw])
     try:
-        sheets = open_sheets(file, raw)
+        sheets = sheets_in(file, raw, answers)
     except UnreadableFile as unreadable:
         return unreadable_table(layout, file, unreadable)
     short = [c._replace(optional=c.optional or c.name in may_lack) for c in layout.columns]
     headers = filter(None, (whole_header(sheet, short) for sheet in sheets.visible))
     present = {name for header in headers for name in header.places}
-    if not present and (fault := _missing_columns(sheets, replace(layout, columns=tuple(short)))):
-        return FileTable(layout, readable=False, faults=[fault], named=file)
+    lenient = replace(layout, columns=tuple(short))
+    if not present and (faults := _missing_columns(sheets, lenient, answers)):
+        return FileTable(layout, readable=False, faults=faults, named=file)
     columns = (
         full if full.name in present else optional
         for full, optional in zip(layout.columns, short, strict=True)
     )
-    table = find_table(replace(layout, columns=tuple(columns)), sheets, answers, read=_read_sheet)
+    table = find_table(replace(layout, columns=tuple(columns)), sheets, answers)
     return replace(table, layout=layout)
 
 
-def _missing_columns(sheets: Sheets, layout: Layout) -> FileFault | None:
-    """Return which required columns a table lacks; None if not even its header was found."""
-    known = {column.name: (column.name, *column.headings) for column in layout.columns}
+def _missing_columns(sheets: Sheets, layout: Layout, answers: Answers) -> list[FileFault]:
+    """Return the fault of a table that lacks required columns, and those of its unread columns.
+
+    The list is empty if not even the header was found.
+    """
     needed = [column.name for column in layout.columns if not column.optional]
     for sheet in sheets.visible:
-        if header := header_of(sheet, known, frozenset(needed)):
+        if header := known_header(sheet, layout):
             missing = [name for name in needed if name not in header.places]
             vietnamese, english = f"thiếu cột {', '.join(missing)}", layout.lacking(missing)
             if unknown := ", ".join(f"«{shown(heading)}»" for heading in header.unknown()):
@@ -137,72 +232,20 @@ def _missing_columns(sheets: Sheets, layout: Layout) -> FileFault | None:
             if "to_points" in missing:
                 english += f" {NEW_POINTS}"
             line, says = sheet.rows[header.first].number, both(vietnamese, english)
-            return fault_at(sheets.file, TablePart(sheet.name), line, "", says, None, layout.names)
-    return None
-
-
-def _read_sheet(reading: TableReading, sheet: Sheet, header: Header) -> None:
-    """Read a sheet's rows, and refuse headings that look like a column that is absent."""
-    absent = {
-        plain(heading): column.name
-        for column in reading.columns
-        if column.name not in header.places
-        for heading in (column.name, *column.headings)
-    }
-    part, line = SheetLayout.of(sheet, header).placed, sheet.rows[header.first].number
-    for heading in header.unknown():
-        if meant := _nearest(plain(heading), absent):
-            says = both(
-                f"không có cột «{shown(heading)}»; hãy đổi tên thành {absent[meant]}, hoặc bỏ đi",
-                f"There is no column «{shown(heading)}». Rename it to {absent[meant]}, "
-                "or remove it.",
-            )
-            reading.add(fault_at(reading.file, part, line, "", says))
-        elif _stem(reading.file) == "adjustments" and _AUTHOR_WORDS & set(plain(heading).split()):
-            # Ignoring this column would record the council's changes as the head's, for ever.
-            says = both(
-                f"không đọc cột «{shown(heading)}»: mọi dòng đều được ghi là của cụm trưởng; hãy "
-                "chuyển dòng của Hội đồng sang council_decisions.csv, rồi bỏ cột này",
-                f"The column «{shown(heading)}» cannot be read: every row is recorded as the "
-                "cluster head's. Move the council's rows to council_decisions.csv, and remove "
-                "the column.",
-            )
-            reading.add(fault_at(reading.file, part, line, "", says))
-    if reading.answers.dates is None and (fault := _ambiguous_day(reading, sheet, header)):
-        reading.add(fault)
-    reading.read(sheet, header)
-
-
-def _ambiguous_day(reading: TableReading, sheet: Sheet, header: Header) -> FileFault | None:
-    """Return a fault for the first ambiguous date, such as 05/11/2024.
-
-    Return None if another date, such as 25/11/2024, shows that the day comes first.
-    """
-    places = {c.name: header.places.get(c.name) for c in reading.columns if c.reader is a_day}
-    ambiguous = []
-    for row in sheet.rows[header.last + 1 :]:
-        for column, at in places.items():
-            cell = written.strip() if isinstance(written := cell_at(row, at), str) else ""
-            if not written_day_first(cell):
-                continue
-            if (day := typed_day(cell)) is None or day.day > _MONTHS:
-                return None  # The day comes first, or the cell has a fault of its own.
-            if day.day != day.month:
-                ambiguous.append((row.number, column, AMBIGUOUS_DAY, cell))
-    part = SheetLayout.of(sheet, header).placed
-    return fault_at(reading.file, part, *ambiguous[0]) if ambiguous else None
+            part, reading = TablePart(sheet.name), TableReading(layout, sheets.file, answers)
+            reading.add(fault_at(sheets.file, part, line, "", says, None, layout.names))
+            others = tuple(column for column in layout.columns if column.name not in missing)
+            with_unread_asked(reading, sheet, header, replace(layout, columns=others))
+            return reading.faults
+    return []
 
 
 def _stem(name: str) -> str:
-    return plain(PurePath(name).stem)
+    """Return a name in plain words, without the suffixes of tables.
 
-
-def _nearest(name: str, known: Iterable[str]) -> str | None:
-    """Return the known name that a name misspells or shortens.
-
-    >>> _nearest("staus", ["status"]), _nearest("ratings", ["party ratings"]), _nearest("a", ["b"])
-    ('status', 'party ratings', None)
+    >>> _stem("Council_Decisions.csv.txt"), _stem("awards (2).csv")
+    ('council decisions', 'awards 2')
     """
-    known, words = list(known), set(name.split())
-    longer = [other for other in known if words and words < set(other.split())]
-    return next(iter(get_close_matches(name, known, 1, _ALIKE) or longer), None)
+    while (suffix := PurePath(name).suffix).lower() in TABLE_SUFFIXES:
+        name = name.removesuffix(suffix)
+    return plain(name.replace("(", " ").replace("/", " in "))

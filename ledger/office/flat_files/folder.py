@@ -1,7 +1,7 @@
 """Read a folder of flat tables, and complete a small one with defaults.
 
 `season load` needs six full files. Here a file or a column may be absent if only one value makes
-sense for it. Each default that is taken becomes a remark. What the ledger already holds comes
+sense for it. Each default that is taken is reported. What the ledger already holds comes
 before any default, so that a small folder never contradicts it.
 """
 
@@ -17,12 +17,13 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.flat_files import tables as fact_tables
-from ledger.office.flat_files.finding import AMBIGUOUS_DAY, NamedFiles, read_flat
+from ledger.office.flat_files.day_order import day_order
+from ledger.office.flat_files.finding import NamedFiles, read_flat
 from ledger.office.flat_files.tables import (
     CRITERION_HEADINGS,
     UNIT_HEADINGS,
@@ -39,13 +40,13 @@ from ledger.office.season_files.files import (
     SeasonToml,
     criteria_table,
     names_by_code,
-    read_file,
 )
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileRow, FileTable, Layout, spare
 from ledger.tables.headings import plain
+from ledger.tables.left_out import ask_to_waive
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.self_scores import FORM
 from ledger.tables.self_scores import SELF_SCORES as OFFICE_SELF_SCORES
@@ -90,6 +91,8 @@ LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES, *fact_tables.LAYOUTS
 
 _Default = tuple[Callable[[FileRow], object], str]
 """How a row gets a value for a column, and how a remark describes that."""
+_TELLING = ("cluster", "role")
+"""The columns whose defaults can change a result."""
 _CODE = both("mã", "the code")
 _OR_JOINING = both(
     "ngày đầu năm thi đua, hoặc ngày vào cụm, khối nếu muộn hơn",
@@ -109,6 +112,11 @@ class FlatFolder(FoundFiles):
     faults: Sequence[FileFault]
     """The faults that neither the tables nor `season_load` report, such as a misspelt file."""
     defaults: Sequence[str]
+    """The defaults that can change a result."""
+    details: Sequence[str]
+    """The other defaults."""
+    dates: str | None
+    """Whether the day or the month comes first, as a person said or as the files show."""
     unread: Sequence[str]
     """Remarks on the files that are not read."""
 
@@ -127,7 +135,7 @@ class FlatFolder(FoundFiles):
 
         That day does not depend on the facts, so that any fact can follow in a later load.
         """
-        files = super().read(answers, rules)
+        files = super().read(answers._replace(dates=self.dates), rules)
         days = {}
         for unit, (row, *_) in files.units.rows_by("unit").items():
             cluster = files.clusters.rows_by("cluster").get(row["cluster"], ())
@@ -141,7 +149,9 @@ class FlatFolder(FoundFiles):
 
 def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
     """Return a folder's content. `answers.year` stands in for a missing `season.toml`."""
-    files = NamedFiles(folder, [SEASON, *(layout.file for layout in LAYOUTS)])
+    files = NamedFiles(folder, LAYOUTS, answers)
+    dates, unclear_days = (answers.dates, []) if answers.dates else day_order(files)
+    answers = answers._replace(dates=dates)
     reading = _Reading(ledger, files, answers)
     clusters = reading.listed_clusters()
     units = reading.units(clusters)
@@ -150,17 +160,14 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
     facts = fact_tables.read_tables(
         files,
         answers,
-        units=names_by_code(units, "unit"),
+        units=reading.unit_names(units),
         criteria={code for code in criteria.rows_by("code") if code} or reading.issued_codes(),
         levels=reading.levels(),
     )
     contents = [files.content(name) for name in (SEASON, *(table.file for table in LAYOUTS[:4]))]
     if SELF_SCORES.file in files or not files.of_units:
         contents.append(files.content(SELF_SCORES.file))
-    contents += map(read_file, files.of_units)
-    # Self-scores come in many shapes, so `season_load` reads them; but it takes the day first.
-    scores = (read_flat(SELF_SCORES, content, answers) for content in contents[5:])
-    ambiguous = [f for table in scores for f in table.faults if f.says == AMBIGUOUS_DAY]
+    contents += files.of_units
     names, raw = zip(*contents, strict=True)
     return FlatFolder(
         names,
@@ -169,8 +176,10 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
         toml_faults=reading.season_faults,
         season_tables=(units, clusters, leaders, criteria),
         facts=facts,
-        faults=[*files.faults, *ambiguous],
+        faults=[*files.faults, *unclear_days],
         defaults=reading.remarks,
+        details=reading.details,
+        dates=dates,
         unread=files.remarks,
     )
 
@@ -180,7 +189,7 @@ class _Reading:
 
     def __init__(self, ledger: Ledger, files: NamedFiles, answers: Answers) -> None:
         self._ledger, self._files, self._answers = ledger, files, answers
-        self.remarks = list[str]()
+        self.remarks, self.details = list[str](), list[str]()
         self.season, self.season_faults = self._season()
         self._first_day: date = self.season["starts_on"] or date(2000, 1, 1)
         self._stored = ledger.state(Season, self.season["id"] or STAND_IN)
@@ -261,12 +270,22 @@ class _Reading:
         return replace(table, rows=rows, _found={})
 
     def _remark_on_column(self, file: str, column: str, described: str) -> None:
-        self.remarks.append(
+        (self.remarks if column in _TELLING else self.details).append(
             both(
                 f"{file}: không có cột {column} nên lấy {described}",
                 f"{file}: No column {column}; taken by default: {prefer_english(described)}.",
             )
         )
+
+    def unit_names(self, units: FileTable) -> dict[str, str]:
+        """Return the names of the units by code: those of the files, or else the ledger's."""
+        listed = {code: code for code in units.rows_by("unit") if code}
+        stored = {
+            code: unit.names.on(self._first_day) or code
+            for code, unit in self._ledger.states(Unit).items()
+            if code in listed or not listed
+        }
+        return listed | stored | names_by_code(units, "unit")
 
     def levels(self) -> list[str]:
         """Return the codes of the awards under the season's regulations."""
@@ -351,7 +370,7 @@ class _Reading:
         }
         new = ", ".join(code for code in table.rows_by("cluster") if code and code not in stored)
         if not listed and new:
-            self.remarks.append(
+            self.details.append(
                 both(
                     f"{CLUSTERS.file}: không có tệp này nên lấy các cụm {new} từ {units.file}; "
                     f"tên là mã, loại là CUM, văn bản thành lập là «{UNITS.file}»",
@@ -370,12 +389,6 @@ class _Reading:
             return FileTable(LEADERS, readable=False)  # The unread file may well name the heads.
         if "role" in units.columns and LEADERS.file not in self._files:
             return self._leaders_among(units)
-        if "role" in units.columns:
-            says = both(
-                f"bỏ qua cột role, vì đã có {LEADERS.file}",
-                f"The column role is not read, because there is {LEADERS.file}.",
-            )
-            self.remarks.append(joined(": ", (units.file, says)))
         if LEADERS.file not in self._files and not self._is_stored:
             if not self.rules.scoring.review:
                 return FileTable(LEADERS)
@@ -403,7 +416,7 @@ class _Reading:
             return next(matching, FileRow(0, {}))
 
         of_unit = both("cụm, khối của đơn vị", "the unit's cluster")
-        return self._completed(
+        leaders = self._completed(
             table,
             {
                 "cluster": (lambda row: membership(row)["cluster"], of_unit),
@@ -411,6 +424,20 @@ class _Reading:
                 "from": (lambda row: self._since(membership(row)), _OR_JOINING),
             },
         )
+        if leaders.reads("unit", "role"):
+            self._compare_roles(units, leaders)
+        return leaders
+
+    def _compare_roles(self, units: FileTable, leaders: FileTable) -> None:
+        """Ask about each role in the table of units that the table of leaders does not have."""
+        for row in units.rows:
+            terms = leaders.rows_by("unit").get(row["unit"], ())
+            if row["role"] and row["role"] not in ({term["role"] for term in terms} or {"MEMBER"}):
+                says = both(
+                    f"khác với {leaders.file}, là nơi sổ lấy trưởng, phó",
+                    f"This differs from {leaders.file}, from which heads and deputies are read.",
+                )
+                ask_to_waive(self._files, units.fault(row, "role", says, row["role"]))
 
     def _since(self, membership: FileRow) -> date:
         return max(self._first_day, membership["from"] or self._first_day)
@@ -421,7 +448,7 @@ class _Reading:
             for row in units.rows
             if row["role"] in {"HEAD", "DEPUTY"}
         )
-        self.remarks.append(
+        self.details.append(
             both(
                 f"{LEADERS.file}: không có tệp này nên lấy trưởng, phó từ cột role của "
                 f"{units.file}, kể từ {_OR_JOINING}",

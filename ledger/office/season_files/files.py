@@ -14,7 +14,7 @@ from decimal import Decimal
 from functools import cache, partial
 from hashlib import sha256
 from pathlib import Path, PurePath
-from typing import Any, ClassVar, get_args
+from typing import Any, ClassVar, cast, get_args
 
 from pydantic import ValidationError
 
@@ -69,6 +69,7 @@ from ledger.tables.file_table import (
 )
 from ledger.tables.headings import find_header, is_figure
 from ledger.tables.issued import Issued
+from ledger.tables.left_out import ask_to_waive, holds_table
 from ledger.tables.limits import READ_BYTES, check_size
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.opening import open_sheets
@@ -76,7 +77,7 @@ from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.score_forms import find_self_scores
 from ledger.tables.self_scores import FORM, SELF_SCORES
-from ledger.tables.sheets import Cell, UnreadableFile
+from ledger.tables.sheets import Cell, Sheets, UnreadableFile
 from ledger.tables.table import (
     RowReading,
     TableReading,
@@ -93,6 +94,10 @@ WHOLE_CLUSTER = "CHUNG"
 SCORERS = frozenset(SCORERS_NAMED)
 """The roles that may score a criterion; a body is named by its code."""
 
+Source = bytes | Sheets | FileFault
+"""A file's bytes, some of its sheets, or the reason why they cannot be had."""
+TABLE_SUFFIXES = (".csv", ".tsv", ".txt", ".xlsx", ".xlsm", ".xlsb", ".xls", ".ods")
+UNREAD_TABLE = both("có bảng chưa được đọc", "This looks like a table, but it is not read.")
 _UNREAD = both(
     f"không đọc tệp này, {LOOK_AGAIN}; bảng khác ghi bằng «Ghi từ tệp» hoặc thidua record",
     "This file is not read.",
@@ -249,23 +254,27 @@ class FoundFiles:
     """The names and bytes of a season's files, not yet read; an error where one is missing."""
 
     names: tuple[str, ...]
-    contents: tuple[bytes | FileFault, ...]
+    contents: tuple[Source, ...]
     left_out: tuple[str, ...] = ()
     """Remarks on the files that were looked at in vain for a missing table."""
+    other_tables: tuple[str, ...] = ()
+    """The names of those among them that hold a table, which a person must waive."""
     score_lines: ClassVar[Layout] = SELF_SCORES
 
     def digest(self, *decided: object) -> str:
         """Return the hash of the bytes, and of what a person decided about them."""
         found = sha256()
         for content in self.contents:
-            found.update(sha256(content if isinstance(content, bytes) else b"").digest())
+            raw = repr(content).encode() if isinstance(content, Sheets) else content
+            found.update(sha256(raw if isinstance(raw, bytes) else b"").digest())
+        found.update("".join(self.other_tables).encode())
         if any(decided):
             found.update(repr(decided).encode())
         return found.hexdigest()
 
     def season(self) -> tuple[SeasonToml, list[FileFault]]:
         """Return `season.toml` with its errors."""
-        return _season(self.contents[0])
+        return _season(cast("bytes | FileFault", self.contents[0]))
 
     def tables(
         self, answers: Answers, years: Sequence[int], rules: Regulation | None
@@ -305,7 +314,14 @@ class FoundFiles:
             for name, content in [*zip(self.names, self.contents, strict=True)][len(LAYOUTS) :]
         ]
         tables = (units, clusters, leaders, criteria, *scores)
-        found = (*faults, *(fault for table in tables for fault in table.faults))
+        folder = TableReading(Layout("", ()), "", answers)
+        way = both(
+            "chuyển tệp ra khỏi thư mục, rồi ghi bằng thidua record",
+            "the file outside the folder, recorded with «thidua record»",
+        )
+        for name in self.other_tables:
+            ask_to_waive(folder, FileFault(name, 0, "", UNREAD_TABLE, accepts=way))
+        found = (*faults, *folder.faults, *(fault for table in tables for fault in table.faults))
         remarks = tuple(remark_on(table.file, says) for table in tables for says in table.remarks)
         remarks += self.left_out
         return SeasonFiles(
@@ -334,7 +350,26 @@ def find_files(directory: Path) -> FoundFiles:
         found += [read_file(directory / name) for name in of_units]
     left_out = _find_by_content(directory, found)
     named, contents = zip(*found, strict=True)
-    return FoundFiles(named, contents, left_out)
+    others = (path for path in sorted(directory.iterdir()) if path.name not in named)
+    is_whole = not any(isinstance(content, FileFault) for content in contents[: len(LAYOUTS)])
+    tables = tuple(path.name for path in others if is_whole and _is_table(path))
+    return FoundFiles(named, contents, left_out, tables)
+
+
+def _is_table(path: Path) -> bool:
+    """Return whether a file holds a table, or has the name of one and cannot be read."""
+    if path.suffix.lower() not in TABLE_SUFFIXES or path.name.startswith((".", "~$")):
+        return False
+    name, raw = read_file(path)
+    try:
+        return isinstance(raw, FileFault) or any(map(holds_table, open_sheets(name, raw).sheets))
+    except UnreadableFile:
+        return bool(raw) and path.suffix.lower() != ".txt"
+
+
+def sheets_in(file: str, raw: bytes | Sheets, answers: Answers) -> Sheets:
+    """Return the sheets of a source. UnreadableFile: nothing in it can be read."""
+    return overruled(raw if isinstance(raw, Sheets) else open_sheets(file, raw), answers)
 
 
 def _find_by_content(
@@ -414,7 +449,7 @@ def _bytes(directory: Path, name: str) -> tuple[str, bytes | FileFault]:
     paths = [directory / name]
     if name != SEASON:
         stem = name.partition(".")[0]
-        paths += [directory / f"{stem}{suffix}" for suffix in (".xlsx", ".xls", ".ods", ".txt")]
+        paths += [directory / f"{stem}{suffix}" for suffix in (*TABLE_SUFFIXES[1:], ".csv.txt")]
     there = [path for path in paths if path.is_file()]
     if not there:
         return name, FileFault(name, 0, "", MISSING)
@@ -447,7 +482,7 @@ def read_file(path: Path) -> tuple[str, bytes | FileFault]:
 def _table(
     layout: Layout,
     file: str,
-    raw: bytes | FileFault,
+    raw: Source,
     answers: Answers,
     years: Sequence[int],
     by_name: Mapping[str, Mapping[str, str]] | None = None,
@@ -455,12 +490,15 @@ def _table(
     """Return a table; in the columns `by_name`, names may stand in place of codes."""
     if isinstance(raw, FileFault):
         return FileTable(layout, readable=False, faults=[raw])
-    return read_table(accepting_names(layout, by_name or {}), raw, file, answers, years=years)
+    layout = accepting_names(layout, by_name or {})
+    if isinstance(raw, Sheets):
+        return find_table(layout, raw, answers, years=years)
+    return read_table(layout, raw, file, answers, years=years)
 
 
 def criteria_table(
     file: str,
-    raw: bytes | FileFault,
+    raw: Source,
     answers: Answers,
     years: Sequence[int],
     clusters: Mapping[str, str],
@@ -470,7 +508,7 @@ def criteria_table(
     if isinstance(raw, FileFault):
         return FileTable(CRITERIA, readable=False, faults=[raw])
     try:
-        sheets = overruled(open_sheets(file, raw), answers)
+        sheets = sheets_in(file, raw, answers)
     except UnreadableFile as unreadable:
         return unreadable_table(CRITERIA, file, unreadable)
     layout = accepting_names(CRITERIA, {"cluster": clusters})
@@ -595,7 +633,8 @@ def _issued(units: FileTable, criteria: FileTable) -> Issued:
         place = next(reversed(units.rows_by("unit").get(unit, ())), None)
         return table_of(place["cluster"], place["group"]) if place else []
 
-    return Issued(names_by_code(units, "unit"), criteria_of)
+    codes = {code: code for code in units.rows_by("unit") if code}
+    return Issued(codes | names_by_code(units, "unit"), criteria_of)
 
 
 def _summing(
@@ -614,7 +653,7 @@ def _summing(
         return None
 
 
-def _self_scores(file: str, raw: bytes | FileFault, issued: Issued, answers: Answers) -> FileTable:
+def _self_scores(file: str, raw: Source, issued: Issued, answers: Answers) -> FileTable:
     """Return the self-scores, compared with the units, criteria and season of the other files."""
     if isinstance(raw, FileFault) and raw.says.startswith(MISSING):
         return FileTable(
@@ -629,7 +668,7 @@ def _self_scores(file: str, raw: bytes | FileFault, issued: Issued, answers: Ans
     if isinstance(raw, FileFault):
         return FileTable(SELF_SCORES, readable=False, faults=[raw])
     try:
-        sheets = overruled(open_sheets(file, raw), answers)
+        sheets = sheets_in(file, raw, answers)
     except UnreadableFile as unreadable:
         return unreadable_table(SELF_SCORES, file, unreadable)
     return find_self_scores(sheets, issued, answers)
