@@ -10,7 +10,7 @@ from inspect import unwrap
 from itertools import pairwise
 
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both, extended, joined, prefer_english
+from ledger.kernel.bilingual import both, joined, prefer_english
 from ledger.kernel.chosen_language import marked
 from ledger.tables.answers import Answers
 from ledger.tables.candidates import NO, FileReading, at_header, choose, column_of, question_key
@@ -18,7 +18,15 @@ from ledger.tables.cells import BadCell, Reader, a_code, a_criterion, a_day, a_t
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import Column, Layout
 from ledger.tables.grids import IGNORED
-from ledger.tables.headings import YEARLY, Header, is_figure, is_total, plain, show_header
+from ledger.tables.headings import (
+    YEARLY,
+    Header,
+    find_header,
+    is_figure,
+    is_total,
+    plain,
+    show_header,
+)
 from ledger.tables.names import unit_named
 from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 
@@ -96,16 +104,15 @@ def _is_running(cells: Sequence[str]) -> bool:
     return is_counted and len(numbers) == len(cells) >= _FEWEST_RUNNING
 
 
-def _names_other_units(
-    sheet: Sheet, header: Header, cells: Sequence[str], units: Mapping[str, str]
-) -> bool:
-    """Return whether a column names a unit that is not the one of its row."""
+def _names_units(sheet: Sheet, header: Header, at: int, units: Mapping[str, str]) -> bool:
+    """Return whether a column names a unit as an author, or another one than that of its row."""
     if "unit" not in header.places:
         return False
-    owners = column_of(sheet, header, header.places["unit"])
+    cells, owners = (column_of(sheet, header, place) for place in (at, header.places["unit"]))
+    is_author = "by" in plain(header.heading(at)).split()
     units = units or {owner: owner for owner in owners if owner}
     return any(
-        (unit := unit_named(cell, units)) and unit != unit_named(owner, units)
+        (unit := unit_named(cell, units)) and (is_author or unit != unit_named(owner, units))
         for cell, owner in {*zip(cells, owners, strict=True)}
         if cell and owner and not is_figure(cell)
     )
@@ -133,7 +140,7 @@ def _statement_in(sheet: Sheet, header: Header, at: int, layout: Layout) -> str 
         for value in values
     ):
         return _RESULTS
-    if _names_other_units(sheet, header, cells, layout.units):
+    if _names_units(sheet, header, at, layout.units):
         return _UNITS
     absent = (c.name for c in layout.columns if c.name not in header.places)
     return _CONTENT if is_misspelling(heading, absent) else None
@@ -168,6 +175,7 @@ def with_unread_asked(
 ) -> Header:
     """Ask about each unread column that could change a result; return the header as answered."""
     judged = {*header.places.values(), *header.declined, *sheet.grid.ruled_columns}
+    judged.update(at for name in header.twice for at in header.rivals.get(name, ()))  # an error
     width = width_of(sheet.rows[header.last :])
     if sheet.delimiter == ",":  # Further cells come from commas, and are errors of their rows.
         width = len(header.headings)
@@ -204,7 +212,7 @@ def with_unread_asked(
 def ask_to_waive(reading: FileReading, at: FileFault, readings: Mapping[str, str] = {}) -> str:
     """Ask about the file, sheet or row at a place; return one of `readings`, or else NO."""
     place = joined(" ", [both(at.place, at.english_place), *filter(None, [at.found])])
-    asks = extended(both("Có đọc ", "Read"), after=extended(place, after=both(" không?", "?")))
+    asks = both(f"Có đọc {place} không?", f"Is {prefer_english(place)} read?")
     candidates = {**readings, NO: both("bỏ qua", "leave it out")}
     return choose(reading, at, asks, candidates, question_key(asks, {})) or NO
 
@@ -222,11 +230,13 @@ def holds_table(sheet: Sheet) -> bool:
 
 
 def sheets_left_out(
-    reading: FileReading, sheets: Sequence[Sheet], judged: Container[str] = ()
+    reading: FileReading, sheets: Sequence[Sheet], layout: Layout, judged: Container[str]
 ) -> None:
     """Name the sheets that were not read. Ask about those with a table, unless `judged`."""
-    for sheet in sheets:
-        if sheet.name in judged or not holds_table(sheet):
+    known = {column.name: (column.name, *column.headings) for column in layout.columns}
+    for sheet in (sheet for sheet in sheets if sheet.name not in judged):
+        header = None if sheet.marks.is_prose else find_header(sheet.rows, known, frozenset())
+        if not (holds_table(sheet) or (header and sheet.rows[header.last + 1 :])):
             continue
         says = both("có bảng chưa được đọc", "This sheet has a table that is not read.")
         way = both(

@@ -233,7 +233,7 @@ def _finished(
         reading.faults.append(FileFault(sheets.file, 0, "", f"không có {layer} của năm này"))
     others = [sheet for sheet in sheets.sheets if sheet.name not in taken]
     summaries = {s.name for s in others if read_summary(Sheets("", (s,))) is not None}
-    sheets_left_out(reading, others, {MARKS, *summaries})
+    sheets_left_out(reading, others, reading.layout, {MARKS, *summaries})
     reading.faults = [*dict.fromkeys(reading.faults)]
     reading.remarks = [*dict.fromkeys(reading.remarks)]
     return reading.table()

@@ -722,7 +722,7 @@ class TableReading:
         """Name the sheets that are not read, and ask about those that hold a table."""
         taken = {part.sheet.name for part in self.parts}
         others = [sheet for sheet in self.sheets.sheets if sheet.name not in taken]
-        sheets_left_out(self, others, self._judged_sheets)
+        sheets_left_out(self, others, self.layout, self._judged_sheets)
 
     def leave_out(self, row: RowReading, why: str) -> None:
         """Note a row that is not taken; `name_left_out` makes one remark for each reason."""

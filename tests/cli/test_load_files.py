@@ -236,7 +236,7 @@ def test_a_misspelt_column_is_a_question_and_a_shortened_name_of_a_file_is_read(
 MISTAKES = [
     ("adjustments.csv", "285.5", "28x.5", ["row 4", "to_points", "28x.5", "not a number"]),
     ("adjustments.csv", "CEDAR", "CEDRA", ["row 5", "column unit", "ALDER, BIRCH, CEDAR"]),
-    ("adjustments.csv", "2024-12-09", "12/31/2024", ["row 2", "2024-12-31", "--dates month"]),
+    ("adjustments.csv", "2024-12-09", "December", ["row 2", "not a day", "2024-12-31"]),
     ("party_ratings.csv", "GOOD", "VERY GOOD", ["EXCELLENT, GOOD, COMPLETED, NOT_COMPLETED"]),
     ("awards.csv", "document", "paper", ["document", "missing|lacks"]),
     ("criteria.csv", "Budget,500", "Budget,490", ["RIVER", "990", "1000"]),

@@ -169,6 +169,13 @@ def test_an_unread_result_stops_the_load_and_can_be_named(stand, load, base):
     assert [award.status for award in award_register(stand.ledger, "2024").awards] == ["REFUSED"]
 
 
+def test_a_table_under_another_name_is_read_once_it_is_named(stand, base):
+    (base / "cuts.csv").write_text(CUT)
+    (fault,) = read(stand, base)[1]
+    cells, faults = read(stand, base, (fault.question, "adjustments.csv"))
+    assert (cells[-1][0]["to_points"], faults) == (350, [])
+
+
 def test_a_missing_column_and_an_unread_one_are_told_at_once(stand, base):
     (base / "awards.csv").write_text("unit,award,date,paper,result\nELM,X,2024-12-20,D,REFUSED\n")
     assert [bool(fault.question) for fault in read(stand, base)[1]] == [False, True]

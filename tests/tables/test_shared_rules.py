@@ -89,12 +89,12 @@ def test_titles_and_awards_are_both_read_and_a_column_of_other_results_is_asked_
     assert earlier(unknown, chosen=((fault.question, "award"),)) == both
 
 
-def test_unread_figures_are_a_question_on_a_page_and_a_warning_in_a_command():
+def test_unread_figures_are_a_question_on_a_page_and_in_a_command():
     raw = "STT;unit;name;cluster;from;to;Điện thoại;Đợt\n1;A;Một;C;2024-01-01;;0912;2\n".encode()
     (question,) = read_table(UNITS, raw, answers=Answers(preview=Preview())).questions
     assert "«Đợt»" in question.asks
-    table = read_table(UNITS, raw)
-    assert (table.faults, sum(map(is_doubt, table.remarks))) == ([], 1)
+    assert read_table(UNITS, raw).questions == (question,)
+    assert read_table(UNITS, raw, answers=Answers(chosen=((question.key, "khong"),))).faults == []
 
 
 @pytest.mark.parametrize("cell", ["#N/A", "Giấy\u202c khen", "a" * 4001], ids=len)

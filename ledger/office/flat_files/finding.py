@@ -80,7 +80,7 @@ class NamedFiles:
                 self._contents.setdefault(SEASON, []).append(read_file(path))
             elif is_table and _stem(name) in usual:
                 self._contents.setdefault(usual[_stem(name)], []).append(_opened(name, path))
-            elif is_table and name.lower().startswith(f"{PurePath(SELF_SCORES.file).stem}-"):
+            elif name.lower().startswith(f"{PurePath(SELF_SCORES.file).stem}-"):
                 self.of_units.append(_opened(name, path))
             else:
                 strays += self._strays(name, path)
@@ -111,13 +111,15 @@ class NamedFiles:
     def _strays(self, file: str, path: Path) -> Iterator[_Stray]:
         """Yield the sheets of a file that look like tables, and report a file without any."""
         suffix, named = path.suffix.lower(), self._named(PurePath(file).name)
-        source = _opened(file, path)[1] if suffix in {*TABLE_SUFFIXES, ""} else None
+        is_nested, is_season = "/" in file, re.fullmatch(r"(?i)season.*\.toml.*", path.name)
+        may_be_table = suffix in TABLE_SUFFIXES or not (suffix or is_nested)
+        source = _opened(file, path)[1] if may_be_table and not is_season else None
         if not isinstance(source, Sheets):
             is_usual = any(plain(path.name.partition(".")[0]) == _stem(n) for n in named)
             is_broken = suffix in TABLE_SUFFIXES and suffix != ".txt" and path.stat().st_size
-            if is_usual or is_broken:
+            if is_usual or is_broken or is_season:
                 self._ask(file, "", ())
-            elif "/" not in file and suffix in {*TABLE_SUFFIXES, ".toml", ".json"}:
+            elif not is_nested and suffix in {*TABLE_SUFFIXES, ".toml", ".json"}:
                 self._remark(file)
             return
         for sheet in source.sheets:
@@ -125,7 +127,8 @@ class NamedFiles:
             known = {name: len(header.places) for name, header in headers if header}
             by_name = self._named(sheet.name) or named
             is_named = by_name and sheet.rows and suffix not in {".txt", ""}
-            if not (known or is_named or holds_table(sheet)):
+            is_letter = is_nested and suffix == ".txt"
+            if not (known or is_named or (holds_table(sheet) and not is_letter)):
                 if sheet.rows or len(source.sheets) == 1:
                     self._remark(f"{file}, «{sheet.name}»" if sheet.name else file, file)
                 continue
