@@ -11,7 +11,9 @@ def test_the_unit_of_the_only_form_is_asked_for_beside_other_tables(at_desk):
     form = [("TT", "Nội dung", "Điểm tự chấm"), ("I.1", "Tiêu chí I.1", "380")]
     paper = word([("Xã", "Số điểm"), ("An", "9")], "Phụ lục", form)
     page = load(clerk, "PNV:STANDING_BODY", "cluster.submit-scores", paper, "a.docx", **PLACE)
-    assert "đơn vị nào?" in page.main.one("legend").text
+    of_other_table, of_unit = page.main.all("legend")
+    assert "đơn vị nào?" in of_unit.text
+    assert "Có đọc a.docx" in of_other_table.text
 
 
 def test_a_ranking_of_units_is_named_as_a_summary(at_desk):

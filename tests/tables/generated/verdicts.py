@@ -95,6 +95,9 @@ def failures(verdicts):
 def _judged(draft):
     answers = Answers(preview=Preview(), previewed=True)
     figures, faults = _read(draft, answers)
+    if waived := tuple((f.question, "khong") for f in faults if f.sheet == "Nháp"):
+        answers = answers._replace(preview=Preview(), chosen=waived)  # A question was due.
+        figures, faults = _read(draft, answers)
     verdict = Verdict(draft, faults)
     at = draft.planted and draft.planted.column + draft.habits.drawn.get("margin", 0)
     if draft.fault == MISTYPED:
@@ -104,7 +107,9 @@ def _judged(draft):
         if chosen := tuple(
             (q.key, letters(at)) for q in questions if letters(at) in dict(q.choices)
         ):
-            figures, faults = _read(draft, answers._replace(preview=Preview(), chosen=chosen))
+            figures, faults = _read(
+                draft, answers._replace(preview=Preview(), chosen=waived + chosen)
+            )
         elif not questions and not _read(drafted(draft.habits.number, sound=True), answers)[1]:
             return verdict._replace(failure=f"the unknown heading is not asked about: {faults[0]}")
     choices = (
@@ -113,7 +118,7 @@ def _judged(draft):
     if chosen := tuple(
         (q, key) for q, key, says in choices if spelling(draft.answer) in spelling(says)
     ):
-        figures, faults = _read(draft, answers._replace(preview=Preview(), chosen=chosen))
+        figures, faults = _read(draft, answers._replace(preview=Preview(), chosen=waived + chosen))
         verdict = verdict if draft.fault else verdict._replace(faults=faults)  # a question was due
     is_stopped = draft.fault in UNUSABLE and not questions_of(faults)
     has_rows = draft.kind not in {"units", "criteria"}  # these are taken only without errors
