@@ -23,6 +23,7 @@ TOTALS = {
 }  # fmt: skip
 CLERK = "import:PNV:STANDING_BODY"
 CORRECT = ("--correct", "Mistyped")
+BY_FILES, BY_LEDGER = (("--choose", f"chon-theo-tep={answer}") for answer in ("co", "khong"))
 
 
 class Office:
@@ -224,9 +225,10 @@ def test_a_founded_ledger_needs_a_clerk_and_gets_the_bodies_that_it_lacks(office
     assert office.totals() == TOTALS
 
 
-def test_a_row_that_left_the_folder_stays_in_the_ledger(loaded):
+def test_a_row_that_left_the_folder_stays_in_the_ledger_if_the_user_says_so(loaded):
     loaded.drop("adjustments", "CEDAR")
-    assert "No row lists 1 of the ledger's facts" in loaded.records_nothing()
+    assert "No row lists 1 of the facts" in loaded.refused()
+    assert "No row lists 1 of the ledger's facts" in loaded.records_nothing(*BY_LEDGER)
     assert loaded.totals() == TOTALS
 
 
@@ -293,14 +295,22 @@ def test_a_reviewed_self_score_is_corrected_together_with_the_rows(loaded):
     loaded.records_nothing()
 
 
-def test_a_correction_does_not_change_the_points_that_the_council_saw(loaded):
+def test_a_correction_changes_the_points_that_the_council_saw_only_with_its_row(loaded):
     loaded.edit("adjustments", "430,440", "430,435")
-    assert "would change the later event" in loaded.refused(*CORRECT)
+    assert "council_decisions.csv, row 2, column from_points" in loaded.refused(*CORRECT)
+    loaded.edit("council_decisions", "440,445", "435,445")
+    loaded.load(*CORRECT)
+    assert [loaded.case("ALDER", day).points for day in (9, 16)] == [890, 900]
 
 
-def test_a_document_of_two_units_is_corrected_only_for_both(loaded):
+def test_a_document_of_two_units_is_corrected_for_one(loaded):
     loaded.edit("reprimands", "ALDER,reprimand", "ALDER,reminder")
-    assert "It also covers ELDER" in loaded.refused(*CORRECT)
+    loaded.load(*CORRECT)
+    batches = loaded.ledger.states(ReprimandBatch, "2024").values()
+    kinds = {paper.units: paper.kind for b in batches for paper in b.documents.values()}
+    assert kinds == {("ALDER",): "NHAC_NHO", ("ELDER",): "PHE_BINH", ("GORSE",): "NHAC_NHO"}
+    assert loaded.totals() == TOTALS
+    loaded.records_nothing()
 
 
 def test_a_second_fact_with_the_same_points_is_taken_if_both_are_listed(loaded):
@@ -311,28 +321,45 @@ def test_a_second_fact_with_the_same_points_is_taken_if_both_are_listed(loaded):
 @pytest.mark.parametrize(
     ("table", "row"),
     [
-        ("adjustments", "ALDER,A,,435,2024-12-07,River note 9,Late,"),
-        ("adjustments", "ALDER,A,,435,2024-12-16,River note 9,Before the council met,"),
-        ("adjustments", "CEDAR,TONG-DIEM,,855,2024-12-04,River note 9,Late,"),
+        ("adjustments", "CEDAR,A,,435,2024-12-03,River note 9,Late,"),
+        ("adjustments", "ALDER,A,,440,2024-12-16,River note 9,Before the council met,"),
         ("party_ratings", "ELDER,COMPLETED,2024-12-10,Notice 89,Late"),
     ],
 )
-def test_a_row_before_a_recorded_step_is_refused(loaded, table, row):
+def test_a_row_before_a_loaded_step_is_recorded_in_its_turn(loaded, table, row):
     loaded.add(table, row)
-    said = loaded.refused()
-    assert all(words in said for words in ("column day", "a later step", "thidua act"))
+    assert f"{table}.csv: 1 new" in loaded.load()
+    assert loaded.totals() == TOTALS
+    assert loaded.case("ELDER").party_rating == "EXCELLENT"
+    loaded.records_nothing()
+
+
+def test_a_row_before_a_step_that_no_table_has_is_refused(loaded):
+    paper = {"printed": "Hill note 3", "date": "2024-12-09"}
+    body = {"criterion": "C", "points": "170", "seen": "175", "reason": "Late", "on": "2024-12-09"}
+    body |= {"documents": [paper], "source": paper, "on_behalf_of": "FERN"}
+    loaded.act("scorecard.adjust", body, season="2024", unit="GORSE")
+    loaded.add("adjustments", "GORSE,C,,160,2024-12-07,Hill note 9,Late,")
+    assert "which a table cannot do. Use «thidua act»" in loaded.refused(*CORRECT)
+
+
+def test_a_late_row_must_fit_the_points_from_which_the_next_row_starts(loaded):
+    loaded.add("adjustments", "ALDER,A,,435,2024-12-07,River note 9,Late,")
+    assert "adjustments.csv, row 2, column from_points" in loaded.refused()
 
 
 @pytest.mark.parametrize(
     ("old", "new"),
     [("450,2024-12-05", "450,2024-12-10"), ("440,2024-12-09", "440,2024-12-04")],
 )
-def test_a_corrected_day_may_not_pass_another_step_of_its_line(office, old, new):
+def test_a_corrected_day_that_passes_another_step_of_its_line_changes_their_order(office, old, new):
     office.add("adjustments", "FERN,A,,450,2024-12-05,N1,Late,", "FERN,A,,440,2024-12-09,N2,Late,")
     office.add("adjustments", "FERN,B,,270,2024-12-02,N0,This opens the review,")
     office.load()
     office.edit("adjustments", f",,{old}", f",,{new}")
-    assert "The new day passes the step of" in office.refused(*CORRECT)
+    assert "--correct REASON" in office.refused()
+    office.load(*CORRECT)
+    assert office.totals()["FERN"] == "897"
 
 
 def test_days_that_keep_their_order_are_corrected_and_the_replaced_events_are_named(office):
@@ -344,15 +371,6 @@ def test_days_that_keep_their_order_are_corrected_and_the_replaced_events_are_na
     assert "which had «2024-12-05»" in said
     assert "which had «2024-12-09»" in said
     assert office.totals()["FERN"] == "887"
-
-
-def test_rows_of_one_day_that_changed_places_are_named(office):
-    rows = ["FERN,A,,450,2024-12-05,N1,Late,", "FERN,A,,440,2024-12-05,N2,Late,"]
-    office.add("adjustments", *rows)
-    assert "keeps that order" not in office.load()
-    office.drop("adjustments", "FERN")
-    office.add("adjustments", *reversed(rows))
-    assert "row 10: The ledger has this before row 9" in office.records_nothing()
 
 
 def test_an_award_that_lost_its_grounds_is_named_by_every_later_load(office):

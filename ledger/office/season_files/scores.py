@@ -511,7 +511,9 @@ def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date)
         return
     lines = _lines(sent)
     way = by_act("scorecard.submit", " khi phiếu chưa mở rà soát; sau đó đơn vị giải trình")
+    redating = by_declaring(sent)
     if not (card.compares or sent.facts.entered_by):
+        redating = both(f"sổ ghi nhầm thì {_WITH_REASON}", english_of(IF_MISTYPED))
         correct = both(f"; sổ ghi nhầm thì {_WITH_REASON}", english_of(IF_MISTYPED))
         way = extended(way, after=correct)
     for row in rows:
@@ -519,11 +521,11 @@ def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date)
             check.differs(At(table, row, column), held, sent, way)
     dated = next((row for row in rows if row["on"] is not None), None)
     if sent.on != on and dated is not None:
-        check.differs(At(table, dated, "on"), sent.on, sent, by_declaring(sent))
+        check.differs(At(table, dated, "on"), sent.on, sent, redating)
     elif sent.on != on and check.files.season["self_scored_on"] is not None:
         way = both(
-            f"{by_declaring(sent)}, hoặc ghi cột on của {card.code(2)} trong self_scores.csv",
-            english_of(by_declaring(sent)),
+            f"{redating}, hoặc ghi cột on của {card.code(2)} trong self_scores.csv",
+            english_of(redating),
         )
         check.season_differs("self_scored_on", sent.on, sent, way)
 

@@ -233,8 +233,8 @@ def test_other_days_of_the_season_are_told(loaded, directory):
     assert faults(loaded.ledger, directory(season=season)) == [
         (
             f"season.toml, dòng 9, mục self_scored_on: «2024-12-01» khác với sổ cái: sự kiện số "
-            f"{number} ghi «2024-12-05»; {error(number)}, hoặc ghi cột on của {unit} trong "
-            "self_scores.csv"
+            f"{number} ghi «2024-12-05»; sổ ghi nhầm thì nạp lại kèm lý do thay (--correct), "
+            f"hoặc ghi cột on của {unit} trong self_scores.csv"
         )
         for number, unit in zip(sent, ("PX01", "TH01"), strict=True)
     ]
