@@ -23,7 +23,8 @@ REGISTERING = [
 """Decorators that hand a function to whatever calls it."""
 USED_ELSEWHERE = [
     # Libraries call or read these.
-    "capture_signals", "construct_*", "create_table", "crl_distribution_points_value",
+    "AMPM", "capture_signals", "construct_*", "convertyear", "create_table",
+    "crl_distribution_points_value",
     "delta_crl_indicator_value", "emit", "get_alg", "if_none_match", "insert_events",
     "issuing_distribution_point_value", "log_section_size", "mime_headers", "model_config",
     "originator_version", "process_event", "readinto", "redirect_request", "register_type_adapters",

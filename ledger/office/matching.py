@@ -182,7 +182,7 @@ def goes_by_file(reading: FileReading, at: FileFault, correcting: str | None) ->
     return None if answer is None else answer == YES
 
 
-def voided_on_purpose(history: Sequence[AnyRecorded]) -> set[int]:
+def voided_on_purpose(history: Sequence[AnyRecorded]) -> frozenset[int]:
     """Return the positions of a stream's events that an act voided or corrected.
 
     That leaves out what a load replaced, and what only fell with another event.

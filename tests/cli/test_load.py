@@ -378,28 +378,33 @@ def test_an_award_that_lost_its_grounds_is_named_by_every_later_load(office):
     assert "No award breaks the rules" in office.load()
     office.add("adjustments", "ELDER,A,,400,2024-12-07,Hill note 3,Late,")
     for said in (office.load(), office.records_nothing()):
-        assert "ELDER: CITY_FLAG, by Decision 77\n    it has ceased to meet the conditions" in said
+        assert (
+            "ELDER: CITY_FLAG, by Decision 77\n    its conditions were not met at the time" in said
+        )
 
 
-def test_an_award_that_has_gained_its_grounds_is_marked(loaded):
+def test_an_award_that_has_gained_its_grounds_by_a_correction_breaks_no_rule(loaded):
     loaded.edit("adjustments", "439.99", "445")
-    assert "Decision 78\n    its conditions were not met at the time" in loaded.load(*CORRECT)
+    assert "No award breaks the rules" in loaded.load(*CORRECT)
 
 
-def test_a_late_row_of_another_line_is_taken_with_a_word_on_the_award(loaded):
+def test_a_late_row_of_another_line_is_taken_and_its_award_is_judged_with_it(loaded):
     loaded.add("adjustments", "ALDER,B,,270,2024-12-07,River note 9,Late,")
     said = loaded.load()
     assert loaded.case("ALDER").points == 890
-    assert "was judged without this row" in said
-    assert "ALDER: CITY_FLAG is flagged for review" in said
+    assert "ALDER: CITY_FLAG, by Decision 77\n    its conditions were not met at the time" in said
+    assert "flagged for review" not in said
 
 
-def test_a_load_is_one_act_but_one_row_can_be_voided_and_is_then_skipped(loaded):
+def test_a_load_is_one_act_but_one_row_can_be_voided_and_is_then_asked_about(loaded):
     assert len({event.act for event in loaded.ledger.journal.since(0)}) == 1
     (event,) = loaded.steps("GORSE", "criterion-adjusted")
     loaded.act("event.declare-error", {"reason": "Never happened"}, position=event.position)
     assert loaded.totals() == TOTALS | {"GORSE": "880"}
-    assert f"it equals event {event.position}, which was" in loaded.records_nothing(*CORRECT)
+    assert "row 8: The ledger had this fact" in loaded.refused(*CORRECT)
+    assert "1 skipped" in loaded.records_nothing(*BY_LEDGER)
+    loaded.load(*BY_FILES, *CORRECT)
+    assert loaded.totals() == TOTALS
 
 
 def test_a_fact_that_was_entered_by_an_act_is_recognised(loaded):

@@ -243,8 +243,8 @@ class RowComparison:
         if self.entries.find(row) or row.file == REPRIMANDS.file:
             return
         for fact in self.entries.of_unit(row["unit"]):
-            is_later = self._order(fact) > self._order(row) and self.entries.find(fact)
-            if is_later and self._rewinding.is_same_subject(row, fact):
+            is_later = self._order(fact) > self._order(row)
+            if is_later and self.entries.find(fact) and self._rewinding.is_same_subject(row, fact):
                 self._rewind(fact)
         for event in self.acts.card(row["unit"]).past if row.sets_points else ():
             # Points are also set by steps that no table has, such as a formula's recomputation.

@@ -41,8 +41,8 @@ def in_order(
         if not listed[0].key.day or len({row.values for row in listed}) == 1:
             continue
         as_turned = sorted(listed, key=turns.__getitem__)
-        ordered = _by_content(as_turned) or (as_turned if directions[listed[0].file] else None)
-        ordered = ordered or _by_answer(listed, recorded, answers, questions)
+        evident = _by_content(as_turned) or (as_turned if directions[listed[0].file] else None)
+        ordered = evident or _by_answer(listed, recorded, answers, questions)
         turns |= zip(ordered, [turns[row] for row in as_turned], strict=True)
 
     def sort_key(row: Row) -> tuple[object, ...]:

@@ -355,7 +355,7 @@ class RowActs:
             raise Refused(
                 says, field="by", code="invalid", expected=(*filter(None, (head, deputy)),)
             )
-        if deputy and not named and row["unit"] == head:
+        if head and deputy and not named and row["unit"] == head:
             says = both(
                 f"{head} là cụm, khối trưởng; hãy ghi ở cột by ai đã sửa điểm của đơn vị này",
                 f"{head} heads the cluster. Say in a column «by» who changed its own points.",

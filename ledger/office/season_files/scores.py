@@ -120,7 +120,8 @@ def _repeats_void(check: Check, unit: str, rows: Sequence[FileRow]) -> bool:
         e for e in history if e.position in positions and type(e.facts) is SelfScoreSubmitted
     )
     void = [(unit, _recorded_card(sent, rows)) for sent in taken_back]
-    stated = {"on": _stated_day(check, rows), "criteria": _codes(row["code"] for row in rows)}
+    stated: dict[str, object] = {"on": _stated_day(check, rows)}
+    stated["criteria"] = _codes(row["code"] for row in rows)
     stated |= {f"{r['code']} {name}": cell for r in rows for name, cell in _stated_cells(r).items()}
     recorded = {unit: _recorded_card(valid, rows)} if valid else {}
     return bool(void and compare({unit: stated}, recorded, void).former)
