@@ -80,19 +80,11 @@ def _parts(secret: str) -> Iterator[str]:
     yield from filter(None, (secret, unquote(secret), *re.split(r"[@/:?#\s]+", secret)))
 
 
-class CommandLineSettings(BaseSettings):
-    """What only the command line reads. It stands apart, to be known even if `Settings` fails."""
-
-    model_config = SettingsConfigDict(env_ignore_empty=True, extra="ignore", frozen=True)
-
-    lang: str = Field(default="vi", validation_alias="THIDUA_LANG")
-    """The language of help and answers, `vi` or `en`, unless `--lang` names one."""
-
-
 class Settings(BaseSettings):
     """Every setting, under the name of its environment variable; programs may use the field's too.
 
     An empty variable counts as missing, because compose files pass unset variables as empty ones.
+    The command line also reads `THIDUA_LANG`, `vi` or `en`, which it needs even if these fail.
     """
 
     model_config = SettingsConfigDict(env_ignore_empty=True, extra="ignore", frozen=True)

@@ -24,7 +24,6 @@ from ledger.kernel.json_input import fault_of, field_name
 from ledger.kernel.patterns import TooSlow
 from ledger.kernel.refusals import LedgerError, RecordedLater
 from ledger.kernel.system_errors import given_back, in_words
-from ledger.settings import Settings
 
 _WRONG_USAGE: Any = typer.BadParameter.__base__
 """The library's exception for any wrong usage, which it does not export."""
@@ -132,6 +131,8 @@ def _why_not_run(error: Exception) -> str | None:
 def _remedy(error: OSError) -> str:
     """Return advice on fixing the data directory's ownership, or "" if that does not apply."""
     with suppress(ValidationError):
+        from ledger.settings import Settings  # noqa: PLC0415 — slow to load; `check` needs none
+
         return given_back(error, Settings().data)
     return ""
 

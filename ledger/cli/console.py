@@ -21,7 +21,6 @@ from ledger.kernel.system_errors import account_name, why
 from ledger.kernel.terminal import escaped
 from ledger.log.alarm import CannotRun
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
-from ledger.settings import Settings
 
 M = TypeVar("M", bound=BaseModel)
 UNKNOWN = both(
@@ -147,6 +146,8 @@ def complain(text: str) -> None:
     An error of the database may quote a part of its address.
     """
     text = in_chosen_language(text)
+    from ledger.settings import Settings  # noqa: PLC0415 — slow to load; `check` needs none
+
     with suppress(ValidationError):  # the settings are invalid, which is the error being printed
         text = Settings().without_secrets(text)
     say(text, err=True)

@@ -4,30 +4,35 @@ import os
 import shlex
 import shutil
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from ledger.cli.language import split_options
-from ledger.settings import Settings
 
 CHOOSING = (
     "data", "ledgers", "shared", "database_url", "app_url", "pg_bin", "keys", "app_key", "log_key",
     "witness_key", "origin",
 )  # fmt: skip
 """The settings that say where a ledger and its keys are."""
-_variables: dict[str, str] = {}
+_environment: dict[str, str] = {}
 _options: list[str] = []
 
 
 def note_choice(options: Iterable[str]) -> None:
     """Remember how the ledger was chosen, before these options change the environment."""
-    given = {name.upper(): value for name, value in os.environ.items() if value}
     _options[:] = options
-    _variables.clear()
+    _environment.clear()
+    _environment.update((name.upper(), value) for name, value in os.environ.items() if value)
+
+
+def _variables() -> Iterator[tuple[str, str]]:
+    """Yield the environment variables that chose the ledger, as a shell takes them."""
+    from ledger.settings import Settings  # noqa: PLC0415 — slow to load; `check` needs none
+
     for field in (Settings.model_fields[name] for name in CHOOSING):
-        if (name := str(field.validation_alias)) in given:
+        if (name := str(field.validation_alias)) in _environment:
             # The shell fills in what may hold a secret, and stops if it cannot.
-            _variables[name] = shlex.quote(given[name]) if field.repr else f'"${{{name}:?}}"'
+            yield name, shlex.quote(_environment[name]) if field.repr else f'"${{{name}:?}}"'
 
 
 def program_name() -> str:
@@ -39,7 +44,7 @@ def program_name() -> str:
 
 def pasteable(*words: str, data: Path | None = None, ledger: str | None = None) -> str:
     """Return a command for the chosen ledger, for the one in `data`, or for a `ledger` of many."""
-    variables = _variables | ({"THIDUA_DATA": shlex.quote(str(data))} if data else {})
+    variables = dict(_variables()) | ({"THIDUA_DATA": shlex.quote(str(data))} if data else {})
     options = ["--ledger", ledger] if ledger else [] if data else _options
     settings = (f"{name}={value}" for name, value in variables.items())
     return " ".join([*settings, program_name(), shlex.join([*options, *words])])

@@ -36,7 +36,7 @@ BY_FILE = "chon-theo-tep"
 """The key of the question whether the files or the ledger are right."""
 
 
-class Difference(NamedTuple):
+class ValueMismatch(NamedTuple):
     """A value that the ledger and a row state differently."""
 
     label: str
@@ -45,7 +45,7 @@ class Difference(NamedTuple):
 
 
 @dataclass
-class Comparison(Generic[K]):
+class SortedRows(Generic[K]):
     """The keys of a file's rows, sorted by how they relate to the ledger.
 
     Attributes:
@@ -60,17 +60,17 @@ class Comparison(Generic[K]):
     added: set[K] = field(default_factory=set)
     former: set[K] = field(default_factory=set)
     unlisted: set[K] = field(default_factory=set)
-    differences: dict[K, list[Difference]] = field(default_factory=dict)
+    differences: dict[K, list[ValueMismatch]] = field(default_factory=dict)
 
 
 def compare(
     rows: Mapping[K, Values], recorded: Mapping[K, Values], void: Iterable[tuple[K, Values]] = ()
-) -> Comparison[K]:
+) -> SortedRows[K]:
     """Compare rows with the valid facts of the same keys, and with the `void` versions of facts."""
     versions = defaultdict[K, list[Values]](list)
     for key, version in void:
         versions[key].append(version)
-    result = Comparison(unlisted=recorded.keys() - rows.keys())
+    result = SortedRows(unlisted=recorded.keys() - rows.keys())
     for key, row in rows.items():
         if key in recorded:
             result.differences[key] = differences(recorded[key], row)
@@ -104,19 +104,19 @@ def pair(rows: Mapping[K, Sequence[Hashable]], facts: Mapping[F, Sequence[Hashab
     return pairs
 
 
-def differences(recorded: Values, row: Values) -> list[Difference]:
+def differences(recorded: Values, row: Values) -> list[ValueMismatch]:
     """Return the values in which a row contradicts a fact. Case and spacing do not count."""
     return [
         value
         for label, stated in row.items()
         if stated is not None
-        for value in _parts(Difference(label, recorded.get(label), stated))
+        for value in _parts(ValueMismatch(label, recorded.get(label), stated))
         if value.recorded is not None
         and as_text(value.recorded).casefold() != as_text(value.stated).casefold()
     ]
 
 
-def _parts(value: Difference) -> Iterator[Difference]:
+def _parts(value: ValueMismatch) -> Iterator[ValueMismatch]:
     """Yield the values to compare. Those of a document are its number, day, issuer and subject."""
     _, was, now = value
     if not (isinstance(was, DocumentRef) and isinstance(now, DocumentRef)):
@@ -124,14 +124,14 @@ def _parts(value: Difference) -> Iterator[Difference]:
         return
     if number_of(now) not in {"", number_of(was)}:
         old, new = (f"{p.number}/{p.symbol}" if p.number else p.printed for p in (was, now))
-        yield Difference(NUMBER, old, new)
+        yield ValueMismatch(NUMBER, old, new)
     if day := day_of(now):
-        yield Difference(DAY_LABEL, day_of(was) or UNSTATED, day)
+        yield ValueMismatch(DAY_LABEL, day_of(was) or UNSTATED, day)
     issuers = (DocumentRef(printed="?", issuer=paper.issuer) for paper in (was, now))
     if now.issuer and not same_paper(*issuers):
-        yield Difference(ISSUER, was.issuer, now.issuer)
+        yield ValueMismatch(ISSUER, was.issuer, now.issuer)
     if now.subject:
-        yield Difference("trích yếu", was.subject, now.subject)
+        yield ValueMismatch("trích yếu", was.subject, now.subject)
 
 
 def as_text(value: object) -> str:

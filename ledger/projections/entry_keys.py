@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from operator import attrgetter
 
-from ledger.aggregates.award import AwardDecided
+from ledger.aggregates.award import Award, AwardDecided
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatchForwarded, ReprimandDocumentWithdrawn
 from ledger.aggregates.scorecard import (
@@ -22,6 +22,7 @@ from ledger.aggregates.scorecard import (
     ReprimandApplied,
     ReprimandReversed,
     ReviewOpened,
+    Scorecard,
     SelfScoreSubmitted,
 )
 from ledger.kernel.events import AnyRecorded, EnteredInError
@@ -104,6 +105,6 @@ def _rows(load: Sequence[AnyRecorded]) -> Iterator[tuple[int, int]]:
 
 def _is_preparation(event: AnyRecorded) -> bool:
     """Return whether an event comes from the season's files, or only makes a row possible."""
-    is_of_unit = event.stream.startswith(("scorecard/", "award/"))
+    is_of_unit = Scorecard.owns(event.stream) or Award.owns(event.stream)
     is_consequence = is_of_unit or event.facts.nature == "DERIVED"
     return not is_consequence or type(event.facts) in {SelfScoreSubmitted, ReviewOpened}

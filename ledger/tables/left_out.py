@@ -121,7 +121,9 @@ def _names_units(sheet: Sheet, header: Header, at: int, units: Mapping[str, str]
 def _statement_in(sheet: Sheet, header: Header, at: int, layout: Layout) -> str | None:
     """Return what an unread column holds; None if it cannot change a result."""
     cells, heading = column_of(sheet, header, at), plain(header.heading(at))
-    values = {*cells} - {"", "-", "0", header.heading(at)}
+    below = zip(cells, sheet.rows[header.last + 1 :], strict=True)
+    values = {cell for cell, row in below if cell and not header.again(row.cells or ())}
+    values -= {"-", "0", header.heading(at)}
     copies = (cells == column_of(sheet, header, read) for read in header.places.values())
     if not values or any(copies):
         return None

@@ -30,10 +30,8 @@ _SHARED = ("unit", "units", "cluster", "level", "award", "title", "year", "docum
 """Columns in which a merged cell speaks for each of its rows. Merged points are not repeated."""
 _DOCUMENTS = ("document", "decision", "printed", "reprimand")
 """Columns with the numbers of documents."""
-_SAVED_AS_DAY = re.compile(
-    r"(?i)(?:\d\d?-(?P<month>jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|thg ?\d\d?)"
-    r"|(?&month)-\d\d)"
-)
+_MONTH = r"(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|thg ?\d\d?)"
+_SAVED_AS_DAY = re.compile(rf"(?i)(?:\d\d?-{_MONTH}|{_MONTH}-\d\d)")
 """How Excel writes 5/12 and 12/2024 to a text file, once it has made days of them."""
 _A_YEAR = re.compile(r"(?:\w{1,3} )?nam(?: hoc)? 20\d\d(?: 20\d\d)?")
 _TITLE_CELLS, _TITLE_ROWS, _NAMED = 2, 3, 12

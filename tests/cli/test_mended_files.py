@@ -172,8 +172,10 @@ def test_every_form_of_a_day_that_a_cell_may_have_is_among_the_spellings():
     days = [written(form, date(2024, 5, 21)) for form, _ in DAYS]
     forms = [one for one in vars(cells).values() if isinstance(one, patterns.Pattern)]
     dated = [form for form in forms if "{1,2}" in form.pattern and form is not cells._OF]
-    assert len(dated) >= 4
+    dated = [form for form in dated if form is not cells._SCIENTIFIC]
+    assert {cells.NUMERIC_DAY, cells._NO_YEAR} <= {*dated}
     assert [form for form in dated if not any(map(form.fullmatch, days))] == []
+    assert any(cells.day_in_text(day) for day in days if not cells.NUMERIC_DAY.search(day))
 
 
 def test_every_column_of_a_reader_with_a_plan_has_its_mistake():

@@ -41,6 +41,7 @@ def test_a_workbook_keeps_its_cells_and_gets_notes():
     assert {place: text.partition(";")[0] for place, text in notes(noted).items()} == {
         ("Đơn vị", "B4"): "«Phường 1» không dùng làm mã được",
         ("Đơn vị", "E4"): "«2024-13-01» không có trong lịch",
+        ("Đơn vị", "H3"): "cột H không có tiêu đề có số liệu chưa được đọc",
     }
     assert openpyxl.load_workbook(io.BytesIO(noted))["Đơn vị"]["H4"].value == "=1+1"
 

@@ -84,7 +84,7 @@ class PointCut(NamedTuple):
         title = fold_marks(reprimand.printed)
         own_number = _FIGURE.findall(reprimand.number or title)[:1]
         return (
-            cites(DocumentRef.model_construct(printed=reason), reprimand)
+            (bool(self.reason) and cites(DocumentRef(printed=str(self.reason)), reprimand))
             or not {*own_number}.isdisjoint(_CALLED_BY_NUMBER.findall(reason))
             or (not title.isdecimal() and f" {_words(title)} " in f" {_words(reason)} ")
         )

@@ -34,7 +34,7 @@ from ledger.office.filling.filled_form import DEFAULT, FileDifference
 from ledger.office.matching import (
     NUMBER,
     UNSTATED,
-    Difference,
+    ValueMismatch,
     Values,
     as_text,
     compare,
@@ -265,7 +265,7 @@ def as_stored(typed: Typed, begins: str = "document.") -> DocumentRef | None:
     return None
 
 
-def _shown(row: str, differing: Sequence[Difference] | None) -> list[FileDifference]:
+def _shown(row: str, differing: Sequence[ValueMismatch] | None) -> list[FileDifference]:
     """Return a row's differences in words; None stands for a row that the ledger lacks."""
     if differing is None:
         return [FileDifference(row, _ABSENT, _THERE)]

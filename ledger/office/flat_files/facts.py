@@ -296,7 +296,7 @@ def _rows_of_registers(event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]
 
 def name_of(document: str | None) -> str | None:
     """Return what identifies the document that a cell cites."""
-    return document and document_name(DocumentRef.model_construct(printed=document))
+    return document and document_name(DocumentRef(printed=document))
 
 
 def _points(change: object) -> dict[str, Any]:

@@ -6,7 +6,7 @@ from collections.abc import Collection, Hashable, Sequence
 from ledger.kernel.bilingual import both
 from ledger.office.flat_files.facts import Fact, RecordedFact, RecordedFacts, Row
 from ledger.office.flat_files.tables import REPRIMANDS, WITHDRAWALS
-from ledger.office.matching import Difference, compare, goes_by_file, pair, was_loaded
+from ledger.office.matching import ValueMismatch, compare, goes_by_file, pair, was_loaded
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import FileTable
@@ -89,7 +89,7 @@ class RowMatching:
         return answer
 
     def _require_correction(
-        self, row: Row, differing: Sequence[Difference], namesakes: int
+        self, row: Row, differing: Sequence[ValueMismatch], namesakes: int
     ) -> None:
         """Note a row as a correction, or add the fault that says why it cannot be one."""
         wrong, labels = self.facts[row], [difference.label for difference in differing]

@@ -251,6 +251,7 @@ def _verification(draft, table):
     vars(season).update(
         rules=regulation(),
         role=Role.COUNCIL,
+        ledger=None,
         entered={},
         takes=lambda _: True,
         reprimands_of=lambda _: [],
