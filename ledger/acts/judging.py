@@ -125,6 +125,7 @@ def dry_run(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> DryRu
                     clause=mandate.clause_of(event),
                     act_from=head + 1,
                     causation=None if act.caused_by is None else head + 1 + act.caused_by,
+                    correlation=mandate.correlation,
                     corrects=mandate.corrects,
                     inserted_at=mandate.inserted_at,
                     facts=event,

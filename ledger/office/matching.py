@@ -51,7 +51,6 @@ class SortedRows(Generic[K]):
     Attributes:
         former: The rows that repeat a voided or corrected version of their fact, and not a valid
             one. They are in none of the other sets.
-        unlisted: The recorded facts that have no row.
         differences: For each row whose fact is recorded, the values that differ.
     """
 
@@ -59,7 +58,6 @@ class SortedRows(Generic[K]):
     changed: set[K] = field(default_factory=set)
     added: set[K] = field(default_factory=set)
     former: set[K] = field(default_factory=set)
-    unlisted: set[K] = field(default_factory=set)
     differences: dict[K, list[ValueMismatch]] = field(default_factory=dict)
 
 
@@ -70,7 +68,7 @@ def compare(
     versions = defaultdict[K, list[Values]](list)
     for key, version in void:
         versions[key].append(version)
-    result = SortedRows(unlisted=recorded.keys() - rows.keys())
+    result = SortedRows[K]()
     for key, row in rows.items():
         if key in recorded:
             result.differences[key] = differences(recorded[key], row)

@@ -118,13 +118,13 @@ def test_every_adr_that_a_text_cites_exists():
     ] == []
 
 
-def test_the_index_has_each_adr_under_its_title_and_says_where_the_others_went():
+def test_the_index_has_each_adr_under_its_title_and_no_other():
     index = (ROOT / "docs/adr/README.md").read_text("utf-8")
     for record in (ROOT / "docs/adr").glob("0*.md"):
         number, title = re.match(r"# (\d+)\. (.*)", record.read_text("utf-8")).groups()
         assert f"- {number}: [{title}]({record.name})" in index
     listed = sorted(map(int, re.findall(r"(?m)^- (\d+): ", index)))
-    assert listed == [number for number in range(1, listed[-1] + 1) if number != 27]  # unused
+    assert listed == sorted(int(path.name[:4]) for path in (ROOT / "docs/adr").glob("0*.md"))
 
 
 def test_the_manual_stays_short():

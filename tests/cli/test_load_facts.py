@@ -4,6 +4,8 @@ from types import SimpleNamespace
 
 import pytest
 
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.kernel.events import standing
@@ -165,3 +167,59 @@ def test_a_load_that_another_overtakes_records_no_row_twice(office, stand, monke
     monkeypatch.setattr(RowComparison, moment, overtaken)
     assert "nothing new" in office.load()
     assert len(office.events("criterion-adjusted")) == len(office.events("batch-forwarded")) == 1
+
+
+def test_a_fact_that_an_act_corrected_outlives_a_late_row(office, stand):
+    row = "ELM,I,505,2024-12-10,N2,Late\n"
+    office.load(adjustments=f"{CHANGES}\n{row}")
+    (loaded,) = office.events("criterion-adjusted")
+    adjust(stand, "I", "510", "550", corrects={"position": loaded.position, "reason": "Typo"})
+    office.load(*BY_LEDGER, adjustments=f"{CHANGES}\nELM,I,540,2024-12-05,N1,Late\n{row}")
+    assert [office.total("ELM", day) for day in (5, 10)] == [920, 890]
+
+
+def test_a_fact_of_an_act_is_never_taken_for_a_removed_row(office, stand):
+    office.load(adjustments=f"{CHANGES}\nELM,I,540,2024-12-05,N1,Late\n")
+    adjust(stand, "II", "370", "380")
+    for points in (535, 530):
+        office.load(
+            *CORRECT, *BY_FILES, adjustments=f"{CHANGES}\nELM,I,{points},2024-12-05,N1,Late\n"
+        )
+    assert office.total("ELM") == 900
+
+
+def adjust(stand, criterion, points, seen, **more):
+    paper = {"printed": "N2", "date": "2024-12-10"}
+    body = ACTIONS["scorecard.adjust"].body(
+        criterion=criterion, points=points, seen=seen, reason="Late", on="2024-12-10",
+        documents=[paper], source=paper, on_behalf_of="OAK", **more,
+    )  # fmt: skip
+    put(stand.ledger, "scorecard.adjust", {"season": "2024", "unit": "ELM"}, body, by=IMPORTER)
+
+
+def test_a_cell_that_is_filled_or_emptied_later_is_a_correction(office):
+    letters = f"{LETTERS},subject\nELM,reprimand,2024-11-05,11/VP,\n"
+    rows = f"{CHANGES},reprimand\nELM,II,370,2024-12-05,N1,Late,\n"
+    office.load(reprimands=letters, adjustments=rows)
+    filled = {"reprimands": letters[:-1] + "Absent\n", "adjustments": rows[:-1] + "11/VP\n"}
+    said = office.load(status=1, **filled)
+    assert all(f"column {column}" in said for column in ("subject", "reprimand"))
+    office.load(*CORRECT)
+    assert [event.facts.before for event in office.events("reprimand-applied")] == [380]
+    assert not office.events("criterion-adjusted")
+    office.load(*CORRECT, adjustments=rows)
+    assert not office.events("reprimand-applied")
+    assert office.total("ELM") == 920
+
+
+def test_a_total_that_follows_an_itemising_row_on_its_day_counts_last(office):
+    rows = "ELM,TONG-DIEM,890,2024-12-01,M1,Agreed,\nELM,I,540,2024-12-10,N2,Late,no\n"
+    office.load(adjustments=f"{CHANGES},itemises\n{rows}ELM,TONG-DIEM,875,2024-12-10,M2,Agreed,\n")
+    assert office.total("ELM") == 875
+
+
+def test_a_kept_fact_keeps_its_place_within_its_day(office):
+    first, header = "ELM,I,540,2024-12-05,N1,Late,\n", f"{CHANGES},from_points\n"
+    office.load(adjustments=f"{header}{first}ELM,I,530,2024-12-05,N2,Late,540\n")
+    office.load(*BY_LEDGER, adjustments=f"{header}ELM,I,545,2024-12-03,N0,Late,\n{first}")
+    assert office.total("ELM") == 910

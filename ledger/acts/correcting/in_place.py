@@ -619,7 +619,10 @@ class Rewriting:
             follows = self._keep_stated is False and self._corrects_self_score(step.stream)
             return None if follows or vars(facts)["before"] == vars(facts)["after"] else facts
         # A flat table need not say which points a decision started from; if it does, it is checked.
-        is_row = step.correlation == LOAD and not self._desk.ledger.journal.has_read_models
+        ledger = self._desk.ledger
+        is_row = (
+            not ledger.journal.has_read_models and _first_entry(ledger, step).correlation == LOAD
+        )
         names = differing(_as_stated(e, is_row=is_row), _as_stated(facts, is_row=is_row))
         is_anothers = step.by.body != self._desk.mandate.by.body
         moves_points = _figures(e, names) != _figures(facts, names)

@@ -27,7 +27,6 @@ from ledger.office.flat_files.rewinding import Rewinding
 from ledger.office.flat_files.row_acts import RowActs
 from ledger.office.flat_files.row_matching import RowMatching
 from ledger.office.flat_files.tables import ADJUSTMENTS, AWARDS, RATINGS, REPRIMANDS, WITHDRAWALS
-from ledger.office.matching import was_loaded
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileTable
@@ -67,7 +66,7 @@ class RowComparison:
         ledger = series.ledger
         self.acts = RowActs(ledger, season, by, correcting, rows)
         self.entries = RecordedFacts(ledger, season)
-        self._rewinding = Rewinding(ledger, self.acts, self.entries, self._is_from_table)
+        self._rewinding = Rewinding(ledger, self.acts, self.entries)
         self._rows = [stated for row in rows for stated in row.with_withdrawal()]
         self._doubtful: list[Fact] = [row for row in self._rows if not row.source.sound]
         self._outcomes: dict[Fact, Outcome] = dict.fromkeys(self._doubtful, "faulty")
@@ -92,7 +91,8 @@ class RowComparison:
         rows = [row for row in rows if row not in self._outcomes]
         self._turns = {row.key: turn for turn, row in enumerate(rows)}
         self._row_of = {matching.facts[row].key: row for row in rows if row in matching.facts}
-        awards = [e for e in self.entries if e.file == AWARDS.file and was_loaded(e.event)]
+        self._places = self._places_of_unlisted()
+        awards = [e for e in self.entries if e.file == AWARDS.file and e.is_loaded]
         for fact in sorted(matching.gone, key=self._order, reverse=True):
             self._attempt(fact.as_row(), partial(self._void_gone, fact))
         for row in (row for row in rows if row in matching.facts):
@@ -127,12 +127,21 @@ class RowComparison:
             return "corrected"
         return "equal" if row in self._matching.facts else "new"
 
-    def _is_from_table(self, fact: RecordedFact) -> bool:
-        return fact.key in self._turns or fact.key in self._matching.from_tables
-
     def _order(self, fact: Fact) -> tuple[object, ...]:
-        """Return the order of recording. On its day, a fact without a row precedes the rows."""
-        return fact.day, FILES.index(fact.file), self._turns.get(fact.key, -1)
+        """Return the order of recording: by day, then by table, then as the file has it."""
+        turn = self._turns.get(fact.key)
+        place = self._places.get(fact.key, (-1, 0)) if turn is None else (turn, 0)
+        return fact.day, FILES.index(fact.file), *place
+
+    def _places_of_unlisted(self) -> dict[object, tuple[int, int]]:
+        """Return, for each fact without a row, its place behind the row that it followed."""
+        places, last_turns = dict[object, tuple[int, int]](), dict[object, int]()
+        for nth, fact in enumerate(sorted(self.entries, key=lambda fact: fact.event.order), 1):
+            group = fact["unit"], fact.file, fact.day
+            if row := self._row_of.get(fact.key):
+                last_turns[group] = self._turns[row.key]
+            places[fact.key] = last_turns.get(group, -1), nth
+        return places
 
     def _attempt(self, row: Row, step: Callable[[], None]) -> None:
         """Take one step for a row, and turn its refusal into faults of the row's cells."""
@@ -256,7 +265,7 @@ class RowComparison:
 
     def _displaced(self) -> Iterator[Row]:
         """Yield as rows the facts that were only in the way, and that the folder does not list."""
-        replaced = {fact.key for fact in (*self._matching.facts.values(), *self._matching.gone)}
+        replaced = {*self._row_of, *(fact.key for fact in self._matching.gone)}
         for fact in reversed(self._rewinding.voided):
             if fact.key not in replaced:
                 row = fact.as_row()

@@ -38,7 +38,14 @@ from ledger.office.flat_files.tables import (
     REPRIMANDS,
     WITHDRAWALS,
 )
-from ledger.office.matching import differences, document_name, voided_on_purpose
+from ledger.office.matching import (
+    UNSTATED,
+    differences,
+    document_name,
+    voided_on_purpose,
+    was_loaded,
+)
+from ledger.projections.entry_keys import entry_keys
 from ledger.rulebook.leadership import Leads
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileRow, FileTable
@@ -111,7 +118,8 @@ class Fact:
     @property
     def stated(self) -> dict[str, object]:
         """Return the cells that are compared, beside those of its key."""
-        return dict(zip(_VALUES, self.values, strict=True)) | {c: self[c] for c in _DETAILS}
+        details = {column: self[column] for column in _DETAILS} | {"reprimand": self.cited}
+        return dict(zip(_VALUES, self.values, strict=True)) | details
 
     @property
     def values(self) -> tuple[object, ...]:
@@ -159,6 +167,14 @@ class RecordedFact(Fact):
     """A fact that an event states. It lacks the cells that the event does not keep."""
 
     event: AnyRecorded
+    is_loaded: bool
+    """Whether it came from a flat table, and so has nothing that a row cannot state."""
+
+    @property
+    def stated(self) -> dict[str, object]:
+        """Return the cells that are compared. A row may contradict one that is empty."""
+        empty = (c for c in (*_DETAILS, "reprimand") if c in self.cells and self[c] is None)
+        return super().stated | dict.fromkeys(empty, UNSTATED)
 
     def as_row(self) -> Row:
         """Return a row that records the fact again, whatever the points before it are by then."""
@@ -188,7 +204,11 @@ class RecordedFacts:
         """The facts that were voided or corrected by something other than a load."""
         kinds = (Scorecard, ReprimandBatch, PartyRating, Award)
         streams = [s for k in kinds for s in ledger.journal.streams(k.stream_prefix(season))]
-        for history in ledger.journal.histories(streams, whole=True).values():
+        histories = ledger.journal.histories(streams, whole=True).values()
+        events = [event for history in histories for event in history]
+        entry_of = entry_keys(events)  # It knows the rows of the loads that have no mark, too.
+        self._loaded = {e.position for e in events if was_loaded(e) or entry_of(e) != e.act}
+        for history in histories:
             void, by_act = voided(history), voided_on_purpose(history)
             self.add(
                 e for e in history if e.position not in void and e.topic != EnteredInError.topic
@@ -199,6 +219,8 @@ class RecordedFacts:
     def add(self, events: Iterable[AnyRecorded]) -> None:
         """Take the events of an act; it may void earlier ones."""
         for event in events:
+            if was_loaded(event):
+                self._loaded.add(event.position)
             if isinstance(event.facts, EnteredInError):
                 for entry in self._of_event.pop(event.facts.position, ()):
                     self._valid[entry["unit"]].remove(entry)
@@ -229,7 +251,8 @@ class RecordedFacts:
             common = {"unit": event.stream.rpartition("/")[2], "day": event.on}
             if "reason" in vars(event.facts) and not event.erased:
                 common["reason"] = event.facts.reason
-            yield RecordedFact(file, common | cells, event)
+            first = (*(event.corrects.replaced if event.corrects else ()), event.position)[0]
+            yield RecordedFact(file, common | cells, event, first in self._loaded)
 
     def _rows(self, event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]]]:
         author = {"by": event.whose, "role": event.author.role.value}

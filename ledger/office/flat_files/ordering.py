@@ -47,7 +47,8 @@ def in_order(
 
     def sort_key(row: Row) -> tuple[object, ...]:
         # Only a row that follows the figure of a group or of the total says whether it itemises it.
-        return row.day, FILES.index(row.file), row["itemises"] is not None, turns[row]
+        follows_group = row["itemises"] is not None and not directions[row.file]
+        return row.day, FILES.index(row.file), follows_group, turns[row]
 
     return sorted(rows, key=sort_key), questions
 

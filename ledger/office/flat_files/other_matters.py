@@ -20,7 +20,8 @@ def is_no(cell: object) -> bool:
 def is_other_matter(row: Row, rows: Iterable[Row]) -> bool:
     """Return whether the folder says that a row repeats no deduction for a reprimand.
 
-    A row says so itself. One that applies a reprimand has its answer from the rows that name it.
+    `rows` are those of its unit. A row says so itself.
+    One that applies a reprimand has its answer from the rows that name it.
     """
     if not row.source.line:  # a fact that is only recorded again has passed this check
         return True
@@ -30,7 +31,7 @@ def is_other_matter(row: Row, rows: Iterable[Row]) -> bool:
     answers = [
         is_no(other.source["reprimand"])
         for other in rows
-        if other.sets_points and other["unit"] == row["unit"] and not other["reprimand"]
+        if other.sets_points and not other["reprimand"]
         if other.day <= row.day and other["document"]
         if PointCut(
             "", None, None, other["reason"], [DocumentRef(printed=other["document"])]

@@ -5,7 +5,7 @@ place. A late row, a removed row or a new order is not: the ledger is rewound to
 and the rows are then recorded as an empty ledger would get them.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.kernel.bilingual import both
@@ -22,15 +22,8 @@ _OPEN = {CardStage.SUBMITTED, CardStage.REVIEW}
 class Rewinding:
     """Voids facts that came from tables, and nothing that a table could not bring back."""
 
-    def __init__(
-        self,
-        ledger: Ledger,
-        acts: RowActs,
-        entries: RecordedFacts,
-        is_from_table: Callable[[RecordedFact], bool],
-    ) -> None:
+    def __init__(self, ledger: Ledger, acts: RowActs, entries: RecordedFacts) -> None:
         self._ledger, self._acts, self._entries = ledger, acts, entries
-        self._is_from_table = is_from_table
         self.voided = list[RecordedFact]()
         """The facts that were voided, whether they were wrong or only in the way."""
 
@@ -76,7 +69,7 @@ class Rewinding:
         """Return whether a row can record a fact again, with all that its event says."""
         if Scorecard.owns(fact.event.stream) and self._acts.card(fact["unit"]).stage not in _OPEN:
             return False
-        return self._is_from_table(fact) and not (fact.event.erased or fact.cites_several)
+        return fact.is_loaded and not (fact.event.erased or fact.cites_several)
 
     def is_same_subject(self, fact: Fact, other: Fact) -> bool:
         """Return whether the order of two facts of one unit matters."""

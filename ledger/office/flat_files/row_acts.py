@@ -1,5 +1,6 @@
 """Record a row by the act that exists for its fact, on behalf of the body that decided it."""
 
+from collections import defaultdict
 from collections.abc import Collection, Sequence
 from datetime import date
 from itertools import count
@@ -57,7 +58,9 @@ class RowActs:
     def __init__(
         self, ledger: Ledger, season: str, by: Actor, correcting: str | None, rows: Sequence[Row]
     ) -> None:
-        self._rows = rows
+        self._rows = defaultdict[str, list[Row]](list)
+        for row in rows:
+            self._rows[row["unit"]].append(row)
         self._ledger, self._code, self._by, self._correcting = ledger, season, by, correcting
         self._season = ledger.state(Season, season)
         self._bodies: dict[BodyKind, str] = {}
@@ -78,7 +81,7 @@ class RowActs:
         else:
             name, given = self._adjustment(row, wrong)
         common = {"on": row.day, "unit": row["unit"], "reason": row["reason"]}
-        common["other_matter"] = is_other_matter(row, self._rows) or None
+        common["other_matter"] = is_other_matter(row, self._rows[row["unit"]]) or None
         if wrong:
             # Rows state points, not amounts, so the later steps of a line keep their points.
             at = {"position": wrong.event.position, "keep_size": False}

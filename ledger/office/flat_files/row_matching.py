@@ -5,8 +5,8 @@ from collections.abc import Collection, Hashable, Sequence
 
 from ledger.kernel.bilingual import both
 from ledger.office.flat_files.facts import Fact, RecordedFact, RecordedFacts, Row
-from ledger.office.flat_files.tables import REPRIMANDS, WITHDRAWALS
-from ledger.office.matching import ValueMismatch, compare, goes_by_file, pair, was_loaded
+from ledger.office.flat_files.tables import ADJUSTMENTS, REPRIMANDS, WITHDRAWALS
+from ledger.office.matching import UNSTATED, ValueMismatch, compare, goes_by_file, pair
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import FileTable
@@ -25,7 +25,6 @@ class RowMatching:
         undecided: The rows that wait for an answer, or cannot correct their fact.
         unlisted: The facts that earlier tables stated, and that have no row now.
         gone: Those of them that are to be voided.
-        from_tables: The keys of all facts that a table states or has stated.
     """
 
     def __init__(
@@ -37,10 +36,7 @@ class RowMatching:
         self.changed, self.skipped, self.undecided = set[Row](), set[Row](), set[Row]()
         self.gone = list[RecordedFact]()
         paired = {*self.facts.values()}
-        acts = {fact.event.act for fact in paired}
-        others = [fact for fact in entries if fact not in paired]
-        self.unlisted = [f for f in others if was_loaded(f.event) or f.event.act in acts]
-        self.from_tables = {fact.key for fact in (*paired, *self.unlisted)}
+        self.unlisted = [fact for fact in entries if fact.is_loaded and fact not in paired]
         by_key, namesakes = {row.key: row for row in rows}, Counter(fact.key for fact in entries)
         comparison = compare(
             {row: row.stated | _identity(row) for row in rows},
@@ -136,7 +132,8 @@ def _marks(fact: Fact) -> list[Hashable]:
 
 def _identity(fact: Fact) -> dict[str, object]:
     key = fact.key
-    return {"day": key.day, "document": key.document, "reprimand": key.reprimand or fact.cited}
+    cited = {"reprimand": key.reprimand or UNSTATED} if key.file == ADJUSTMENTS.file else {}
+    return {"day": key.day, "document": key.document} | cited
 
 
 def _hints(fact: Fact) -> list[Hashable]:
