@@ -152,7 +152,7 @@ def day_of(paper: DocumentRef) -> date | None:
 
 
 def load_key(season: object, name: object) -> str:
-    """Return the command key of a `season load`, by which `was_loaded` knows its events."""
+    """Return the command key of a load, by which `was_loaded` knows its events."""
     return f"{SEASON_LOAD.act}.{season}.{name}"
 
 

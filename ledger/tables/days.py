@@ -4,7 +4,7 @@ dateutil does the parsing. It completes whatever a text lacks, so a result count
 states the year, the month and the day.
 """
 
-from datetime import date, datetime, timedelta, timezone, tzinfo
+from datetime import date, datetime, time, timedelta, timezone, tzinfo
 
 from dateutil import parser
 
@@ -57,6 +57,22 @@ def day_in_text(text: str) -> date | None:
     >>> day_in_text("December 2024"), day_in_text("5 12 2024"), day_in_text("2024-12-16 9:00 CST")
     (None, None, None)
     """
+    moment = _moment_in(text)
+    return moment and moment.date()
+
+
+def time_in(cell: object) -> time | None:
+    """Return the time in Vietnam that a cell states beside its day; None if it states none.
+
+    >>> str(time_in("16/12/2024 8:15")), str(time_in("2024-12-16T02:00Z")), time_in("2024-12-16")
+    ('08:15:00', '09:00:00', None)
+    """
+    if isinstance(cell, str) and (":" in cell or _VIETNAMESE_TIME.search(cell)):
+        cell = _moment_in(NUMERIC_DAY.sub("2000-01-01", cell))
+    return cell.time() if isinstance(cell, datetime) else None
+
+
+def _moment_in(text: str) -> datetime | None:
     if len(text) > _LONGEST or _TIME_SPAN.search(text):
         return None
     text = _VIETNAMESE_TIME.sub(lambda found: f":{found[1] or 0:0>2}", text)
@@ -73,7 +89,7 @@ def day_in_text(text: str) -> date | None:
         year = rf"{moment.year}|\b0?{moment.day}\D.*\b{moment:%y}\b"
         if moment != other or not re.search(year, text):
             return None
-        return (moment.astimezone(VIETNAM) if moment.tzinfo else moment).date()
+        return moment.astimezone(VIETNAM) if moment.tzinfo else moment
     except (ValueError, ArithmeticError):
         return None
 

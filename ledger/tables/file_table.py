@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import time
 from typing import Any, NamedTuple
 
 from ledger.tables.cells import Reader
@@ -91,6 +92,8 @@ class FileRow:
     cells: Mapping[str, Any]
     broken: frozenset[str] = frozenset()
     part: TablePart = field(default_factory=TablePart)
+    times: tuple[tuple[str, time], ...] = ()
+    """The columns whose day came with a time, each with that time."""
 
     @property
     def sound(self) -> bool:

@@ -10,7 +10,7 @@ unreadable cells, so that later checks report no error twice.
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import date
+from datetime import date, time
 from functools import cached_property
 from inspect import unwrap
 from itertools import pairwise
@@ -44,6 +44,7 @@ from ledger.tables.cells import (
     written_day_first,
 )
 from ledger.tables.damage import damage, no_value
+from ledger.tables.days import time_in
 from ledger.tables.faults import FileFault, questions_of, shown
 from ledger.tables.file_table import (
     Column,
@@ -584,11 +585,14 @@ class TableReading:
         """Return a row of cells by column; their errors are added."""
         values: dict[str, Any] = {}
         broken: list[str] = []
+        times: tuple[tuple[str, time], ...] = ()
         for column, written in given:
             cell = self._as_typed(part, line, column, written) if swapped(written) else written
             if cell is None:
                 broken.append(column.name)
                 continue
+            if column.reader is a_day and (clock := time_in(written)):
+                times += ((column.name, clock),)
             key = (column.reader, column.name, type(cell), cell)
             try:
                 if key not in self._values:
@@ -607,7 +611,7 @@ class TableReading:
             grid.roles.setdefault(line, ("line", ""))
             for name, value in values.items():
                 grid.records(line, part.places.get(name), None if isinstance(value, str) else value)
-        return FileRow(line, values, frozenset(broken) if broken else _NONE, part)
+        return FileRow(line, values, frozenset(broken) if broken else _NONE, part, times)
 
     def _as_typed(self, part: TablePart, line: int, column: Column, cell: Cell) -> Cell | None:
         """Return a date cell as it was meant; None while that is an open question.

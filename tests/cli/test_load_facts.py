@@ -92,7 +92,12 @@ def test_a_reprimand_is_withdrawn_on_its_day_and_its_points_come_back(office, st
         (["530,2024-12-05,N2,540", "540,2024-12-05,N1,"], 530),
         (["530,2024-12-05,N2,", "540,2024-12-05,N1,550"], 530),
         (["545,2024-12-03,N0,", "540,2024-12-05,N1,", "530,2024-12-05,N2,"], 530),
-        (["530,2024-12-05,N2,", "540,2024-12-05,N1,", "545,2024-12-03,N0,"], 530),
+        (
+            ["530,2024-12-05,N2,", "540,2024-12-05,N1,", "545,2024-12-03,N0,", "546,2024-12-02,N,"],
+            530,
+        ),
+        (["540,2024-12-05 09:00,N1,", "530,2024-12-05 15:30,N2,", "545,2024-12-03 10:00,N0,"], 530),
+        (["545,2024-12-03,N0,", "530,2024-12-05T08:00Z,N2,", "540,2024-12-05 09:00,N1,"], 530),
     ],
 )
 def test_the_order_of_one_day_follows_from_the_file(office, rows, points):
@@ -103,6 +108,7 @@ def test_the_order_of_one_day_follows_from_the_file(office, rows, points):
 
 def test_the_order_of_one_day_is_asked_once_and_can_be_corrected(office):
     rows = f"{CHANGES}\nELM,I,540,2024-12-05,N1,Late\nELM,I,530,2024-12-05,N2,Late\n"
+    rows += "ELM,I,545,2024-12-03,N0,A forgotten row is no sign that the file runs upwards\n"
     assert "Rows 2, 3 change the same thing" in office.load(status=1, adjustments=rows)
     up, down = (("--choose", f"chon-order-adjustments={way}") for way in ("up", "down"))
     office.load(*up)
@@ -223,3 +229,9 @@ def test_a_kept_fact_keeps_its_place_within_its_day(office):
     office.load(adjustments=f"{header}{first}ELM,I,530,2024-12-05,N2,Late,540\n")
     office.load(*BY_LEDGER, adjustments=f"{header}ELM,I,545,2024-12-03,N0,Late,\n{first}")
     assert office.total("ELM") == 910
+
+
+def test_a_part_can_be_loaded_twice(office):
+    office.load(adjustments=f"{CHANGES}\nELM,I,540,2024-12-05,N1,Late\n")
+    office.load(adjustments=f"{CHANGES}\nASH,I,520,2024-12-06,N2,Late\n")
+    assert "nothing new" in office.load()

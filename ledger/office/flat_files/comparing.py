@@ -108,6 +108,11 @@ class RowComparison:
         if not self.faults:
             self._judge_again(awards)
 
+    @property
+    def digest(self) -> str:
+        """Return what identifies the facts that the rows list."""
+        return self._matching.digest
+
     def counts(self, file: str) -> Counter[Outcome]:
         """Return how many rows of a table had each outcome."""
         return Counter(self._outcome(row) for row in self._rows if row.file == file)

@@ -5,8 +5,8 @@ which the last counts. Their order must follow from the file, or a person is ask
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
-from itertools import pairwise, permutations
+from collections.abc import Mapping, Sequence
+from itertools import groupby, pairwise, permutations
 
 from ledger.kernel.bilingual import both
 from ledger.office.flat_files.facts import FILES, RecordedFact, Row
@@ -54,19 +54,26 @@ def in_order(
 
 
 def _direction(rows: Sequence[Row]) -> str | None:
-    """Return in which direction a table's days run: in the whole table, or for each unit."""
-    by_unit = sorted(rows, key=lambda row: row["unit"])
-    steps_of_units = [(a, b) for a, b in pairwise(by_unit) if a["unit"] == b["unit"]]
-    return _common_direction(pairwise(rows)) or _common_direction(steps_of_units)
+    """Return in which direction a table's days run, as a whole or within each unit's block.
 
-
-def _common_direction(steps: Iterable[tuple[Row, Row]]) -> str | None:
-    directions = {_DOWN if a.day < b.day else _UP for a, b in steps if a.day != b.day}
-    return directions.pop() if len(directions) == 1 else None
+    One step back does not make a table run upwards, since a forgotten row is added at the end.
+    """
+    steps = [(a, b) for a, b in pairwise(rows) if a.day != b.day]
+    blocks = [unit for unit, _ in groupby(row["unit"] for row in rows)]
+    within_units = [(a, b) for a, b in steps if a["unit"] == b["unit"]]
+    for compared in (steps, within_units if len(blocks) == len({*blocks}) else []):
+        if compared and all(a.day < b.day for a, b in compared):
+            return _DOWN
+        if compared[1:] and all(a.day > b.day for a, b in compared):
+            return _UP
+    return None
 
 
 def _by_content(rows: Sequence[Row]) -> list[Row] | None:
-    """Return rows in the only order that their starting points or their statuses allow."""
+    """Return rows in the only order that their times, statuses or starting points allow."""
+    by_time = {time: row for row in rows if (time := dict(row.source.times).get(row.day_column))}
+    if len(by_time) == len(rows):
+        return [by_time[time] for time in sorted(by_time)]
     provisional = [row for row in rows if row["status"] == "PROVISIONAL"]
     if len(provisional) == 1 == len(rows) - 1:
         return sorted(rows, key=lambda row: row not in provisional)

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Collection, Hashable, Sequence
+from hashlib import sha256
 
 from ledger.kernel.bilingual import both
 from ledger.office.flat_files.facts import Fact, RecordedFact, RecordedFacts, Row
@@ -25,6 +26,7 @@ class RowMatching:
         undecided: The rows that wait for an answer, or cannot correct their fact.
         unlisted: The facts that earlier tables stated, and that have no row now.
         gone: Those of them that are to be voided.
+        digest: Identifies the facts that the rows list, as part of the load's command key.
     """
 
     def __init__(
@@ -36,7 +38,9 @@ class RowMatching:
         self.changed, self.skipped, self.undecided = set[Row](), set[Row](), set[Row]()
         self.gone = list[RecordedFact]()
         paired = {*self.facts.values()}
-        self.unlisted = [fact for fact in entries if fact.is_loaded and fact not in paired]
+        self._loaded = [fact for fact in entries if fact.is_loaded]
+        self.unlisted = [fact for fact in self._loaded if fact not in paired]
+        self.digest = sha256(repr([row.key for row in rows]).encode()).hexdigest()[:16]
         by_key, namesakes = {row.key: row for row in rows}, Counter(fact.key for fact in entries)
         comparison = compare(
             {row: row.stated | _identity(row) for row in rows},
@@ -55,6 +59,9 @@ class RowMatching:
 
         A table with `faulty` rows may well list them.
         """
+        last = max(self._loaded, key=lambda fact: fact.event.position, default=None)
+        if last and self.digest in (last.event.command or "") and not self._correcting:
+            return  # The last load had these very rows, so what it lacks was settled then.
         for table in (table for table in tables if table.layout.file not in faulty):
             files = {table.layout.file, WITHDRAWALS if "withdrawn_on" in table.columns else None}
             rows = [row for row in self._rows if row.file in files]
