@@ -212,18 +212,21 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
 
     def _planned(self, *, is_last: bool) -> Response:
         """Lead to the check of the plan's first act. The file waits until the last is recorded."""
-        ledger, file, (act, place, typed, paper) = self.ledger, self.file, self.plan.acts[0]
+        ledger, file = self.ledger, self.file
+        act, place, typed, papers, has_signed_copy = self.plan.acts[0]
         sent = uploads.listed(ledger, self.holder)
-        copy = as_paper(file) if self.keeping.value else None
-        stays = [field for field in typed if field[0] != f"{paper}.file" or not (sent or copy)]
+        copy = as_paper(file) if self.keeping.value and not has_signed_copy else None
+        replaced = [f"{paper}.file" for paper in papers if sent or copy]
+        stays = [field for field in typed if field[0] not in replaced]
         form = forms.keep(
             ledger, by=file.by, act=act, place=place, typed=[*stays, (ON_PAGE, file.id)],
             id=file.answers.get(PLANNED), opened=ledger.cut(None)[0].position,
         )  # fmt: skip
-        if paper and sent:
-            uploads.copy_all(ledger, self.holder, form, f"{paper}.upload")
-        elif paper and copy:
-            uploads.keep(ledger, form, f"{paper}.upload", copy.name, copy.kind, copy.body)
+        for paper in papers:
+            if sent:
+                uploads.copy_all(ledger, self.holder, form, f"{paper}.upload")
+            elif copy:
+                uploads.keep(ledger, form, f"{paper}.upload", copy.name, copy.kind, copy.body)
         noted = {PLANNED: form.id, TAKEN_BY: form.id if is_last and not self.faults else ""}
         explain(ledger, file, {**file.answers, **noted}, self.meanings())
         return RedirectResponse(self.hat.link(f"/forms/{form.id}"), 303)

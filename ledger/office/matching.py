@@ -125,11 +125,15 @@ def _parts(value: ValueMismatch) -> Iterator[ValueMismatch]:
         yield ValueMismatch(NUMBER, old, new)
     if day := day_of(now):
         yield ValueMismatch(DAY_LABEL, day_of(was) or UNSTATED, day)
-    issuers = (DocumentRef(printed="?", issuer=paper.issuer) for paper in (was, now))
-    if now.issuer and not same_paper(*issuers):
+    if now.issuer and not same_issuer(was, now):
         yield ValueMismatch(ISSUER, was.issuer, now.issuer)
     if now.subject:
         yield ValueMismatch("trích yếu", was.subject, now.subject)
+
+
+def same_issuer(one: DocumentRef, other: DocumentRef) -> bool:
+    """Tell whether two documents may be of one body, however its name is spelt or shortened."""
+    return same_paper(*(DocumentRef(printed="?", issuer=paper.issuer) for paper in (one, other)))
 
 
 def as_text(value: object) -> str:

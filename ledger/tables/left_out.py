@@ -261,7 +261,7 @@ def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:
         if at not in header.places.values()
         and (plain(heading) or (heading != IGNORED and any(column_of(sheet, header, at))))
     ]
-    if names:
+    if names and not sheet.marks.listed:  # a table made from prose has only our own columns
         yield both(
             f"bỏ qua cột {', '.join(names)}",
             f"Ignored columns: {', '.join(map(prefer_english, names))}.",

@@ -51,12 +51,17 @@ _OF_EQUATION = {"num": "(", "den": "/(", "sup": "(", "sub": "(", "deg": "("}
 _NOTES = ("footnoteReference", "endnoteReference")
 _LEAST_SHIFT = 3
 """In half points. Text converted from PDF is often off its line by one or two, unseen."""
-_RIGHT_OF_LETTERHEAD = re.compile(
-    r"(.+?) +(CỘNG H(?:ÒA|OÀ) XÃ HỘI .*|ĐẢNG CỘNG SẢN VIỆT NAM|Độc lập ?[-–] ?Tự do.*"
+_MOTTO = re.compile(r"CỘNG H(?:ÒA|OÀ) XÃ HỘI |ĐẢNG CỘNG SẢN VIỆT NAM|Độc lập ?[-–] ?Tự do")
+_PLACE_AND_DAY = re.compile(
     # «à-ỹ» includes Đ, so a repeated word `[A-ZĐ][a-zà-ỹ]*` would take exponential time on «ĐĐĐ…».
-    r"|[A-ZĐ](?:[A-Za-zà-ỹ]| [A-ZĐ])* ?, ngày .*20\d\d)"
+    r"(?:TP\.? ?|Thành phố |Thị xã |Thị trấn )?[A-ZĐ](?:[A-Za-zà-ỹ]| [A-ZĐ])*(?: \d\d?)? ?"
+    r", ngày .*20\d\d"
 )
-_LETTERHEAD_LINES = 6
+_BELOW_LETTERHEAD = re.compile(
+    r"(?i)(?:quyết định|thông báo|biên bản|báo cáo|tờ trình|nghị quyết|kế hoạch|bảng|phiếu"
+    r"|danh sách|kết quả|tổng hợp|phụ lục|kính gửi|căn cứ|(?:tên )?đơn vị)\b"
+)
+_LETTERHEAD_LINES = 10
 _HAS_ANNEX = "tệp có cả danh sách đơn vị và một bảng khác; mỗi lần gửi chỉ ghi một trong hai"
 _ROMAN = ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")
 
@@ -115,7 +120,8 @@ def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
         LookupError, OSError,
     ):  # fmt: skip
         raise _damaged() from None
-    rows = _with_letterhead([*takewhile(lambda r: r.is_paragraph or r.is_stationery, parts[0])])
+    parts[0] = [*_with_letterhead(parts[0])]
+    rows = [*takewhile(lambda r: r.is_paragraph or r.is_stationery, parts[0])]
     whole, has_tables = (
         _prose_sheet(rows),
         any(not (r.is_paragraph or r.is_stationery) for r in parts[0]),
@@ -165,15 +171,29 @@ def _prose_sheet(rows: Sequence[_Row], table: ProseTable | None = None) -> Sheet
 
 
 def _with_letterhead(rows: Sequence[_Row]) -> Sequence[_Row]:
-    """Return rows with a letterhead that was set with tabs as one row of two cells."""
-    top = [*takewhile(lambda row: row.is_paragraph, rows[:_LETTERHEAD_LINES])]
-    lines = [" ".join(normalize("NFC", row.cells[0][:300]).split()) for row in top]
-    split = [_RIGHT_OF_LETTERHEAD.fullmatch(line) for line in lines]
-    if not (end := max((n for n, both in enumerate(split, 1) if both), default=0)):
+    """Return rows with a letterhead that was typed in paragraphs as the table that it stands for.
+
+    Its two columns may stand side by side, or one below the other.
+    """
+    top = takewhile(lambda row: row.is_paragraph, rows[:_LETTERHEAD_LINES])
+    lines = (" ".join(normalize("NFC", row.cells[0][:300]).split()) for row in top)
+    split = [*map(_columns, takewhile(lambda line: not _BELOW_LETTERHEAD.match(line), lines))]
+    if not (end := max((n for n, (_, right) in enumerate(split, 1) if right), default=0)):
         return rows
-    left = (both[1] if both else line for both, line in zip(split[:end], lines, strict=False))
-    cells = "\n".join(left), "\n".join(both[2] for both in split if both)
-    return [_Row(cells, is_stationery=True), *rows[end:]]
+    left, right = ([*filter(None, column)] for column in zip(*split[:end], strict=True))
+    issuer = [*takewhile(lambda line: not re.match(r"(?i)số\b", line), left)]
+    table = [("\n".join(issuer), "\n".join(right)), ("\n".join(left[len(issuer) :]), "")]
+    return [*(_Row(cells, is_stationery=True) for cells in table if any(cells)), *rows[end:]]
+
+
+def _columns(line: str) -> tuple[str, str]:
+    """Return a letterhead's line as its left part, and the motto or dateline on its right."""
+    for word in re.finditer(r"\S+", line):
+        left, right = line[: word.start()].rstrip(), line[word.start() :]
+        may_be_place = not word[0].isupper() or word[0].startswith("TP")
+        if _MOTTO.match(right) or (may_be_place and _PLACE_AND_DAY.fullmatch(right)):
+            return left, right
+    return line, ""
 
 
 def _damaged() -> UnreadableFile:

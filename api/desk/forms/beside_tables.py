@@ -52,7 +52,11 @@ def hand_form(
         papers.get(act) or (act not in SHEETS and paper_of(hat, act)) or "document",
         day_held(head) or head.day,
     )
-    given = {f"{paper}.printed": head.paper or head.document, DAY: day and viet_day(day)}
+    given: dict[str, str | None] = {f"{paper}.printed": head.paper or head.document}
+    if act != reprimands.ACT:
+        given[DAY] = day and viet_day(day)
+    elif not head.paper:  # the act's day is that of forwarding, which a reprimand does not state
+        given[f"{paper}.date"] = day and viet_day(day)
     given[f"{paper}.issuer"] = head.paper and issuer_name(head.issuer, names.values(), head.lines)
     given |= {LETTER: f"{paper}.upload:{file}"} if file else {}
     return hat.form_of(act, **{**place, **given})

@@ -70,8 +70,10 @@ class PlannedAct(NamedTuple):
     act: str
     place: Mapping[str, str]
     typed: Typed
-    paper: str
-    """The field of the document that takes the file as its copy; empty if none does."""
+    papers: Sequence[str] = ()
+    """The fields of the documents that take the file as their copy."""
+    has_signed_copy: bool = False
+    """Whether these have a signed copy already, which only another signed copy replaces."""
 
 
 class FilePlan:

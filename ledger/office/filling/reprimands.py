@@ -160,9 +160,9 @@ def fill(
     if plan:
         listed = {title: of for title, paper in papers.items() if (of := paper.listed(choices))}
         last = max(_days(papers.values()), default=None)
-        taken = resent.compare(
-            plan, listed, names, titled(list_heads(table.sheets), plan.day or last)
-        )
+        month = titled(list_heads(table.sheets), plan.day or last)
+        is_letter = any(part.sheet.marks.is_prose for part in table.parts[:1])
+        taken = resent.compare(plan, listed, names, month, is_letter=is_letter)
         again = [title for title in listed if (title,) in plan.same and title not in taken]
         papers = {t: paper for t, paper in papers.items() if t in taken or t not in listed}
     filled = [(name, value) for name, value in typed if not name.startswith("documents.")]

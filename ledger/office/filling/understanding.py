@@ -247,6 +247,7 @@ class UnderstoodTable:
             ticked = self.file.answers.get(name, "1" if for_all and name == "all_clusters" else "")
             found.append(FormField(name, "offer", says, value=ticked))
         cites = form.papers or any(one.kind == "upload" for one in found)
+        cites = cites or any(act.papers and not act.has_signed_copy for act in self.plan.acts)
         if cites and any(map(as_paper, self.files)):
             found.append(self.keeping)
         # Only the clerk is asked for the day: others mostly record an act on the day they do it.

@@ -27,6 +27,7 @@ from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
 from ledger.acts.scoring.repeated_cuts import OTHER_MATTER, asks_other_matter
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.json_input import faults_of_form, in_vietnamese
 from ledger.kernel.refusals import Invalid, LedgerError, Unknown
@@ -64,6 +65,10 @@ _PLACE = {"season": "Năm thi đua", "cluster": "Cụm, khối"}
 _KINDS = (self_scores.MANY, *ISSUED)
 _KIND, _ANYWAY = "kind", "anyway"
 _TRIES = 4
+_ONLY_TABLES = both(
+    "tệp .txt chỉ được đọc như bảng; nếu là lời văn, hãy gửi tệp Word (.docx)",
+    "A .txt file is only read as a table. Send prose as a Word file (.docx).",
+)
 
 
 class _Step(NamedTuple):
@@ -89,11 +94,14 @@ class WholeFile(UnderstoodTable):
         self.name, self._content, self._answers, self.sheets = name, content, answers, sheets
         with reading_in_time(name):
             glance = glance_at(sheets, "")
-        kind = answers.get(_KIND, glance.kind)
+        is_letter = glance.by_hand == reprimands.ACT and sheets.sheets[0].marks.listed
+        kind = answers.get(_KIND, reprimands.ACT if is_letter else glance.kind)
         chosen = {part: answers[part] for part in _PLACE if part in answers}
         self.glance = glance._replace(kind=kind if kind in _KINDS else "", chosen=chosen)
         self.remarks: list[str] = []
         """What was read, and what was left out."""
+        if not glance.kind and name.lower().endswith(".txt"):
+            self.remarks.append(_ONLY_TABLES)
         self.differences: list[str] = []
         """How it differs from what its paper has entered."""
         self.assumed: list[FormField] = []
@@ -198,9 +206,10 @@ class WholeFile(UnderstoodTable):
     def _steps(self, form: FilledForm, signed: SentFile | None) -> list[_Step]:
         """Return the acts that the plan has, then the one that the file's own form makes."""
         steps = []
-        for act, place, typed, paper in self.plan.acts:
-            copy = signed or (as_paper(self.file) if paper and self._keeps_file() else None)
-            papers = [copy._replace(field=f"{paper}.upload")] if copy and paper else []
+        for act, place, typed, fields, has_signed_copy in self.plan.acts:
+            takes_file = fields and not (signed or has_signed_copy) and self._keeps_file()
+            copy = as_paper(self.file) if takes_file else signed
+            papers = [copy._replace(field=f"{field}.upload") for field in fields] if copy else []
             keep = (
                 keep_stated(self._answers.get(FOLLOW_CHOICE))
                 if "corrects.position" in dict(typed)

@@ -95,5 +95,5 @@ def ask_which_stands(
         elif answer == THIS:
             typed = [("reason", f"{cited} không phải khen thưởng tổng kết năm"), ("along", "ACT")]
             place = {"position": str(position)}
-            plan.acts.append(PlannedAct("event.declare-error", place, typed, ""))
+            plan.acts.append(PlannedAct("event.declare-error", place, typed))
             plan.goes_on = True

@@ -118,3 +118,28 @@ def test_a_corrected_verification_leaves_no_cut_and_no_raise_on_the_first_unit(
     cards = [stand.ledger.state(Scorecard, "2026", unit) for unit in (A, B, C)]
     assert [card.sum(Layer.COUNCIL)[0] for card in cards] == [80, 78, 80]
     assert not cards[0].determined
+
+
+def test_a_corrected_letter_is_cited_and_changes_neither_issuer_nor_day_of_sending(office, at_desk):
+    browser, holds = at_desk(STANDING.person), "Văn bản phê bình, nhắc nhở, điền tay"
+    first, second = (
+        paper(
+            "412/UBND-VP\nV/v phê bình chậm báo cáo", f"Phê bình Phường {unit} do chậm báo cáo.",
+            day="18 tháng 9 năm 2024",
+        )
+        for unit in ("PX01", "PX02")
+    )  # fmt: skip
+
+    def batch():
+        events = map(browser.ledger.journal.at, range(browser.ledger.journal.head()[0], 0, -1))
+        return next(e.facts for e in events if e.topic == "reprimand.batch-forwarded.v1")
+
+    clerk = opened(browser, holds, "a.docx", first)
+    clerk.press("Kiểm tra", {"on_behalf_of": "VP", "documents.0.document.issuer": "UBND quận Mẫu"})
+    clerk.press("Ghi vào sổ")
+    assert (batch().sent_on, "sent_on" in batch().assumed) == (date(2024, 9, 18), True)
+    recorded(opened(browser, holds, "b.docx", second), CORRECTING)
+    (row,) = batch().documents
+    assert (row.units, row.document.issuer) == (("PX02",), "UBND quận Mẫu")
+    assert browser.ledger.file(row.document.file)[1] == second
+    assert "sent_on" in batch().assumed

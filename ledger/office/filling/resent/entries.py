@@ -19,7 +19,7 @@ from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.values import DocumentRef
 from ledger.office.desk.filled import typed_fields
 from ledger.office.filling.plan import HEAD, PAPER, FilePlan, Key, PlannedAct
-from ledger.office.matching import DAY_LABEL, Values, day_of
+from ledger.office.matching import DAY_LABEL, Values, day_of, same_issuer
 from ledger.questions.inspecting.corrected import first_acts
 from ledger.questions.organising.directory import names_now
 
@@ -140,8 +140,13 @@ def correction(
     patch: Callable[[Known], object],
     *,
     whole: bool = True,
+    cited: Callable[[Known], Mapping[str, DocumentRef]] | None = None,
 ) -> PlannedAct:
-    """Return an entry's own request, with what `patch` changes in it, to stand in its place."""
+    """Return an entry's own request, with what `patch` changes in it, to stand in its place.
+
+    `cited` finds the documents that the file is a copy of, if that is not the request's own paper.
+    They lose their earlier file, which says something else, unless that is a signed copy.
+    """
     action, position = ACTIONS[act], entry.events[0].position
     events = entry_at(plan.ledger, position, whole=whole)
     known, lead, fields = request_of(plan.ledger, action, events), leading(events), action.body
@@ -154,7 +159,12 @@ def correction(
     typed = [*typed_fields(fields, known), ("corrects.keep_files", "1")]
     typed += ((f"corrects.{name}", value) for name, value in corrects.items())
     place = {name: str(known[name]) for name in action.parameters}
-    return PlannedAct(act, place, typed, next(_copied(plan, known), ""))
+    papers = (cited or _own_paper)(known)
+    kinds = (plan.ledger.file(paper.file)[0] for paper in papers.values() if paper.file)
+    is_signed = any(kind.startswith(("application/pdf", "image/")) for kind in kinds)
+    outdated = () if is_signed else [f"{name}.file" for name in papers]
+    typed = [(name, value) for name, value in typed if name not in outdated]
+    return PlannedAct(act, place, typed, [*papers], is_signed)
 
 
 def with_annexes(
@@ -173,19 +183,16 @@ def with_annexes(
 def taking_back(plan: FilePlan, entry: PaperEntry) -> list[PlannedAct]:
     """Return the acts that void an entry of which a correction leaves no row."""
     return [
-        PlannedAct(VOID, {"position": str(event.position)}, [("reason", plan.reason)], "")
+        PlannedAct(VOID, {"position": str(event.position)}, [("reason", plan.reason)])
         for event in entry.events
     ]
 
 
-def _copied(plan: FilePlan, known: Known) -> Iterator[str]:
-    """Yield the fields of a request's own paper, unless that has a signed copy."""
-    papers = {name: known.get(name) for name in ("listing", "source", "document")}
+def _own_paper(known: Known) -> dict[str, DocumentRef]:
+    """Return a request's own paper by its field; nothing if it cites none."""
+    papers = {name: known.get(name) for name in ("listing", "source", *OWN_PAPERS)}
     papers["documents.0"] = next(iter(known.get("documents", ())), None)
-    for name, paper in papers.items():
-        if isinstance(paper, DocumentRef):
-            kind = plan.ledger.file(paper.file)[0] if paper.file else ""
-            yield "" if kind.startswith(("application/pdf", "image/")) else name
+    return next(({name: p} for name, p in papers.items() if isinstance(p, DocumentRef)), {})
 
 
 def with_heading(plan: FilePlan, entry: PaperEntry, known: Known) -> None:
@@ -206,6 +213,8 @@ def with_heading(plan: FilePlan, entry: PaperEntry, known: Known) -> None:
 def mended(old: DocumentRef, new: DocumentRef) -> DocumentRef:
     """Return a document as a file states it, with the details that only the ledger has."""
     stated = {name: value for name, value in new if value is not None}
+    if old.issuer and same_issuer(old, new):  # no difference was shown, so none is recorded
+        stated["issuer"] = old.issuer
     if number_of(old) and not number_of(new):  # a table's title is not the name of its paper
         del stated["printed"]
     elif number_of(new) != number_of(old):  # also if the new one stands only in its title

@@ -151,6 +151,6 @@ def revises(
         fields = ACTIONS[REVISE].body.model_fields
         typed = {name: value for name, value in stated.items() if name.partition(".")[0] in fields}
         typed |= {"level": level, "seen": state.rating.level, "reason": reason}
-        plan.acts.append(PlannedAct(REVISE, place, [*typed.items()], "document"))
+        plan.acts.append(PlannedAct(REVISE, place, [*typed.items()], ["document"]))
         plan.differences.append(differs._replace(what=f"{differs.what}, được xếp loại lại"))
     return True

@@ -30,6 +30,7 @@ from ledger.office.matching import (
     day_of,
     document_name,
     pair,
+    same_issuer,
 )
 from ledger.questions.inspecting.corrected import first_acts
 from ledger.tables.headings import plain
@@ -64,11 +65,13 @@ def compare(
     listed: Mapping[str, Sequence[ListedReprimand]],
     names: Mapping[str, str],
     month: str | None,
+    *,
+    is_letter: bool,
 ) -> dict[str, Collection[str]]:
     """Plan a file's documents, by title; return the units of those for the act's own form.
 
     `month` is the one that its title names. With further documents and another month, it is
-    another list.
+    another list. A file that `is_letter` is itself the document, and no list.
     """
     standing, void = list[_Copy](), list[_Copy]()
     prefix = ReprimandBatch.stream_prefix(plan.place["season"])
@@ -134,7 +137,9 @@ def compare(
         if is_changed or by_batch[position]:
             head = (plan.paper, plan.day, month) if is_changed else (None, None, None)
             patch = partial(_patch, by_batch[position], *head)
-            plan.acts.append(correction(plan, PaperEntry([batch]), _ACT, patch, whole=False))
+            cited = partial(_rows_of_letter, by_batch[position]) if is_letter else None
+            entry = PaperEntry([batch])
+            plan.acts.append(correction(plan, entry, _ACT, patch, whole=False, cited=cited))
     taken: dict[str, Collection[str]] = {
         t: _kinds(of) for t, of in listed.items() if plan.takes((t,)) and (t,) not in plan.same
     }
@@ -234,6 +239,15 @@ def _shared_out(
     yield from (_Mended(copies[0].paper.code, part, is_split=True) for part in parts)
 
 
+def _rows_of_letter(parts: Sequence[_Mended], known: Known) -> dict[str, DocumentRef]:
+    """Return the documents of a corrected batch that are one letter, by their fields."""
+    return {
+        f"documents.{n}.document": row["document"]
+        for n, row in enumerate(known["documents"])
+        if any(is_one_paper(row["document"], one.part.document) for one in parts)
+    }
+
+
 def _heading(batch: AnyRecorded) -> Values:
     e = batch.facts
     said = {"sent_on": e.sent_on, "month": batch_named(e.month)}
@@ -303,7 +317,7 @@ def _patch(
     for old, new, is_split in papers:
         code, was = next(codes) if is_split else old, before[old]["document"]
         row = rows[code] = before[old] | {"code": code, "kind": new.kind, "units": new.units}
-        if new.document.issuer not in {None, was.issuer}:
+        if new.document.issuer and not (was.issuer and same_issuer(was, new.document)):
             row["issued_by_district"] = not new.is_of_another()
         if not number_of(new.document) and _figure(new.document) not in {None, _figure(was)}:
             bare = {"printed": new.document.printed, "number": None, "symbol": None}
