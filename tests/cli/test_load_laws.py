@@ -11,6 +11,7 @@ import pytest
 from bench.calls import counting
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.journal.journal import Journal
+from ledger.kernel.events import standing as valid
 from tests.api.office import Web
 from tests.cli.flat_years import FACTS, SIGNED, Year, day_of, december, loader, results
 from tests.conftest import standing
@@ -41,7 +42,7 @@ def head(stand):
 def story(stand, year):
     """Return the results on several days, and each scorecard's kinds of events by day."""
     by_day = [results(stand, year.totals, day) for day in (december(5), december(10), None)]
-    cards = (event for event in stand.journal.all() if event.stream.startswith("scorecard/"))
+    cards = (event for event in valid([*stand.journal.all()]) if event.stream.startswith("scorecard/"))
     return by_day, Counter((event.stream, event.on, event.topic) for event in cards)
 
 
@@ -63,10 +64,10 @@ def test_the_order_of_rows_matters_only_within_a_day(new_ledger, tmp_path, seed)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_loading_in_portions_equals_loading_at_once_or_is_refused(new_ledger, tmp_path, seed):
+def test_loading_in_portions_equals_loading_at_once(new_ledger, tmp_path, seed):
     year = Year(seed)
     expected = loaded_at_once(new_ledger, year, tmp_path / "whole")
-    with new_ledger() as (stand, load):  # Portions that follow the calendar are never refused.
+    with new_ledger() as (stand, load):
         for last in map(december, (*sorted(year.draw.sample(range(1, 19), 2)), 31)):
             load(year.write(tmp_path / str(last), lambda row, last=last: day_of(row) <= last))
         assert story(stand, year) == expected
@@ -75,14 +76,8 @@ def test_loading_in_portions_equals_loading_at_once_or_is_refused(new_ledger, tm
         gaps = [row for _, _, row in year.facts() if row["unit"] in units and "criterion" in row]
         gap = year.draw.choice(gaps)
         load(year.write(tmp_path / "with a gap", lambda row: row is not gap))
-        before = head(stand)
-        said = load(tmp_path / "whole", status=None)
-        if head(stand) == before:
-            line = [row for row in gaps if [*row.values()][:2] == [*gap.values()][:2]]
-            assert gap is not line[-1], said
-            assert "thidua act" in said
-        else:
-            assert story(stand, year) == expected
+        load(tmp_path / "whole")
+        assert story(stand, year) == expected
 
 
 def test_a_fault_in_any_table_records_no_event(new_ledger, tmp_path):

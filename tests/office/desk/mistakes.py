@@ -117,6 +117,7 @@ def _enter(stand):
         dispute="YK",
         effects=effects,
         reasons="Đã xem",
+        other_matter=True,  # every paper here has the number of the reprimand
         document=paper("Nghị quyết"),
         on_behalf_of="HD",
     )
