@@ -6,9 +6,9 @@ are sheets and cells.
 """
 
 from collections.abc import Iterable
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
-from ledger.kernel.bilingual import both, english_of, joined, prefer_english
+from ledger.kernel.bilingual import Bilingual, both, english_of, joined, prefer_english
 from ledger.kernel.chosen_language import marked
 from ledger.kernel.refusals import Invalid
 from ledger.tables.questions import QUESTIONS, FileQuestion
@@ -114,9 +114,22 @@ class FileFault(NamedTuple):
         return both(str(self), f"{self.english_place}{found}: {says}{accepts}")
 
 
+class Detail(Bilingual):
+    """A remark that cannot change a result, so that a command may keep it for `--all`."""
+
+    __slots__ = ()
+
+    def __new__(cls, says: str) -> Self:
+        """Take a remark with its English."""
+        detail = super().__new__(cls, says)
+        detail.english = prefer_english(says)
+        return detail
+
+
 def remark_on(file: str, says: str) -> str:
     """Return a remark with the name of its file, in both languages."""
-    return joined(": ", [file, marked(says)])
+    remark = joined(": ", [file, marked(says)])
+    return Detail(remark) if isinstance(says, Detail) else remark
 
 
 def questions_of(faults: Iterable[FileFault]) -> list[FileQuestion]:

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field, replace
 from datetime import time
 from typing import Any, NamedTuple
 
+from ledger.kernel.bilingual import both
 from ledger.tables.cells import Reader
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.headings import Header, header_of
@@ -50,11 +51,17 @@ def whole_header(sheet: Sheet, columns: Sequence[Column]) -> Header | None:
 
 @dataclass(frozen=True, slots=True)
 class Layout:
-    """A file's name and its columns. `units` has the names of the known units, by code."""
+    """A file's name and its columns. `units` has the names of the known units, by code.
+
+    `years` are those of the season. `telling` are the headings of columns that the table does not
+    take, although any word in them can change a result.
+    """
 
     file: str
     columns: tuple[Column, ...]
     units: Mapping[str, str] = field(default_factory=dict, compare=False)
+    years: Sequence[int] = field(default=(), compare=False)
+    telling: tuple[str, ...] = ()
 
     @property
     def names(self) -> str:
@@ -64,7 +71,7 @@ class Layout:
     def lacking(self, missing: Collection[str]) -> str:
         """Return in English which required columns are missing, each with its English headings."""
         names = (
-            "/".join(h for h in (c.name, *c.headings) if h.isascii() and h.islower())
+            "/".join(dict.fromkeys(h for h in (c.name, *c.headings) if h.isascii() and h.islower()))
             for c in self.columns
             if c.name in missing
         )
@@ -131,6 +138,15 @@ class FileTable:
     def file(self) -> str:
         """Return the name of the file that was read."""
         return self.named or self.layout.file
+
+    @property
+    def place(self) -> str:
+        """Return the file's name, with the table's sheet if the file is not named after it."""
+        sheets = {row.part.sheet for row in self.rows}
+        is_own_file = self.file.lower().startswith(self.layout.file.partition(".")[0])
+        sheet = "" if is_own_file or len(sheets) != 1 else sheets.pop()
+        at = FileFault(self.file, 0, "", "", sheet=sheet)
+        return both(at.place, at.english_place) if sheet else self.file
 
     @property
     def questions(self) -> tuple[FileQuestion, ...]:

@@ -43,6 +43,9 @@ _TOTAL = re.compile(
     r"|tu|cham|danh|gia|don|vi|dat|duoc|chuan|toi|da|cua|cac|tieu|chi|thi|dua|muc|phan|scores?"
     r"|points?|[ivx]+|[a-e]|[0-9]+))*"
 )
+_AVERAGE = re.compile(
+    r"(?:diem |cluster )?(?:trung binh|binh quan|average|avg|mean)(?: scores?| points| chung)?"
+)
 _RANK = re.compile(
     r"(?:xep (?:thu|hang)(?: tu| hang)?|thu (?:hang|tu)|hang|vi (?:thu|tri)|rank(?:ing)?)"
     r"(?: (?:trong|cua|toan|cum|khoi|thi dua|chung))*"
@@ -194,6 +197,15 @@ def is_total(cell: Cell) -> bool:
     """
     text = plain(cell)
     return _TOTAL.fullmatch(text) is not None and not text.endswith("diem cong")
+
+
+def is_average(cell: Cell) -> bool:
+    """Tell whether a cell says «average» and nothing else.
+
+    >>> is_average("Average score"), is_average("Điểm bình quân"), is_average("Average wage")
+    (True, True, False)
+    """
+    return _AVERAGE.fullmatch(plain(cell)) is not None
 
 
 def is_rank(cell: Cell) -> bool:

@@ -4,7 +4,7 @@ A table or a column of another year, and rows that are struck out or hidden, are
 one is open its rows are read, so that their other errors are found too.
 """
 
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from ledger.kernel import patterns as re
@@ -26,7 +26,9 @@ NONE_OF_SEASON = both(
 AS_WRITTEN = ("note", "number", "measured")
 """Columns in which nothing means «as above»."""
 
-_SHARED = ("unit", "units", "cluster", "level", "award", "title", "year", "document")
+_SHARED = (
+    "unit", "units", "cluster", "level", "award", "title", "year", "document", "by", "reprimand",
+)  # fmt: skip
 """Columns in which a merged cell speaks for each of its rows. Merged points are not repeated."""
 _DOCUMENTS = ("document", "decision", "printed", "reprimand")
 """Columns with the numbers of documents."""
@@ -43,14 +45,16 @@ def meant_rows(
     header: Header,
     years: Sequence[int],
     coded: Container[str] = (),
+    listed: Iterable[str] = (),
 ) -> Sheet | None:
     """Return a sheet without the rows that a person ruled out; None if the whole table is.
 
     `years` are those of the season, if they are known. In `coded` columns, «NT» is a code.
+    The `listed` columns hold days or listed values, which a merged cell states for each row.
     """
     head, rows = (
         sheet.rows[: header.last + 1],
-        with_merged(sheet, header, {*map(header.places.get, _SHARED)}),
+        with_merged(sheet, header, {*map(header.places.get, (*_SHARED, *listed))}),
     )
     rows = [*_with_dittos(reading, sheet, header, rows, coded)]
     if ruled := sheet.grid.ruled_rows:

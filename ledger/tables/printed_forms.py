@@ -13,7 +13,7 @@ Our own form has a hidden sheet named `thidua`. Column A has a name and column B
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from typing import NamedTuple
 
@@ -36,7 +36,7 @@ from ledger.tables.headings import (
     plain,
 )
 from ledger.tables.issued import Issued, code_meant
-from ledger.tables.left_out import around_left_out, row_words, rows_left_out
+from ledger.tables.left_out import around_left_out, row_words, rows_left_out, with_unread_asked
 from ledger.tables.names import unit_in_head, unit_named
 from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN, figure, on_line
@@ -54,7 +54,7 @@ from ledger.tables.score_columns import (
 from ledger.tables.self_scores import SELF_SCORES
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.table import RowReading, SheetLayout, TableReading, cell_at, split_by_comma
-from ledger.tables.unit_columns import OWN, asked_unit
+from ledger.tables.unit_columns import OWN, asked_unit, layers_in, may_hold
 
 MARKS = "thidua"
 """The name of the hidden sheet in our own form."""
@@ -172,7 +172,7 @@ class PrintedForm:
         scores.set_aside_own_totals(self.issued.layer, lambda _: self.unit)
         if (header := scores.judged()) is None:
             return
-        self.header = header
+        self.header = self._with_unread_asked(header, [line.row for line in lines])
         for row, criterion in lines:
             self._leaf(row, criterion)
             self.sheet.grid.took(row.number, "line", f"tiêu chí {criterion.code}")
@@ -180,6 +180,19 @@ class PrintedForm:
             if criterion.type in OUTSIDE and criterion.code not in self.lines:
                 self._add(line, criterion.code, "points", {})
         self._account([*self.others, *scores.strays])
+
+    def _with_unread_asked(self, header: Header, rows: Sequence[SheetRow]) -> Header:
+        """Ask about the other columns of the criteria's rows, except those of another scorer."""
+        headings = (f"{header.blocks.get(at, '')} {h}" for at, h in enumerate(header.headings))
+        layer = self.issued.layer
+        layers = (
+            at
+            for at, heading in enumerate(headings)
+            if layers_in(heading) or (layer != OWN and may_hold(header.heading(at), layer))
+        )
+        header = header._replace(declined=header.declined.union(layers))
+        sheet = replace(self.sheet, rows=[*self.sheet.rows[: header.last + 1], *rows])
+        return with_unread_asked(self.reading, sheet, header)
 
     # Which unit
 

@@ -41,7 +41,8 @@ def on_line(sheet: str, line: int, says: str) -> str:
 def differs(sheet: str, line: int, what: str, printed: Decimal, summed: Decimal) -> str:
     """Return the remark on a printed sum that is not that of its lines."""
     says = on_line(sheet, line, f"{what} in {viet(printed)}, {DIFFERS} {viet(summed)}")
-    return both(says, f"Row {line} has the sum {printed}, but its rows add up to {summed}.")
+    row = f"Sheet «{sheet}», row {line}" if sheet else f"Row {line}"
+    return both(says, f"{row} has the sum {printed}, but its rows add up to {summed}.")
 
 
 def is_doubt(remark: str) -> bool:

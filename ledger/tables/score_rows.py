@@ -5,16 +5,25 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
-from ledger.kernel.bilingual import both, prefer_english
-from ledger.tables.arithmetic import Equation, ask_about_sums
-from ledger.tables.candidates import NO, at_header, choose, column_of, with_named_columns
+from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.tables.arithmetic import AS_WRITTEN, Equation, ask_about_sums
+from ledger.tables.candidates import (
+    NO,
+    at_header,
+    choose,
+    column_of,
+    question_key,
+    with_named_columns,
+)
 from ledger.tables.cells import words
+from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileRow, Layout, TablePart
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
     LOOKED_AT,
     Header,
     header_of,
+    is_average,
     is_figure,
     is_total,
     plain,
@@ -42,7 +51,7 @@ from ledger.tables.unit_columns import (
 )
 
 _KNOWN = {"unit": ("Đơn vị", "Tên đơn vị", "Tên tập thể", "Cơ quan, đơn vị", "Mã đơn vị")}
-_NO_UNITS = {*map(plain, MAXIMUM), "trung binh", "binh quan"}
+_NO_UNITS = {*map(plain, MAXIMUM)}
 _OF_FORMS = {*map(plain, FORM["name"])}
 _OF_POINTS = {*map(plain, FORM["points"])}
 _TOTAL = "tổng cộng"
@@ -128,21 +137,27 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
     header = header._replace(
         places={**header.places, **places, **note}, called={**header.called, "note": "Ghi chú"}
     )
-    if issued.layer == OWN:
-        header = _with_day(reading, sheet, header, found, issued)
+    header = _with_other_columns(reading, sheet, header, found, issued)
     again = [row.cells for row in sheet.rows[header.first : header.last + 1]]
     named = {(code, c.name) for code, c in found.criteria.items() if code in places}
     for row in reading.walk(SheetLayout.of(sheet, header)) if places else ():
         name, unit = row.text("unit"), None
-        is_sum = is_total(name or cell_at(row, 0)) or plain(name) in _NO_UNITS
+        label = name or next(filter(words, row.cells), "")
+        is_sum = is_total(label) or is_average(label) or plain(name) in _NO_UNITS
         is_line = row.ruled == "line" or not (row.ruled or is_sum or row.cells in again)
         if is_line and any(has_points(row.text(code)) for code in places):
             fault = row.at("unit", both("không rõ là đơn vị nào", "There is no such unit."))
-            asks = f"Điểm ở dòng {row.number} «{name}» là của đơn vị nào?"
+            asks = both(
+                f"Điểm ở dòng {row.number} «{name}» là của đơn vị nào?",
+                f"Whose points are in row {row.number} «{name}»?",
+            )
+            skip = both("bỏ qua dòng này", "leave the row out")
             unit = unit_named(name, issued.units, whole=True)
-            unit = unit or asked_unit(reading, fault, name, asks, issued.units, "bỏ qua dòng này")
+            unit = unit or asked_unit(reading, fault, name, asks, issued.units, skip)
         if not unit or unit == NO:
-            reading.leave_out(row, "không phải điểm của một đơn vị")
+            reading.leave_out(
+                row, both("không phải điểm của một đơn vị", "They are no unit's points.")
+            )
         elif named <= {(c.code, c.name) for c in issued.criteria(unit)}:
             _read_row(reading, sheet, header, SheetRow(row.number, row.cells), issued, unit)
         else:
@@ -151,7 +166,7 @@ def read_unit_rows(reading: TableReading, whole: Sheet, found: UnitRows, issued:
     reading.name_left_out()
 
 
-def _with_day(
+def _with_other_columns(
     reading: TableReading, sheet: Sheet, header: Header, found: UnitRows, issued: Issued
 ) -> Header:
     """Return the header with the column of the units' days, and ask about other unread ones."""
@@ -160,10 +175,11 @@ def _with_day(
     for at, (code, says) in found.columns.items():
         if code or _may_be_points(sheet, header, at, says):
             judged.add(at)
-        elif plain(says) in headings and "on" not in header.places:
+        elif plain(says) in headings and "on" not in header.places and issued.layer == OWN:
             header = header.with_place("on", at)
     header = header._replace(declined=frozenset(judged), called={**header.called, "on": day.called})
-    layout = Layout(issued.lines.file, (day,), issued.units)
+    columns = (day,) if issued.layer == OWN else ()
+    layout = Layout(issued.lines.file, columns, issued.units, issued.years)
     return with_unread_asked(reading, sheet, header, layout)
 
 
@@ -228,5 +244,13 @@ def _read_row(
             printed = SumRow(row, code.removeprefix(_TOTAL), [scope], summing=issued.summing(unit))
             scores = ScoreSheet(reading, sheet, header, {}, lines, [printed], across=places)
             sums += scores.equations(at)
-    reading.remarks += [one.says for one in sums if one.says]
+    for says in (joined(": ", [unit, one.says]) for one in sums if one.says):
+        reading.remarks.append(says)
+        if issued.layer == OWN and not (reading.answers.preview or reading.answers.previewed):
+            fault = FileFault(reading.file, row.number, "", says, sheet=sheet.name)
+            asks = both(
+                f"Có ghi {unit} theo từng tiêu chí không?", f"Do the parts of {unit} count?"
+            )
+            keep = both("ghi theo từng tiêu chí", "record the parts, not the sum")
+            choose(reading, fault, asks, {AS_WRITTEN: keep}, question_key(says, {}))
     ask_about_sums(reading, sums)

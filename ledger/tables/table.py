@@ -45,7 +45,7 @@ from ledger.tables.cells import (
 )
 from ledger.tables.damage import damage, no_value
 from ledger.tables.days import time_in
-from ledger.tables.faults import FileFault, questions_of, shown
+from ledger.tables.faults import Detail, FileFault, questions_of, shown
 from ledger.tables.file_table import (
     Column,
     FileRow,
@@ -61,6 +61,7 @@ from ledger.tables.headings import (
     MOVED,
     Header,
     header_of,
+    is_average,
     is_figure,
     is_foot,
     is_total,
@@ -242,6 +243,7 @@ def find_table(
     A title with a year that is not among the season's `years` is a question. `read` reads a sheet
     in place of `TableReading.read`.
     """
+    layout = replace(layout, years=years or layout.years)
     reading = TableReading(layout, sheets.file, answers)
     reading.find(sheets, {}, years, guess=answers.preview is not None)
     ask_for_missing(reading)
@@ -430,16 +432,18 @@ class TableReading:
         self, tables: Sequence[tuple[Sheet, Header]], years: Sequence[int]
     ) -> list[tuple[Sheet, Header]]:
         """Return the tables without the sheets and rows that a person said are not meant."""
+        columns = self.columns if any(sheet.marks.merged for sheet, _ in tables) else ()
+        listed = [c.name for c in columns if is_choice(c) and not accepts(c.reader, "1")]
         kept = [
             (rows, h)
             for sheet, h in tables
-            if (rows := meant_rows(self, sheet, h, years, self._coded))
+            if (rows := meant_rows(self, sheet, h, years, self._coded, listed))
         ]
         if not kept:
             self.whole = False
             way_out = "nếu một cột khác là của năm này, hãy chọn lại ở đầu cột đó"
-            accepts = way_out if self.answers.preview else None
-            self.add(FileFault(self.file, 0, "", NONE_OF_SEASON, accepts=accepts))
+            offered = way_out if self.answers.preview else None
+            self.add(FileFault(self.file, 0, "", NONE_OF_SEASON, accepts=offered))
         return kept
 
     # Rows and cells
@@ -506,7 +510,8 @@ class TableReading:
 
         def is_note(row: RowReading) -> bool:
             if not is_other(row) or _has_values(row, columns):
-                return False
+                is_incomplete = not (row.ruled or all(map(row.text, self._filled)))
+                return is_incomplete and is_average(next(filter(words, row.cells), ""))
             if self._may_be_data(row, columns):
                 self._ask_about_row(sheet, SheetRow(row.number, row.cells))
             return True
@@ -745,7 +750,7 @@ class TableReading:
         if any(read is a_day and written_day_first(cell) for read, _, _, cell in self._values):
             order = "tháng/ngày/năm" if self.answers.dates == "month" else "ngày/tháng/năm"
             english = f"Days were read with the {self.answers.dates or 'day'} first."
-            self.remarks.append(both(f"ngày được đọc theo thứ tự {order}", english))
+            self.remarks.append(Detail(both(f"ngày được đọc theo thứ tự {order}", english)))
         for n, fault in enumerate(self.faults):
             if (more := self._asked[fault.question] - 1) > 0:
                 alike = both(f" (và {more} ô khác như vậy)", f"Further such cells: {more}.")

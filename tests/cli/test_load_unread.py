@@ -178,7 +178,10 @@ def test_a_table_under_another_name_is_read_once_it_is_named(stand, base):
 
 def test_a_missing_column_and_an_unread_one_are_told_at_once(stand, base):
     (base / "awards.csv").write_text("unit,award,date,paper,result\nELM,X,2024-12-20,D,REFUSED\n")
-    assert [bool(fault.question) for fault in read(stand, base)[1]] == [False, True]
+    result, paper, award = read(stand, base)[1]
+    assert "status" in dict(result.asked.choices)
+    assert "D" in dict(paper.asked.choices)
+    assert (award.column, award.found) == ("level", "X")
 
 
 def test_self_scores_with_a_column_for_each_criterion_load_with_their_days(stand, load, base):

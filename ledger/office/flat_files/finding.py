@@ -7,23 +7,26 @@ else than was meant.
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path, PurePath
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, joined
 from ledger.office.season_files.files import (
     MISSING,
     SEASON,
     TABLE_SUFFIXES,
     UNREAD_TABLE,
     Source,
+    opened,
     read_file,
     sheets_in,
+    stray_file,
 )
 from ledger.rulebook.leaf import NEW_POINTS
 from ledger.tables.answers import Answers
-from ledger.tables.candidates import NO
+from ledger.tables.candidates import NO, choose, column_of
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import (
     FileTable,
@@ -34,10 +37,15 @@ from ledger.tables.file_table import (
     whole_header,
 )
 from ledger.tables.headings import Header, header_of, plain
-from ledger.tables.left_out import ask_to_waive, holds_table, is_misspelling, with_unread_asked
-from ledger.tables.opening import open_sheets
+from ledger.tables.left_out import (
+    accepts,
+    ask_to_waive,
+    is_choice,
+    is_misspelling,
+    with_unread_asked,
+)
 from ledger.tables.self_scores import SELF_SCORES
-from ledger.tables.sheets import Sheet, Sheets, UnreadableFile
+from ledger.tables.sheets import Sheet, Sheets, UnreadableFile, letters
 from ledger.tables.table import TableReading, find_table
 
 Content = tuple[str, Source]
@@ -64,24 +72,29 @@ class NamedFiles:
     """The tables of a folder under their usual names, whatever their files are called."""
 
     def __init__(self, folder: Path, layouts: Sequence[Layout], answers: Answers) -> None:
-        """Find `season.toml` and the tables of `layouts`, and ask about any other table."""
+        """Find `season.toml` and the tables of `layouts`, and ask about any other table.
+
+        A file in the place of `folder` stands for a folder that holds nothing else.
+        """
         self.file, self.answers, self._layouts = "", answers, layouts
         self.faults, self.remarks = list[FileFault](), list[str]()
+        self.unread = list[tuple[str, str]]()
+        """The files that hold something unread, each with the remark on that."""
         self.of_units = list[Content]()
         """Further self-scores, such as `self_scores-OAK.xlsx`."""
         self._contents: dict[str, list[Content]] = {}
         usual, strays = {_stem(layout.file): layout.file for layout in layouts}, list[_Stray]()
-        for path in sorted(folder.rglob("*")):
-            parts = path.relative_to(folder).parts
+        for path in [folder] if folder.is_file() else sorted(folder.rglob("*")):
+            parts = path.relative_to(folder).parts or (path.name,)
             if not path.is_file() or any(part.startswith((".", "~$", "__")) for part in parts):
                 continue
             name, is_table = "/".join(parts), path.suffix.lower() in TABLE_SUFFIXES
             if name.lower() == SEASON:
                 self._contents.setdefault(SEASON, []).append(read_file(path))
             elif is_table and _stem(name) in usual:
-                self._contents.setdefault(usual[_stem(name)], []).append(_opened(name, path))
+                self._contents.setdefault(usual[_stem(name)], []).append(opened(name, path))
             elif name.lower().startswith(f"{PurePath(SELF_SCORES.file).stem}-"):
-                self.of_units.append(_opened(name, path))
+                self.of_units.append(opened(name, path))
             else:
                 strays += self._strays(name, path)
         self._place(strays)
@@ -112,23 +125,20 @@ class NamedFiles:
         """Yield the sheets of a file that look like tables, and report a file without any."""
         suffix, named = path.suffix.lower(), self._named(PurePath(file).name)
         is_nested, is_season = "/" in file, re.fullmatch(r"(?i)season.*\.toml.*", path.name)
-        may_be_table = suffix in TABLE_SUFFIXES or not (suffix or is_nested)
-        source = _opened(file, path)[1] if may_be_table and not is_season else None
-        if not isinstance(source, Sheets):
+        source, tables, is_table = stray_file(file, path)
+        if source is None or is_season:
             is_usual = any(plain(path.name.partition(".")[0]) == _stem(n) for n in named)
-            is_broken = suffix in TABLE_SUFFIXES and suffix != ".txt" and path.stat().st_size
-            if is_usual or is_broken or is_season:
+            if is_usual or is_table or is_season:
                 self._ask(file, "", ())
             elif not is_nested and suffix in {*TABLE_SUFFIXES, ".toml", ".json"}:
-                self._remark(file)
+                self._remark(file, file)
             return
         for sheet in source.sheets:
             headers = ((one.file, known_header(sheet, one)) for one in self._layouts)
             known = {name: len(header.places) for name, header in headers if header}
             by_name = self._named(sheet.name) or named
             is_named = by_name and sheet.rows and suffix not in {".txt", ""}
-            is_letter = is_nested and suffix == ".txt"
-            if not (known or is_named or (holds_table(sheet) and not is_letter)):
+            if not (known or is_named or sheet in tables):
                 if sheet.rows or len(source.sheets) == 1:
                     self._remark(f"{file}, «{sheet.name}»" if sheet.name else file, file)
                 continue
@@ -174,18 +184,9 @@ class NamedFiles:
         readings = {name: both(f"đọc là {name}", f"read it as {name}") for name in tables}
         return ask_to_waive(self, FileFault(file, 0, "", UNREAD_TABLE, None, way, sheet), readings)
 
-    def _remark(self, place: str, file: str = "") -> None:
+    def _remark(self, place: str, file: str) -> None:
         if "/" not in file:  # Subfolders hold the signed documents.
-            self.remarks.append(both(f"{place}: không đọc", f"{place}: This is not read."))
-
-
-def _opened(name: str, path: Path) -> Content:
-    """Return a file's sheets, or why they cannot be had."""
-    _, raw = read_file(path)
-    try:
-        return name, raw if isinstance(raw, FileFault) else open_sheets(name, raw)
-    except UnreadableFile as why:
-        return name, FileFault(name, why.line, "", why.says, accepts=why.accepts)
+            self.unread.append((file, both(f"{place}: không đọc", f"{place}: This is not read.")))
 
 
 def known_header(sheet: Sheet, layout: Layout) -> Header | None:
@@ -206,41 +207,66 @@ def read_flat(
     except UnreadableFile as unreadable:
         return unreadable_table(layout, file, unreadable)
     short = [c._replace(optional=c.optional or c.name in may_lack) for c in layout.columns]
-    headers = filter(None, (whole_header(sheet, short) for sheet in sheets.visible))
-    present = {name for header in headers for name in header.places}
-    lenient = replace(layout, columns=tuple(short))
-    if not present and (faults := _missing_columns(sheets, lenient, answers)):
-        return FileTable(layout, readable=False, faults=faults, named=file)
-    columns = (
+    headers = [*filter(None, (whole_header(sheet, short) for sheet in sheets.visible))]
+    known = (known_header(sheet, replace(layout, columns=tuple(short))) for sheet in sheets.visible)
+    incomplete = None if headers else next(filter(None, known), None)
+    present = {name for one in (*headers, incomplete) if one for name in one.places}
+    expected = tuple(
         full if full.name in present else optional
         for full, optional in zip(layout.columns, short, strict=True)
     )
-    table = find_table(replace(layout, columns=tuple(columns)), sheets, answers)
-    return replace(table, layout=layout)
+    wanted = replace(layout, columns=expected)
+    if incomplete:
+        lenient = tuple(c._replace(optional=c.optional or c.name not in present) for c in expected)
+        read = partial(_read_incomplete, wanted)
+        table = find_table(replace(layout, columns=lenient), sheets, answers, read=read)
+    else:
+        table = find_table(wanted, sheets, answers)
+    return replace(table, layout=layout, rows=table.rows if table.readable or headers else ())
 
 
-def _missing_columns(sheets: Sheets, layout: Layout, answers: Answers) -> list[FileFault]:
-    """Return the fault of a table that lacks required columns, and those of its unread columns.
+def _read_incomplete(layout: Layout, reading: TableReading, sheet: Sheet, header: Header) -> None:
+    """Offer the unread columns as the required ones that are missing, and check all other cells."""
+    header = with_unread_asked(reading, sheet, header, layout)
+    needed = [column for column in layout.columns if not column.optional]
+    while missing := [column for column in needed if column.name not in header.places]:
+        fault = _lacking(layout, reading.file, sheet, header, [column.name for column in missing])
+        # Columns of figures, days and listed values were offered above.
+        column = next((column for column in missing if not is_choice(column)), None)
+        places = {
+            letters(at): at
+            for at, heading in enumerate(header.headings)
+            if column and heading and at not in header.places.values()
+            if (cells := [*filter(None, column_of(sheet, header, at))])
+            and all(accepts(column.reader, cell) and not cell.isdecimal() for cell in cells)
+        }
+        if column and places:
+            name, labels = column.name, {key: header.label(at) for key, at in places.items()}
+            asks = both(f"Cột nào là {name}?", f"Which column is «{name}»?")
+            ways = {key: joined(" = ", [name, label]) for key, label in labels.items()}
+            if chosen := choose(reading, fault, asks, ways):
+                header = header.with_place(name, places[chosen])
+                continue
+        else:
+            reading.add(fault)
+        reading.whole = False
+        break
+    if any(not column.optional for column in reading.columns):  # They tell rows from notes.
+        reading.read(sheet, header)
 
-    The list is empty if not even the header was found.
-    """
-    needed = [column.name for column in layout.columns if not column.optional]
-    for sheet in sheets.visible:
-        if header := known_header(sheet, layout):
-            missing = [name for name in needed if name not in header.places]
-            vietnamese, english = f"thiếu cột {', '.join(missing)}", layout.lacking(missing)
-            if unknown := ", ".join(f"«{shown(heading)}»" for heading in header.unknown()):
-                vietnamese += f"; không nhận ra cột {unknown}"
-                english += f" These headings are unknown: {unknown}."
-            if "to_points" in missing:
-                english += f" {NEW_POINTS}"
-            line, says = sheet.rows[header.first].number, both(vietnamese, english)
-            part, reading = TablePart(sheet.name), TableReading(layout, sheets.file, answers)
-            reading.add(fault_at(sheets.file, part, line, "", says, None, layout.names))
-            others = tuple(column for column in layout.columns if column.name not in missing)
-            with_unread_asked(reading, sheet, header, replace(layout, columns=others))
-            return reading.faults
-    return []
+
+def _lacking(
+    layout: Layout, file: str, sheet: Sheet, header: Header, missing: Sequence[str]
+) -> FileFault:
+    """Return the fault of a table that lacks required columns."""
+    vietnamese, english = f"thiếu cột {', '.join(missing)}", layout.lacking(missing)
+    if unknown := ", ".join(f"«{shown(heading)}»" for heading in header.unknown()):
+        vietnamese += f"; không nhận ra cột {unknown}"
+        english += f" These headings are unknown: {unknown}."
+    if "to_points" in missing:
+        english += f" {NEW_POINTS}"
+    line, says = sheet.rows[header.first].number, both(vietnamese, english)
+    return fault_at(file, TablePart(sheet.name), line, "", says, None, layout.names)
 
 
 def _stem(name: str) -> str:

@@ -8,9 +8,11 @@ before any default, so that a small folder never contradicts it.
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
-from pathlib import Path
+from functools import wraps
+from pathlib import Path, PurePosixPath
 from typing import Any, ClassVar
 
+from ledger.acts.organising.new_codes import code_from_name
 from ledger.aggregates.cluster import Cluster, ClusterEstablished
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaSet
@@ -23,12 +25,14 @@ from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.office.flat_files import tables as fact_tables
 from ledger.office.flat_files.day_order import day_order
-from ledger.office.flat_files.finding import NamedFiles, read_flat
+from ledger.office.flat_files.finding import NamedFiles, known_header, read_flat
 from ledger.office.flat_files.tables import (
     CRITERION_HEADINGS,
+    ROLE_NAMES,
     UNIT_HEADINGS,
     a_criterion_among,
     an_option,
+    day_headings,
     with_readers,
 )
 from ledger.office.season_files import files as season_files
@@ -43,13 +47,16 @@ from ledger.office.season_files.files import (
 )
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.faults import FileFault
+from ledger.tables.candidates import years_of
+from ledger.tables.cells import BadCell, Reader, a_code, a_text, words
+from ledger.tables.faults import FileFault, remark_on
 from ledger.tables.file_table import FileRow, FileTable, Layout, spare
 from ledger.tables.headings import plain
 from ledger.tables.left_out import ask_to_waive
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.self_scores import FORM
 from ledger.tables.self_scores import SELF_SCORES as OFFICE_SELF_SCORES
+from ledger.tables.sheets import Cell
 
 COUNCIL, ONLY_CLUSTER = "HDTDKT", "ALL"
 """The codes of the council and of the single cluster, if neither files nor ledger name one."""
@@ -65,26 +72,38 @@ _ANY_CRITERION = a_criterion_among(())
 _UNITS = _with_aliases(
     season_files.UNITS, unit=(*UNIT_HEADINGS, "code", "id"), name=("unit_name",), cluster=_CLUSTER
 )
-UNITS = replace(
-    _UNITS, columns=(*_UNITS.columns, spare("role", an_option("HEAD", "DEPUTY", "MEMBER")))
+_MARK = an_option("yes", "no", names=[("yes", word) for word in ("x", "y", "true", "1")]
+                  + [("no", word) for word in ("n", "false", "0")])  # fmt: skip
+_ROLE_COLUMNS = (
+    spare("role", an_option("HEAD", "DEPUTY", "MEMBER", names=ROLE_NAMES)),
+    spare("is_head", _MARK, "cluster_head"),
+    spare("is_deputy", _MARK, "deputy_head"),
 )
+UNITS = replace(_UNITS, columns=(*_UNITS.columns, *_ROLE_COLUMNS))
 CLUSTERS = _with_aliases(
     season_files.CLUSTERS, cluster=(*_CLUSTER, "code", "id"), name=("cluster_name",)
 )
-LEADERS = _with_aliases(season_files.LEADERS, unit=(*UNIT_HEADINGS, "head"), cluster=_CLUSTER)
-CRITERIA = _with_aliases(
+LEADERS = _with_aliases(
+    with_readers(season_files.LEADERS, role=an_option("HEAD", "DEPUTY", names=ROLE_NAMES)),
+    unit=(*UNIT_HEADINGS, "head"),
+    cluster=_CLUSTER,
+)
+_CRITERIA = _with_aliases(
     with_readers(season_files.CRITERIA, code=_ANY_CRITERION, parent=_ANY_CRITERION),
     cluster=_CLUSTER,
-    code=(*CRITERION_HEADINGS, "criterion", "id"),
+    code=CRITERION_HEADINGS,
     name=("criterion_name", "title"),
     max=("max_points", "maximum"),
 )
+CRITERIA = _with_aliases(_CRITERIA, code=("criterion", "id"))
+_NAMED_CRITERIA = _with_aliases(_CRITERIA, name=("criterion",))
+"""Beside a column of codes, «Criterion» has the names."""
 SELF_SCORES = _with_aliases(
     with_readers(OFFICE_SELF_SCORES, code=_ANY_CRITERION),
     unit=UNIT_HEADINGS,
     code=(*CRITERION_HEADINGS, "criterion"),
     points=("score", "self_score"),
-    on=("submitted_on", "day", "date"),
+    on=(*day_headings("submitted", "sent", "scored"), "day", "date"),
 )
 LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES, *fact_tables.LAYOUTS)
 """The ten tables; the eleventh file is `season.toml`."""
@@ -161,9 +180,13 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
         files,
         answers,
         units=reading.unit_names(units),
-        criteria={code for code in criteria.rows_by("code") if code} or reading.issued_codes(),
-        levels=reading.levels(),
+        criteria={(r["code"], r["name"] or r["code"]) for r in criteria.rows if r["code"]}
+        or reading.issued_criteria(),
+        regulations=reading.regulations(),
+        years=reading.years,
     )
+    paths = (row["file"] for table in facts for row in table.rows if row["file"])
+    cited = {PurePosixPath(path.replace("\\", "/")).as_posix() for path in paths}
     contents = [files.content(name) for name in (SEASON, *(table.file for table in LAYOUTS[:4]))]
     if SELF_SCORES.file in files or not files.of_units:
         contents.append(files.content(SELF_SCORES.file))
@@ -180,8 +203,23 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
         defaults=reading.remarks,
         details=reading.details,
         dates=dates,
-        unread=files.remarks,
+        unread=[*files.remarks, *(says for file, says in files.unread if file not in cited)],
     )
+
+
+def _with_marked_roles(units: FileTable) -> FileTable:
+    """Return the units with the roles that a mark in `is_head` or `is_deputy` gives them."""
+    rows = []
+    for row in units.rows:
+        marked = [role for role in ("HEAD", "DEPUTY") if row[f"is_{role.lower()}"] == "yes"]
+        if len({*marked, row["role"]} - {None}) > 1:
+            says = both("ghi hai vai trò khác nhau", "This row states two different roles.")
+            units.faults.append(units.fault(row, "", says, None))
+        if not row.reads("is_head", "is_deputy"):
+            rows.append(replace(row, broken=row.broken | {"role"}))
+        else:
+            rows.append(replace(row, cells={**row.cells, "role": marked[0]}) if marked else row)
+    return replace(units, rows=tuple(rows), _found={})
 
 
 class _Reading:
@@ -192,6 +230,9 @@ class _Reading:
         self.remarks, self.details = list[str](), list[str]()
         self.season, self.season_faults = self._season()
         self._first_day: date = self.season["starts_on"] or date(2000, 1, 1)
+        self.years = years_of(self.season["starts_on"], self.season["ends_on"])
+        self._cluster_names: dict[str, str] = {}
+        """By the code that was made for it, the name of a cluster that only the units name."""
         self._stored = ledger.state(Season, self.season["id"] or STAND_IN)
         self._is_stored = self._stored.starts_on is not None
         self._clusters = ledger.states(Cluster)
@@ -256,7 +297,8 @@ class _Reading:
         if layout.file not in self._files and self._is_stored:
             return FileTable(layout)
         content = self._files.content(layout.file)
-        return read_flat(accepting_names(layout, names or {}), content, self._answers, may_lack)
+        layout = replace(accepting_names(layout, names or {}), years=self.years)
+        return read_flat(layout, content, self._answers, may_lack)
 
     def _completed(self, table: FileTable, defaults: Mapping[str, _Default]) -> FileTable:
         """Return a table in which each of these columns that the file lacks has its default."""
@@ -266,16 +308,15 @@ class _Reading:
                 continue
             rows = tuple(replace(r, cells={**r.cells, column: value_of(r)}) for r in rows)
             if described and any(row[column] for row in rows):
-                self._remark_on_column(table.file, column, described)
+                self._remark_on_column(table.place, column, described)
         return replace(table, rows=rows, _found={})
 
     def _remark_on_column(self, file: str, column: str, described: str) -> None:
-        (self.remarks if column in _TELLING else self.details).append(
-            both(
-                f"{file}: không có cột {column} nên lấy {described}",
-                f"{file}: No column {column}; taken by default: {prefer_english(described)}.",
-            )
+        says = both(
+            f"không có cột {column} nên lấy {described}",
+            f"No column {column}; taken by default: {prefer_english(described)}.",
         )
+        (self.remarks if column in _TELLING else self.details).append(remark_on(file, says))
 
     def unit_names(self, units: FileTable) -> dict[str, str]:
         """Return the names of the units by code: those of the files, or else the ledger's."""
@@ -287,16 +328,16 @@ class _Reading:
         }
         return listed | stored | names_by_code(units, "unit")
 
-    def levels(self) -> list[str]:
-        """Return the codes of the awards under the season's regulations."""
+    def regulations(self) -> list[Regulation]:
+        """Return the season's regulations."""
         adopted = (self._ledger.regulations.by_id(a.regulation) for a in self._stored.regulations)
-        return [*dict.fromkeys(code for rules in (self.rules, *adopted) for code in rules.rank)]
+        return [self.rules, *adopted]
 
-    def issued_codes(self) -> set[str]:
-        """Return the codes of the criteria that the ledger has for the season."""
+    def issued_criteria(self) -> set[tuple[str, str]]:
+        """Return the code and name of each criterion that the ledger has for the season."""
         tables = self._ledger.states(CriteriaSet, self.season["id"] or STAND_IN).values()
         versions = (issued for table in tables for issued in table.sets.values())
-        return {criterion.code for issued in versions for criterion in issued.criteria}
+        return {(c.code, c.name) for issued in versions for c in issued.criteria}
 
     def listed_clusters(self) -> FileTable | None:
         """Return `clusters.csv`, if there is one."""
@@ -309,7 +350,8 @@ class _Reading:
         codes = [*(clusters.rows_by("cluster") if clusters else self._clusters or [ONLY_CLUSTER])]
         may_lack = ("name", "from", "to", *(["cluster"] if len(codes) == 1 else []))
         names = {"cluster": names_by_code(clusters, "cluster")} if clusters else {}
-        table = self._table(UNITS, *may_lack, names=names)
+        layout = UNITS if clusters else with_readers(UNITS, cluster=self._a_cluster())
+        table = _with_marked_roles(self._table(layout, *may_lack, names=names))
         stored = self._ledger.states(Unit) if "name" not in table.columns else {}
 
         def name(row: FileRow) -> object:
@@ -335,6 +377,25 @@ class _Reading:
             {"cluster": (lambda _: only, only), "name": (name, _CODE), "from": (joined_on, since)},
         )
 
+    def _a_cluster(self) -> Reader:
+        """Return a reader of a cluster's code or name. A new name gets a code made of its words."""
+        stored = {c.names.on(self._first_day): code for code, c in self._clusters.items()}
+
+        @wraps(a_code)
+        def code_or_name(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
+            try:
+                return a_code(cell)
+            except BadCell:
+                if not (isinstance(cell, str) and words(cell)[:1].isalpha()):
+                    raise
+                name = " ".join(a_text(cell).split())
+                code = stored.get(name) or code_from_name(name)
+                if self._cluster_names.setdefault(code, name).casefold() != name.casefold():
+                    raise  # Two names would share the code.
+                return code
+
+        return code_or_name
+
     def clusters(self, listed: FileTable | None, units: FileTable) -> FileTable:
         """Return the clusters: as listed, or else those that the units name."""
         table = listed or FileTable(
@@ -357,7 +418,8 @@ class _Reading:
 
         def name(row: FileRow) -> object:
             cluster = self._clusters.get(row["cluster"])
-            return (cluster and cluster.names.on(self._first_day)) or row["cluster"]
+            given = self._cluster_names.get(row["cluster"], row["cluster"])
+            return (cluster and cluster.names.on(self._first_day)) or given
 
         def decision(row: FileRow) -> str:
             founded = stored.get(row["cluster"])
@@ -373,9 +435,9 @@ class _Reading:
             self.details.append(
                 both(
                     f"{CLUSTERS.file}: không có tệp này nên lấy các cụm {new} từ {units.file}; "
-                    f"tên là mã, loại là CUM, văn bản thành lập là «{UNITS.file}»",
+                    f"tên như đã ghi, loại là CUM, văn bản thành lập là «{UNITS.file}»",
                     f"{CLUSTERS.file}: No such file; the clusters {new} are taken from "
-                    f"{units.file}, with the code as name, the kind CUM and the founding document "
+                    f"{units.file}, named as written, with the kind CUM and the founding document "
                     f"«{UNITS.file}».",
                 )
             )
@@ -387,7 +449,8 @@ class _Reading:
         """Return the heads and deputies: as listed, or else from the units' column `role`."""
         if LEADERS.file not in self._files and not units.readable:
             return FileTable(LEADERS, readable=False)  # The unread file may well name the heads.
-        if "role" in units.columns and LEADERS.file not in self._files:
+        has_roles = any(column.name in units.columns for column in _ROLE_COLUMNS)
+        if has_roles and LEADERS.file not in self._files:
             return self._leaders_among(units)
         if LEADERS.file not in self._files and not self._is_stored:
             if not self.rules.scoring.review:
@@ -462,13 +525,16 @@ class _Reading:
         """Return the criteria. A table that names no cluster is that of every cluster."""
         names = names_by_code(clusters, "cluster")
         may_lack = ("cluster", "parent", "name", "type", "scored_by")
-        table = self._table(CRITERIA, *may_lack, names={"cluster": names})
+        sheets = (sheet for layout, _, sheet in self._files.sheets() if layout is CRITERIA)
+        headers = filter(None, (known_header(sheet, _NAMED_CRITERIA) for sheet in sheets))
+        layout = _NAMED_CRITERIA if any("code" in h.places for h in headers) else CRITERIA
+        table = self._table(layout, *may_lack, names={"cluster": names})
         numbered = plain(table.columns.get("code", "")) in map(plain, FORM["number"])
         if numbered and "parent" not in table.columns:  # An office's table, as it was issued.
             content = self._files.content(CRITERIA.file)
             return criteria_table(*content, self._answers, (), names, self.rules.scale.total)
         if table.rows and "cluster" not in table.columns:
-            self._remark_on_column(table.file, "cluster", both("mọi cụm, khối", "every cluster"))
+            self._remark_on_column(table.place, "cluster", both("mọi cụm, khối", "every cluster"))
             rows = (replace(r, cells={**r.cells, "cluster": c}) for c in names for r in table.rows)
             table = replace(table, rows=tuple(rows), readable=clusters.readable, _found={})
         codes = {(row["cluster"], row["group"], row["code"]) for row in table.rows}

@@ -1,11 +1,15 @@
 """Read the five tables of facts. Columns are named as in the feeds, with some aliases."""
 
-from collections.abc import Collection, Mapping
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import wraps
 
+from ledger.english import english
 from ledger.kernel.bilingual import both
 from ledger.office.flat_files.finding import NamedFiles, read_flat
+from ledger.rulebook.regulation import AWARDS as AWARD_NAMES
+from ledger.rulebook.regulation import Regulation
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import (
     BadCell,
@@ -19,18 +23,23 @@ from ledger.tables.cells import (
     points,
 )
 from ledger.tables.file_table import Column, FileTable, Layout, spare
+from ledger.tables.headings import plain
 from ledger.tables.issued import code_meant
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.sheets import Cell
 
 
-def an_option(*codes: str, **other_words: str) -> Reader:
+def an_option(*codes: str, names: Collection[tuple[str, str]] = (), **other_words: str) -> Reader:
     """Return a reader of one of the codes, in any case, and with spaces or hyphens for «_».
+
+    `names` are pairs of a code and a name. A name that only one code has is accepted too.
 
     >>> an_option("NOT_COMPLETED")("Not completed", NOTHING_ANSWERED)
     'NOT_COMPLETED'
     """
-    spelt = {code.casefold().replace("_", mark): code for code in codes for mark in " -"}
+    named = _by_sole_name([(code, name.casefold()) for code, name in names])
+    named |= {code.casefold().replace("_", " "): code for code in codes}
+    spelt = {name.replace(" ", mark): code for name, code in named.items() for mark in " -_"}
     choice = a_choice(*other_words, *codes, also=spelt)
 
     def option(cell: Cell, answers: Answers) -> str:
@@ -40,15 +49,30 @@ def an_option(*codes: str, **other_words: str) -> Reader:
     return option
 
 
-def a_criterion_among(codes: Collection[str]) -> Reader:
+def _by_sole_name(pairs: Collection[tuple[str, str]]) -> dict[str, str]:
+    """Return the codes by name, from pairs of both; without a name that several codes have."""
+    counts = Counter(name for _, name in {*pairs})
+    return {name: code for code, name in pairs if counts[name] == 1}
+
+
+def a_criterion_among(codes: Collection[str], names: Collection[tuple[str, str]] = ()) -> Reader:
     """Return a reader of a criterion's code, which a spreadsheet may have turned into a number.
+
+    `names` are pairs of a code and a name. A name stands for its code if no other code has it, and
+    the code has no other name in another cluster.
 
     >>> a_criterion_among(["1.2"])(1.2, NOTHING_ANSWERED)
     '1.2'
     """
+    pairs = {(code, plain(name)) for code, name in names}
+    counts = Counter(code for code, _ in pairs)
+    named = {name: code for name, code in _by_sole_name(pairs).items() if counts[code] == 1}
 
     @wraps(a_criterion)
     def criterion(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
+        written = code_meant(code_as_shown(cell).rstrip("."), codes)
+        if written not in codes and written[:1].isalpha() and plain(cell) in named:
+            return named[plain(cell)]
         whole, comma, decimals = code_as_shown(cell).partition(",")
         if not (comma and whole.isdigit() and decimals.isdigit()):
             return code_meant(a_criterion(cell), codes)
@@ -71,19 +95,34 @@ def with_readers(layout: Layout, **readers: Reader) -> Layout:
     return replace(layout, columns=tuple(columns))
 
 
+def day_headings(*verbs: str) -> tuple[str, ...]:
+    """Return the headings of the day on which something was done, such as `rated_on`."""
+    return tuple(f"{verb}_{word}" for verb in verbs for word in ("on", "at"))
+
+
+ROLE_NAMES = (
+    ("HEAD", "cluster head"), ("HEAD", "cụm trưởng"), ("HEAD", "khối trưởng"), ("HEAD", "trưởng"),
+    ("DEPUTY", "deputy head"), ("DEPUTY", "cụm phó"), ("DEPUTY", "khối phó"), ("DEPUTY", "phó"),
+)  # fmt: skip
+_OUTCOMES = an_option("GRANTED", "REFUSED", "DEFERRED", names=(
+    ("GRANTED", "approved"), ("GRANTED", "awarded"), ("DEFERRED", "postponed"),
+    *(("REFUSED", word) for word in ("rejected", "denied", "declined", "not granted")),
+))  # fmt: skip
+_RATINGS = ("EXCELLENT", "GOOD", "COMPLETED", "NOT_COMPLETED")
 UNIT_HEADINGS, CRITERION_HEADINGS = ("unit_id", "unit_code"), ("criterion_id", "criterion_code")
 _UNIT = Column("unit", a_code, headings=UNIT_HEADINGS)
-_DAY = Column("day", a_day, headings=("date", "on"))
+_DAY = Column("day", a_day, headings=("date", "on", *day_headings("adjusted", "decided", "rated")))
 _DOCUMENT = Column(
     "document",
     a_text,
     headings=("document_number", "document_no", "decision_number", "decision_no", "number"),
 )
 _REASON = spare("reason", a_text)
+_NEW_POINTS = ("final_points", "adjusted_points", "new_score", "adjusted_score", "final_score")
 _LINE = (
     _UNIT,
     Column("criterion", a_criterion, headings=(*CRITERION_HEADINGS, "code")),
-    Column("to_points", points, headings=("new_points", "points")),
+    Column("to_points", points, headings=("new_points", *_NEW_POINTS, "points")),
     spare("from_points", points, "seen"),
     _DAY,
     _DOCUMENT,
@@ -95,22 +134,21 @@ _LINE = (
 REPRIMANDS = Layout("reprimands.csv", (
     _UNIT,
     Column("kind", an_option("PHE_BINH", "NHAC_NHO", reprimand="PHE_BINH", reminder="NHAC_NHO")),
-    Column("issued_on", a_day, headings=("date", "day")),
+    Column("issued_on", a_day, headings=("issued_at", "date", "day")),
     _DOCUMENT,
-    spare("subject", a_text),
+    spare("subject", a_text, "reason"),
     spare("sent_on", a_day),
     spare("withdrawn_on", a_day, "withdrawal_date", "withdrawn_date", "date_withdrawn"),
     spare("withdrawal", a_text, "withdrawal_document", "withdrawn_by"),
     spare("withdrawal_reason", a_text),
-))  # fmt: skip
+), telling=("issued_by", "issuer", "issuing_body", "Nơi ban hành", "Cơ quan ban hành"))  # fmt: skip
 WITHDRAWALS = "withdrawals"
 """The kind of the second fact in a row of `reprimands.csv` that has `withdrawn_on`."""
 ADJUSTMENTS = Layout("adjustments.csv", (*_LINE, spare("by", a_code, "adjusted_by", "author")))
 COUNCIL = Layout("council_decisions.csv", (*_LINE, Column("file", a_text)))
 RATINGS = Layout("party_ratings.csv", (
     _UNIT,
-    Column("party_rating", an_option("EXCELLENT", "GOOD", "COMPLETED", "NOT_COMPLETED"),
-           headings=("rating",)),
+    Column("party_rating", an_option(*_RATINGS), headings=("rating",)),
     _DAY,
     _DOCUMENT,
     _REASON,
@@ -120,10 +158,11 @@ RATINGS = Layout("party_ratings.csv", (
 AWARDS = Layout("awards.csv", (
     _UNIT,
     Column("level", a_code, headings=("award",)),
-    Column("decided_on", a_day, headings=("decision_date", "date", "day")),
+    Column("decided_on", a_day, headings=("decision_date", "date", "day",
+                                          *day_headings("decided", "awarded", "granted"))),
     _DOCUMENT,
-    spare("status", a_choice("GRANTED", "REFUSED", "DEFERRED"), "outcome"),
-    _REASON,
+    spare("status", _OUTCOMES, "outcome"),
+    spare("reason", a_text, "note", "notes", "remarks", "remark"),
 ))  # fmt: skip
 LAYOUTS = (REPRIMANDS, ADJUSTMENTS, COUNCIL, RATINGS, AWARDS)
 
@@ -133,18 +172,27 @@ def read_tables(
     answers: Answers,
     *,
     units: Mapping[str, str],
-    criteria: Collection[str],
-    levels: Collection[str],
+    criteria: Collection[tuple[str, str]],
+    regulations: Sequence[Regulation],
+    years: Sequence[int],
 ) -> list[FileTable]:
     """Return those of the five tables that a folder has, each with the faults of its cells.
 
-    `units` are names by code. `criteria` and `levels` are the codes of criteria and awards.
+    `units` are names by code, and `criteria` pairs of a code and a name.
     """
-    readers = {"criterion": a_criterion_among(criteria), "level": an_option(*levels)}
+    levels = dict.fromkeys(code for rules in regulations for code in rules.rank)
+    awards = [(a.code, n) for r in regulations for a in r.awards for n in (a.name, a.short) if n]
+    awards += ((code, name) for code, name in AWARD_NAMES.items() if code in levels)
+    ratings = [(p.code, p.name) for r in regulations for p in r.party_levels if p.code in _RATINGS]
+    readers = {
+        "criterion": a_criterion_among({code for code, _ in criteria}, criteria),
+        "level": an_option(*levels, names=[*awards, *((c, english(n)) for c, n in awards)]),
+        "party_rating": an_option(*_RATINGS, names=ratings),
+    }
     tables = []
     for layout in LAYOUTS:
         if layout.file in files:
             knowing = accepting_names(with_readers(layout, **readers), {"unit": units, "by": units})
-            table = read_flat(knowing, files.content(layout.file), answers)
+            table = read_flat(replace(knowing, years=years), files.content(layout.file), answers)
             tables.append(replace(table, layout=layout))
     return tables

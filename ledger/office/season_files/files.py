@@ -14,7 +14,7 @@ from decimal import Decimal
 from functools import cache, partial
 from hashlib import sha256
 from pathlib import Path, PurePath
-from typing import Any, ClassVar, cast, get_args
+from typing import Any, ClassVar, NamedTuple, cast, get_args
 
 from pydantic import ValidationError
 
@@ -77,7 +77,7 @@ from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.score_forms import find_self_scores
 from ledger.tables.self_scores import FORM, SELF_SCORES
-from ledger.tables.sheets import Cell, Sheets, UnreadableFile
+from ledger.tables.sheets import Cell, Sheet, Sheets, UnreadableFile
 from ledger.tables.table import (
     RowReading,
     TableReading,
@@ -322,7 +322,7 @@ class FoundFiles:
         for name in self.other_tables:
             ask_to_waive(folder, FileFault(name, 0, "", UNREAD_TABLE, accepts=way))
         found = (*faults, *folder.faults, *(fault for table in tables for fault in table.faults))
-        remarks = tuple(remark_on(table.file, says) for table in tables for says in table.remarks)
+        remarks = tuple(remark_on(table.place, says) for table in tables for says in table.remarks)
         remarks += self.left_out
         return SeasonFiles(
             season, units, clusters, leaders, criteria, together(scores), found, remarks, answers
@@ -352,19 +352,39 @@ def find_files(directory: Path) -> FoundFiles:
     named, contents = zip(*found, strict=True)
     others = (path for path in sorted(directory.iterdir()) if path.name not in named)
     is_whole = not any(isinstance(content, FileFault) for content in contents[: len(LAYOUTS)])
-    tables = tuple(path.name for path in others if is_whole and _is_table(path))
+    files = (path for path in others if path.is_file() and not path.name.startswith((".", "~$")))
+    tables = tuple(path.name for path in files if is_whole and stray_file(path.name, path).is_table)
     return FoundFiles(named, contents, left_out, tables)
 
 
-def _is_table(path: Path) -> bool:
-    """Return whether a file holds a table, or has the name of one and cannot be read."""
-    if path.suffix.lower() not in TABLE_SUFFIXES or path.name.startswith((".", "~$")):
-        return False
-    name, raw = read_file(path)
+class StrayFile(NamedTuple):
+    """A file under none of the usual names. `sheets` is None if it has none that can be read."""
+
+    sheets: Sheets | None
+    tables: Sequence[Sheet]
+    """The sheets that hold a table."""
+    is_table: bool
+    """Whether it holds a table, or has the suffix of one and cannot be read."""
+
+
+def stray_file(name: str, path: Path) -> StrayFile:
+    """Return what a file holds. `name` is its path in the folder; subfolders hold letters too."""
+    suffix, is_nested = path.suffix.lower(), "/" in name
+    if suffix not in TABLE_SUFFIXES and (suffix or is_nested):
+        return StrayFile(None, (), is_table=False)
+    if isinstance(sheets := opened(name, path)[1], FileFault):
+        return StrayFile(None, (), suffix not in {".txt", ""} and path.stat().st_size > 0)
+    tables = [] if is_nested and suffix == ".txt" else [*filter(holds_table, sheets.sheets)]
+    return StrayFile(sheets, tables, bool(tables))
+
+
+def opened(name: str, path: Path) -> tuple[str, Sheets | FileFault]:
+    """Return a file's name with its sheets, or with the reason why they cannot be had."""
+    _, raw = read_file(path)
     try:
-        return isinstance(raw, FileFault) or any(map(holds_table, open_sheets(name, raw).sheets))
-    except UnreadableFile:
-        return bool(raw) and path.suffix.lower() != ".txt"
+        return name, raw if isinstance(raw, FileFault) else open_sheets(name, raw)
+    except UnreadableFile as unreadable:
+        return name, FileFault(name, unreadable.line, "", unreadable.says, None, unreadable.accepts)
 
 
 def sheets_in(file: str, raw: bytes | Sheets, answers: Answers) -> Sheets:

@@ -34,6 +34,7 @@ from ledger.office.season_files.check import (
 from ledger.office.season_files.files import criterion_of
 from ledger.office.season_files.groups import Group, Tables, group_of, stream_of
 from ledger.rulebook.notation import notation
+from ledger.tables.faults import Detail
 from ledger.tables.file_table import FileRow
 from ledger.tables.printed_sums import LOOK_AGAIN
 
@@ -91,7 +92,7 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
             f"không tệp nào ghi ngày ban hành tiêu chí (criteria_on), nên tạm lấy {viet_day(on)}",
             f"No file has criteria_on, the day of the criteria; {on} is assumed.",
         )
-        check.remark(check.files.criteria.file, says)
+        check.remark(check.files.criteria.file, Detail(says))
     issued = check.put(
         at,
         CriteriaSet,

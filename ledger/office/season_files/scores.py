@@ -57,7 +57,7 @@ from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
 from ledger.rulebook.leaf import Leaf, compares
 from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.tables.cells import MEASURED
-from ledger.tables.faults import FileFault
+from ledger.tables.faults import Detail, FileFault
 from ledger.tables.file_table import FileRow
 from ledger.tables.issued import dropped_zero
 from ledger.tables.printed_sums import LOOK_AGAIN
@@ -413,7 +413,7 @@ def _submit(
             f"không tệp nào ghi ngày tự chấm (self_scored_on), nên tạm lấy {viet_day(on)}",
             f"No file has self_scored_on, the day of the self-scores; {on} is assumed.",
         )
-        check.remark(table.file, says)
+        check.remark(table.file, Detail(says))
     if sent and is_compared:
         recompute(check, criteria.stream, unit, on)
 

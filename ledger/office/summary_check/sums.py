@@ -182,7 +182,7 @@ def check_sums(checked: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
     for column, relation in meant.items():
         _tell(checked, table, column, relation)
     _check_maxima(checked, rows, added, meant)
-    if not meant:
+    if not found:
         checked.unchecked.append("phép cộng: không thấy cột nào là tổng của các cột khác")
     if main and main.kind != "total":
         table.columns.figures[main.at] = main._replace(kind="total")
