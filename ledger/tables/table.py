@@ -577,7 +577,8 @@ class TableReading:
         if any(no_value(words(cells[at])) for at in filled):
             return False
         if len(filled) * 2 >= len(needed) and len(needed) > 1:
-            return needed[0] not in filled and is_foot(cells)
+            is_sum = any(is_total(cells[at]) for at in filled if at == part.places.get("name"))
+            return needed[0] not in filled and (is_sum or is_foot(cells))
         if needed[0] not in filled:
             return True
         try:

@@ -12,7 +12,7 @@ from tests.cli.flat_years import loader, results
 AWARDS = "unit,award,decided_at,document"
 YEAR = {
     "Units": "unit,cluster,Cluster head,year\nOAK,River Cluster,x,2024\nELM,River Cluster,,2024",
-    "Criteria": "Code,Criterion,Max\nA,Public order,600\nB,Innovation,400",
+    "Criteria": "Code,Criterion,Max\nA,Public order,600\nB,Innovation,400\n,Total,1000",
     "Self-scores": "unit,Public order,Innovation,Total,submitted_at\n"
     "OAK,580,350,930,2024-11-04\nELM,560,390,950,2024-11-05\nAverage,570,370",
     "Adjustments": "unit,criterion,Adjusted score,adjusted_at,document,reason\n"
