@@ -50,6 +50,16 @@ _LISTED = re.compile(
     r"|(?:da )?(?:thu hoi|huy(?: bo)?)|tu choi|khong (?:tang|duyet)|du thao)"
 )
 """Words that say what became of a row, or whose it is."""
+_OVERTURNED = re.compile(
+    r"\b(?:refused|rejected|denied|declined|turned down|deferred|postponed|withdrawn|revoked"
+    r"|cancell?ed|annulled|voided|provisional|not (?:granted|approved|awarded))\b"
+    r"|^(?:da |bi )?(?:tu choi|khong (?:duoc )?(?:tang|duyet)|huy bo|thu hoi$|tam hoan)\b"
+)
+_AMOUNT = re.compile(
+    r"(?i)\(?(?:[-+−–]|minus|plus|trừ|cộng)? ?[0-9][0-9.,]*(?: [^\W\d]+|pts?)?\.?\)?"
+    r"|[-+−–][0-9].*"
+)
+"""A figure with its unit, or with a sign and any words."""
 _OF_A_STATE = re.compile(
     r"\b(?:result|status|state|outcome|verdict|valid|approved|withdrawn|revoked|cancell?ed|void)\b"
 )
@@ -93,6 +103,15 @@ def is_choice(column: Column) -> bool:
     return unwrap(column.reader) not in _OF_ANY_WORD and not accepts(column.reader, "anything")
 
 
+def overturns(text: str) -> bool:
+    """Return whether free text says that something was refused, taken back or is not final.
+
+    >>> overturns("Refused - late"), overturns("Nộp muộn; không tặng"), overturns("Thu hồi đất")
+    (True, True, False)
+    """
+    return any(_OVERTURNED.search(plain(part)) for part in re.split(r"[-–—:;,.()]", text))
+
+
 def _is_day(text: str) -> bool:
     return any(map(str.isdigit, text)) and accepts(a_day, text)
 
@@ -125,19 +144,24 @@ def _statement_in(sheet: Sheet, header: Header, at: int, layout: Layout) -> str 
     values = {cell for cell, row in below if cell and not header.again(row.cells or ())}
     values -= {"-", "0", header.heading(at)}
     copies = (cells == column_of(sheet, header, read) for read in header.places.values())
-    if not values or any(copies):
+    is_season = heading in {"year", "season", "nam"} and values == {
+        "-".join(map(str, layout.years))
+    }
+    if not values or is_season or any(copies):
         return None
     is_label = _BESIDE.search(heading) or not (heading or at)
     if any(_is_day(value) for value in values if not (is_label and is_figure(value))):
         return _DAYS
     # The ledger has the scores behind an award itself.
     is_label = is_label or ("diem" in heading.split() and "award" in header.called)
-    if any(map(is_figure, values)) and not (is_label or _is_running([*filter(None, cells)])):
+    has_figures = any(is_figure(value) or _AMOUNT.fullmatch(value) for value in values)
+    if has_figures and not (is_label or _is_running([*filter(None, cells)])):
         return _FIGURES
     choices = [column.reader for column in layout.columns if is_choice(column)]
     if _OF_A_STATE.search(heading) or any(
         _RESULT.match(plain(value))
         or _LISTED.fullmatch(plain(value))
+        or overturns(value)
         or (value.isascii() and value[0].isalpha() and any(accepts(r, value) for r in choices))
         for value in values
     ):
@@ -145,7 +169,8 @@ def _statement_in(sheet: Sheet, header: Header, at: int, layout: Layout) -> str 
     if _names_units(sheet, header, at, layout.units):
         return _UNITS
     absent = (c.name for c in layout.columns if c.name not in header.places)
-    return _CONTENT if is_misspelling(heading, absent) else None
+    is_telling = heading in map(plain, layout.telling)
+    return _CONTENT if is_telling or is_misspelling(heading, absent) else None
 
 
 def _meanings(sheet: Sheet, header: Header, at: int, layout: Layout, holds: str) -> dict[str, str]:
@@ -160,7 +185,8 @@ def _meanings(sheet: Sheet, header: Header, at: int, layout: Layout, holds: str)
     for column in layout.columns:
         is_alike = is_misspelling(header.heading(at), [column.name])
         is_author = holds == _UNITS and column.name.endswith("by")
-        fits = is_choice(column) and all(accepts(column.reader, value) for value in values)
+        may_fit = is_choice(column) or not column.optional
+        fits = may_fit and all(accepts(column.reader, value) for value in values)
         is_state = column.name == "status" and _OF_A_STATE.search(plain(header.heading(at)))
         if column.name not in header.places and (is_alike or is_author or is_state or fits):
             names.append(column.name)
