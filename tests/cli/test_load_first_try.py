@@ -112,3 +112,27 @@ def test_a_sum_that_is_asked_about_is_not_called_missing():
     rows = "Oak,480,190,185,90,945\nElm,470,185,180,85,925\nAsh,440,175,152,70,837\n"
     (checked,) = check_files([("s.csv", f"Unit,Tasks,Party,Work,Ideas,Total\n{rows}".encode())])
     assert not any(says.startswith("phép cộng") for says in checked.unchecked)
+
+
+def test_a_folder_with_vietnamese_names_and_headings_loads(thidua, stand, tmp_path):
+    tables = {
+        "Danh sách đơn vị": "Mã;Tên đơn vị;Cụm thi đua;Vai trò\nTA;UBND phường Mẫu An;Cụm số 1;"
+        "Cụm trưởng\nHB;UBND phường Mẫu Bình;Cụm số 1;Thành viên",
+        "Tiêu chí chấm điểm": "Mã tiêu chí;Nội dung tiêu chí;Điểm tối đa\nI;Kinh tế;600\nII;Đảng;400",
+        "Điểm tự chấm": "STT;Đơn vị;Tiêu chí I;Tiêu chí II;Tổng điểm;Ngày nộp\n"
+        "1;Phường Mẫu An;580,5;390;970,5;25/11/2024\n2;Phường Mẫu Bình;560;380;940;25/11/2024",
+        "Điều chỉnh điểm": "Đơn vị;Tiêu chí;Điểm mới;Lý do;Số văn bản;Ngày\n"
+        "Phường Mẫu Bình;I;557,5;Thu chưa đạt;3/BB-CTĐ;10/12/2024",
+        "Văn bản phê bình": "Đơn vị;Hình thức;Số văn bản;Ngày ban hành;Nội dung\n"
+        "Phường Mẫu Bình;Nhắc nhở;512/UBND-VP;03/06/2024;Chậm hồ sơ",
+        "Xếp loại Đảng bộ": "Đơn vị;Xếp loại;Số văn bản;Ngày\n"
+        "Phường Mẫu Bình;Hoàn thành tốt nhiệm vụ;88-TB/QU;12/12/2024",
+        "Khen thưởng": "Đơn vị;Hình thức khen thưởng;Số quyết định;Ngày quyết định\n"
+        "Phường Mẫu Bình;Giấy khen;215/QĐ-UBND;24/12/2024",
+    }
+    (folder := tmp_path / "năm").mkdir()
+    for name, text in tables.items():
+        (folder / f"{name}.csv").write_text(text)
+    loader(thidua, stand)(folder, "--year", 2024)
+    assert results(stand, ["HB"])["HB"][:2] == (937.5, "GOOD")
+    assert statuses(stand) == {"HB": "GRANTED"}

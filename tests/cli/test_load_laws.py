@@ -42,7 +42,9 @@ def head(stand):
 def story(stand, year):
     """Return the results on several days, and each scorecard's kinds of events by day."""
     by_day = [results(stand, year.totals, day) for day in (december(5), december(10), None)]
-    cards = (event for event in valid([*stand.journal.all()]) if event.stream.startswith("scorecard/"))
+    cards = (
+        event for event in valid([*stand.journal.all()]) if event.stream.startswith("scorecard/")
+    )
     return by_day, Counter((event.stream, event.on, event.topic) for event in cards)
 
 

@@ -55,6 +55,12 @@ _SET_ASIDE = re.compile(
     r"\b(?:old|draft|copy|backup|bak|archive|previous|last|test|sample|example|template|cu|nhap)\b"
 )
 """Words in a name which suggest that the table is not meant."""
+_VIETNAMESE_NAMES = {
+    "don vi": "units.csv", "danh sach cum": "units.csv", "tieu chi": "criteria.csv",
+    "tu cham": "self_scores.csv", "dieu chinh": "adjustments.csv", "phe binh": "reprimands.csv",
+    "hoi dong": "council_decisions.csv", "xep loai": "party_ratings.csv",
+    "khen thuong": "awards.csv",
+}  # fmt: skip
 
 
 class _Stray(NamedTuple):
@@ -144,7 +150,7 @@ class NamedFiles:
                 continue
             best = [name for name, many in known.items() if many == max(known.values())]
             is_exact = [*map(_stem, by_name)] == [plain(sheet.name)]
-            is_plain = len(by_name) == 1 and (is_exact or by_name[0] in best)
+            is_plain = len(by_name) == 1 and (is_exact or by_name[0] in {*best, SELF_SCORES.file})
             is_plain &= not (
                 sheet.hidden or _SET_ASIDE.search(plain(f"{file} {sheet.name}".replace("(", " ")))
             )
@@ -154,7 +160,8 @@ class NamedFiles:
         """Return the tables whose usual name is in a name, in full, shortened or misspelt."""
         stem, usual = _stem(name), {_stem(one.file): one.file for one in self._layouts}
         whole = [file for own, file in usual.items() if f" {own} " in f" {stem} "]
-        return whole or [
+        whole += (file for words, file in _VIETNAMESE_NAMES.items() if f" {words} " in f" {stem} ")
+        return [*dict.fromkeys(whole)] or [
             file for own, file in usual.items() if is_misspelling(stem, [own, own.split()[-1]])
         ]
 

@@ -33,6 +33,7 @@ from ledger.office.flat_files.tables import (
     a_criterion_among,
     an_option,
     day_headings,
+    with_aliases,
     with_readers,
 )
 from ledger.office.season_files import files as season_files
@@ -62,48 +63,51 @@ COUNCIL, ONLY_CLUSTER = "HDTDKT", "ALL"
 """The codes of the council and of the single cluster, if neither files nor ledger name one."""
 
 
-def _with_aliases(layout: Layout, **aliases: tuple[str, ...]) -> Layout:
-    columns = (c._replace(headings=c.headings + aliases.get(c.name, ())) for c in layout.columns)
-    return replace(layout, columns=tuple(columns))
-
-
-_CLUSTER = ("cluster_id", "cluster_code")
+_CLUSTER = ("cluster_id", "cluster_code", "Cụm thi đua", "Khối thi đua")
 _ANY_CRITERION = a_criterion_among(())
-_UNITS = _with_aliases(
+_UNITS = with_aliases(
     season_files.UNITS, unit=(*UNIT_HEADINGS, "code", "id"), name=("unit_name",), cluster=_CLUSTER
 )
 _MARK = an_option("yes", "no", names=[("yes", word) for word in ("x", "y", "true", "1")]
                   + [("no", word) for word in ("n", "false", "0")])  # fmt: skip
+_ROLES = an_option("HEAD", "DEPUTY", "MEMBER", names=(*ROLE_NAMES, ("MEMBER", "thành viên")))
 _ROLE_COLUMNS = (
-    spare("role", an_option("HEAD", "DEPUTY", "MEMBER", names=ROLE_NAMES)),
+    spare("role", _ROLES, "Vai trò", "Chức vụ"),
     spare("is_head", _MARK, "cluster_head"),
     spare("is_deputy", _MARK, "deputy_head"),
 )
 UNITS = replace(_UNITS, columns=(*_UNITS.columns, *_ROLE_COLUMNS))
-CLUSTERS = _with_aliases(
+CLUSTERS = with_aliases(
     season_files.CLUSTERS, cluster=(*_CLUSTER, "code", "id"), name=("cluster_name",)
 )
-LEADERS = _with_aliases(
+LEADERS = with_aliases(
     with_readers(season_files.LEADERS, role=an_option("HEAD", "DEPUTY", names=ROLE_NAMES)),
     unit=(*UNIT_HEADINGS, "head"),
     cluster=_CLUSTER,
 )
-_CRITERIA = _with_aliases(
+_CRITERIA = with_aliases(
     with_readers(season_files.CRITERIA, code=_ANY_CRITERION, parent=_ANY_CRITERION),
     cluster=_CLUSTER,
     code=CRITERION_HEADINGS,
     name=("criterion_name", "title"),
     max=("max_points", "maximum"),
 )
-CRITERIA = _with_aliases(_CRITERIA, code=("criterion", "id"))
-_NAMED_CRITERIA = _with_aliases(_CRITERIA, name=("criterion",))
+CRITERIA = with_aliases(_CRITERIA, code=("criterion", "id"))
+_NAMED_CRITERIA = with_aliases(_CRITERIA, name=("criterion",))
 """Beside a column of codes, «Criterion» has the names."""
-SELF_SCORES = _with_aliases(
+SELF_SCORES = with_aliases(
     with_readers(OFFICE_SELF_SCORES, code=_ANY_CRITERION),
     unit=UNIT_HEADINGS,
     code=(*CRITERION_HEADINGS, "criterion"),
     points=("score", "self_score"),
-    on=(*day_headings("submitted", "sent", "scored"), "day", "date"),
+    on=(
+        *day_headings("submitted", "sent", "scored"),
+        "day",
+        "date",
+        "Ngày nộp",
+        "Ngày tự chấm",
+        "Ngày",
+    ),
 )
 LAYOUTS = (UNITS, CLUSTERS, LEADERS, CRITERIA, SELF_SCORES, *fact_tables.LAYOUTS)
 """The ten tables; the eleventh file is `season.toml`."""

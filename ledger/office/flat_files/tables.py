@@ -107,7 +107,10 @@ ROLE_NAMES = (
 _OUTCOMES = an_option("GRANTED", "REFUSED", "DEFERRED", names=(
     ("GRANTED", "approved"), ("GRANTED", "awarded"), ("DEFERRED", "postponed"),
     *(("REFUSED", word) for word in ("rejected", "denied", "declined", "not granted")),
+    ("GRANTED", "tặng"), ("GRANTED", "được tặng"), ("REFUSED", "không tặng"),
 ))  # fmt: skip
+_KINDS = an_option("PHE_BINH", "NHAC_NHO", reprimand="PHE_BINH", reminder="NHAC_NHO",
+                   names=(("PHE_BINH", "phê bình"), ("NHAC_NHO", "nhắc nhở")))  # fmt: skip
 _RATINGS = ("EXCELLENT", "GOOD", "COMPLETED", "NOT_COMPLETED")
 UNIT_HEADINGS, CRITERION_HEADINGS = ("unit_id", "unit_code"), ("criterion_id", "criterion_code")
 _UNIT = Column("unit", a_code, headings=UNIT_HEADINGS)
@@ -133,7 +136,7 @@ _LINE = (
 
 REPRIMANDS = Layout("reprimands.csv", (
     _UNIT,
-    Column("kind", an_option("PHE_BINH", "NHAC_NHO", reprimand="PHE_BINH", reminder="NHAC_NHO")),
+    Column("kind", _KINDS),
     Column("issued_on", a_day, headings=("issued_at", "date", "day")),
     _DOCUMENT,
     spare("subject", a_text, "reason"),
@@ -164,7 +167,37 @@ AWARDS = Layout("awards.csv", (
     spare("status", _OUTCOMES, "outcome"),
     spare("reason", a_text, "note", "notes", "remarks", "remark"),
 ))  # fmt: skip
-LAYOUTS = (REPRIMANDS, ADJUSTMENTS, COUNCIL, RATINGS, AWARDS)
+_IN_VIETNAMESE = {
+    "unit": ("Đơn vị", "Mã đơn vị", "Tên đơn vị", "Đơn vị bị phê bình"),
+    "criterion": ("Tiêu chí", "Mã tiêu chí"),
+    "to_points": ("Điểm mới", "Điểm sau điều chỉnh"),
+    "from_points": ("Điểm cũ", "Điểm trước điều chỉnh"),
+    "day": ("Ngày", "Ngày điều chỉnh", "Ngày quyết định", "Ngày xếp loại"),
+    "issued_on": ("Ngày ban hành", "Ngày"),
+    "decided_on": ("Ngày quyết định", "Ngày"),
+    "withdrawn_on": ("Ngày thu hồi",),
+    "document": ("Số văn bản", "Văn bản", "Số quyết định", "Quyết định", "Số ký hiệu"),
+    "reason": ("Lý do",),
+    "subject": ("Nội dung", "Trích yếu", "Lý do"),
+    "by": ("Người điều chỉnh", "Đơn vị điều chỉnh"),
+    "kind": ("Hình thức", "Loại"),
+    "party_rating": ("Xếp loại", "Mức xếp loại"),
+    "level": ("Hình thức khen thưởng", "Khen thưởng"),
+    "status": ("Kết quả", "Tình trạng"),
+}
+"""The Vietnamese headings of the tables of facts, by column."""
+
+
+def with_aliases(layout: Layout, **aliases: tuple[str, ...]) -> Layout:
+    """Return a layout in which the named columns have further headings."""
+    columns = (c._replace(headings=c.headings + aliases.get(c.name, ())) for c in layout.columns)
+    return replace(layout, columns=tuple(columns))
+
+
+LAYOUTS = tuple(
+    with_aliases(layout, **_IN_VIETNAMESE)
+    for layout in (REPRIMANDS, ADJUSTMENTS, COUNCIL, RATINGS, AWARDS)
+)
 
 
 def read_tables(
