@@ -6,7 +6,7 @@ are sheets and cells.
 """
 
 from collections.abc import Iterable
-from typing import NamedTuple, Self
+from typing import NamedTuple
 
 from ledger.kernel.bilingual import Bilingual, both, english_of, joined, prefer_english
 from ledger.kernel.chosen_language import marked
@@ -119,11 +119,9 @@ class Detail(Bilingual):
 
     __slots__ = ()
 
-    def __new__(cls, says: str) -> Self:
+    def __init__(self, says: str) -> None:
         """Take a remark with its English."""
-        detail = super().__new__(cls, says)
-        detail.english = prefer_english(says)
-        return detail
+        self.english = prefer_english(says)
 
 
 def remark_on(file: str, says: str) -> str:

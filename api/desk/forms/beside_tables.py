@@ -54,9 +54,9 @@ def hand_form(
     )
     given: dict[str, str | None] = {f"{paper}.printed": head.paper or head.document}
     if act != reprimands.ACT:
-        given[DAY] = day and viet_day(day)
+        given[DAY] = viet_day(day) if day else None
     elif not head.paper:  # the act's day is that of forwarding, which a reprimand does not state
-        given[f"{paper}.date"] = day and viet_day(day)
+        given[f"{paper}.date"] = viet_day(day) if day else None
     given[f"{paper}.issuer"] = head.paper and issuer_name(head.issuer, names.values(), head.lines)
     given |= {LETTER: f"{paper}.upload:{file}"} if file else {}
     return hat.form_of(act, **{**place, **given})

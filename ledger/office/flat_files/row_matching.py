@@ -140,7 +140,7 @@ def _marks(fact: Fact) -> list[Hashable]:
 def _identity(fact: Fact) -> dict[str, object]:
     key = fact.key
     cited = {"reprimand": key.reprimand or UNSTATED} if key.file == ADJUSTMENTS.file else {}
-    return {"day": key.day, "document": key.document} | cited
+    return {"day": key.day, "document": key.document, **cited}
 
 
 def _hints(fact: Fact) -> list[Hashable]:
