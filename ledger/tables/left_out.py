@@ -52,7 +52,8 @@ _LISTED = re.compile(
 """Words that say what became of a row, or whose it is."""
 _OVERTURNED = re.compile(
     r"\b(?:refused|rejected|denied|declined|turned down|deferred|postponed|withdrawn|revoked"
-    r"|cancell?ed|annulled|voided|provisional|not (?:granted|approved|awarded))\b"
+    r"|cancell?ed|annulled|voided|by mistake|do not count|provisional"
+    r"|not (?:granted|approved|awarded))\b"
     r"|^(?:da |bi )?(?:tu choi|khong (?:duoc )?(?:tang|duyet)|huy bo|thu hoi$|tam hoan)\b"
 )
 _AMOUNT = re.compile(
@@ -193,9 +194,15 @@ def _meanings(sheet: Sheet, header: Header, at: int, layout: Layout, holds: str)
     return {
         name: joined(" ", [both("đọc thay cho", "read it instead of"), header.label(place)])
         if (place := header.places.get(name)) is not None
-        else both(f"đọc là «{header.called.get(name, name)}»", f"read it as «{name}»")
+        else both(f"đọc là «{_called(header, name)}»", f"read it as «{name}»")
         for name in names
     }
+
+
+def _called(header: Header, column: str) -> str:
+    """Return a column's Vietnamese heading, or else its own name rather than an English alias."""
+    usual = header.called.get(column, column)
+    return column if usual.islower() and usual.isascii() else usual
 
 
 def with_unread_asked(
@@ -229,7 +236,7 @@ def with_unread_asked(
             fault if reading.answers.preview or not layout.columns else fault._replace(accepts=way),
             asks,
             candidates,
-            question_key(asks, {layout.file: ""}),
+            question_key(header.heading(at) or asks, {layout.file: ""}),
         )
         if chosen and chosen != NO:
             answered = answered.with_place(chosen, at)
@@ -274,6 +281,23 @@ def sheets_left_out(
         ask_to_waive(reading, FileFault(reading.file, 0, "", says, None, way, sheet.name))
     if quoted := ", ".join(f"«{sheet.name}»" for sheet in sheets):
         reading.remarks.append(both(f"bỏ qua trang {quoted}", f"Ignored sheets: {quoted}."))
+
+
+def comments_left_out(reading: FileReading, sheets: Sequence[Sheet]) -> None:
+    """Say that a file's comments are not read, and ask about each that may take back a row."""
+    if not (sheets and sheets[0].marks.has_comments):
+        return
+    reading.remarks.append(both("không đọc chú thích của các ô", "Comments on cells are not read."))
+    for cell, text in sheets[0].marks.comments:
+        if overturns(text):
+            says = both(
+                f"là chú thích của ô {cell}, chưa được đọc",
+                f"This comment on cell {cell} is not read, and may change a result.",
+            )
+            way = both(
+                "sửa dòng đó rồi bỏ chú thích", "the row as it is meant, without the comment"
+            )
+            ask_to_waive(reading, FileFault(reading.file, 0, "", says, text, way))
 
 
 def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:

@@ -31,7 +31,7 @@ from ledger.tables.headings import (
     show_header,
 )
 from ledger.tables.issued import Issued
-from ledger.tables.left_out import sheets_left_out
+from ledger.tables.left_out import comments_left_out, sheets_left_out
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.named_codes import accepting_names
 from ledger.tables.names import unit_named
@@ -234,6 +234,7 @@ def _finished(
     others = [sheet for sheet in sheets.sheets if sheet.name not in taken]
     summaries = {s.name for s in others if read_summary(Sheets("", (s,))) is not None}
     sheets_left_out(reading, others, reading.layout, {MARKS, *summaries})
+    comments_left_out(reading, reading.sheets.sheets)
     reading.faults = [*dict.fromkeys(reading.faults)]
     reading.remarks = [*dict.fromkeys(reading.remarks)]
     return reading.table()

@@ -206,9 +206,16 @@ def _places(reading: TableReading, sheet: Sheet, found: UnitRows, layer: str) ->
                 f"The figures in {prefer_english(header.label(at))} belong to no criterion.",
             )
             fault = at_header(reading, sheet, header, at, unmatched)
-            asks = both(f"Điểm ở {header.label(at)} là của tiêu chí nào?", "Which criterion is it?")
+            asks = both(
+                f"Điểm ở {header.label(at)} là của tiêu chí nào?",
+                f"Which criterion is {prefer_english(header.label(at))}?",
+            )
             answers = leaves | {NO: both("không đọc cột này", "leave it out")}
-            if (chosen := choose(reading, fault, asks, answers)) in leaves:
+            if (
+                chosen := choose(
+                    reading, fault, asks, answers, question_key(header.heading(at) or asks, {})
+                )
+            ) in leaves:
                 by_code.setdefault(chosen, {})[at] = " ".join(sorted(layers_in(says)))
     return {
         code: place

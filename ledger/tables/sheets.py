@@ -69,7 +69,9 @@ class SheetMarks(NamedTuple):
     hides_merges: bool = False
     """Whether cells may be merged that `merged` lacks."""
     has_comments: bool = False
-    """Whether its file has comments, which are never read."""
+    """Whether its file has comments, which are never recorded."""
+    comments: tuple[tuple[str, str], ...] = ()
+    """The cell and the text of those in an Excel file, on whichever sheet."""
     is_prose: bool = False
     """Whether it is a paper in prose; a table in it was made from its lists."""
     listed: Listed | None = None

@@ -72,6 +72,7 @@ from ledger.tables.left_out import (
     accepts,
     around_left_out,
     ask_to_waive,
+    comments_left_out,
     is_choice,
     row_words,
     rows_left_out,
@@ -576,6 +577,8 @@ class TableReading:
         filled = [at for at in needed if at < len(cells) and words(cells[at])]
         if any(no_value(words(cells[at])) for at in filled):
             return False
+        if "max" in part.places and needed[0] in filled and is_total(cells[needed[0]]):
+            return True
         if len(filled) * 2 >= len(needed) and len(needed) > 1:
             is_sum = any(is_total(cells[at]) for at in filled if at == part.places.get("name"))
             return needed[0] not in filled and (is_sum or is_foot(cells))
@@ -733,6 +736,7 @@ class TableReading:
         taken = {part.sheet.name for part in self.parts}
         others = [sheet for sheet in self.sheets.sheets if sheet.name not in taken]
         sheets_left_out(self, others, self.layout, self._judged_sheets)
+        comments_left_out(self, self.sheets.sheets)
 
     def leave_out(self, row: RowReading, why: str) -> None:
         """Note a row that is not taken; `name_left_out` makes one remark for each reason."""

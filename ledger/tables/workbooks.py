@@ -12,8 +12,10 @@ import threading
 import zipfile
 import zlib
 from bisect import bisect_left, bisect_right
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date, datetime, time
+from html import unescape
 from pathlib import Path
 from typing import IO, Any
 
@@ -72,6 +74,10 @@ _ROW_END = re.compile(rb"</(?:\w+:)?(?:row|tr|table-row)>")
 _FILLED = re.compile(rb"<(?:\w+:)?[vtp](?: [^<>]*)?>[^<\s]")
 _SPANNED = re.compile(rb'number-rows-spanned="(?!1")')
 _ANNOTATION = re.compile(rb"<office:annotation")
+_COMMENT = re.compile(
+    r'(?is)<(?:threaded)?comment [^<>]*?ref="(\w+)"[^<>]*>(.*?)</(?:threaded)?comment>'
+)
+_MOST_COMMENT_PARTS, _COMMENT_BYTES = 50, 200_000
 _COMMENTS = re.compile(r"(?i)(xl|word)/(threaded)?comments")
 _PROGRAM = Path(__file__).with_name("calamine_process.py")
 
@@ -113,8 +119,21 @@ def with_comments_marked(sheets: Sheets, raw: bytes) -> Sheets:
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
         if not any(map(_COMMENTS.match, package.namelist())) and not _has(package, _ANNOTATION):
             return sheets
-    marked = (replace(s, marks=s.marks._replace(has_comments=True)) for s in sheets.sheets)
+        comments = (*_comments_in(package),)
+    marked = (
+        replace(s, marks=s.marks._replace(has_comments=True, comments=comments))
+        for s in sheets.sheets
+    )
     return Sheets(sheets.file, tuple(marked), sheets.remarks)
+
+
+def _comments_in(package: zipfile.ZipFile) -> Iterator[tuple[str, str]]:
+    """Yield the cell and the text of each comment in an Excel workbook."""
+    for name in [*filter(_COMMENTS.match, package.namelist())][:_MOST_COMMENT_PARTS]:
+        with package.open(name) as part:
+            xml = part.read(_COMMENT_BYTES).decode(errors="replace")
+        for cell, text in _COMMENT.findall(xml):
+            yield cell, " ".join(unescape(re.sub(r"<[^<>]*>", " ", text)).split())
 
 
 def _has_unread_merges(raw: bytes) -> bool:

@@ -359,7 +359,7 @@ def test_a_corrected_day_that_passes_another_step_of_its_line_changes_their_orde
     office.edit("adjustments", f",,{old}", f",,{new}")
     assert "--correct REASON" in office.refused()
     office.load(*CORRECT)
-    assert office.totals()["FERN"] == "897"
+    assert office.totals()["FERN"] == "892"
 
 
 def test_days_that_keep_their_order_are_corrected_and_the_replaced_events_are_named(office):

@@ -24,12 +24,14 @@ YEAR = {
 
 @pytest.fixture
 def load(thidua, stand, tmp_path):
-    def load(*words, status=0, merged=None, **changed):
+    def load(*words, status=0, merged=None, comment=None, **changed):
         with xlsxwriter.Workbook(file := tmp_path / "year.xlsx") as book:
             for name, text in (YEAR | changed).items():
                 sheet = book.add_worksheet(name)
                 if merged and name == "Awards":
                     sheet.merge_range(merged, "")
+                if comment and name == "Adjustments":
+                    sheet.write_comment("C2", comment)
                 for number, line in enumerate(text.splitlines()):
                     sheet.write_row(number, 0, line.split(","))
         return loader(thidua, stand)(file, "--year", 2024, *words, status=status)
@@ -116,8 +118,8 @@ def test_a_sum_that_is_asked_about_is_not_called_missing():
 
 def test_a_folder_with_vietnamese_names_and_headings_loads(thidua, stand, tmp_path):
     tables = {
-        "Danh sách đơn vị": "Mã;Tên đơn vị;Cụm thi đua;Vai trò\nTA;UBND phường Mẫu An;Cụm số 1;"
-        "Cụm trưởng\nHB;UBND phường Mẫu Bình;Cụm số 1;Thành viên",
+        "Danh sách đơn vị": "Tên đơn vị;Cụm thi đua;Vai trò\nUBND phường Mẫu An;Cụm số 1;"
+        "Cụm trưởng\nUBND phường Mẫu Bình;Cụm số 1;Thành viên",
         "Tiêu chí chấm điểm": "Mã tiêu chí;Nội dung tiêu chí;Điểm tối đa\nI;Kinh tế;600\nII;Đảng;400",
         "Điểm tự chấm": "STT;Đơn vị;Tiêu chí I;Tiêu chí II;Tổng điểm;Ngày nộp\n"
         "1;Phường Mẫu An;580,5;390;970,5;25/11/2024\n2;Phường Mẫu Bình;560;380;940;25/11/2024",
@@ -134,5 +136,23 @@ def test_a_folder_with_vietnamese_names_and_headings_loads(thidua, stand, tmp_pa
     for name, text in tables.items():
         (folder / f"{name}.csv").write_text(text)
     loader(thidua, stand)(folder, "--year", 2024)
-    assert results(stand, ["HB"])["HB"][:2] == (937.5, "GOOD")
-    assert statuses(stand) == {"HB": "GRANTED"}
+    unit = "UBND-PHUONG-MAU-BINH"
+    assert results(stand, [unit])[unit][:2] == (937.5, "GOOD")
+    assert statuses(stand) == {unit: "GRANTED"}
+
+
+def test_a_comment_that_takes_back_a_row_stops_the_load(load):
+    assert "«Cancelled»: This comment on cell C2" in load(comment="Cancelled", status=1)
+    assert "Comments on cells are not read" in load(comment="See the minutes")
+
+
+def test_the_total_of_the_criteria_may_stand_in_their_column_of_codes(stand, load):
+    load(Criteria=YEAR["Criteria"].replace(",Total,", "Total,,"))
+    assert results(stand, ["ELM"])["ELM"][0] == 940
+
+
+def test_an_answer_holds_after_its_column_has_moved(load):
+    header, row = YEAR["Adjustments"].splitlines()
+    said = load(Adjustments=f"{header},Weight\n{row},7", status=1)
+    answer = re.search(r"chon-\w+=khong", said)[0]
+    load("--choose", answer, Adjustments=f"Weight,{header}\n7,{row}")

@@ -251,7 +251,7 @@ def test_the_file_from_before_a_correction_does_not_undo_it_unless_that_is_asked
     wrong = with_cell(DECISION, 1, name=MAI)
     enter(stand.ledger, wrong)
     run(DECISION, "--correct", REASON)
-    assert "paper=keep" in run(wrong, status=1)
+    assert "paper=…" in run(wrong, status=1)
     assert "như trước lần sửa sai" in run(wrong, "--choose", "paper=keep")
     run(wrong, "--correct", REASON, status=1)
     assert granted(stand) == {"SEN", "DAO"}

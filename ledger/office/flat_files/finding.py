@@ -176,7 +176,9 @@ class NamedFiles:
                 table = tables[0]
             elif (table := self._ask(sheets.file, sheet.name, free)) == NO:
                 continue
-            before = taken.get((table, sheets.file), replace(sheets, sheets=()))
+            is_first = all(file != sheets.file for _, file in taken)  # It gets the file's remarks.
+            empty = replace(sheets, sheets=(), remarks=sheets.remarks if is_first else ())
+            before = taken.get((table, sheets.file), empty)
             more = (*before.sheets, replace(sheet, hidden=False))
             taken[table, sheets.file] = replace(before, sheets=more)
         for (table, file), sheets in taken.items():
@@ -271,6 +273,7 @@ def _lacking(
         vietnamese += f"; không nhận ra cột {unknown}"
         english += f" These headings are unknown: {unknown}."
     if "to_points" in missing:
+        vietnamese += "; cột to_points («Điểm mới») ghi điểm sau điều chỉnh, không ghi số cộng, trừ"
         english += f" {NEW_POINTS}"
     line, says = sheet.rows[header.first].number, both(vietnamese, english)
     return fault_at(file, TablePart(sheet.name), line, "", says, None, layout.names)

@@ -72,7 +72,7 @@ _MARK = an_option("yes", "no", names=[("yes", word) for word in ("x", "y", "true
                   + [("no", word) for word in ("n", "false", "0")])  # fmt: skip
 _ROLES = an_option("HEAD", "DEPUTY", "MEMBER", names=(*ROLE_NAMES, ("MEMBER", "thành viên")))
 _ROLE_COLUMNS = (
-    spare("role", _ROLES, "Vai trò", "Chức vụ"),
+    spare("role", _ROLES, "Vai trò", "Chức vụ", "Chức vụ trong cụm"),
     spare("is_head", _MARK, "cluster_head"),
     spare("is_deputy", _MARK, "deputy_head"),
 )
@@ -355,7 +355,11 @@ class _Reading:
         may_lack = ("name", "from", "to", *(["cluster"] if len(codes) == 1 else []))
         names = {"cluster": names_by_code(clusters, "cluster")} if clusters else {}
         layout = UNITS if clusters else with_readers(UNITS, cluster=self._a_cluster())
-        table = _with_marked_roles(self._table(layout, *may_lack, names=names))
+        sheets = (sheet for of, _, sheet in self._files.sheets() if of is UNITS)
+        headers = filter(None, (known_header(sheet, UNITS) for sheet in sheets))
+        if any({"unit", "name"} & header.places.keys() == {"name"} for header in headers):
+            may_lack = ("unit", *may_lack[1:])
+        table = self._with_codes(_with_marked_roles(self._table(layout, *may_lack, names=names)))
         stored = self._ledger.states(Unit) if "name" not in table.columns else {}
 
         def name(row: FileRow) -> object:
@@ -379,6 +383,20 @@ class _Reading:
         return self._completed(
             table,
             {"cluster": (lambda _: only, only), "name": (name, _CODE), "from": (joined_on, since)},
+        )
+
+    def _with_codes(self, units: FileTable) -> FileTable:
+        """Return units that have only names with codes: the ledger's, or else made of the name."""
+        if "unit" in units.columns or not units.rows:
+            return units
+        stored = {unit.names.last: code for code, unit in self._ledger.states(Unit).items()}
+
+        def code(row: FileRow) -> str | None:
+            name: str | None = row["name"]
+            return name and (stored.get(name) or code_from_name(name))
+
+        return self._completed(
+            units, {"unit": (code, both("mã theo tên", "a code made of the name"))}
         )
 
     def _a_cluster(self) -> Reader:
@@ -427,22 +445,22 @@ class _Reading:
 
         def decision(row: FileRow) -> str:
             founded = stored.get(row["cluster"])
-            return founded.document.printed if founded else (CLUSTERS if listed else UNITS).file
+            return founded.document.printed if founded else table.file
 
         defaults: dict[str, _Default] = {
             "kind": (lambda row: None if row["cluster"] in stored else "CUM", "CUM"),
             "name": (name, _CODE),
-            "decision": (decision, f"«{CLUSTERS.file}»"),
+            "decision": (decision, f"«{table.file}»"),
         }
         new = ", ".join(code for code in table.rows_by("cluster") if code and code not in stored)
         if not listed and new:
             self.details.append(
                 both(
                     f"{CLUSTERS.file}: không có tệp này nên lấy các cụm {new} từ {units.file}; "
-                    f"tên như đã ghi, loại là CUM, văn bản thành lập là «{UNITS.file}»",
+                    f"tên như đã ghi, loại là CUM, văn bản thành lập là «{units.file}»",
                     f"{CLUSTERS.file}: No such file; the clusters {new} are taken from "
                     f"{units.file}, named as written, with the kind CUM and the founding document "
-                    f"«{UNITS.file}».",
+                    f"«{units.file}».",
                 )
             )
         if not (listed and new):

@@ -114,7 +114,11 @@ _KINDS = an_option("PHE_BINH", "NHAC_NHO", reprimand="PHE_BINH", reminder="NHAC_
 _RATINGS = ("EXCELLENT", "GOOD", "COMPLETED", "NOT_COMPLETED")
 UNIT_HEADINGS, CRITERION_HEADINGS = ("unit_id", "unit_code"), ("criterion_id", "criterion_code")
 _UNIT = Column("unit", a_code, headings=UNIT_HEADINGS)
-_DAY = Column("day", a_day, headings=("date", "on", *day_headings("adjusted", "decided", "rated")))
+_DAY = Column(
+    "day",
+    a_day,
+    headings=("date", "on", "decision_date", *day_headings("adjusted", "decided", "rated")),
+)
 _DOCUMENT = Column(
     "document",
     a_text,
@@ -172,10 +176,12 @@ _IN_VIETNAMESE = {
     "criterion": ("Tiêu chí", "Mã tiêu chí"),
     "to_points": ("Điểm mới", "Điểm sau điều chỉnh"),
     "from_points": ("Điểm cũ", "Điểm trước điều chỉnh"),
-    "day": ("Ngày", "Ngày điều chỉnh", "Ngày quyết định", "Ngày xếp loại"),
+    "day": ("Ngày", "Ngày điều chỉnh", "Ngày quyết định", "Ngày xếp loại", "Ngày họp"),
     "issued_on": ("Ngày ban hành", "Ngày"),
     "decided_on": ("Ngày quyết định", "Ngày"),
     "withdrawn_on": ("Ngày thu hồi",),
+    "withdrawal": ("Văn bản thu hồi",),
+    "rated_by": ("Cơ quan xếp loại", "Nơi xếp loại"),
     "document": ("Số văn bản", "Văn bản", "Số quyết định", "Quyết định", "Số ký hiệu"),
     "reason": ("Lý do",),
     "subject": ("Nội dung", "Trích yếu", "Lý do"),
