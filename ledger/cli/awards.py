@@ -69,7 +69,7 @@ def _quota(quota: QuotaTold) -> str:
     over = f", vượt {quota.over}" if quota.over else ""
     tied = f"; {quota.tie_says}: {', '.join(quota.order or quota.tied)}" if quota.tied else ""
     return (
-        f"{quota.cluster:<10}{_name(quota):<21} {room}: suy tôn {quota.nominated}, "
+        f"{quota.cluster:<9} {_name(quota):<21} {room}: suy tôn {quota.nominated}, "
         f"đề nghị {quota.proposed}, đã tặng {quota.granted}{over}{tied}"
     )
 
@@ -85,6 +85,6 @@ def _award(award: AwardTold) -> str:
         went_by = award.corrected.says if award.corrected else viet(award.points_then)
         then = f"{since} (khi xét ngày {viet_day(award.points_then_on)}: {went_by})"
     return (
-        f"{award.unit:<10}{_name(award):<21} {award.status_name}, "
+        f"{award.unit:<9} {_name(award):<21} {award.status_name}, "
         f"{viet(award.points)} điểm{then}{file}{flagged}"
     )

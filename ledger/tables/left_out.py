@@ -46,7 +46,8 @@ _RESULT = re.compile(
 _LISTED = re.compile(
     r"(?:not )?(?:yes|no|[yn]|true|false|granted|approved|accepted|refused|rejected|denied|declined"
     r"|deferred|pending|draft|withdrawn|revoked|cancell?ed|annulled|void(?:ed)?|deleted|official"
-    r"|provisional|excellent|good|completed|head|deputy|council|bonus|penalty|reprimand|reminder"
+    r"|provisional|excellent|good|completed|head|deputy|(?:cum|khoi) (?:truong|pho)"
+    r"|council|bonus|penalty|reprimand|reminder"
     r"|(?:da )?(?:thu hoi|huy(?: bo)?)|tu choi|khong (?:tang|duyet)|du thao)"
 )
 """Words that say what became of a row, or whose it is."""
@@ -187,7 +188,10 @@ def _meanings(sheet: Sheet, header: Header, at: int, layout: Layout, holds: str)
         is_alike = is_misspelling(header.heading(at), [column.name])
         is_author = holds == _UNITS and column.name.endswith("by")
         may_fit = is_choice(column) or not column.optional
-        fits = may_fit and all(accepts(column.reader, value) for value in values)
+        is_difference = column.name.endswith("_points") and any(v[0] in "+-−" for v in values)
+        fits = (
+            may_fit and not is_difference and all(accepts(column.reader, value) for value in values)
+        )
         is_state = column.name == "status" and _OF_A_STATE.search(plain(header.heading(at)))
         if column.name not in header.places and (is_alike or is_author or is_state or fits):
             names.append(column.name)

@@ -378,9 +378,7 @@ def test_an_award_that_lost_its_grounds_is_named_by_every_later_load(office):
     assert "No award breaks the rules" in office.load()
     office.add("adjustments", "ELDER,A,,400,2024-12-07,Hill note 3,Late,")
     for said in (office.load(), office.records_nothing()):
-        assert (
-            "ELDER: CITY_FLAG, by Decision 77\n    its conditions were not met at the time" in said
-        )
+        assert "ELDER: CITY_FLAG, by Decision 77\n    its conditions were not met\n" in said
 
 
 def test_an_award_that_has_gained_its_grounds_by_a_correction_breaks_no_rule(loaded):
@@ -392,7 +390,7 @@ def test_a_late_row_of_another_line_is_taken_and_its_award_is_judged_with_it(loa
     loaded.add("adjustments", "ALDER,B,,270,2024-12-07,River note 9,Late,")
     said = loaded.load()
     assert loaded.case("ALDER").points == 890
-    assert "ALDER: CITY_FLAG, by Decision 77\n    its conditions were not met at the time" in said
+    assert "ALDER: CITY_FLAG, by Decision 77\n    its conditions were not met\n" in said
     assert "flagged for review" not in said
 
 
@@ -418,6 +416,8 @@ def test_a_fact_that_was_entered_by_an_act_is_recognised(loaded):
 
 def test_an_empty_status_does_not_turn_a_refusal_into_a_grant(loaded):
     loaded.edit("awards", "GORSE,CITY_MERIT,REFUSED", "GORSE,CITY_MERIT,")
+    assert "other rows say GRANTED" in loaded.refused(*CORRECT)
+    loaded.edit("awards", ",GRANTED,", ",,")
     assert "An empty status would mean GRANTED" in loaded.refused(*CORRECT)
 
 

@@ -165,7 +165,9 @@ def test_the_rows_of_a_load_that_was_stored_without_a_mark_are_told_apart(new_le
     with new_ledger() as (stand, load):
         load(with_itemised_totals(Year(0, clusters=1)).write(tmp_path / "year"))
         marked = [*stand.journal.all()]
-        unmarked = [event.model_copy(update={"correlation": None}) for event in marked]
+        unmarked = [
+            event.model_copy(update={"correlation": None, "command": None}) for event in marked
+        ]
         keys = [*map(entry_keys(unmarked), unmarked)]
         assert keys == [*map(entry_keys(marked), marked)]
         assert len({keys[row.position - 1] for row in row_events(stand)}) == len(row_events(stand))

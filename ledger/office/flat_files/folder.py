@@ -72,7 +72,7 @@ _MARK = an_option("yes", "no", names=[("yes", word) for word in ("x", "y", "true
                   + [("no", word) for word in ("n", "false", "0")])  # fmt: skip
 _ROLES = an_option("HEAD", "DEPUTY", "MEMBER", names=(*ROLE_NAMES, ("MEMBER", "thành viên")))
 _ROLE_COLUMNS = (
-    spare("role", _ROLES, "Vai trò", "Chức vụ", "Chức vụ trong cụm"),
+    spare("role", _ROLES, "Vai trò", "Chức vụ", "Chức vụ trong cụm", "Vai trò trong cụm"),
     spare("is_head", _MARK, "cluster_head"),
     spare("is_deputy", _MARK, "deputy_head"),
 )
@@ -106,6 +106,7 @@ SELF_SCORES = with_aliases(
         "date",
         "Ngày nộp",
         "Ngày tự chấm",
+        "Ngày chấm",
         "Ngày",
     ),
 )
