@@ -222,6 +222,7 @@ def test_a_mended_nominee_is_a_correction_and_the_old_file_revives_nothing(revie
     assert [*reviewed.asks(reviewed.file(MINUTES))] == ["paper"]
     reviewed.run("record", reviewed.file(MINUTES), *AS, "--correct", "Gõ nhầm tên")
     assert nominated(stand) == NOMINATED
-    for again in (MINUTES + "\n", wrong + "\n"):
-        reviewed.record(reviewed.file(again))
+    assert [*reviewed.asks(reviewed.file(wrong + "\n"))] == ["paper"]
+    for again, answers in ((MINUTES + "\n", ()), (wrong + "\n", ["paper=keep"])):
+        reviewed.record(reviewed.file(again), *answers)
         assert not reviewed.events

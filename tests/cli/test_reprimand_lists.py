@@ -120,7 +120,8 @@ def test_a_letter_is_mended_from_any_kinds_to_any_others(stand):
             unit: KINDS[kind] for unit, kind in state.items()
         }
         assert len(papers(stand)) == len({*state.values()})
-    assert send(stand, *letter(**states[1])) is None  # as before a correction
+    assert asked(stand, *letter(**states[1])).name == "paper"  # as before a correction
+    assert send(stand, *letter(**states[1]), paper="keep") is None
     assert kinds(stand) == [("NHAC_NHO", "SEN")]
 
 
@@ -212,7 +213,8 @@ def test_a_grown_list_brings_back_neither_a_corrected_row_nor_a_void_one(stand, 
     send(stand, *OLD)
     send(stand, row("54/UBND-VP"), OLD[1], **MENDED)
     void(thidua, stand, batches(stand)[1])
-    send(stand, *OLD, NEW)
+    assert asked(stand, *OLD, NEW).name == "paper"
+    send(stand, *OLD, NEW, paper="keep")
     assert numbers(stand) == ["54", "95"]
 
 
@@ -229,7 +231,8 @@ def test_a_row_that_was_corrected_beyond_likeness_does_not_come_back(stand):
     send(stand, row())
     send(stand, row("54/UBND-VP"), **MENDED)
     send(stand, row("54/UBND-VP", unit=DAO), **MENDED)
-    send(stand, row(), NEW)
+    assert asked(stand, row(), NEW).name == "paper"
+    send(stand, row(), NEW, paper="keep")
     assert numbers(stand) == ["54", "95"]
 
 

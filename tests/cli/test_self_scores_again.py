@@ -68,7 +68,8 @@ def test_the_command_asks_and_a_typo_is_corrected_for_good(stand, record):
     status, said = record(2, "--correct", "Gõ nhầm")
     assert (status, sent(stand)) == (0, [[932], [862]]), said
     head = stand.journal.head()
-    assert [record(more)[0] for more in (2, 0)] == [0, 0]  # the same file, and the wrong one
+    assert [record(more)[0] for more in (2, 0)] == [0, 1]  # the same file, and the wrong one
+    assert record(0, "--choose", "paper=keep")[0] == 0
     assert stand.journal.head() == head
 
 

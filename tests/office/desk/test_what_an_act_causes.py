@@ -1,6 +1,7 @@
 """The check page tells which findings and breaches an act will cause; it warns and does not refuse."""
 
 from datetime import date
+from functools import partial
 
 from ledger.questions.awarding.award_register import award_register
 from tests.acts.conftest import COUNCIL, DISTRICT, HEAD, HEAD_UNIT, OFFICE, PAPER, UNITS, A
@@ -105,7 +106,9 @@ def test_a_change_that_the_head_makes_alone_is_shown_as_the_finding_it_becomes(o
     assert caused(head.send(act, with_deputy="1", **typed)) == []
 
 
-def test_a_second_deduction_for_one_reprimand_is_warned_of_and_recorded(office, at_desk):
+def test_a_second_deduction_for_one_reprimand_is_asked_about_warned_of_and_recorded(
+    office, at_desk
+):
     by_the_council(office)
     forward(office, "2024-11", paper())
     council = at_desk(COUNCIL.person)
@@ -113,7 +116,9 @@ def test_a_second_deduction_for_one_reprimand_is_warned_of_and_recorded(office, 
         "o.unit": A, "lines.0.criterion": "P.1", "lines.0.points": "-10", "reason": "bị phê bình",
         "document.printed": "Văn bản số 12/UBND-VP",
     }  # fmt: skip
-    check = council.send(f"{AT_COUNCIL}/scorecard.determine", **SEASON, **typed)
+    send = partial(council.send, f"{AT_COUNCIL}/scorecard.determine", **SEASON, **typed)
+    assert "có phải cùng việc đó không" in send().main.text
+    check = send(other_matter="1")
     (twice,) = caused(check)
     assert "bị trừ điểm thêm lần nữa" in twice
     assert "Đã ghi vào sổ" in confirm(council, check, _sure="1").main.text
