@@ -48,10 +48,16 @@ def search(
     responses=READ,
 )
 def document(
-    ledger: Asked, response: Response, code: PaperCode, as_of: AsOf = None
+    ledger: Asked,
+    response: Response,
+    code: PaperCode,
+    as_of: AsOf = None,
+    season: Annotated[
+        Code | None, Query(description="Năm thi đua, khi nhiều năm có văn bản cùng tên.")
+    ] = None,
 ) -> DocumentView:
     """Return a document with the events that name it."""
-    return marked(response, documents.document(ledger, code, as_of=as_of))
+    return marked(response, documents.document(ledger, code, season=season, as_of=as_of))
 
 
 @router.get(

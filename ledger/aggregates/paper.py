@@ -158,11 +158,15 @@ def fate_of(document: DocumentRef, known: Iterable[Noted], season: str) -> Noted
     only if it is in the register of `season`.
     """
     for noted in known:
-        has_years = _identity(document).when[1] and _identity(noted.document).when[1]
-        is_near = has_years or noted.season == season
+        is_near = (states_year(document) and states_year(noted.document)) or noted.season == season
         if is_near and noted.fate != "CORRECTED" and same_paper(noted.document, document):
             return noted
     return None
+
+
+def states_year(document: DocumentRef) -> bool:
+    """Return whether a reference says in which year its document was issued."""
+    return _identity(document).when[1] is not None
 
 
 def number_of(document: DocumentRef) -> str:

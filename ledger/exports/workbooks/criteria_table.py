@@ -61,11 +61,11 @@ class CriteriaTable(NamedTuple):
         widths = [width for _, width in KEPT] + [_FIGURE] * len(self.layers) * len(self.cards)
         for n, width in enumerate(widths):
             page.set_column(n, n, width)
-        height += self._head(book, page) + _criteria(book, page, lines)
+        scales = {of.summing.scale.total for _, of in self.cards}
+        height += self._head(book, page) + _criteria(book, page, lines, max(scales))
         rescaled = any(of.rescaling for _, of in self.cards)
         cut = any(of.card.uncut or (of.card.parts and of.card.parts.limits) for _, of in self.cards)
         last = _FIRST + len(lines)
-        scales = {of.summing.scale.total for _, of in self.cards}
         scale = scales.pop() if len(scales) == 1 else None
         under = _labels(book, page, last, scale, scaled=rescaled or cut)
         for n, (_, of) in enumerate(self.cards):
@@ -130,12 +130,17 @@ def _all_lines(cards: Sequence[Sequence[LineTold]]) -> dict[str, LineTold]:
     return dict(sorted(found.items(), key=lambda item: item[0] == last))
 
 
-def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineTold]) -> float:
-    """Write the criteria with their maximum, and return how high their rows are together."""
+def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineTold], scale: Decimal) -> float:
+    """Write the criteria with their maximum, and return how high their rows are together.
+
+    A deduction without a limit is stored with the whole `scale` as its limit; its cell stays empty.
+    """
     height = 0.0
     for row, line in enumerate(lines.values(), start=_FIRST):
         look = {"bold": True, "bg_color": GREY} if line.heading else {}
-        most = -line.max if line.max is not None and line.type == "penalty" else line.max
+        most = line.max
+        if most is not None and line.type == "penalty":
+            most = -most if most < scale else None
         book.write(page, row, 0, code_shown(line.criterion), **look)
         book.write(page, row, 1, line.name, **look)
         book.write(page, row, 2, None if line.rest_of else short_points(most), **look)

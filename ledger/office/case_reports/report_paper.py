@@ -24,10 +24,11 @@ from ledger.exports.documents.parts import (
 )
 from ledger.exports.documents.result_statement import steps_table
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import VIETNAM, viet, viet_day
+from ledger.kernel.values import VIETNAM, DocumentRef, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.case_files.contents import CLOSED_AS, CaseFile, CaseNote, PinnedMatter
 from ledger.office.case_reports.sections import ReportSection, report_sections
+from ledger.projections.papers import every_paper
 from ledger.proofs.paper_signatures.verdicts import FAULTY
 from ledger.questions.answer import EventTold
 from ledger.questions.awarding.result_sentences import result_sentences
@@ -184,14 +185,20 @@ class _Wording:
 
     def _events(self, events: Iterable[EventTold], units: tuple[str, ...]) -> PrintedTable:
         columns = head("Sự kiện", "Ai, khi nào", "Việc đã ghi, lý do", "Văn bản, điều khoản")
-        rows = tuple(self._event(event, units) for event in events)
+        events = [*events]
+        recorded = self._ledger.journal.chosen([event.position for event in events])
+        cited = {stored.position: every_paper(stored.facts, stored.source) for stored in recorded}
+        rows = tuple(self._event(event, cited[event.position], units) for event in events)
         return PrintedTable((14, 42, None, 44), columns, rows, size=11)
 
-    def _event(self, event: EventTold, units: tuple[str, ...]) -> PrintedRow:
+    def _event(
+        self, event: EventTold, cited: Sequence[DocumentRef], units: tuple[str, ...]
+    ) -> PrintedRow:
         written = _day(event.first_recorded_at)
         when = f"Ngày {viet_day(event.on)}"
         when += f"; ghi vào sổ ngày {viet_day(written)}" if written != event.on else ""
-        papers = [*dict.fromkeys(paper.printed for paper in distinct_papers(event.documents))]
+        documents = distinct_papers([*event.documents, *cited])
+        papers = [*dict.fromkeys(paper.printed for paper in documents)]
         about = (*event.stream.split("/")[1:], event.author.body)
         what = [sentence(for_officials(event.says, self.names, event.on, about=about, keep=papers))]
         if Scorecard.owns(event.stream) and units != (about[1],):

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
+from ledger.aggregates.paper import same_paper, states_year
 from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
@@ -26,7 +27,7 @@ EVENTS_SHOWN = 100
 NOT_NAMED = "chưa có sự kiện nào nêu văn bản này"
 
 _NAMED_AT = (
-    "select at_position from reading.event"
+    "select at_position, season from reading.event"
     " where words @@ %s::tsquery and at_position <= %s order by 1"
 )
 _CITING = (
@@ -61,17 +62,32 @@ class DocumentView(Answer):
     fates: tuple[PaperFate, ...]
     file_cited: tuple[FileCitation, ...] = ()
     """Everybody who cites one of its files, also as another document."""
+    season: str | None = None
+    """The season whose events name it; None if only events outside any season do."""
+    other_seasons: tuple[str, ...] = ()
+    """The seasons in which the same title means another document."""
 
 
-def document(ledger: Ledger, code: str, *, as_of: Moment = None) -> DocumentView:
-    """Return what rests on a document. Unknown: no event up to the point in time names it."""
+def document(
+    ledger: Ledger, code: str, *, season: str | None = None, as_of: Moment = None
+) -> DocumentView:
+    """Return what rests on a document. Unknown: no event up to the point in time names it.
+
+    Titles and numbers recur every year. If several seasons have a document with this code, it is
+    that of `season`, or else the one that was named last.
+    """
     cut, at = ledger.cut(as_of)
     if not code.isalnum():
         raise Unknown(NOT_NAMED)
     with ledger.glancing() as connection:
-        found = [row[0] for row in connection.execute(_NAMED_AT, (f"'#{code}'", cut.position))]
-    if not found:
+        named = connection.execute(_NAMED_AT, (f"'#{code}'", cut.position)).fetchall()
+    if not named:
         raise Unknown(NOT_NAMED)
+    last_named = {of_season: position for position, of_season in named if of_season}
+    if season not in last_named:
+        season = max(last_named, key=last_named.__getitem__, default=None)
+    others = _namesake_seasons(ledger, code, season, last_named) if season else ()
+    found = [position for position, of_season in named if of_season not in others]
     events = ledger.journal.chosen(found[:EVENTS_SHOWN])
     written = {
         paper.model_dump_json(): paper
@@ -92,6 +108,30 @@ def document(ledger: Ledger, code: str, *, as_of: Moment = None) -> DocumentView
         file_cited=file_citations(
             ledger, {d.file for d in written.values() if d.file}, cut.position
         ),
+        season=season,
+        other_seasons=others,
+    )
+
+
+def _namesake_seasons(
+    ledger: Ledger, code: str, season: str, last_named: dict[str, int]
+) -> tuple[str, ...]:
+    """Return the seasons whose document with this code is not that of `season`.
+
+    Two seasons share a document only if both state its year.
+    """
+    if len(last_named) == 1:
+        return ()
+    events = {event.position: event for event in ledger.journal.chosen(sorted(last_named.values()))}
+    papers = {
+        of_season: papers_of(events[position].facts, events[position].source)[code].document
+        for of_season, position in last_named.items()
+    }
+    own = papers.pop(season)
+    return tuple(
+        other
+        for other, paper in papers.items()
+        if not (states_year(own) and states_year(paper) and same_paper(own, paper))
     )
 
 
