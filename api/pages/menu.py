@@ -1,6 +1,7 @@
 """The menu (mục lục) on top of every page: the season's pages, and the desks of whoever reads."""
 
 from collections.abc import Sequence
+from datetime import date
 from typing import NamedTuple
 
 from starlette.requests import Request
@@ -11,7 +12,7 @@ from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.directory import season_in_words
+from ledger.questions.organising.directory import directory, season_in_words
 from ledger.questions.organising.officials import official_names
 from ledger.questions.organising.present_roles import AtWork, PresentRole, seasons_of
 
@@ -60,17 +61,43 @@ class Menu(NamedTuple):
     """The season that the page is about."""
     further: tuple[MenuLink, ...] = ()
     """Pages that have no place in the bar; they are in the reader's own menu."""
+    shown: str | None = None
+    """The code of the season to which the menu leads."""
+    names_season: bool = False
+    """Whether that is another season than the reader gets without asking for one."""
 
 
-def menu_of(request: Request, at: AtWork) -> Menu | None:
-    """Return the menu for a request, given its reader's roles; None for people who have none."""
+def season_asked(request: Request) -> str | None:
+    """Return the season that a link has carried to this page; None if it is not a known one."""
+    code = request.query_params.get("season")
+    seasons = directory(request.app.state.ledger).seasons if code else ()
+    return code if any(listed.season == code for listed in seasons) else None
+
+
+def usual_season(ledger: Ledger, running: str | None, day: date | None) -> str | None:
+    """Return the season for a page that names none: the running one, if it had begun by `day`."""
+    if day is None:
+        return running
+    begun = [listed.season for listed in directory(ledger).seasons if listed.starts_on <= day]
+    return running if running in begun or not begun else begun[0]
+
+
+def menu_of(
+    request: Request, at: AtWork, own_season: str | None = None, day: date | None = None
+) -> Menu | None:
+    """Return the menu for a request, given its reader's roles; None for people who have none.
+
+    `own_season` is that of the event or case on the page, and `day` the one that the reader chose.
+    """
     ledger: Ledger = request.app.state.ledger
     roles, running = at
     if not roles:
         return None
     path: str = request.scope["path"]
     named = _OF_SEASON.match(path)
-    season = named[1] if named else running
+    about = named[1] if named else season_asked(request) or own_season
+    usual = usual_season(ledger, running, day)
+    season = about or usual
     called = season_in_words(ledger, season, "Năm") if season else ""
     places, further = _pages(season, log=ledger.log is not None)
     if season and not rules_at_hand(ledger, season).awards:
@@ -88,8 +115,10 @@ def menu_of(request: Request, at: AtWork) -> Menu | None:
             for p, role in sorted(desks.items(), key=lambda one: one[1].role is Role.ADMIN)
         ),
         own.name if own else roles[0].title,
-        MenuLink(called, f"/seasons/{named[1]}") if named else None,
+        MenuLink(called, f"/seasons/{about}") if about else None,
         tuple(MenuLink(n, p) for n, p in further),
+        season,
+        season != usual,
     )
 
 

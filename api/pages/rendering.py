@@ -27,6 +27,7 @@ from api.pages.menu import Menu, menu_of, menu_of_error
 from api.pages.offers import Offer, debt_forms, desks_for, offers
 from api.pages.short_names import short_names
 from api.pages.starting.tours import strip
+from api.pages.viewpoint import TIME_PARAMETERS, Viewpoint, day_of, time_asked
 from api.sign_in.guard import SAFE
 from api.sign_in.identity import Caller
 from ledger.aggregates.award import AUTHORITIES
@@ -106,6 +107,8 @@ class Page(NamedTuple):
     valid_on: date | None = None
     trail: tuple[tuple[str, str], ...] = ()
     """The way here: (name, address) from the start page on."""
+    season: str | None = None
+    """The season of what the page shows, if its address names none."""
 
     def link(self, path: str, fragment: str = "", **asked: str) -> str:
         """Return an address with the same point in time, and with what else it asks for.
@@ -113,21 +116,35 @@ class Page(NamedTuple):
         >>> Page("", as_of=12).link("/seasons/2024/units/A/scorecard", "I.3")
         '/seasons/2024/units/A/scorecard?as_of=12#I.3'
         """
-        if self.as_of is not None or self.valid_on:
-            day = self.valid_on.isoformat() if self.valid_on else ""
-            asked |= {"as_of": self.moment, "valid_on": day}
+        asked |= self.time
         found = address(path)
         if asked and (query := urlencode({name: value for name, value in asked.items() if value})):
             found += f"?{query}"
         return f"{found}#{fragment}" if fragment else found
 
-    def known(self, path: str) -> str:
-        """Return an address with `as_of` but without `valid_on`.
+    @property
+    def time(self) -> dict[str, str]:
+        """Return the point in time as parameters of an address; none for the present."""
+        if self.as_of is None and self.valid_on is None:
+            return {}
+        values = self.moment, self.valid_on.isoformat() if self.valid_on else ""
+        return {name: value for name, value in zip(TIME_PARAMETERS, values, strict=True) if value}
 
-        >>> Page("", as_of=12, valid_on=date(2024, 6, 30)).known("/events/12")
-        '/events/12?as_of=12'
+    @property
+    def day(self) -> date | None:
+        """Return the day that was asked for; None for the present or an event's position."""
+        return self.valid_on or day_of(self.as_of)
+
+    def now(self, word: str = "nay") -> str:
+        """Return `word` for the present, and otherwise the page's point in time in its place.
+
+        >>> Page("").now("Nay"), Page("", valid_on=date(2024, 12, 15)).now("Nay")
+        ('Nay', 'Đến ngày 15/12/2024')
         """
-        return self._replace(valid_on=None).link(path)
+        if not self.time:
+            return word
+        until = f"ngày {viet_day(self.day)}" if self.day else f"sự kiện số {self.as_of}"
+        return f"{'Đến' if word[0].isupper() else 'đến'} {until}"
 
     def on(self, day: date, path: str) -> str:
         """Return an address as of the end of another day.
@@ -209,8 +226,11 @@ def render(
     answer = given.get("answer")
     card = answer if isinstance(answer, Explanation) else None
     is_refused_as_damaged = status == HTTPStatus.LOCKED  # such a page says so itself
+    chosen = Page("", *time_asked(request.query_params)) if not failed else page
     if not failed:
-        menu, to_do = _for_reader(request, caller) if caller else (None, [])
+        menu, to_do = (
+            _for_reader(request, caller, page.season, chosen.day) if caller else (None, [])
+        )
     elif is_refused_as_damaged and caller:
         with suppress(Damaged):
             menu = menu_of(request, at_work(ledger, caller.person, ledger.today()))
@@ -235,6 +255,7 @@ def render(
     )
     body = ENVIRONMENT.get_template(template).render(
         page=page,
+        chosen_time=chosen,
         shown_at=request.scope["path"] + (f"?{query}" if query else ""),
         in_address=request.query_params.multi_items(),
         caller=caller,
@@ -252,7 +273,13 @@ def render(
     )
     if caller and caller.reads and not failed:
         body = _with_objections(_DRAWN.get(), body)
-    response = HTMLResponse(_with_verdicts(request.app.state.ledger, body), status)
+    body = _with_verdicts(ledger, body)
+    if menu and not failed:
+        ignores_as_of = chosen.as_of is not None and page.as_of is None
+        path = request.scope["path"]
+        viewpoint = Viewpoint(path, chosen.time, menu.shown, menu.names_season, ignores_as_of)
+        body = viewpoint.kept_in(ledger, body)
+    response = HTMLResponse(body, status)
     if position is not None:
         response.headers["Ledger-Position"] = str(position)
     return response
@@ -343,12 +370,14 @@ def _with_season_named(page: Page, ledger: Ledger, season: str) -> Page:
     return page._replace(title=said(page.title), trail=trail)
 
 
-def _for_reader(request: Request, caller: Caller) -> tuple[Menu | None, list[Offer]]:
+def _for_reader(
+    request: Request, caller: Caller, season: str | None, day: date | None
+) -> tuple[Menu | None, list[Offer]]:
     """Return the menu, and what the reader may do about what the page shows."""
     ledger: Ledger = request.app.state.ledger
     if request.method not in SAFE:  # something may have been recorded since the request came
         ledger.kept.look()
-    menu = menu_of(request, at_work(ledger, caller.person, ledger.today()))
+    menu = menu_of(request, at_work(ledger, caller.person, ledger.today()), season, day)
     if menu is None or not menu.desks or request.scope["path"].startswith("/desk/"):
         return menu, []
     return menu, offers(ledger, caller.person, request.path_params)
@@ -410,15 +439,17 @@ def stage_said(code: str | None) -> str:
 
 
 def award_said(code: str | None, under: str | None = None) -> str:
-    """Return the short name of an award under a regulation; without one, under that of the page.
-
-    An award that it lacks was recorded under another one, and has the name that it had there.
-    """
+    """Return the short name of an award under a regulation; without one, under that of the page."""
     if code is None:
         return "—"
-    rules = rules_of(under)
-    if code not in rules.rank and (drawing := _DRAWN.get(None)):
-        others = reversed(drawing.ledger.regulations.offered())
+    rules, drawing = rules_of(under), _DRAWN.get(None)
+    return award_named(drawing.ledger, code, rules) if drawing else rules.award_label(code)
+
+
+def award_named(ledger: Ledger, code: str, rules: Regulation) -> str:
+    """Return an award's short name. One that `rules` lacks has it from another regulation."""
+    if code not in rules.rank:
+        others = reversed(ledger.regulations.offered())
         rules = next((other for other in others if code in other.rank), rules)
     return rules.award_label(code)
 

@@ -15,6 +15,7 @@ from starlette.responses import Response, StreamingResponse
 
 from api.asking import Asked, AsOf, api_router, link_next, marked
 from api.contract import NEXT, errors, headers
+from api.downloads import dated_name
 from api.parameters import not_taken
 from api.problems import NotServed, field_problem
 from ledger.exports.reporting.feed_descriptions import (
@@ -250,12 +251,13 @@ def _whole(ledger: Ledger, asked: FeedRequest, form: FeedFormat, media: str) -> 
         file.file.close()
         raise
     suffix = Format.CSV if form.media_type == CSV else Format.JSONL
+    name = dated_name(f"{asked.name}-{position}.{suffix}", None, asked.valid_on)
     return StreamingResponse(
         file.chunks(),
         media_type=media,
         headers={
             "Content-Length": str(file.length),
-            "Content-Disposition": f'attachment; filename="{asked.name}-{position}.{suffix}"',
+            "Content-Disposition": f'attachment; filename="{name}"',
             "Ledger-Position": str(position),
             **_resuming(token),
         },

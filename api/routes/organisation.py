@@ -7,13 +7,14 @@ from starlette.responses import Response
 
 from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import READ, errors
-from api.downloads import download
+from api.downloads import dated_name, download
 from api.routes.units import Cluster, Season, Unit
 from api.routes.workbooks import declared_workbook
 from ledger.exports.workbooks.sheet import XLSX
 from ledger.exports.workbooks.unit_years import years_workbook
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
+from ledger.questions.answer import Moment
 from ledger.questions.awarding.unit_years import YearsOfUnit, unit_years
 from ledger.questions.organising import leadership as leaderships
 from ledger.questions.organising import lineage as lineages
@@ -103,13 +104,13 @@ def years_of_unit(ledger: Asked, response: Response, unit: Unit, cut: AskedFor) 
 )
 def years_in_workbook(ledger: Asked, unit: Unit, cut: AskedFor) -> Response:
     """Return a unit's results year by year as a workbook."""
-    return given_years(ledger, unit_years(ledger, unit, **cut._asdict()))
+    return given_years(ledger, unit_years(ledger, unit, **cut._asdict()), cut.as_of)
 
 
-def given_years(ledger: Ledger, answer: YearsOfUnit) -> Response:
+def given_years(ledger: Ledger, answer: YearsOfUnit, as_of: Moment) -> Response:
     """Return a unit's years as a file that is named after the unit."""
     ledger.expect_verified()
-    name = f"thanh-tich-cac-nam-{answer.unit}.xlsx"
+    name = dated_name(f"thanh-tich-cac-nam-{answer.unit}.xlsx", as_of, answer.valid_on)
     return download(years_workbook(answer), XLSX, name, answer.as_of)
 
 

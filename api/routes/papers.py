@@ -12,7 +12,7 @@ from starlette.responses import Response
 from api.asking import Acting, Asked, AskedFor, By, IdempotencyKey, api_router
 from api.bodies import Route, strict_json
 from api.contract import READ, Responses, errors, headers
-from api.downloads import download
+from api.downloads import dated_name, download
 from api.routes.units import Cluster, Season
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.folder import ZIP, meeting_folder, plain_name
@@ -319,11 +319,18 @@ def paper_file(drawing: Drawing, wanted: WantedPaper, paper: PrintedPaper, as_: 
         (written(paper), DOCX) if as_ == "docx" else (printed(paper, drawing.at), PDF)
     )  # fmt: skip
     name = plain_name(f"{wanted.kind.trait.viet} {drawing.named(wanted)}")
-    return download(body, kind, f"{name}.{as_}", drawing.as_of)
+    return download(
+        body,
+        kind,
+        dated_name(f"{name}.{as_}", drawing.asked_as_of, drawing.valid_on),
+        drawing.as_of,
+    )
 
 
 def folder_file(drawing: Drawing, season: str, cluster: str) -> Response:
     """Return the folder for a cluster's meeting as a download."""
     body = meeting_folder(drawing, cluster)
     name = plain_name(f"Hồ sơ họp {season} {drawing.scores(cluster).places.cluster}")
-    return download(body, ZIP, f"{name}.zip", drawing.as_of)
+    return download(
+        body, ZIP, dated_name(f"{name}.zip", drawing.asked_as_of, drawing.valid_on), drawing.as_of
+    )

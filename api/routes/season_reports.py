@@ -8,7 +8,7 @@ from starlette.responses import Response
 
 from api.asking import Asked, AskedFor, api_router, marked
 from api.contract import errors
-from api.downloads import download
+from api.downloads import dated_name, download
 from api.routes.feeds import expect_csv
 from api.routes.units import Season
 from ledger.exports.season_reports.files import report_csv, report_sheet
@@ -55,7 +55,7 @@ def one_report(
     if comma:
         expect_csv(format)
     answer = season_report(ledger, season, report.value, **cut._asdict())
-    name, at = f"bao-cao-{season}-{answer.report}.{form}", answer.as_of
+    name, at = dated_name(f"bao-cao-{season}-{answer.report}.{form}", *cut), answer.as_of
     if form != "json":
         ledger.expect_verified()
     if form == "csv":

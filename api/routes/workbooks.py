@@ -1,14 +1,17 @@
 """Routes for workbooks (bảng tính) that offices go on working with."""
 
+from datetime import date
+
 from starlette.responses import Response
 
 from api.asking import Asked, AskedFor, api_router
 from api.contract import Responses, errors
-from api.downloads import download
+from api.downloads import dated_name, download
 from api.routes.units import Cluster, Season, Unit
 from ledger.exports.workbooks.results import Results, cluster_results, season_results
 from ledger.exports.workbooks.self_score_form import SelfScoreForm, self_score_form
 from ledger.exports.workbooks.sheet import XLSX, workbook
+from ledger.questions.answer import Moment
 
 router = api_router("/v1/seasons/{season}", "workbooks")
 
@@ -33,7 +36,7 @@ _RESULTS = declared_workbook(
 )
 def of_season(ledger: Asked, season: Season, cut: AskedFor) -> Response:
     """Return the results of all clusters of a season in one workbook."""
-    return given_results(season_results(ledger, season, **cut._asdict()), season)
+    return given_results(season_results(ledger, season, **cut._asdict()), cut, season)
 
 
 @router.get(
@@ -46,7 +49,7 @@ def of_season(ledger: Asked, season: Season, cut: AskedFor) -> Response:
 def of_cluster(ledger: Asked, season: Season, cluster: Cluster, cut: AskedFor) -> Response:
     """Return the results of a cluster as a workbook."""
     found = cluster_results(ledger, season, cluster, **cut._asdict())
-    return given_results(found, season, cluster)
+    return given_results(found, cut, season, cluster)
 
 
 @router.get(
@@ -61,10 +64,10 @@ def form_of_unit(ledger: Asked, season: Season, unit: Unit) -> Response:
     return given_form(self_score_form(ledger, season, unit))
 
 
-def given_results(found: Results, *of: str) -> Response:
+def given_results(found: Results, cut: tuple[Moment, date | None], *of: str) -> Response:
     """Return results as a file that is named after the season, and the cluster if it is of one."""
     name = "-".join(["ket-qua-thi-dua", *of])
-    return download(found.workbook(), XLSX, f"{name}.xlsx", found.as_of)
+    return download(found.workbook(), XLSX, dated_name(f"{name}.xlsx", *cut), found.as_of)
 
 
 def given_form(form: SelfScoreForm) -> Response:

@@ -118,7 +118,7 @@ class Crawl:
     def _wanted(self, who: str, address: str) -> bool:
         path, query = urlsplit(address)[2:4]
         route, parts = self._route(path)
-        asked = {name for name, _ in parse_qsl(query)}
+        asked = {name for name, _ in parse_qsl(query)} - {"season"}
         kind: tuple = (route, *(parts[name] for name in parts if name in _OWN_PAGE))
         if "position" in parts:
             kind += (self.topics.get(int(parts["position"])),)

@@ -47,7 +47,7 @@ def report_page(request: Request, ledger: Asked, person: CaseReader, case: str) 
     return render(
         request,
         "case_report.html",
-        Page("Báo cáo kết quả kiểm tra", trail=trail),
+        Page("Báo cáo kết quả kiểm tra", trail=trail, season=file.season),
         file=file,
         sections=sections,
         names=names_in_season(ledger, file.season, None, None),

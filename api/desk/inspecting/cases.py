@@ -201,7 +201,11 @@ def _question(request: Request, ledger: Ledger, person: str, case: str, form: Ca
     return render(
         request,
         "case_question.html",
-        Page("Kiểm tra trước khi ghi vào sổ", trail=(*_TRAIL, (heading.title, f"/cases/{case}"))),
+        Page(
+            "Kiểm tra trước khi ghi vào sổ",
+            trail=(*_TRAIL, (heading.title, f"/cases/{case}")),
+            season=heading.season,
+        ),
         case=heading,
         form=form,
         event=event_view(rehearsal.events[0]),
@@ -235,7 +239,8 @@ def _case(request: Request, ledger: Ledger, person: str, case: str, form: CaseFo
     return render(
         request,
         "case.html",
-        Page(TITLE, trail=_TRAIL),  # a browser's history keeps the title, so it is not the case's
+        # A browser's history keeps the title, so it is not the case's.
+        Page(TITLE, trail=_TRAIL, season=whole.season),
         status=422 if form.faults else 200,
         season=whole.season,
         reader=person,

@@ -30,4 +30,4 @@ def years_page(request: Request, ledger: Asked, unit: Code, cut: CutAsked) -> Re
 @router.get("/units/{unit}/years.xlsx")
 def years_as_workbook(ledger: Asked, unit: Code, cut: CutAsked) -> Response:
     """Return the same as a workbook."""
-    return given_years(ledger, unit_years(ledger, unit, **cut._asdict()))
+    return given_years(ledger, unit_years(ledger, unit, **cut._asdict()), cut.as_of)

@@ -11,7 +11,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.downloads import download
+from api.downloads import dated_name, download
 from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from ledger.exports.workbooks.events import sheet_of_events
 from ledger.exports.workbooks.sheet import CSV, XLSX, Tab, csv_text, workbook
@@ -212,7 +212,9 @@ def events_as_workbook(request: Request, ledger: Asked, season: Code, cut: CutAs
     """Return all events that an address asks for as a spreadsheet."""
     sheet, at = _sheet(request, ledger, season, cut)
     ledger.expect_verified()
-    return download(workbook([sheet], at), XLSX, f"cac-viec-da-ghi-{season}.xlsx", at)
+    return download(
+        workbook([sheet], at), XLSX, dated_name(f"cac-viec-da-ghi-{season}.xlsx", *cut), at
+    )
 
 
 @router.get("/seasons/{season}/events.csv")
@@ -220,7 +222,7 @@ def events_as_csv(request: Request, ledger: Asked, season: Code, cut: CutAsked) 
     """Return all events that an address asks for as CSV."""
     sheet, at = _sheet(request, ledger, season, cut)
     ledger.expect_verified()
-    return download(csv_text(sheet), CSV, f"cac-viec-da-ghi-{season}.csv", at)
+    return download(csv_text(sheet), CSV, dated_name(f"cac-viec-da-ghi-{season}.csv", *cut), at)
 
 
 def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple[Tab, CutTold]:

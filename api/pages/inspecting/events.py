@@ -18,6 +18,7 @@ from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
 from ledger.aggregates.scorecard.movements import LineMovement, lines_set
 from ledger.audit.evidence.glossary import OPEN_NAMES
 from ledger.journal.checked_reads import Damaged
+from ledger.journal.journal import Cut
 from ledger.kernel.events import Event, viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
@@ -29,6 +30,7 @@ from ledger.questions.organising.clauses import ClauseTold, rules_of_clause
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.persons import Seer
+from ledger.questions.organising.season_streams import season_of
 from ledger.questions.scoring.explanation import restated
 from ledger.rulebook.regulation import DEFAULT, Coverage, coverage, readings_of
 from ledger.rulebook.unitemised import rest_name
@@ -63,6 +65,8 @@ def event_page(
 def _event_page(
     request: Request, ledger: Ledger, position: int, cut: PageCut, to: Seer
 ) -> Response:
+    if cut.valid_on and not Cut(position, cut.valid_on).keeps(ledger.journal.at(position)):
+        cut = cut._replace(valid_on=None)  # a later event; the layout says that the day is passed
     answer = event(ledger, position, **cut._asdict(), to=to)
     happened = answer.event
     title = f"Sự kiện số {position}"
@@ -76,7 +80,9 @@ def _event_page(
     return render(
         request,
         "event.html",
-        Page(title, *cut, trail=((title, f"/events/{position}"),)),
+        Page(
+            title, *cut, trail=((title, f"/events/{position}"),), season=season_of(happened.stream)
+        ),
         answer=answer,
         names=names_over_time(ledger, **cut._asdict()),
         happened=facts,

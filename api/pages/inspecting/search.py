@@ -7,8 +7,10 @@ from fastapi import Path, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, page_router
+from api.asking import Asked, Sees, caller_of, page_router
+from api.pages.menu import season_asked, usual_season
 from api.pages.rendering import CutAsked, Page, render
+from api.pages.viewpoint import day_of
 from api.routes.files import ReadableFile
 from ledger.aggregates.name_register import ERASED
 from ledger.kernel.actors import Role
@@ -21,6 +23,7 @@ from ledger.questions.organising.body import body, terms_led
 from ledger.questions.organising.directory import directory, names_over_time
 from ledger.questions.organising.officials import official_called
 from ledger.questions.organising.person_record import person
+from ledger.questions.organising.present_roles import at_work
 
 router = page_router()
 
@@ -60,7 +63,7 @@ def search_page(
     return render(
         request,
         "search.html",
-        Page(f"Tìm «{q.strip()}»" if q.strip() else "Tìm", *cut, trail=(("Tìm", "/search"),)),
+        Page(f"Tìm «{q.strip()}»" if q.strip() else "Tìm", cut.as_of, trail=(("Tìm", "/search"),)),
         answer=answer,
         names=names_over_time(ledger, None, None),
         headings=HEADINGS,
@@ -112,12 +115,20 @@ def document_page(
     cut: CutAsked,
 ) -> Response:
     """Return a document, with every event that names it."""
-    answer = document(ledger, code, as_of=cut.as_of)
+    running = at_work(ledger, caller_of(request).person, ledger.today()).season
+    day = cut.valid_on or day_of(cut.as_of)
+    season = season_asked(request) or usual_season(ledger, running, day)
+    answer = document(ledger, code, season=season, as_of=cut.as_of)
     title = answer.written[0].printed
     return render(
         request,
         "document.html",
-        Page(title[:120], *cut, trail=((title[:60], f"/documents/{code}"),)),
+        Page(
+            title[:120],
+            cut.as_of,
+            trail=((title[:60], f"/documents/{code}"),),
+            season=answer.season,
+        ),
         answer=answer,
         names=names_over_time(ledger, None, None),
         shown=EVENTS_SHOWN,
@@ -149,7 +160,7 @@ def person_page(request: Request, ledger: Asked, who: Code, cut: CutAsked, to: S
     return render(
         request,
         "person.html",
-        Page(title, *cut, trail=((title, f"/persons/{who}"),)),
+        Page(title, cut.as_of, trail=((title, f"/persons/{who}"),)),
         answer=answer,
         names=names_over_time(ledger, None, None),
         seasons=_seasons(ledger),
@@ -162,14 +173,14 @@ def person_page(request: Request, ledger: Asked, who: Code, cut: CutAsked, to: S
 
 
 @router.get("/bodies/{code}")
-def body_page(request: Request, ledger: Asked, code: Code, cut: CutAsked) -> Response:
+def body_page(request: Request, ledger: Asked, code: Code, _: CutAsked) -> Response:
     """Return a unit, office, council or cluster, with its names and its people."""
     answer = body(ledger, code)
     title = answer.names[-1].name
     return render(
         request,
         "body.html",
-        Page(title, *cut, trail=((title, f"/bodies/{code}"),)),
+        Page(title, trail=((title, f"/bodies/{code}"),)),
         answer=answer,
         names=names_over_time(ledger, None, None),
         heading=HEADINGS[answer.kind],

@@ -10,9 +10,10 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router, service_address
-from api.downloads import download
+from api.downloads import dated_name, download
 from api.pages.rendering import ENVIRONMENT, CutAsked, Page, PageCut, render
 from api.pages.reporting.charts import Measure, ReportCharts, mean_days
+from api.pages.viewpoint import day_of
 from api.routes.season_reports import ReportName
 from ledger.exports.reporting.feed_requests import SERVED
 from ledger.exports.season_reports.files import report_sheet
@@ -90,7 +91,7 @@ def reports_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
     at = basis.answer.as_of
     book = workbook([report_sheet(name, kind.rows(basis)) for name, kind in REPORTS.items()], at)
     ledger.expect_verified()
-    return download(book, XLSX, f"bao-cao-{season}.xlsx", at)
+    return download(book, XLSX, dated_name(f"bao-cao-{season}.xlsx", *cut), at)
 
 
 @router.get("/seasons/{season}/reports/{report}.svg")
@@ -101,8 +102,9 @@ def chart_file(ledger: Asked, season: Code, report: ReportName, cut: CutAsked) -
         chart=reports.charts[report.value],
         season=season_in_words(ledger, season, "Năm thi đua"),
         answer=reports.basis.answer,
+        known_on=day_of(cut.as_of),
     )
-    name = f"bao-cao-{season}-{report.value}.svg"
+    name = dated_name(f"bao-cao-{season}-{report.value}.svg", *cut)
     ledger.expect_verified()
     return download(picture.encode(), "image/svg+xml", name, reports.basis.answer.as_of)
 

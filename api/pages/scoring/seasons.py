@@ -19,6 +19,7 @@ from api.pages.awarding.pipeline import Pipeline, pipeline_of
 from api.pages.rendering import CutAsked, Page, PageCut, address, render
 from api.pages.scoring import season_summary as summary
 from api.pages.scoring.dots import MANY, DotChart, dot_chart
+from api.pages.scoring.standings_table import StandingsTable
 from api.pages.scoring.units import raising
 from api.pages.starting.places import next_season_link
 from api.pages.watching import watched
@@ -26,7 +27,6 @@ from ledger.journal.journal import Cut
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.awarding.award_register import AwardTold, award_register
-from ledger.questions.awarding.eligibility import eligibilities_at
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.directory import NamesView, names_in_season
 from ledger.questions.organising.present_roles import at_work
@@ -37,7 +37,6 @@ from ledger.questions.scoring.season_overview import (
     progress,
     season_overview,
 )
-from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import (
     dossiers_in,
     findings_in,
@@ -153,21 +152,23 @@ def units_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> 
     )
 
 
+@router.get("/seasons/{season}/units/{unit}")
+def unit_page(request: Request, season: Code, unit: Code) -> Response:
+    """Lead to the unit's scorecard, which is its page in a season."""
+    path = f"/seasons/{season}/units/{unit}/scorecard"
+    return RedirectResponse(f"{path}?{request.url.query}" if request.url.query else path, 307)
+
+
 @router.get("/seasons/{season}/clusters/{cluster}/standings")
 def standings_page(
     request: Request, ledger: Asked, season: Code, cluster: Code, cut: CutAsked
 ) -> Response:
     """Return the standings of a cluster."""
-    answer = standings(ledger, season, cluster, **cut._asdict())
-    names = names_in_season(ledger, season, **cut._asdict())
+    table = StandingsTable(ledger, season, cluster, cut)
+    answer, names, rules = table.answer, table.names, table.rules
     name = names.get(cluster, cluster)
     path = f"/seasons/{season}/clusters/{cluster}/standings"
     units = [row.unit for row in answer.rows]
-    at = answer.as_of.position
-    rules = ledger.regulations.by_id(answer.regulation)
-    awards = [award.code for award in rules.awards if not (award.lowered_only or award.by_place)]
-    verdicts = eligibilities_at(ledger, season, units, at, **cut._asdict()) if awards else []
-    stages = Counter(row.stage for row in answer.rows if row.left_on is None)
     return render(
         request,
         "standings.html",
@@ -177,12 +178,8 @@ def standings_page(
         heading=summary.cluster_heading(answer.rows, names),
         chart=dot_chart({cluster: answer.rows}, rules, names, named=True),
         once=_drawn_once(ledger, path, cut, names),
-        staying=stages.total(),
-        usual=max(stages.items(), key=lambda stage: stage[1], default=(None, 0)),
-        awards=awards,
+        table=table,
         graded=bool(rules.grades),
         disagreeing=cut == (None, None) and raising(request, ledger, season, "RANKING", units),
-        verdicts={(e.unit, v.requested): v for e in verdicts for v in e.verdicts},
-        lowered={e.unit: e.lowered for e in verdicts},
         ties={rank for rank, n in Counter(row.rank for row in answer.rows).items() if n > 1},
     )

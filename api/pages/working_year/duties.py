@@ -4,7 +4,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
-from api.downloads import download
+from api.downloads import dated_name, download
 from api.pages.inspecting.event_list import day_typed
 from api.pages.rendering import CutAsked, Page, render
 from api.pages.working_year.duty_grid import by_cluster
@@ -80,4 +80,9 @@ def duties_as_workbook(
     names = names_in_season(ledger, season, **cut._asdict())
     sheet = sheet_of_duties(answer, names, ledger.regulations.by_id(answer.regulation))
     ledger.expect_verified()
-    return download(workbook([sheet], answer.as_of), XLSX, f"viec-muon-{season}.xlsx", answer.as_of)
+    return download(
+        workbook([sheet], answer.as_of),
+        XLSX,
+        dated_name(f"viec-muon-{season}.xlsx", *cut),
+        answer.as_of,
+    )

@@ -111,7 +111,7 @@ class Drawing:
         self._coming = coming
         cut, at = ledger.cut(coming[0].position - 1 if coming else as_of, valid_on)
         self.as_of = cut_view(at)
-        self.valid_on = valid_on
+        self.asked_as_of, self.valid_on = as_of, valid_on
         self._ledger, self._read = ledger, ledger.reckoning(cut).supposing(coming)
         self._asked = ledger, self._read, at, season
         self._code, self._proceedings = season, Proceedings(self._read, season)
