@@ -56,9 +56,14 @@ def starts_from(facts: Event, other: Event) -> bool:
     It does if both set the same criterion, or if `facts` confirms the total and `other` sets any
     points. A figure for a group counts as setting every criterion below it.
     """
+    return sets_same_criterion(facts, other) or bool(facts.goes_by_total and lines_set(other))
+
+
+def sets_same_criterion(facts: Event, other: Event) -> bool:
+    """Return whether two events both set a criterion, directly or by a figure for its group."""
     lines = {line.criterion for line in lines_set(other)} | covered(other)
     own = {line.criterion for line in lines_set(facts)} | covered(facts)
-    return bool(lines & own or (lines and facts.goes_by_total))
+    return bool(lines & own)
 
 
 def covered(facts: Event) -> set[str]:

@@ -75,7 +75,7 @@ def awards_said(
     wrong = f"; {counted} chưa đúng quy định" if faults else ""
     wrong += f"; {len(tasks)} trường hợp còn việc chưa xong" if tasks else ""
     if not (proposed := sum(award.is_proposal for award in awards)):
-        units = {award.unit for award in awards if not award.dropped}
+        units = {award.unit for award in awards if not (award.dropped or award.ended)}
         return f"{len(units)} đơn vị đang được xét, chưa trình khen{wrong}"
     if granted := sum(award.status == "GRANTED" for award in awards):
         return f"Đã tặng {granted} trên {proposed} {noun}{wrong}"

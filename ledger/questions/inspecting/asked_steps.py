@@ -7,8 +7,8 @@ back or reopened; what a council's decision leaves to another command; a cancell
 decision after an upheld complaint or an open flag; points set anew after a withdrawn reprimand,
 voided points or a flagged recomputation, as far as that explains them; the council's first
 deduction for a forwarded reprimand, up to the tariff or else a hundredth of the scale; a void
-registration entered again unchanged; a document that the council asked for; and a further notice
-whose figures or addressees are new.
+registration entered again unchanged; a document that the council asked for; a further notice whose
+figures or addressees are new; points that repeat the council's; and a task that was listed as owed.
 """
 
 from collections import defaultdict
@@ -17,6 +17,7 @@ from decimal import Decimal
 
 from ledger.aggregates import award, dispute, scorecard
 from ledger.aggregates.complaint import ComplaintDecided
+from ledger.aggregates.conduct import ShortcomingFound, ShortcomingWithdrawn
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandDocumentWithdrawn
 from ledger.aggregates.scorecard.movements import lines_set, with_restatements
@@ -29,6 +30,7 @@ from ledger.projections.projection import kind_of
 from ledger.projections.reprimand_account import Accounts
 from ledger.questions.disagreements.moved_places import OUTSIDE, carries_out, moved_places
 from ledger.questions.organising.season_streams import season_of, streams_of
+from ledger.questions.owed.debts import debts_around
 from ledger.questions.scoring.reprimand_states import accounts_on, listed
 
 _WITH_CAUSES = ("dispute", "complaint", "reprimand")
@@ -38,6 +40,19 @@ _RESETTING = {
     ReprimandDocumentWithdrawn, scorecard.RecomputationFlagged, dispute.CouncilDecisionIssued,
     dispute.DisagreementSettled,
 }  # fmt: skip
+_TASK_COMMANDS = {
+    award.AwardNominated: "award.nominate",
+    award.AwardProposed: "award.propose",
+    award.ProposalReturned: "award.return-proposal",
+    award.AwardDecided: "award.decide",
+    award.AwardCancelled: "award.cancel",
+    award.AwardReviewClosed: "award.close-review",
+    QuotaTieDecided: "guidance.decide-tie",
+    ShortcomingFound: "conduct.find-shortcoming",
+    ShortcomingWithdrawn: "conduct.withdraw-shortcoming",
+    scorecard.ReviewOpened: "scorecard.open-review",
+}
+"""The command of each event that can do an owed task. Points are judged by their size instead."""
 
 
 def is_asked_for(read: Reckoning, cluster: str, step: AnyRecorded) -> bool:
@@ -87,10 +102,12 @@ def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> boo
         for stream, history in read.histories(streams).items()
     }
     past = sorted((r for events in known.values() for r in standing(events)), key=lambda r: r.order)
-    if any(_asks(cause, step, past[n + 1 :]) for n, cause in enumerate(past)):
+    has_cause = any(_asks(cause, step, past[n + 1 :]) for n, cause in enumerate(past))
+    if has_cause or _repeats_council(step, known[step.stream]):
         return True
     if not isinstance(facts, scorecard.CriterionAdjusted | scorecard.CouncilScoreDetermined):
-        return award.Award.owns(step.stream) and _follows_place(read, season, cluster, step)
+        follows = award.Award.owns(step.stream) and _follows_place(read, season, cluster, step)
+        return follows or _was_owed(read, season, step)
     if _deducts_first(read, step, known[step.stream]):
         return True
     due = [*_points_due(step, known[step.stream], past)]
@@ -99,6 +116,32 @@ def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> boo
         for (_, code, before, after, _), restates in with_restatements(facts)
         if not restates
     )
+
+
+def _repeats_council(step: AnyRecorded, history: Sequence[AnyRecorded]) -> bool:
+    """Return whether the cluster gives a criterion the points that the council has decided."""
+    facts = step.facts
+    if not isinstance(facts, scorecard.CriterionAdjusted | scorecard.CriterionScored):
+        return False
+    decided = scorecard.Scorecard.folded(step.stream, history).determined
+    return decided.get(facts.criterion) == facts.after
+
+
+def _was_owed(read: Reckoning, season: str, step: AnyRecorded) -> bool:
+    """Return whether an event does a task that was listed as owed just before its command."""
+    command, units = _TASK_COMMANDS.get(type(step.facts)), units_of(step)
+    if not (command and units):
+        return False
+    before = read.at((step.act_from or step.position) - 1)
+    fields = {**vars(step.facts), "shortcoming": vars(step.facts).get("code"), "unit": units[0]}
+    for debt in debts_around(before, season, step.on, units[0]):
+        for way in debt.ways:
+            # Cancelling a grant that still qualifies is offered, but is nobody's task.
+            is_task = debt.code != "MOVED_AFTER_AWARD" or way is debt.ways[0] or way.step
+            named = way.asked.keys() & {"unit", "level", "cluster", "shortcoming"}
+            if is_task and way.act == command and all(way.asked[n] == fields.get(n) for n in named):
+                return True
+    return False
 
 
 def _tells_news(notice: scorecard.ResultNotified, card: Sequence[AnyRecorded]) -> bool:

@@ -8,7 +8,8 @@ is stored, so older ledgers show their overrides too. An event's class says whet
 something. A notice relies on its scorecard, criteria and reprimands; a vote or decision on an award
 also relies on the rivals, the guidance and the council. Each relies on itself, so a second ballot
 on the same motion is an override. The meeting and the council have their own layers of a
-scorecard, and their first points for a criterion override nothing.
+scorecard, and their first points for a criterion override nothing. A council's decision before
+the lock settles only its own criteria.
 
 An organisation's own document, entered for it under the document's date, is an override only if
 the organisation objects, if it repeats a vote or decision, or if it changes what a notice, vote or
@@ -34,6 +35,7 @@ from ledger.aggregates.objection import EntryObjected, Objections
 from ledger.aggregates.paper import same_paper
 from ledger.aggregates.scorecard import (
     ChangesConfirmed,
+    CouncilScoreDetermined,
     CriterionAdjusted,
     Layer,
     ResultNotified,
@@ -43,7 +45,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import keeps_stated, lines_set
+from ledger.aggregates.scorecard.movements import keeps_stated, lines_set, sets_same_criterion
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor
@@ -703,7 +705,18 @@ class _Settled:
         units = () if kind == "council" else units_of(r)
         keys = r.stream, kind, *((kind, unit) for unit in units or [None])
         found = (one for key in keys for one in self.resting.get(key, ()) if one.position >= since)
-        return sorted(found, key=_BY_POSITION)
+        return sorted((one for one in found if not _is_left_open(r, one)), key=_BY_POSITION)
+
+
+def _is_left_open(event: AnyRecorded, decision: AnyRecorded) -> bool:
+    """Return whether an event only continues a review beside criteria that were decided early."""
+    facts, decided = event.facts, decision.facts
+    if type(decided) is not CouncilScoreDetermined or not decided.early:
+        return False
+    is_review = type(facts) in _STEPS or (
+        lines_set(facts) and type(facts) is not SelfScoreSubmitted
+    )
+    return bool(is_review) and not sets_same_criterion(facts, decided)
 
 
 def _sizes(r: AnyRecorded) -> list[object]:
