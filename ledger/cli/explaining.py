@@ -70,7 +70,8 @@ def _say_explanation(
     mended: Mapping[int, Sequence[str]],
 ) -> None:
     layer = f" ({layer_said(answer.layer, rules)})" if answer.layer else ""
-    say(f"{answer.unit}, năm {answer.season}: {viet(answer.figure)} điểm{layer}")
+    remark = " tạm tính" if answer.lacking and answer.figure is not None else ""
+    say(f"{answer.unit}, năm {answer.season}: {viet(answer.figure)} điểm{remark}{layer}")
     if answer.parts and answer.card_scale:
         say(f"Thang {answer.card_scale.says}. {answer.parts.says}")
     for line in answer.lines:

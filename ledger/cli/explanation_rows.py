@@ -30,7 +30,7 @@ from ledger.questions.scoring.scorecard import ScaleCut, TotalParts
 
 
 class TotalRow(NamedTuple):
-    """The unit's total; None while criteria of the current layer lack points."""
+    """The unit's total; None while a criterion has neither points nor a self-score."""
 
     figure: Decimal | None
     layer: str | None

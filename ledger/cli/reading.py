@@ -157,7 +157,7 @@ def _standing(row: Standing, rules: Regulation) -> str:
     rank = str(row.rank) if row.rank else "–"
     layer = layer_said(row.layer, rules) if row.layer else "chưa có điểm"
     left = f", rời ngày {viet_day(row.left_on)}" if row.left_on else ""
-    lacking = f", bước sau còn thiếu {row.lacking} tiêu chí" if row.lacking else ""
+    lacking = f", tạm tính, còn thiếu {row.lacking} tiêu chí" if row.lacking else ""
     uncut = f" (cộng được {viet(row.uncut)})" if row.uncut is not None else ""
     percent = "" if row.percent is None else f" ({viet(row.percent)} % của {viet(row.out_of)})"
     figure = f"{viet(row.figure):>10}{uncut}{percent}"

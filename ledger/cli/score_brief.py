@@ -84,7 +84,7 @@ class _VietnameseRows:
                 parts = (
                     "Đang rà soát" if is_in_review else "Chưa chấm xong",
                     own is not None and f"điểm ban đầu {viet(own)}",
-                    lacking and f"còn {lacking} tiêu chí chưa chấm",
+                    lacking and f"điểm tạm tính, còn {lacking} tiêu chí chưa chấm",
                 )
                 yield "; ".join(str(part) for part in parts if part)
             case FigureRow("RUNNING", points):

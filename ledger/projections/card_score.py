@@ -7,7 +7,6 @@ from typing import Any, NamedTuple
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import total
 from ledger.projections.projection import in_memory
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.regulation import Regulation
@@ -17,10 +16,10 @@ LAYER_FIELDS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL"
 
 
 class Score(NamedTuple):
-    """A scorecard's total in each scoring layer.
+    """A unit's one total (`figure`), and its scorecard's total in each complete layer.
 
-    `whole_layer` is the last layer that has points for every criterion, and `whole_sum` is the
-    uncapped sum of those points.
+    `layer` is the latest layer; None if there is no total. The criteria that it is `lacking` count
+    with their self-score, so the total is then provisional. `whole_sum` is the uncapped total.
     """
 
     stage: str
@@ -28,22 +27,13 @@ class Score(NamedTuple):
     review: Decimal | None
     agreed: Decimal | None
     council: Decimal | None
+    figure: Decimal | None
+    layer: str | None
     lacking: int
-    whole_layer: str | None
     whole_sum: Decimal | None
     position: int | None
     scale: Decimal | None = None
     """The scorecard's maximum total. None means the default scale."""
-
-    @property
-    def figure(self) -> Decimal | None:
-        """Return the total of the last fully scored layer, or None if no layer is fully scored."""
-        if self.whole_sum is None or self.whole_layer is None:
-            return None
-        if self.scale is None:  # on the shipped scale
-            return total([self.whole_sum])
-        found: Decimal = getattr(self, LAYER_FIELDS[self.whole_layer])
-        return found
 
     @property
     def uncut(self) -> Decimal | None:
@@ -56,13 +46,13 @@ class Score(NamedTuple):
     def ranks_by(self, rules: Regulation) -> Decimal | None:
         """Return the points to rank the unit by: the capped total or the raw sum, as `rules` say.
 
-        Returns None if no layer is fully scored.
+        Returns None if there is no total.
         """
         return self.figure if rules.scale.ranked == "CAPPED" else self.whole_sum
 
 
 Scores = Mapping[str, Score]
-NO_SCORE = Score("EMPTY", None, None, None, None, 0, None, None, None)
+NO_SCORE = Score("EMPTY", None, None, None, None, None, None, 0, None, None)
 
 
 @reckoned
@@ -83,4 +73,6 @@ def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[st
 def score_in(row: Sequence[Any]) -> Score:
     """Convert a row of the `score` table, without its key columns, to a `Score`."""
     card = SCORE.by_name(row)
+    if card["figure"] is None:
+        card["layer"] = None
     return Score(*(card["self" if name == "own" else name] for name in Score._fields))

@@ -88,7 +88,7 @@ class MemberResult:
 
     @cached_property
     def facts(self) -> Facts:
-        """The unit's eligibility facts; without points if its current score layer is incomplete."""
+        """The unit's eligibility facts."""
         return case(self.known).facts
 
     @cached_property
@@ -103,7 +103,6 @@ class MemberResult:
         ]
         file = max(files, key=lambda one: one.position, default=None)
         facts = self.facts._replace(
-            points=score.figure if self.facts.points is None else self.facts.points,
             holds=tuple(filter(award.granted, award.decisions)),
             lacks=tuple(
                 code for code, d in award.decisions.items() if d.cancelled or d.outcome == "REFUSED"
@@ -133,11 +132,11 @@ class MemberResult:
         """Return the unit's points on each tie-breaking criterion that its scorecard has.
 
         A group of criteria, such as II, is the sum of II.1, II.2 and so on, limited by its own cap
-        and those of its subgroups. The result is empty if no score layer is complete.
+        and those of its subgroups. The result is empty if the unit has no total.
         """
-        if not self.rules.tie_criteria or self.score.whole_layer is None:
+        if not self.rules.tie_criteria or self.score.layer is None:
             return {}
-        figures, points = self.card.figures(Layer(self.score.whole_layer)), {}
+        figures, points = self.card.counted(Layer(self.score.layer)), {}
         for code in self.rules.tie_criteria:
             if lines := {c: p for c, p in figures.items() if f"{c}.".startswith(f"{code}.")}:
                 limits = Summing(self.card.scale, rests=self.card.summing.rests).tally(lines).limits

@@ -316,6 +316,7 @@ class UnitCase(NamedTuple):
     since: date | None = None
     previous: InForce | None = None
     day: date | None = None
+    lacking: int = 0
 
 
 class KnownFacts(NamedTuple):
@@ -339,6 +340,8 @@ class KnownFacts(NamedTuple):
     marks: Sequence[tuple[str, str]] = ()
     """The streams whose facts about the unit may conflict, each with date ranges as JSON."""
     stage: str | None = None
+    lacking: int = 0
+    """How many criteria still count with their self-score, because they await their scorer."""
 
 
 NOTHING_KNOWN = KnownFacts(None, None, 0, 0, ())
@@ -371,7 +374,7 @@ def case(known: KnownFacts, on: date | None = None) -> UnitCase:
         inspections=conduct.inspections,
         disciplines=conduct.disciplines,
         prosecutions=conduct.prosecutions,
-        points_provisional=known.layer != "COUNCIL" or known.stage in _OPEN,
+        points_provisional=known.layer != "COUNCIL" or known.stage in _OPEN or known.lacking > 0,
         points_positions=(known.at,) if known.at else (),
         party_positions=rated.positions if rated else (),
         rated_by=rating.rated_by if rating else None,
@@ -397,6 +400,7 @@ def case(known: KnownFacts, on: date | None = None) -> UnitCase:
         now.since if now else None,
         previous,
         _day_of_season(season.days, on),
+        known.lacking,
     )
 
 
@@ -488,7 +492,7 @@ def known_of(row: Sequence[Any] | None, facts: Sequence[tuple[str, int]]) -> Kno
     card = SCORE.by_name(row)
     return KnownFacts(
         card["figure"], card["layer"], card["rests_on"], card["position"], facts, card["scale"],
-        card["zero"], card["self"], stage=card["stage"],
+        card["zero"], card["self"], stage=card["stage"], lacking=card["lacking"],
     )  # fmt: skip
 
 
@@ -503,18 +507,18 @@ class Now(NamedTuple):
     deletion_mark: str | None = None
 
 
-_NO_CARD = (None, None, 0, 0, None, False, None, None)
+_NO_CARD = (None, None, 0, 0, None, False, None, None, 0)
 _NOW = (
     "select h.position, coalesce(e.recorded_at, {beginning}),"  # noqa: S608
     " exists (select from reading.dispute d where d.season = %(season)s and d.unit {of}),"
     f" (select {DELETION_MARK}), k.* from ledger.head h"
     " left join ledger.events e on e.notification_id = h.position left join ("
     " select s.unit, s.figure, s.layer, s.rests_on, s.position as moved, null as facts,"
-    "  s.scale, s.zero, s.self, s.stage"
+    "  s.scale, s.zero, s.self, s.stage, s.lacking"
     "  from {{at}}score s where s.season = %(season)s and s.unit {of}"
-    " union all select f.unit, null, null, null, f.position, f.facts, null, null, null, null"
+    " union all select f.unit, null, null, null, f.position, f.facts, null, null, null, null, 0"
     "  from {{at}}eligibility_fact f where f.season = %(season)s and f.unit {about}"
-    " union all select m.unit, null, m.source, null, null, m.periods, null, null, null, null"
+    " union all select m.unit, null, m.source, null, null, m.periods, null, null, null, null, 0"
     "  from {{at}}ground_mark m where m.unit {about} and m.periods is not null"
     "  and (m.season = '' or m.season = %(season)s)"
     ") k on true"
@@ -548,24 +552,24 @@ def known_now(
     marks: dict[str, list[tuple[str, str]]] = {}
     said: set[str] = set()
     for row in rows:
-        unit, figure, layer, rests_on, moved, contents, scale, zero, own, stage = row[4:]
+        unit, figure, layer, rests_on, moved, contents, scale, zero, own, stage, lacking = row[4:]
         if contents and layer:  # A `ground_mark` row has its source stream in `layer`.
             marks.setdefault(unit, []).append((layer, contents))
             continue
         if contents is not None:
             facts.setdefault(unit, []).append((contents, moved))
         elif unit is not None:
-            cards[unit] = (figure, layer, rests_on, moved, scale, zero, own, stage)
+            cards[unit] = (figure, layer, rests_on, moved, scale, zero, own, stage, lacking)
         if rests_on or contents not in {None, NOTHING_SAID}:
             said.add(unit)
     of_season = facts.pop(SEASON_ITSELF, [])
     known: dict[str, KnownFacts] = {}
     for unit in dict.fromkeys([*cards, *facts]):
         if unit in said:
-            points, layer, at, moved, scale, zero, own, stage = cards.get(unit, _NO_CARD)
+            points, layer, at, moved, scale, zero, own, stage, lacking = cards.get(unit, _NO_CARD)
             about = [*facts.get(unit, []), *of_season]
             marked = [*marks.get(unit, ()), *marks.get(EVERY, ())]
             known[unit] = KnownFacts(
-                points, layer, at, moved, about, scale, zero, own, marked, stage
+                points, layer, at, moved, about, scale, zero, own, marked, stage, lacking
             )
     return Now(known, *rows[0][:4])

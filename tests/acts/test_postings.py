@@ -48,7 +48,7 @@ def test_a_reprimand_does_not_bear_what_a_voided_cut_leaves(office):
     all_agree(ledger)
 
 
-def test_during_a_review_the_paper_names_both_totals(office):
+def test_during_a_review_the_paper_names_the_provisional_total(office):
     ledger = office.stand.ledger
     criteria = [c | {"scored_by": "HEAD"} if c["code"] == "II.4" else c for c in CRITERIA]
     office.put(
@@ -60,8 +60,9 @@ def test_during_a_review_the_paper_names_both_totals(office):
     cut(office, "75", "61")
     names = names_in_season(ledger, "2024", None, None)
     says = result_sentences(ledger, unit_result(ledger, "2024", A), names)["Kết quả:"]
-    own, running = (total for _, _, total in paper_rows(ledger, "2024", A))
-    assert f"tạm tính {running} điểm, vẫn xếp hạng theo {own} điểm" in says
+    _, running = (total for _, _, total in paper_rows(ledger, "2024", A))
+    assert f"đạt {running} điểm" in says
+    assert "điểm tạm tính, còn 1 tiêu chí chờ chấm" in says
 
 
 def test_the_rows_add_up_as_printed_whatever_their_days(office):

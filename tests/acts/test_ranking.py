@@ -1,4 +1,4 @@
-"""Units are ranked by the last layer that lacks no figure, and by their sums before these are cut."""
+"""Units are ranked by their one total, provisional or not, before it is cut to the scale."""
 
 from datetime import date
 from decimal import Decimal
@@ -59,7 +59,7 @@ def test_the_leader_keeps_total_and_rank_when_its_review_opens(office):
     before = [(A, 1, Decimal("928.50"), "SELF"), (B, 2, Decimal("883.75"), "SELF")]
     assert rows(office) == fed(office) == before
     office.put("scorecard.open-review", HEAD, **office.of(A))
-    assert rows(office) == fed(office) == before
+    assert rows(office) == fed(office) == [(A, 1, Decimal("928.50"), "REVIEW"), before[1]]
     (leader, *_) = standings(office.stand.ledger, "2024", "C1").rows
     assert (leader.stage, leader.lacking) == ("REVIEW", 1)
     office.put(
@@ -111,8 +111,8 @@ def test_the_last_place_of_a_quota_goes_to_the_higher_sum(office):
 
 def test_a_regulation_may_rank_by_totals_as_they_are_cut():
     scores = {
-        unit: NO_SCORE._replace(whole_layer="SELF", whole_sum=Decimal(whole))
-        for unit, whole in ((A, "1005"), (B, "1020"), (C, "990"))
+        unit: NO_SCORE._replace(figure=Decimal(min(whole, 1000)), whole_sum=Decimal(whole))
+        for unit, whole in ((A, 1005), (B, 1020), (C, 990))
     }
     places = [MemberPlace(unit, None) for unit in scores]
     rules = regulation()

@@ -470,12 +470,13 @@ def test_reviews_are_opened_but_never_completed(loaded):
 @pytest.mark.parametrize("scorer", ["HEAD", "STANDING_BODY"])
 def test_a_criterion_that_awaits_its_scorer_is_named_until_it_has_a_row(office, scorer):
     office.edit("criteria", "HILL,B,,Order,300,graded,SELF", f"HILL,B,,Order,300,graded,{scorer}")
-    assert "GORSE still ranks by its self-score" in office.load()
-    assert standings(office.ledger, "2024", "HILL").rows[-1].figure == 880
+    assert "GORSE has a provisional total" in office.load()
+    rows = standings(office.ledger, "2024", "HILL").rows
+    assert [(r.figure, r.lacking) for r in rows if r.unit == "GORSE"] == [(885, 1)]
     office.add("adjustments", "GORSE,B,,200,2024-12-07,Hill note 3,Inspected,")
     said = office.load()
-    assert "GORSE still" not in said
-    assert "ELDER still" in said
+    assert "GORSE has a provisional" not in said
+    assert "ELDER has a provisional" in said
     before = office.case("GORSE").points
     office.edit("adjustments", "GORSE,B,,200", "GORSE,B,,210")
     office.load(*CORRECT)

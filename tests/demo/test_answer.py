@@ -91,10 +91,10 @@ def test_a_deferred_unit_is_not_told_no(ledger):
     assert answer.says.startswith("chưa được khen thưởng")
 
 
-def test_a_unit_under_review_is_told_which_total_ranks_it(ledger):
+def test_a_unit_under_review_is_told_that_its_total_is_provisional(ledger):
     ended, begun = (public.unit_result(ledger, "2024", "TH11", as_of=at) for at in (None, 803))
-    assert "xếp hạng theo" not in ended.says
-    assert begun.says.endswith("; xếp hạng theo 900 điểm tự chấm")
+    assert "tạm tính" not in ended.says
+    assert "; điểm tạm tính, còn " in begun.says
 
 
 def test_the_feeds_tell_broken_rules_changed_points_and_cited_papers(ledger):

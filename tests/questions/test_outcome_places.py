@@ -45,7 +45,7 @@ def test_a_cut_decides_for_both_rivals_though_its_meeting_gave_a_third_its_first
     assert deciding(played, "FIRST_SCORE") == {"A": [cut], "B": [cut]}
 
 
-def test_while_a_layer_lacks_a_line_the_last_whole_one_counts():
+def test_while_a_layer_lacks_a_line_its_changes_count_at_once():
     played = Played(A=905)
     sent = played.known["scorecard/2024/A"][0].facts
     lines = [line.model_copy(update={"scored_by": "HEAD"}) for line in sent.lines]
@@ -54,7 +54,7 @@ def test_while_a_layer_lacks_a_line_the_last_whole_one_counts():
     played.score("A", -10)
     played.on_card("A", CriterionScored(criterion="II", self_scored=0, after=0, scored_by="HEAD"))
     steps = [(s.lines, s.total_after, s.moved) for s in histories(played)["A"].steps]
-    assert steps == [({"I": -10}, 905, False), ({}, 895, True)]
+    assert steps == [({"I": -10}, 895, True)]
 
 
 LIMITED = re.sub(r"(\[\[grades\]\]\n)", r'\1at_most = { share = "1/3" }\n', PROVINCE, count=1)

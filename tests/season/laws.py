@@ -473,8 +473,9 @@ def totals(season: str, cluster: str, walk: Any) -> None:
         if row.figure is None:
             continue
         layer = {"SELF": "own"}.get(row.layer, row.layer.lower())
-        card = scorecard(ledger, season, row.unit).totals
-        same(f"card of {of}", getattr(card, layer), row.figure)
+        card = scorecard(ledger, season, row.unit)
+        same(f"card of {of}", card.figure, row.figure)
+        same(f"layer of {of}", getattr(card.totals, layer), None if row.lacking else row.figure)
         percents = {Decimal(fed_row["percent"]), row.percent} - {None}
         if row.rank:
             same(f"report of {of}", reported[row.unit].points, row.figure)

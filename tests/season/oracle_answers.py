@@ -8,7 +8,7 @@ from tests.rulebook.oracle import allot
 from tests.season.oracle_awards import award_of, granted
 from tests.season.oracle_conduct import count, record_of
 from tests.season.oracle_facts import ENDS, SEASON, STARTS, Fact, counting, meets, memberships, of
-from tests.season.oracle_figures import card_of, layers_of, lines_of, point, summed, total
+from tests.season.oracle_figures import card_of, layers_of, lines_of, point, total
 from tests.season.oracle_papers import rating_for
 from tests.season.oracle_registers import matters
 
@@ -35,18 +35,23 @@ def scorecard(history: list[Fact], unit: str, upto: int | None = None) -> Any:
         "stage": c.stage,
         "lines": lines,
         "totals": tuple(total(c, x) if x in reached else None for x in LAYERS),
-        "figure": total(c, last) if last else None,
+        "figure": ranked_by(history, unit, upto)[1],
         "layer": last,
         "lacking": {k for k, line in lines.items() if last and line[LAYERS.index(last)] is None},
     }
 
 
 def ranked_by(history: list[Fact], unit: str, upto: int | None = None) -> Any:
-    """Return what a unit is ranked by: the last layer that lacks no figure, its total, and the sum
-    of its lines, which alone tells apart who went beyond the scale."""
+    """Return what a unit is ranked by: its last layer, its total, and the sum of its lines, which
+    alone tells apart who went beyond the scale. A line without points has its self-score."""
     c = card_of(counting(history, upto), unit)
-    whole = [x for x in layers_of(c) if total(c, x) is not None]
-    return (whole[-1], total(c, whole[-1]), summed(c, whole[-1])) if whole else (None, None, None)
+    last = (layers_of(c) or [None])[-1]
+    given = {k: point(c, k, last) for k in lines_of(c)} if last else {}
+    found = [c.own.get(k) if points is None else points for k, points in given.items()]
+    if not found or None in found:
+        return None, None, None
+    whole = sum(found, Decimal("0.00"))
+    return last, min(max(whole, Decimal("0.00")), Decimal("1000.00")), whole
 
 
 def standings(history: list[Fact], cluster: str, upto: int | None = None) -> list[Any]:
@@ -89,14 +94,14 @@ def eligibility(history: list[Fact], unit: str, upto: int | None = None) -> Any:
     if rating is None and replaced:
         level, rested = replaced[-1]["level"], replaced[-1]["positions"]
     at = [c.moved_at] if c.moved_at else []
-    is_with_cluster = c.stage not in {"AGREED", "VERIFIED", "CLOSED"}
+    is_open = c.stage not in {"AGREED", "VERIFIED", "CLOSED"} or bool(told and told["lacking"])
     return {
         "points": points,
         "layer": layer,
         "party": level,
         "verdicts": {
             award: verdict(known, unit, award, (points, at), (level, rested, by)) | {
-                "provisional": layer != "COUNCIL" or points is None or is_with_cluster
+                "provisional": layer != "COUNCIL" or points is None or is_open
             }
             for award in LADDER[:3]
         },

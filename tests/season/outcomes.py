@@ -101,7 +101,9 @@ def outcome_without(
     """Return a unit's outcome and total from the events of a what-if; None: in no cluster."""
     scenario, cut = Scenario(season=season, without=tuple(positions)), ledger.cut(None)[0]
     read = ledger.reckoning(cut)
-    supposed = _supposed(read, scenario, left_out(ledger.journal, scenario, cut).events)
+    supposed = _supposed(
+        read, scenario, left_out(ledger.journal, scenario, cut).events, exact=False
+    )
     homes = [c for c, members in rosters(supposed, season).items() if unit in dict(members)]
     results = [_with_todays_places(ledger, supposed, season, cluster) for cluster in homes]
     if not results:

@@ -7,6 +7,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import movements
 from ledger.cli.score_brief import short_explanation
 from ledger.exports.documents.result_statement import steps_table
+from ledger.kernel.refusals import Refused
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.organising.directory import names_in_season
@@ -85,7 +86,12 @@ def deciding_steps_decided(season, cluster, walk):
         assert all(step.claim for step in steps if step.decisive and step.postings), unit
         for claim in {step.claim for step in steps if step.claim}:
             scenario = Scenario(season=season, without=claim.without, units=(unit,))
-            [supposed] = (one for one in what_if(ledger, scenario).units if one.unit == unit)
+            try:
+                [supposed] = (one for one in what_if(ledger, scenario).units if one.unit == unit)
+            except Refused as refusal:
+                if not refusal.says.startswith("không tính được giả định"):
+                    raise
+                continue
             assert supposed.after.figure == claim.total, (unit, claim)
             assert _is_gain(claim, supposed, ledger.regulations.by_id(answer.regulation)), claim
 

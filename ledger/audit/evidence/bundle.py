@@ -16,6 +16,7 @@ from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute
 from ledger.aggregates.evidence_bundle import EvidenceBundleMade, StreamHead
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import STREAM, ClockConfirmed
+from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.audit.evidence.assembling import Materials, StoredRow, assembled
 from ledger.audit.evidence.awards import rules_name
@@ -28,6 +29,7 @@ from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
 from ledger.log.view import LogView, TrustedCheckpoint
 from ledger.projections.eligibility import case, known_in_memory, streams_about, verdicts
+from ledger.projections.scores import has_zero
 from ledger.proofs.merkle.note import Note
 from ledger.proofs.merkle.reading import NoteError, base64_of
 from ledger.proofs.merkle.tiles import WIDTH, unpack_entries
@@ -196,6 +198,10 @@ def _eligibility(ledger: Ledger, season: str, unit: str, cut: Cut) -> dict[str, 
     """Return the verdicts that a unit's own facts give; empty before a regulation is adopted."""
     histories = ledger.journal.histories(streams_about(ledger.journal, season, unit, cut), cut)
     known = known_in_memory(histories, season, unit)
+    if known and known.lacking and known.layer:  # The bundle's format has no provisional totals.
+        stream = Scorecard.stream_id(season, unit)
+        card = Scorecard.folded(stream, histories[stream])
+        known = known._replace(points=None, zero=has_zero(card, card.figures(Layer(known.layer))))
     if known is None or (of := case(known)).since is None:
         return {}
     found = verdicts(of, ledger.regulations.by_id(of.regulation))

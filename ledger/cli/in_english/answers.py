@@ -171,13 +171,13 @@ def _open_review(words: EnglishWords, review: OpenReviewRow) -> str:
     return listed(
         "The review is open" if review.is_in_review else "The scoring is not finished",
         review.own is not None and f"it began with {words.total(review.own, 'SELF')}",
-        review.lacking and f"criteria still unscored: {review.lacking}",
+        review.lacking and f"the total is provisional, criteria still unscored: {review.lacking}",
     )
 
 
 def _review_of(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
-    """Yield why a unit that has a scorecard has no total to be judged by."""
-    if answer.points is None:
+    """Yield why a unit that has a scorecard has no total, or a provisional one."""
+    if answer.points is None or answer.lacking:
         at, day = answer.as_of.position, answer.valid_on
         with suppress(Unknown):  # it has no scorecard
             card = explanation(words.ledger, answer.season, answer.unit, as_of=at, valid_on=day)
@@ -275,7 +275,7 @@ def _standings(words: EnglishWords, answer: Standings) -> Iterator[str]:
             row.uncut is not None and f"cut to the scale from {points(row.uncut)}",
             row.percent is not None and f"ranked by {row.percent} % of {points(row.out_of)}",
             row.stage == "REVIEW" and "the review is open",
-            row.lacking and f"criteria still unscored in the next step: {row.lacking}",
+            row.lacking and f"provisional, criteria still unscored: {row.lacking}",
             row.left_on and f"left on {row.left_on}",
             row.grade and f"grade: {grade_said(words, row.grade)}",
             row.rank and bar_said(words, answer.season, row.unit),

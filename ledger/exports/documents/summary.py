@@ -142,6 +142,8 @@ def _cells(
     seen = [_field(scores, card, layer) if card else LAYER_FIELDS[layer] for layer in layers]
     is_unseen = row.figure is not None and LAYER_FIELDS.get(row.layer or "") not in seen
     total = f"đang có {viet(row.figure)} điểm" if is_unseen else ""
+    if row.lacking and row.figure is not None:
+        total = f"tạm tính {viet(row.figure)} điểm"
     notes = (f"({said})" for said in (total, share, left(row)) if said)
     cells = [Cell("\n".join((scores.unit(row.unit), *notes)))]
     if card is None:

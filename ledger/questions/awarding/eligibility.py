@@ -214,6 +214,8 @@ class Eligibility(Answer):
     unit: str
     points: Points | None = None
     layer: str | None = None
+    lacking: int = 0
+    """How many criteria await their scorer. If any, `points` is provisional."""
     party_rating: str | None = None
     party_basis: str | None = None
     regulation: str
@@ -395,6 +397,7 @@ def _judged(
         unit=unit,
         points=of.facts.points,
         layer=of.layer,
+        lacking=of.lacking,
         party_rating=of.facts.party_rating,
         party_basis=around.bases.of(unit, rules) if unrated else None,
         regulation=of.regulation,

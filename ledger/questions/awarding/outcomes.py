@@ -4,7 +4,7 @@ The season is replayed in the order of the journal, so each outcome is the one t
 a later declaration of error is an act like any other. After each act, of whatever kind, the
 cluster's result is asked again. A correction in place is one act of its maker, with its net effect.
 Only a quota paper that is older than the first score counts from the start, whenever it was typed.
-While a layer of a card is incomplete, the last complete one counts, as in the standings.
+While a layer of a card is incomplete, its provisional total counts, as in the standings.
 All moments have today's ceilings: else the first nomination would take everybody's place.
 """
 
@@ -493,7 +493,7 @@ class _Replay:
         now, row = card.latest(), card.rows[SCORE.name].get((card.season, card.unit))
         score = SCORE.by_name(row) if row and card.at else None
         by_lines = any(rules.tie_criteria for rules in self.applied.values())
-        ties = (now, score["whole_layer"]) if score and by_lines else None
+        ties = now if score and by_lines else None
         figures = score and (_FIGURES(score), not score["layer"], ties)
         self.cards[stream], self.figures[stream] = card, (now, figures)
         if now != was:

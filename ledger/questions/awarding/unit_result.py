@@ -15,13 +15,11 @@ from typing import Any, Literal
 
 from ledger.aggregates.award import AwardCancelled
 from ledger.aggregates.dispute import Dispute
-from ledger.aggregates.scorecard import Layer
 from ledger.aggregates.season import Season
 from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.terms import LAYERS
 from ledger.kernel.values import Points, viet_day, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_around
@@ -166,7 +164,7 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
         "season": season, "unit": unit, "cluster": result.cluster or None, "regulation": rules.id,
         "total": result.scores[unit].figure, "granted": bool(own.granted),
         "conflicts": conflicts_in(read, season, [unit])[unit],
-        "layer": result.scores[unit].whole_layer,
+        "layer": result.scores[unit].layer,
         "unverified": own.member.entrant.facts.points_provisional and has_grants(own.among.placing),
     }  # fmt: skip
     if not home and any(unit in dict(of) for of in rosters(read, season, read.valid_on).values()):
@@ -182,7 +180,10 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     claims = {
         "Ý kiến khác nhau về đơn vị chưa giải quyết xong" for m in pending if m and m.unit == unit
     }
-    says, behind = own.says + own.ranked_by, [*background(read, own.among, own.award, own.wanted)]
+    says, behind = (
+        own.says + own.provisional_total,
+        [*background(read, own.among, own.award, own.wanted)],
+    )
     return fields | {
         "rank": own.among.placing.ranks.get(unit) if home else None, "award": own.award,
         "by_rules": own.by_rules, "wanted": own.wanted, "provisional": own.provisional,
@@ -400,16 +401,11 @@ class _Standing:
         return "chưa" if self.provisional or is_open or not self.is_scored else "không"
 
     @property
-    def ranked_by(self) -> str:
-        """Which total counts, if a review under way has led to another."""
+    def provisional_total(self) -> str:
+        """The remark that the total is provisional, while criteria await their scorer."""
         score = self.member.score
-        if not (score.lacking and score.whole_layer) or score.figure is None:
-            return ""
-        card = self.member.card
-        if card.summing.total(card.figures(Layer.COUNCIL)) == score.figure:
-            return ""
-        layer = LAYERS[Layer(score.whole_layer).value]
-        return f"; xếp hạng theo {viet_whole(score.figure)} điểm {layer}"
+        is_provisional = score.lacking and score.figure is not None
+        return f"; điểm tạm tính, còn {score.lacking} tiêu chí chờ chấm" if is_provisional else ""
 
     @property
     def says(self) -> str:

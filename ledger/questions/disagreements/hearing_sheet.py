@@ -143,6 +143,7 @@ class PeerPoints:
     unit: str
     points: Points
     rank: int | None = None
+    provisional: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -332,7 +333,12 @@ def sheet_in(
             and r.causation == state.result
         },
         standings=tuple(
-            PeerPoints(unit=peer, points=total, rank=result.placing.ranks[peer])
+            PeerPoints(
+                unit=peer,
+                points=total,
+                rank=result.placing.ranks[peer],
+                provisional=result.units[peer].score.lacking > 0,
+            )
             for peer in ranked
             if (total := result.units[peer].score.figure) is not None
         ),

@@ -52,7 +52,10 @@ class SupposedCluster:
         """Return the present points of a member's line; None if it has none."""
         if not (unit and criterion) or unit not in self.result.units:
             return None
-        return self.card(unit, criterion).figure(criterion, Layer.COUNCIL)
+        card = self.card(unit, criterion)
+        if criterion in card.groups:
+            return card.figure(criterion, Layer.COUNCIL)
+        return card.counted().get(criterion)
 
     def card(self, unit: str, criterion: str) -> Scorecard:
         """Return a member's scorecard, on which `criterion` may be a group or the total."""

@@ -46,6 +46,7 @@ class ReviewedUnit:
     stage: CardStage
     leads: str | None = None
     total: Points | None = None
+    lacking: int = 0
 
 
 class ReviewedFigure(NamedTuple):
@@ -160,7 +161,8 @@ def cluster_review(
                 unit=unit,
                 stage=card.stage,
                 leads=_leads(state, unit, ledger.today(), season),
-                total=card.sum(Layer.COUNCIL)[0],
+                total=card.total,
+                lacking=len(card.sum(Layer.COUNCIL)[1]),
             )
             for unit, card in cards.items()
         ),

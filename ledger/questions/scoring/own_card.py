@@ -150,7 +150,6 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
     about = [one.row for one in own_disagreements(ledger, season, unit)]
     cluster = next(reversed(clusters_of(ledger, season, unit)), None)
     lines = own_lines(card, about, _names(ledger, card))
-    total, lacking = card.sum(Layer.COUNCIL)
     return OwnCard(
         as_of=cut_view(at),
         season=season,
@@ -160,8 +159,8 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
         sent=bool(card.leaves),
         explains=card.stage in OPEN_FOR_HEAD,
         own=card.sum(Layer.SELF)[0],
-        total=total,
-        lacking=tuple(lacking),
+        total=card.total,
+        lacking=card.sum(Layer.COUNCIL)[1],
         changed=tuple(line for line in lines if line.now is not None and line.now != line.own),
         same=tuple(line for line in lines if line.now is not None and line.now == line.own),
         unscored=tuple(line for line in lines if line.now is None),

@@ -1,13 +1,11 @@
 """Query: the ranking of the units of a cluster.
 
-Units are ranked by the last complete layer of their scorecards, so that starting a review changes
-no rank. The ranking uses the sum of the points before it is capped to the scale (B.I), unless the
-season's regulation ranks by the capped total. Scorecards with different scales are ranked by
-percentage of their own scale.
+Units are ranked by their totals, also by provisional ones. The ranking uses the sum of the points
+before it is capped to the scale (B.I), unless the season's regulation ranks by the capped total.
+Scorecards with different scales are ranked by percentage of their own scale.
 
 Units with equal totals share a rank. They are listed in the order of the tie-break for an award
-slot, if there was one, else by code. A unit has no rank if it has no complete layer or has left the
-cluster.
+slot, if there was one, else by code. A unit has no rank if it has no total or has left the cluster.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -47,11 +45,11 @@ from ledger.rulebook.regulation import Regulation
 
 @dataclass(frozen=True, kw_only=True)
 class Standing(LayerPoints):
-    """One unit's row in the ranking; `rank` is None if it has no complete layer or has left.
+    """One unit's row in the ranking; `rank` is None if it has no total or has left.
 
-    `figure` is the total of `layer`, the last layer with no missing points. `lacking` counts the
-    criteria without points in the current layer. `uncut` is the sum before capping, if the total
-    was capped to the scale.
+    `figure` is the unit's total, and `layer` the latest layer. If criteria are `lacking` there,
+    they count with their self-score and `figure` is provisional. `uncut` is the sum before capping,
+    if the total was capped to the scale.
     """
 
     rank: int | None = None
@@ -182,7 +180,7 @@ def ranked(
             name=names.get(unit) or f"{unit} (đăng ký đã bị bỏ)",
             stage=score.stage, own=score.own,
             review=score.review, agreed=score.agreed, council=score.council, figure=score.figure,
-            layer=score.whole_layer, uncut=score.uncut, lacking=score.lacking, left_on=left_on,
+            layer=score.layer, uncut=score.uncut, lacking=score.lacking, left_on=left_on,
             position=score.position, out_of=score.scale,
             grade=grades.get(unit), place=place.get(unit), granted=(grants or {}).get(unit, ()),
         )  # fmt: skip

@@ -43,6 +43,8 @@ class TotalMoved(NamedTuple):
     unit: str
     before: Decimal | None
     after: Decimal | None
+    provisional: bool = False
+    """Whether `after` counts the self-score of criteria that await their scorer."""
 
 
 def totals_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[TotalMoved, ...]:
@@ -54,7 +56,8 @@ def totals_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[TotalMo
     found = []
     for stream in cards:
         card, then = (Scorecard.folded(stream, histories[stream]) for histories in (before, after))
-        found.append(TotalMoved(card.code(1), card.code(2), _total(card), _total(then)))
+        is_provisional = then.stage is not CardStage.SUBMITTED and bool(then.sum(Layer.COUNCIL)[1])
+        found.append(TotalMoved(card.code(1), card.code(2), card.total, then.total, is_provisional))
     return tuple(found)
 
 
@@ -135,7 +138,3 @@ def declared_errors(ledger: Ledger, events: Sequence[AnyRecorded]) -> dict[int, 
     """Return the events that others declare errors, by position."""
     meant = [e.facts.position for e in events if isinstance(e.facts, EnteredInError)]
     return {r.position: r for r in ledger.journal.chosen(meant)} if meant else {}
-
-
-def _total(card: Scorecard) -> Decimal | None:
-    return card.sum(Layer.SELF if card.stage is CardStage.SUBMITTED else Layer.COUNCIL)[0]

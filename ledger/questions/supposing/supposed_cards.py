@@ -28,8 +28,10 @@ from ledger.aggregates.scorecard.movements import moves_by_amount, with_restatem
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.scorecard.terms import AdjustedLayer
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event, standing
-from ledger.kernel.values import DocumentRef
+from ledger.kernel.refusals import Refused
+from ledger.kernel.values import DocumentRef, viet
 from ledger.projections.entry_keys import EntryKey
 from ledger.questions.inspecting.corrected import first_acts
 from ledger.rulebook.leaf import NOTHING
@@ -38,11 +40,19 @@ from ledger.rulebook.unitemised import Groups, above, inner_first, rest_of, with
 SUPPOSED_PAPER = DocumentRef(printed="giả định")
 
 
+def _incomputable(cause: str, in_english: str) -> Refused:
+    """Return the refusal of a scenario whose result would be a guess."""
+    says = both(
+        f"không tính được giả định này: {cause}", f"This what-if cannot be computed: {in_english}."
+    )
+    return Refused(says, field="without")
+
+
 def present_points(card: Scorecard) -> dict[str, Decimal]:
     """Return a scorecard's points, with the self-score where the scorer has given none yet."""
     sent = [event.facts for event in card.past if type(event.facts) is SelfScoreSubmitted]
-    first = card.own or {line.criterion: line.points for e in sent[-1:] for line in e.lines}
-    return {**first, **card.figures(Layer.COUNCIL)}
+    first = {} if card.own else {n.criterion: n.points for e in sent[-1:] for n in e.lines}
+    return first | card.counted()
 
 
 def points_without(history: Sequence[AnyRecorded], gone: Collection[int]) -> dict[str, Decimal]:
@@ -156,11 +166,14 @@ def settings(
     points: Mapping[str, Decimal],
     after: int,
     groups: Groups | None = None,
+    *,
+    exact: bool = False,
 ) -> Iterator[AnyRecorded]:
     """Yield supposed events that give a scorecard these points, within each criterion's range.
 
     They follow the events of `history` that are not `gone`, at positions above `after`. `groups`
     are those for which `points` has a difference although no event states their figure.
+    With `exact`, points outside their range are refused rather than limited to it.
     """
     if not history:
         return
@@ -169,23 +182,66 @@ def settings(
     for code, present in present_points(card).items():
         if code not in card.leaves:
             continue
-        lowest, highest = card.leaves[code].span()
         wanted = points.get(code, present)
         # Without its first scoring, a criterion has the self-score rather than no points.
         is_unscored = code not in card.figures(Layer.COUNCIL) and code in scored.moved
         if wanted != present or (is_unscored and card.stage is not CardStage.SUBMITTED):
-            facts = _setting(card, code, present, min(max(wanted, lowest), highest))
+            facts = _setting(card, code, present, _in_range(card, code, wanted, exact=exact))
             yield (event := imagined(stream, facts, after := after + 1))
             card = card.after(event).but(past=(*card.past, event))
     if not points.keys() <= card.leaves.keys():
         # Voided events count here: the points that a voiding gave back can be supposed away.
         rows = (vars(n) for r in history for n in (r.facts, *vars(r.facts).get("lines", ())))
         stated = {row["criterion"]: row["covers"] for row in rows if row.get("covers")}
-        yield from _group_settings(card, {**stated, **(groups or {}), **card.groups}, points, after)
+        known = {**stated, **(groups or {}), **card.groups}
+        yield from _group_settings(card, known, points, after, exact=exact)
+
+
+def _in_range(card: Scorecard, code: str, points: Decimal, *, exact: bool) -> Decimal:
+    """Return points limited to the range of a criterion or group; with `exact`, refuse others."""
+    lowest, highest = card.span_of(code)
+    if exact and not lowest <= points <= highest:
+        raise _incomputable(
+            f"tiêu chí {code} của {card.code(2)} sẽ có {viet(points)} điểm, ngoài khoảng từ "
+            f"{viet(lowest)} đến {viet(highest)}",
+            f"criterion {code} of {card.code(2)} would have {points} points, outside its range of "
+            f"{lowest} to {highest}",
+        )
+    return min(max(points, lowest), highest)
+
+
+def check_formulas(now: Sequence[Scorecard], supposed: Sequence[Scorecard]) -> None:
+    """Refuse a scenario in which a formula against the cluster's leader would give other points.
+
+    The points of each card depend on the results that were known when it was sent or locked.
+    """
+    if [card.achieved() for card in now] == [card.achieved() for card in supposed]:
+        return
+    if outdated := sorted(_outdated(supposed) - _outdated(now)):
+        unit, code, _ = outdated[0]
+        raise _incomputable(
+            f"tiêu chí {code} chấm so với đơn vị dẫn đầu, nên điểm của {unit} cũng phải tính lại",
+            f"criterion {code} is scored against the cluster's leader, so the points of {unit} "
+            "would change too",
+        )
+
+
+def _outdated(cards: Sequence[Scorecard]) -> set[tuple[str, str, Decimal]]:
+    """Return the unit, criterion and formula's points wherever a card has other points."""
+    results = [(card, code, result) for card in cards for code, result in card.achieved().items()]
+    outdated = set()
+    for card in cards:
+        others = {
+            code: tuple(result for of, line, result in results if line == code and of is not card)
+            for code in card.achieved()
+        }
+        changed = (due for due in card.recomputed(others) if due.how.points != due.standing)
+        outdated |= {(card.code(2), due.criterion, due.how.points) for due in changed}
+    return outdated
 
 
 def _group_settings(
-    card: Scorecard, groups: Groups, points: Mapping[str, Decimal], after: int
+    card: Scorecard, groups: Groups, points: Mapping[str, Decimal], after: int, *, exact: bool
 ) -> Iterator[AnyRecorded]:
     """Yield supposed events that give groups the differences in `points`, within their ranges."""
     for group in sorted(groups, key=lambda code: inner_first(groups, code)):
@@ -200,8 +256,7 @@ def _group_settings(
         )
         if before is None or wanted is None:
             continue
-        lowest, highest = card.span_of(group)
-        wanted = min(max(wanted, lowest), highest)
+        wanted = _in_range(card, group, wanted, exact=exact)
         figure = Figure(criterion=group, before=before, after=wanted, covers=covers)
         facts: Event = CriterionAdjusted(**dict(figure))
         is_councils = any(code in card.determined for code in within(card.groups, group))

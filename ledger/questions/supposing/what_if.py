@@ -66,6 +66,7 @@ from ledger.questions.supposing.scenario import (
 from ledger.questions.supposing.shifts import Allotment, Shift, allotment, shift_of
 from ledger.questions.supposing.supposed_cards import (
     SUPPOSED_PAPER,
+    check_formulas,
     imagined,
     points_without,
     settings,
@@ -83,11 +84,12 @@ from ledger.rulebook.validity import status_on
 class Case(Value):
     """A unit's figure and verdicts, as they are or as they would be.
 
-    `figure` is what the unit is ranked by: the total of `layer`, the last that lacks no figure.
+    `figure` is what the unit is ranked by: its total, provisional if criteria are `lacking`.
     """
 
     figure: Points | None = None
     layer: str | None = None
+    lacking: int = 0
     regulation: str
     regulation_status: str
     verdicts: tuple[VerdictTold, ...]
@@ -174,7 +176,8 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     """Return score, eligibility and standings before and after a scenario.
 
     Unknown: it names a season, unit, disagreement or document that is not there. Refused: nothing
-    is supposed, or an event left out is not there.
+    is supposed, an event left out is not there, a figure would leave its range, or a formula
+    against the cluster's leader would give other points.
     """
     cut, at = ledger.cut(scenario.as_of, scenario.valid_on)
     if not (scenario.without or scenario.decisions or scenario.regulation):
@@ -187,8 +190,13 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     without = left_out(ledger.journal, scenario, cut)
     units = _units(read, scenario, without.events)
     on = scenario.valid_on or season.ends_on
-    supposed = _supposed(read, scenario, without.events)
+    supposed = _supposed(read, scenario, without.events, exact=True)
     rosters, would_be = _rosters((read, supposed), units, season, on)
+    for cluster in rosters if without.events else ():
+        check_formulas(
+            [read.state(Scorecard, scenario.season, unit) for unit, _ in rosters[cluster]],
+            [supposed.state(Scorecard, scenario.season, unit) for unit, _ in would_be[cluster]],
+        )
     members = (place.unit for c in rosters for place in (*rosters[c], *would_be[c]))
     everyone = [*dict.fromkeys([*units, *members])]
     rules = ledger.regulations.of(season, on)
@@ -281,14 +289,16 @@ def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
     return dispute
 
 
-def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]) -> Reckoning:
-    """Return the remaining events, followed by the supposed decisions."""
+def _supposed(
+    read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded], *, exact: bool
+) -> Reckoning:
+    """Return the remaining events, followed by the supposed decisions; `exact` as in `settings`."""
     coming: list[AnyRecorded] = []
     gone = {r.position for r in without}
     supposed, groups = _points(read, scenario, without)
     for stream, points in supposed.items():
         history, after = read.histories([stream])[stream], read.cut.position + len(coming)
-        coming += settings(history, gone, points, after, groups.get(stream))
+        coming += settings(history, gone, points, after, groups.get(stream), exact=exact)
     for n, decision in enumerate(scenario.decisions, start=len(coming) + 1):
         stream, event = _event(read, scenario.season, decision, read.supposing(coming, without))
         if event is not None:
@@ -451,7 +461,8 @@ def _outcomes(
         verdicts = [*assess_each(facts, rules, rules.requestable)]
         outcome = Case(
             figure=one.score.figure,
-            layer=one.score.whole_layer,
+            layer=one.score.layer,
+            lacking=one.score.lacking,
             regulation=rules.id,
             regulation_status=status,
             verdicts=verdict_views(verdicts, rules, full, one.unit),

@@ -156,7 +156,6 @@ def _members(
     for unit, stream in streams.items():
         card = Scorecard.folded(stream, known[stream])
         agreed = next((r for r in reversed(card.past) if isinstance(r.facts, ScoresAgreed)), None)
-        total, missing = card.sum(Layer.COUNCIL)
         basis, of_award = judged.get(unit), Award.stream_id(season, unit)
         found.append(
             MemberThere(
@@ -166,8 +165,8 @@ def _members(
                 stage=card.stage,
                 is_ready=card.stage in before_agreement(rules),
                 own=card.sum(Layer.SELF)[0],
-                total=total,
-                lacking=tuple(missing),
+                total=card.total,
+                lacking=card.sum(Layer.COUNCIL)[1],
                 award=_best(basis, rules) if basis else None,
                 by_place=basis.place.awards if basis and basis.place else (),
                 nominated=_nominated(Award.folded(of_award, known[of_award])),

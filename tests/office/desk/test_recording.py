@@ -300,7 +300,7 @@ def test_an_adjustment_is_not_called_no_change_while_the_total_is_incomplete(off
         path, criterion="I.3", points="70", reason="thiếu minh chứng",
         **{"o.season": "2024", "o.unit": A, "documents.0.printed": "BB 9"},
     ).main.text  # fmt: skip
-    assert "vẫn chưa đủ điểm" in check
+    assert "942,50 tạm tính" in check
     assert "không đổi" not in check
     card = head.read(f"/seasons/2024/units/{A}/scorecard").main.text
     assert "đang có giá trị" not in card

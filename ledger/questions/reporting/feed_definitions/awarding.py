@@ -18,7 +18,13 @@ from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
 from ledger.projections.eligibility import case, known_now, own_streams
 from ledger.projections.past import Stood
-from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardStatus, register_row
+from ledger.questions.awarding.award_register import (
+    LAPSED,
+    MENDED,
+    NO_LONGER_NOMINATED,
+    AwardStatus,
+    register_row,
+)
 from ledger.questions.awarding.ground_conflicts import ConflictCode, ground_conflicts
 from ledger.questions.awarding.obstacles import AGAINST
 from ledger.questions.reporting.feed_definitions import surroundings as sql
@@ -36,7 +42,6 @@ from ledger.questions.reporting.feed_definitions.declaration import (
     points,
     text,
 )
-from ledger.questions.reporting.feed_definitions.scoring import WHOLE
 from ledger.questions.reporting.feed_definitions.shared_columns import (
     DOCUMENT_NUMBER,
     LAYER_NAME,
@@ -61,7 +66,7 @@ _GROUNDS = {
     "MATTER": "vụ việc được xác minh", "CONDITION": "điều kiện khác", "GRADE": "xếp loại đơn vị",
     "AWARD": "danh hiệu cần có",
 }  # fmt: skip
-_STATUSES = {**names_of(AwardStatus), "REPLACED": "đã suy tôn hình thức khác"}
+_STATUSES = {**names_of(AwardStatus), "REPLACED": NO_LONGER_NOMINATED}
 _FAULT_NAMES = TITLES | {
     MENDED: "Chưa đủ điều kiện khi xét, nay đã đủ",
     LAPSED: "Nay không còn đủ điều kiện",
@@ -407,7 +412,7 @@ AWARDS = declare(
         standards_met, published_from, published_to, file, file_on, file_late, returned_on,
         greatest(a.position, s.position, p.moved, r.moved, t.moved,
           case when ballot_met is not null then c.moved end) as position,
-        {WHOLE} as points_now, {sql.OF_UNIT}
+        s.figure as points_now, {sql.OF_UNIT}
       from {{at}}award a left join {{at}}score s on s.season = a.season and s.unit = a.unit
       left join placed p on p.season = a.season and p.unit = a.unit
       left join rivals r on r.season = a.season and r.cluster = p.cluster

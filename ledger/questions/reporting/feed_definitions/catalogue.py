@@ -28,10 +28,10 @@ FEEDS: dict[str, Feed] = {
 
 VERSIONS = {
     "scores": 1,
-    "standings": 1,
-    "eligibility": 1,
+    "standings": 2,
+    "eligibility": 2,
     "disagreements": 1,
-    "awards": 1,
+    "awards": 2,
     "units": 1,
     "clusters": 1,
     "criteria": 1,

@@ -39,13 +39,6 @@ from ledger.rulebook.formulas import LeafType
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
 
-WHOLE = (
-    "case s.whole_layer when 'SELF' then s.self when 'REVIEW' then s.review"
-    " when 'AGREED' then s.agreed else s.council end"
-)
-"""SQL for the total by which units are ranked: that of the last layer with no missing points."""
-
-
 _STANDS = "coalesce(l.council, l.agreed, l.review, l.self)"
 _APPLIES = "strpos(p.full_marks, ' ' || l.criterion || ' ') = 0"
 
@@ -112,9 +105,10 @@ _RANKED = f"""
     max(moved) over (partition by season, cluster) as moved
   from (
     select distinct on (c.season, m.cluster, c.unit) c.season, m.cluster, c.unit,
-      nullif(s.stage, 'EMPTY') as stage, s.self, s.review, s.agreed, s.council, {WHOLE} as figure,
-      s.whole_layer as layer, s.lacking, nullif(s.whole_sum, {WHOLE}) as uncut,
-      round((case when n.regulation = any(%(capped)s) then {WHOLE} else s.whole_sum end)
+      nullif(s.stage, 'EMPTY') as stage, s.self, s.review, s.agreed, s.council, s.figure,
+      case when s.figure is not null then s.layer end as layer, s.lacking,
+      nullif(s.whole_sum, s.figure) as uncut,
+      round((case when n.regulation = any(%(capped)s) then s.figure else s.whole_sum end)
         ::numeric(40, 20) / s.scale, 16) as ranks_by,
       s.scale as out_of, g.facts::json ->> 'grade' as grade,
       case when s.unit = m.unit and m.to_day < n.ends_on then m.to_day end as left_on,
@@ -159,9 +153,9 @@ STANDINGS = declare(
     points("review", "Tổng điểm sau rà soát"),
     points("agreed", "Tổng điểm đã thống nhất"),
     points("council", "Tổng điểm của Hội đồng"),
-    points("figure", "Tổng điểm hiện hành: của lớp điểm sau cùng đã đủ mọi tiêu chí"),
+    points("figure", "Tổng điểm hiện hành; là tạm tính khi lacking khác 0"),
     text("layer", "Mã lớp điểm của tổng điểm hiện hành", Layer),
-    number("lacking", "Số tiêu chí chưa có điểm ở lớp điểm đang chấm", "tiêu chí"),
+    number("lacking", "Số tiêu chí còn chờ chấm, tạm tính theo điểm tự chấm", "tiêu chí"),
     day("left_on", "Ngày cuối ở cụm, khối, nếu đơn vị rời đi trong năm"),
     POSITION,
     points("uncut", "Tổng điểm trước khi giới hạn theo thang điểm, nếu khác tổng điểm hiện hành"),

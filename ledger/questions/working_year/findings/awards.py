@@ -20,7 +20,7 @@ from ledger.aggregates.award import (
 from ledger.aggregates.award.award import needs_review
 from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.guidance import Guidance, QuotaTieDecided
-from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet, viet_day
@@ -270,7 +270,7 @@ def unequal_ties(of: Dossier) -> Iterator[Finding]:
     decided = [r for r in of.of(QuotaTieDecided, "guidance") if r.facts.cluster == cluster]
     for n, recorded in enumerate(decided, start=1):
         cards = {unit: _card_before(of, unit, recorded) for unit in recorded.facts.units}
-        totals = {unit: card.sum(Layer.COUNCIL)[0] for unit, card in cards.items()}
+        totals = {unit: card.total for unit, card in cards.items()}
         figures, _ = comparable({u: (totals[u], card.scale.total) for u, card in cards.items()})
         if len({figures.get(unit) for unit in cards}) < 2:  # noqa: PLR2004 — alike means one total
             continue
