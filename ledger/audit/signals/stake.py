@@ -1,6 +1,6 @@
 """The stake of a signal: what would be different today without its points.
 
-Totals, ranks and awards come from `effect`, so each sentence is true of the scenario that the
+Totals, ranks and awards come from `effect`, so each table is true of the scenario that the
 signal carries. A threshold is at stake only if the unit's party rating and discipline admit it.
 
 The reviewers' later changes of the same criteria are left out too, or trimming a raise by one point
@@ -24,7 +24,9 @@ from ledger.audit.signals.view import (
 )
 from ledger.kernel.values import viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult
-from ledger.questions.supposing.effect import ClusterEffect, ClusterEvents
+from ledger.questions.awarding.award_state import state_pairs
+from ledger.questions.awarding.effect_table import effect_table
+from ledger.questions.supposing.effect import ClusterEvents
 from ledger.questions.supposing.shifts import allotment
 from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
@@ -109,7 +111,7 @@ class Stakes:
             (self.of(unit, deducted={code: gained}, lead=lead) for code in fitting), NO_STAKE
         )
 
-    def of(  # noqa: PLR0911 — one for each thing that can be at stake
+    def of(
         self,
         unit: UnitRecord,
         *,
@@ -119,7 +121,7 @@ class Stakes:
     ) -> Stake:
         """Return the stake of leaving out events, and of deducting points from the unit's criteria.
 
-        `lead` is the condition with which the sentence begins.
+        `lead` is the condition under which the table holds.
         """
         code, left_out = unit.code, tuple(sorted(without))
         if unit.left:
@@ -137,12 +139,12 @@ class Stakes:
         figures: tuple[SignalFigure, ...] = ()
         if mark is not None:
             figures = (SignalFigure(name=f"Mốc {thresholds[mark]}", value=mark, part="MARK"),)
-            crossing = f"mốc {viet_whole(mark)} điểm của {thresholds[mark]}"
         has, would = (allotment(side.placing, code) for side in (effect.before, effect.after))
         if (has.total, would.total) != (unit.total, total):
             # These points do not count for the ranking yet, so only a threshold can be at stake.
             if mark is None:
                 return Stake(without=total)
+            crossing = f"mốc {viet_whole(mark)} điểm của {thresholds[mark]}"
             says = f"{'Đạt' if total < mark else 'Không còn đạt'} {crossing}"
             return Stake("AWARD", says, total, mark, figures)
 
@@ -155,39 +157,19 @@ class Stakes:
         scenario = SignalScenario(without=left_out, decisions=tuple(deductions))
         losers = frozenset(shift.unit for shift in effect.shifts if shift.loses)
         stake = Stake("AWARD", "", total, mark, figures, scenario, losers=losers)
-        says = f"{lead}, {unit.name} có {viet(total)} điểm"
         moved = {rung for shift in effect.shifts for rung in shift.at_stake}
-        for rank, rung in enumerate(_rungs(self._rules)):
-            if rung.code in moved:
-                return stake._replace(says=f"{says} và {self._goes(effect, rung, code)}", rank=rank)
-        if mark is not None:
-            return stake._replace(says=f"{says}, {'dưới' if total < mark else 'đạt'} {crossing}")
-        if has.rank != would.rank:
-            return stake._replace(
-                level="PLACE", says=f"{says} và xếp hạng {would.rank}, thay vì {has.rank}"
-            )
-        return stake._replace(level="NONE", says="Không đổi mốc điểm hay thứ hạng")
-
-    def _goes(self, effect: ClusterEffect, rung: Rung, unit: str) -> str:
-        """Say who would get an award or a grade, and who would not; `unit` is the subject."""
-        code, name = rung.code, self._name(rung)
-        name = name if isinstance(rung, AwardRule) else f"mức «{name}»"
-        moved = [shift for shift in effect.shifts if code in shift.at_stake]
-        takers = [s.unit for s in moved if code in s.after.reach and code not in s.after.tied]
-        losers = [s.unit for s in moved if code not in s.after.reach]
-
-        def called(units: Iterable[str]) -> str:
-            return ", ".join(self._names.get(one, one) for one in units)
-
-        placing = effect.after.placing
-        if tied := [one for one in placing.grounds if code in placing.may_give(one)]:
-            return f"{name} phải phân định giữa {called(tied)}"
-        if not takers:
-            return f"{'' if losers == [unit] else f'{called(losers)} '}không được {name}"
-        instead = f" thay cho {called(losers)}" if losers and unit not in losers else ""
-        if takers == [unit]:
-            return f"được {name}{instead}"
-        return f"{name} thuộc về {called(takers)}{instead}"
+        if not moved and mark is None:
+            if has.rank == would.rank:
+                return stake._replace(level="NONE", says="Không đổi mốc điểm hay thứ hạng")
+            stake = stake._replace(level="PLACE")
+        pairs = state_pairs(effect.before, effect.after, [code])
+        table = effect_table(pairs, self._rules, effect.after.rules)
+        return stake._replace(
+            says=f"{lead}: {'. '.join(table.lines(self._names))}",
+            rank=min((rank_of(self._rules, rung) for rung in moved), default=NO_AWARD),
+            supposes=lead,
+            table=table,
+        )
 
     def _least(self, rung: Rung, unit: UnitRecord) -> Decimal:
         """Return the lowest total on a unit's scale that reaches a rung; 0 without a threshold."""

@@ -8,6 +8,7 @@ from typing import Annotated, Literal, NamedTuple
 from pydantic import Field
 
 from ledger.kernel.code_names import name_codes
+from ledger.questions.awarding.effect_table import EffectTable
 from ledger.questions.working_year.finding_kinds import Basis
 
 Strength = Literal["STRONG", "WEAK"]
@@ -102,6 +103,10 @@ class SignalView:
     """Whether inspectors get it listed: an award or a threshold is at stake, or it is strong."""
     priority: Annotated[tuple[int, int], Field(exclude=True)] = (UNLISTED, NO_AWARD)
     """Its part of the list, and the rank of the award at stake."""
+    supposes: Annotated[str, Field(exclude=True)] = ""
+    """The condition of its `scenario`, such as «Nếu không có việc này»."""
+    table: Annotated[EffectTable | None, Field(exclude=True)] = None
+    """The units as they are and as they would be. `at_stake` has `supposes` and its lines."""
 
     @property
     def order(self) -> tuple[int, int, bool, int, Decimal]:
@@ -137,6 +142,8 @@ class Stake(NamedTuple):
     scenario: SignalScenario | None = None
     rank: int = NO_AWARD
     losers: frozenset[str] = frozenset()
+    supposes: str = ""
+    table: EffectTable | None = None
 
     @property
     def is_award(self) -> bool:
@@ -184,5 +191,6 @@ class SignalKind(NamedTuple):
             key="~".join((self.code, *(about or units[:1] or (cluster,)))), title=self.title,
             stake=stake.level, at_stake=stake.says, points=abs(points), rule_out=self.rule_out,
             figures=(*figures, *stake.figures), scenario=stake.scenario, listed=part != UNLISTED,
-            priority=(part, stake.rank), supposed_total=stake.without,
+            priority=(part, stake.rank), supposed_total=stake.without, supposes=stake.supposes,
+            table=stake.table,
         )  # fmt: skip

@@ -104,6 +104,20 @@ class Contender:
         )
         return [*lowering, *beaten]
 
+    def misses(self, wanted: str) -> list[Obstacle]:
+        """Return `obstacles`, and the gap to a slot if that would remain once they were met."""
+        obstacles = self.obstacles(wanted)
+        has_gap = any(obstacle.holder or obstacle.fact == "quota" for obstacle in obstacles)
+        places, total = self.placing.awards.get(wanted), self.result.units[self.unit].score.figure
+        if has_gap or not (obstacles and places and places.number) or total is None:
+            return obstacles
+        holders = [*places.inside, *places.contending]
+        shortfall = max((o.threshold - total for o in obstacles if o.threshold), default=0)
+        is_full = len(holders) + len(places.used_by) >= places.number
+        if is_full and all(self._gap(holder) >= shortfall for holder in holders):
+            return [*obstacles, *self._outranked(wanted)]
+        return obstacles
+
     def unmet(self, wanted: str, effects: Collection[str] = AGAINST) -> list[Obstacle]:
         """Return the conditions alone, each by its gravest finding."""
         grounds, bars = self.placing.grounds[self.unit], dict[str, Obstacle]()
