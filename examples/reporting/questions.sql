@@ -7,7 +7,6 @@ select level, cluster, count(*) from awards
 where season = '2024' and status = 'GRANTED' group by level, cluster;
 
 -- 2. Which units miss an award only because of their party rating, quotas aside?
--- Go by `requested_met`: the `headline` is also ELIGIBLE if only a lower award is allowed.
 select distinct unit from eligibility
 where season = '2024' and not requested_met and grounds = 'PARTY_RATING';
 

@@ -72,13 +72,15 @@ def _short_outcomes(
     names = names_in_season(ledger, asked.season, as_of, asked.answer.valid_on)
     objections = with_objections(ledger, asked.answer).contested
     moved, rows = asked.rows(asked.moved(since)), []
-    for rank, row in enumerate(moved, start=1):
-        lines = [f"{rank}. {names[row.unit]}: {row.before} → {row.now}"]
+    effects = asked.table(moved).lines(names)
+    for rank, (row, effect) in enumerate(zip(moved, effects, strict=True), start=1):
+        lines = [f"{rank}. {effect}"]
         for act in row.deciding:
-            event = act.telling[0]
-            about = f"{names[rival]}: " if (rival := act.rival(event)) else ""
-            says = for_officials(event.says, names, about=[row.cluster])
-            lines.append(f"   · {about}{says} — {source_said(ledger, names, event, objections)}")
+            for event in act.telling:
+                about = f"{names[rival]}: " if (rival := act.rival(event)) else ""
+                says = for_officials(event.says, names, about=[row.cluster])
+                source = source_said(ledger, names, event, objections)
+                lines.append(f"   · {about}{says} — {source}")
             lines.append(f"     {act.claim.says}.")
         rows.append("\n".join(lines))
     head = [moved_said(len(rows), since), for_officials(winners_and_losers(moved), names)]

@@ -62,6 +62,13 @@ def last_clusters(members: Mapping[str, Sequence[MemberPlace]]) -> dict[str, str
     return {unit: cluster for _, unit, cluster in sorted(stays)}
 
 
+def has_left(read: Reckoning, season: str, unit: str) -> bool:
+    """Return whether a unit was in a cluster during the season, and is in none by `valid_on`."""
+    members = rosters(read, season, read.valid_on).values()
+    last_days = [left_on for of in members for code, left_on in of if code == unit]
+    return bool(last_days) and all(last_days)
+
+
 def moved_on(members: Mapping[str, Sequence[MemberPlace]], cluster: str) -> frozenset[str]:
     """Return the units that left `cluster` for another one, where alone their awards count."""
     homes = last_clusters(members)

@@ -95,6 +95,7 @@ def test_typing_order_changes_no_cause_in_a_letter_and_each_claim_is_its_what_if
     assert any(letters[0].values())
 
 
+WINS_FLAG = "hạng: 2 → 1; .*có suất: không → Cờ thi đua Thành phố"
 LEAD = Paper("review", december(2), {(B, "I.1"): "-1"})
 EARLY = Paper("deduction", december(4), {(A, "P.1"): "-8"}, "VB1")
 LATE = Paper("deduction", december(8), {(B, "P.1"): "-5"}, "VB2")
@@ -104,9 +105,12 @@ def test_no_place_is_told_that_a_unit_held_only_by_the_order_of_typing(office):
     """By the days A is behind from the 4th on; as typed, it led until that paper came last."""
     papers = [Paper("review", december(2), {(A, "I.1"): "-1"}), EARLY, LATE]
     ledger = typed(office, papers, [papers[0], LATE, EARLY])
-    says = "Nếu không có việc này, đơn vị có 946,50 điểm, có thể được xét Cờ thi đua Thành phố."
-    assert causes_in_letters(ledger) == {A: [("04/12/2024", says)], B: []}
-    assert not any("suất" in text for _, text, _ in paper_rows(ledger, "2024", A))
+    [(day, says)], of_rival = causes_in_letters(ledger).values()
+    assert (day, of_rival) == ("04/12/2024", [])
+    assert re.match(f"Nếu không có việc này – điểm: 938,50 → 946,50; {WINS_FLAG}", says)
+    assert not any(
+        "suất" in text.removesuffix(says) for _, text, _ in paper_rows(ledger, "2024", A)
+    )
     [unit] = (one for one in outcome_changes(ledger, "2024").units if one.unit == A)
     told = [act.effect for act in unit.acts if act.events[0].on > december(2)]
     assert [says.startswith("suất có đổi lúc vào sổ") for says in told] == [True, True]
@@ -117,21 +121,19 @@ def test_each_claim_on_a_page_links_to_its_what_if(office, at_desk, page):  # no
     typed(office, [LEAD, EARLY], [LEAD, EARLY])
     visit = at_desk(INSPECTOR.person)
     claims = visit.read(f"/seasons/2024/{page}").main.all("a", class_="claim")
-    link = next(one for one in claims if "việc này, đơn vị có 947,50 điểm" in one.text)
+    link = next(one for one in claims if "việc này – điểm: 939,50 → 947,50" in one.text)
     supposed = visit.read(unescape(link.attributes["href"])).main
-    assert re.match(
-        f"Nếu không có việc này: {A} có 947,50 điểm thay vì 939,50, đứng thứ 1, được xét Cờ",
-        supposed.one("h1").text,
-    )
-    assert "không đổi" not in supposed.text
-    assert re.search("Hiện nay: Đứng thứ 2.*? Theo giả định: Đứng thứ 1", supposed.text)
+    assert supposed.one("h1").text == "Nếu không có việc này: kết quả của 2 đơn vị thay đổi"
+    _, own, rival = (row.text for row in supposed.one("table").all("tr"))
+    assert re.search(f"{A} 939,50 → 947,50 2 → 1 .*không → Cờ", own)
+    assert re.search(f"{B} 946,50 1 → 2 .*Thành phố → không", rival)
 
 
 def test_a_scenario_s_page_takes_deductions_and_refuses_what_is_none(office, at_desk):  # noqa: F811
     typed(office, [LEAD], [LEAD])
     visit, page = at_desk(INSPECTOR.person), "/seasons/2024/without"
     text = visit.read(f"{page}?unit={A}&deduct=P.1:5.00").main.text
-    assert f"{A} có 942,50 điểm thay vì 947,50, đứng thứ 2, không còn được xét Cờ" in text
+    assert re.search(f"{A} 947,50 → 942,50 1 → 2 .*Cờ thi đua Thành phố → không", text)
     assert "bị trừ thêm 5,00 điểm" in text
     for query in ("", "events=999999", "events=x", "deduct=P.1:5", f"unit={A}&deduct=P.1:x"):
         assert 400 <= visit.client.get(f"{page}?{query}").status_code < 500, query
@@ -149,10 +151,13 @@ def test_what_if_begins_with_its_answer_and_a_terminal_gets_only_what_differs(
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
     monkeypatch.setenv("COLUMNS", "200")
     brief = thidua(office, "what-if", "-", given=scenario)[1]
-    first, second, *_ = brief.splitlines()
-    assert first.startswith(f"{A} có 947,50 điểm thay vì 939,50, đứng thứ 1, được xét Cờ")
-    assert second.startswith(f"{B} đứng thứ 2, không còn được xét Cờ")
-    assert piped.splitlines()[:2] == [first, second]
+    heading = "Kết quả của 2 đơn vị thay đổi."
+    for printed in (brief, piped):
+        first, rest = printed.split("\n", 1)
+        own, rival = " ".join(rest.split()).split("· ")[1:3]
+        assert first == heading
+        assert re.search(f"{A} – điểm: 939,50 → 947,50; {WINS_FLAG}", own)
+        assert re.search(f"{B} – .*hạng: 1 → 2; .*có suất: Cờ[^;]* → không", rival)
     assert not re.search(r"(?m): (.*) → \1$|Xếp hạng", brief)
     assert thidua(office, "what-if", "-", "--all", given=scenario)[1] == piped
     assert "Xếp hạng C1 sau giả định" in piped
@@ -206,9 +211,8 @@ def test_a_paper_that_was_partly_taken_back_is_still_a_cause(office, unit, figur
         "scorecard.determine", COUNCIL, document=PAPER, reason="xét", lines=back, **office.of(unit)
     )
     [(_, says)] = causes_in_letters(ledger)[A]
-    assert says.startswith(
-        f"Nếu không có việc này và lần đổi điểm sau đó ở cùng tiêu chí, đơn vị có {total} điểm"
-    )
+    lead = "Nếu không có việc này và lần đổi điểm sau đó ở cùng tiêu chí"
+    assert re.match(rf"{lead} – điểm: (\S+ → )?{total};", says)
     claims_hold(office)
 
 
@@ -227,7 +231,7 @@ def test_a_corrected_cut_is_a_cause_as_it_reads_today_and_stays_its_author_s(off
     [event] = cause.telling
     assert (event.voided_by, event.on) == (None, date(2024, 12, 5))
     assert event.says.endswith("từ 120,00 thành 95,00 điểm")
-    assert "947,50 điểm" in cause.claim.says
+    assert "→ 947,50;" in cause.claim.says
     claims_hold(office)
 
 
@@ -245,7 +249,7 @@ def test_a_self_score_typed_again_before_the_review_counts_only_if_it_moves_a_pl
     assert {*rows} == listed
     if listed:
         [cause] = rows[A].deciding
-        assert cause.claim.says.startswith("Nếu không có việc này, đơn vị có 774,50 điểm")
+        assert re.match(r"Nếu không có việc này – điểm: \S+ → 774,50;", cause.claim.says)
     assert A in {one.unit for one in outcome_changes(ledger, "2024").units}
     claims_hold(office)
 
@@ -278,8 +282,8 @@ def test_first_ratings_change_no_gain_loss_or_cause_whenever_they_are_typed(
 def test_the_letter_and_explain_name_the_correction_of_a_rival_s_self_score(office, thidua):  # noqa: F811
     ledger, year = one_flag(office), TypedYear(office).verified()
     year.mend("rival", lines=lines(I_1="379"))
-    says = "Nếu không có việc này, đơn vị có 939,50 điểm, có suất Cờ thi đua Thành phố."
-    assert says in dict(causes_in_letters(ledger)[A]).values()
+    claim = f"Nếu không có việc này – điểm: 939,50; {WINS_FLAG}"
+    [says] = (says for _, says in causes_in_letters(ledger)[A] if re.match(claim, says))
     explained = " ".join(thidua(office, "explain", "2024", A)[1].split())
     assert f"{B}: Sửa tổng điểm tự chấm từ 927,50 thành 946,50 điểm" in explained
     assert says in explained

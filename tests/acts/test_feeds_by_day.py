@@ -8,6 +8,7 @@ from ledger.questions.awarding.eligibility import eligibilities
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import standings
 from tests.acts.conftest import CITY, HEAD, PAPER, UNITS, A, lines, member
+from tests.season.fed_verdicts import as_fed
 
 B = UNITS[3]
 IN_C1 = {"season": "2024", "cluster": "C1"}
@@ -58,8 +59,14 @@ def test_each_day_of_a_year_is_as_the_questions_tell_it(office):
             for line in scorecard(ledger, "2024", r.unit, valid_on=day).lines
             if line.own is not None
         }
+        left = {r.unit for r in told if r.left_on}
         assert rows("eligibility", day, "unit", "requested", "headline", "points") == {
-            (one.unit, v.requested, v.headline, text(one.points))
+            (
+                one.unit,
+                v.requested,
+                as_fed(v.headline, v.requested, v.award, left=one.unit in left)[0],
+                text(one.points),
+            )
             for one in eligibilities(ledger, "2024", [A, B], valid_on=day)
             for v in one.verdicts
         }

@@ -10,6 +10,7 @@ import pytest
 from ledger.journal.journal import Receipt
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
+from ledger.projections.rosters import has_left
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.reporting.feeds import FEEDS, LIMIT_MAX, feed
 from ledger.questions.scoring.standings import standings
@@ -30,6 +31,7 @@ from tests.acts.conftest import (
     lines,
     member,
 )
+from tests.season.fed_verdicts import as_fed
 
 B = UNITS[3]
 SEASONS, CLUSTERS = ("2024", "2025"), ("C1", "C2")
@@ -127,9 +129,11 @@ class Consumer:
                 told = eligibility(self.ledger, season, unit)
             except Unknown:
                 continue
+            left = has_left(self.ledger.reckoning(), season, unit)
             for v in told.verdicts:
                 found[season, unit, v.requested] = (
-                    v.headline, v.award, v.merit, v.requested_met, v.provisional,
+                    *as_fed(v.headline, v.requested, v.award, left=left),
+                    None if left else v.merit, v.requested_met and not left, v.provisional,
                     points(told.points), told.layer, told.party_rating, told.regulation,
                 )  # fmt: skip
         return found

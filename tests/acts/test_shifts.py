@@ -193,8 +193,12 @@ def test_each_total_of_a_hearing_leads_to_the_trial_of_its_own_figure(office, at
     links = re.findall(r'href="([^"]*what-if[^"]*)">([\d,]+)<', heard)
     trials = {total: text_of(client, unescape(link)) for link, total in links}
     assert "Không có gì thay đổi" in trials["932,50"]
-    assert "từ 932,50 thành 941,50" in trials["941,50"]
-    headline = "là 374,00 điểm: .* đứng thứ 1, được xét Cờ thi đua Thành phố thay vì Bằng khen"
+    assert "932,50 → 941,50" in trials["941,50"]
+    headline = (
+        f"là 374,00 điểm: .*{B} 932,50 → 941,50 2 → 1 .*Bằng khen Thành phố → Cờ thi đua Thành phố"
+    )
     assert re.search(headline, trials["941,50"])
     assert "không đổi" not in trials["941,50"]
-    assert re.search(f"{A} đứng thứ 2, được xét Bằng khen.* thay vì Cờ", trials["941,50"])
+    assert re.search(
+        f"{A} 937,50 1 → 2 .*Cờ thi đua Thành phố → Bằng khen Thành phố", trials["941,50"]
+    )

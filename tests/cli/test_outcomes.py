@@ -27,14 +27,11 @@ def test_of_an_act_on_many_units_each_gets_its_own_row_with_reason_and_effect(
     assert (status, "379,00" in printed, "thành 300,00" in act) == (0, False, True)
     assert re.search(r"Việc quyết định: số \d+, .*Cụm trưởng.*thành 300,00", printed)
     assert reason.strip() == "Lý do: Báo cáo chậm"
-    assert effect.strip().startswith("Hệ quả: không còn được xét")
+    assert effect.strip().startswith("Hệ quả: đủ điều kiện đến: Cờ")
     assert brief.startswith("1 đơn vị được hoặc mất so với lúc có điểm lần đầu")
-    assert re.search(
-        r"947,50 điểm.*→ 867,50 điểm.*thành 300,00.*Cụm trưởng", " ".join(brief.split())
-    )
+    assert re.search(r"điểm: 947,50 → 867,50.*thành 300,00.*Cụm trưởng", " ".join(brief.split()))
     assert re.fullmatch(rf"Mất: .*{A}\.", brief.splitlines()[1])
     assert printed.splitlines()[:2] == brief.splitlines()[:2]
-    assert "Nếu không có việc này, đơn vị có 947,50 điểm, có thể được xét Cờ" in " ".join(
-        brief.split()
-    )
+    claim = r"Nếu không có việc này – điểm: 867,50 → 947,50; .*→ Cờ [^;]*\(chờ thông tin\)"
+    assert re.search(claim, " ".join(brief.split()))
     assert since_notice.startswith("Không đơn vị nào")

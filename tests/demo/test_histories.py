@@ -75,8 +75,8 @@ def test_a_grant_that_is_moved_stays_in_the_history_of_the_unit_that_had_it(ledg
         assert re.search("đã chuyển sang [^(]*Mẫu 05", read(f"/seasons/2024/{page}")), page
     [override] = listed(ledger)
     assert {(e.unit, e.says) for e in override.effects} == {
-        ("PE", "không còn được tặng Giấy khen"),
-        ("PM05", "được tặng Giấy khen"),
+        ("PE", "đã được tặng: Giấy khen → không"),
+        ("PM05", "đã được tặng: không → Giấy khen"),
     }
     assert "đơn vị không còn việc này" in read("/", "p-pe")
     forgets_nothing(ledger, void(ledger, declared.position, CLERK))

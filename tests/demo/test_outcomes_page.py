@@ -58,13 +58,13 @@ def test_a_cut_that_is_declared_an_error_is_named_with_its_reason(ledger, inspec
 
     said = rows_of(inspector, "NAM-NAY/outcomes?cluster=CUM-06&since=NOTICE")["UBND phường Mẫu A"]
     for words in (
-        "Trước: 928,00 điểm; chỉ được xét", "936,00 điểm; được xét, có suất Cờ thi đua",
+        "928,00 → 936,00", "UBND Thành phố → Cờ thi đua",
         "Việc bị bỏ: Điều chỉnh tiêu chí I.4: từ 62,00 thành 54,00", "Ghi nhầm đơn vị", "Thường trực",
     ):  # fmt: skip
         assert words in said
     earlier = inspector.read(f"/seasons/NAM-NAY/outcomes?cluster=CUM-06&as_of={before}").main.text
     assert "Ghi nhầm đơn vị" not in earlier
-    assert "Nay: 928,00 điểm" in earlier
+    assert "→ 928,00" in earlier
 
 
 def rows_of(inspector, address):
@@ -122,3 +122,31 @@ def test_a_unit_that_never_had_a_place_has_lost_no_award(inspector):
 def test_the_reports_link_to_the_feeds(inspector):
     links = inspector.read("/seasons/2024/reports").links
     assert "/v1/feeds/results?season=2024&decimal=comma" in links
+
+
+def unfolded_text(node):
+    """Return what is read before anything is unfolded, without the labels of charts."""
+    if isinstance(node, str):
+        return node
+    if node.tag == "svg" or node.has({"class_": "unseen"}):
+        return ""
+    is_folded = node.tag == "details" and "open" not in node.attributes
+    return " ".join(map(unfolded_text, node.all("summary")[:1] if is_folded else node.children))
+
+
+@pytest.mark.parametrize(
+    ("address", "answer"),
+    [("outcomes", "13 đơn vị được hoặc mất"), ("units/PM01/scorecard", "được tặng Bằng khen")],
+)
+def test_a_page_begins_with_its_answer_and_shows_at_most_500_words(inspector, address, answer):
+    page = inspector.read(f"/seasons/2024/{address}").main
+    words = [word for word in unfolded_text(page).split() if any(map(str.isalnum, word))]
+    assert answer in " ".join(words[:30])
+    assert len(words) <= 500
+
+
+def test_a_unit_whose_only_cause_is_a_cut_is_among_the_losers(inspector):
+    losers, gainers = inspector.read("/seasons/2024/outcomes").main.all("section", class_="card")
+    name = "UBND phường Mẫu 02"
+    listed = [[row.all("a")[0].text for row in s.all(class_="outcome")] for s in (losers, gainers)]
+    assert [name in units for units in listed] == [True, False]

@@ -9,9 +9,10 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import SelfScoreMissing
 from ledger.kernel.events import EnteredInError
 from ledger.projections.cluster_result import cluster_result
-from ledger.questions.awarding.deciding_acts import changed_traits
-from ledger.questions.awarding.outcome_changes import before_and_now, differences
-from ledger.questions.awarding.outcomes import AwardOutcome, Baseline, cluster_outcomes
+from ledger.questions.awarding.award_state import award_state
+from ledger.questions.awarding.deciding_acts import changed_traits, has_gained
+from ledger.questions.awarding.outcome_changes import differences
+from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
 from ledger.questions.awarding.place_views import places_of_awards, places_of_units
 from ledger.rulebook.regulation import regulation
 from tests.audit.signals.seasons import LAST, PAPER
@@ -29,11 +30,11 @@ def five(quotas=ONE_EACH, **cases):
 
 
 def sides(year, unit, position):
-    """Return how the list of outcomes words the change by one act."""
+    """Return whether the change by one act is a gain, the outcome before it, and the state now."""
     history = cluster_outcomes(year.reckoning(), "2024", "C1", LAST)[unit]
     (step,) = (step for step in history.steps if step.position == position)
-    then = Baseline("NOTICE", position - 1, LAST, step.before, step.total_before)
-    return before_and_now(then, history, RULES)
+    now = award_state(cluster_result(year.reckoning(), "2024", "C1").as_asked, unit)
+    return has_gained(step.before, history.outcome, [RULES]), step.before, now
 
 
 def test_the_loser_of_a_tie_for_the_only_giay_khen_is_told_of_the_winner_and_the_paper():
@@ -201,11 +202,7 @@ def test_an_eligible_unit_outside_the_quota_is_not_said_to_be_out_of_all_awards(
     year = five({FLAG: 1, MERIT: 1})
     cut = year.adjust("E", -10)
     _, _, now = sides(year.grant({"E": LOCAL}), "E", cut)
-    flags = ", ".join(map(RULES.award_name, (GOV, FLAG)))
-    assert now.split("; ") == [
-        "895,00 điểm", "được tặng Giấy khen", f"chưa đủ điều kiện xét {flags}",
-        f"ngoài số suất {RULES.award_name(MERIT)}",
-    ]  # fmt: skip
+    assert (now.total, now.meets, now.places, now.granted) == (895, MERIT, (), (LOCAL,))
 
 
 def test_a_place_for_giay_khen_is_won_and_lost_and_its_grant_is_no_change():
@@ -213,9 +210,8 @@ def test_a_place_for_giay_khen_is_won_and_lost_and_its_grant_is_no_change():
     cut = year.adjust("C", -7)
     (is_gain, then, now), (is_rivals_gain, *_) = (sides(year, unit, cut) for unit in "CE")
     assert (is_gain, is_rivals_gain) == (False, True)
-    assert "có suất Giấy khen" in then
-    assert now.startswith("904,00 điểm; ngoài số suất")
-    assert now.endswith("Giấy khen")
+    assert then.inside == (LOCAL,)
+    assert (now.total, now.places) == (904, ())
     placed = AwardOutcome(inside=(LOCAL,))
     assert not changed_traits(placed, placed._replace(granted=(LOCAL,)))
 
@@ -225,4 +221,6 @@ def test_neither_an_exclusion_nor_the_end_of_a_lowering_is_told_the_wrong_way_ro
     assert not changed_traits(outside, excluded)
     assert [gained for gained, _ in differences(outside, excluded, RULES)] == [None]
     lowered, lifted = AwardOutcome(open=(LOCAL,)), AwardOutcome(open=(MERIT,))
-    assert differences(lowered, lifted, RULES) == [(True, f"được xét {RULES.award_name(MERIT)}")]
+    assert differences(lowered, lifted, RULES) == [
+        (True, "đủ điều kiện đến: Giấy khen → Bằng khen Thành phố")
+    ]

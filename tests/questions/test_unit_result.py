@@ -1,5 +1,6 @@
 """The one answer on a unit: in a commune's year, and in generated clusters."""
 
+import re
 from dataclasses import replace
 from datetime import date
 from decimal import Decimal
@@ -53,7 +54,9 @@ def test_a_reprimand_costs_the_flag_by_half_a_point(commune):
     causes = {step.claim.total: step for step in answer.steps if step.decisive}
     step = causes[Decimal("96.5")]
     assert "214/UBND-VP" in step.says
-    assert step.claim.says == "Nếu không có việc này, đơn vị có 96,50 điểm, có suất Cờ thi đua"
+    assert re.match(
+        r"Nếu không có việc này – điểm: \S+ → 96,50;.*có suất: [^;]*→ Cờ thi đua", step.claim.says
+    )
     for kind in (PaperKind.RESULT_STATEMENT, PaperKind.SCORE_SHEET):
         assert "214/UBND-VP" in on_paper(commune, kind, "TK1")
     for cut in ({"as_of": step.event.position - 1}, {"valid_on": date(2023, 12, 1)}):
@@ -104,7 +107,7 @@ def test_a_rival_s_raise_and_a_cut_after_which_the_unit_kept_its_place_are_named
         deciding_steps_decided(SEASON, "TRUONG", stand)
         rows = paper_rows(stand.ledger, SEASON, "THCSTK")
         assert not any("mất suất" in text for _, text, _ in rows)
-        *_, row = (row for row in rows if "Nếu không có việc này, đơn vị có" in row[1])
+        *_, row = (row for row in rows if "Nếu không có việc này – điểm" in row[1])
         assert row[0].startswith("19/12/")
         assert "xét lại" not in row[1]
 

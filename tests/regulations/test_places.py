@@ -102,8 +102,8 @@ def test_awards_go_by_place_in_every_answer(office, at_desk):  # noqa: F811
     assert [award.inside for award in supposed.clusters[0].places_after] == [(A, B), (C,)]
     assert {one.unit for one in supposed.units if one.changed} == {A, C, D}
     higher = f"/seasons/{SEASON}/units/{E}/what-if?criterion=I.1&points=400"
-    assert "Theo giả định: Đứng thứ 1, được xét Cờ" in (page := text_of(client, higher))
-    assert f"Hiện nay: {outside} Theo giả định: Chưa đủ thông tin" in page
+    row = re.search(rf"theo giả định.*{E} [\d,]+ → [\d,]+ \d → 1 (.*)", text_of(client, higher))
+    assert re.match(r"[^→]*(→ Cờ[^→]*)?không → Cờ", row[1]), row[1]
 
     for unit, level in ((B, "GK"), (C, "CO"), (D, "CO")):
         ward.put("award.propose", COUNCIL, level=level, document=PAPER, **ward.of(unit))
@@ -211,7 +211,7 @@ def test_a_regulation_without_awards_shows_grades_and_compares_with_a_shipped_on
     other = f"{page}?regulation=ha-dong-2024"
     compared = f"/regulations/ha-dong-2024/compare?with={from_text(PROVINCE).id}"
     assert f'href="{other}"' in client.get(compared).text
-    assert "Theo giả định: Quy định không có" in text_of(client, other)
+    assert re.search("Xếp loại.*Tốt → không", text_of(client, other))
     assert "Không có gì thay đổi" in text_of(client, f"{page}?regulation={from_text(PROVINCE).id}")
     assert "Chưa đơn vị nào" in text_of(client, "/seasons/2024/what-if?regulation=sau-2025-07")
     for unknown in (f"{page}?regulation=x", "/seasons/1999/what-if"):
@@ -240,7 +240,7 @@ def test_a_shipped_season_is_supposed_under_an_issued_regulation(office):
     scenario = Scenario(season="2024", regulation=from_text(PROVINCE).id)
     units = {one.unit: one for one in what_if(office.stand.ledger, scenario).units}
     assert [units[unit].after.grade.grade for unit in (A, B)] == ["XUAT-SAC", "TOT"]
-    assert ("Xếp loại", "Quy định không có", "Tốt (tạm tính)") in units[B].in_words()
+    assert (units[B].states.before.grade, units[B].states.after.grade) == (None, "TOT")
 
 
 @pytest.mark.parametrize(("points", "ranks"), [("135", [1, 1]), ("134.99", [1, 2])])

@@ -4,7 +4,7 @@ They answer what follows if a disagreement is upheld, from any figure, under ano
 without some events. Each «Nếu không có …» on another page links to the last of these.
 """
 
-from typing import Annotated, NamedTuple
+from typing import Annotated, Any, NamedTuple
 
 from fastapi import Query
 from pydantic import ValidationError
@@ -32,7 +32,7 @@ from ledger.questions.supposing.scenario import (
     Supposed,
     UpholdDisagreement,
 )
-from ledger.questions.supposing.supposed_words import changed_units, supposition_said
+from ledger.questions.supposing.supposed_words import supposed_heading, supposed_table
 from ledger.questions.supposing.what_if import Supposition, what_if
 
 router = page_router()
@@ -111,7 +111,7 @@ def other_regulation(
         other=ledger.regulations.by_id(regulation) if regulation else None,
         offered=regulations_named(ledger, season),
         answer=answer,
-        others=[one for one in answer.units if one.reads_otherwise] if answer else [],
+        **_effect(ledger, answer),
         names=names_in_season(ledger, season, **cut._asdict()),
     )
 
@@ -154,12 +154,17 @@ def without_events(
         title=title,
         season=season,
         answer=answer,
-        said=supposition_said(answer, ledger.regulations),
-        changed_units=changed_units(answer, ledger.regulations),
+        **_effect(ledger, answer),
         left_out=named_events(ledger, scenario, answer.as_of.position),
         deductions=deductions,
         names=names_in_season(ledger, season, **cut._asdict()),
     )
+
+
+def _effect(ledger: Ledger, answer: Supposition | None) -> dict[str, Any]:
+    """Return a what-if's table and heading for a template; nothing if none was asked for yet."""
+    table = answer and supposed_table(answer, ledger.regulations)
+    return {"table": table, "heading": supposed_heading(table)} if table else {}
 
 
 def _supposed(ledger: Ledger, season: str, decision: Supposed, cut: PageCut) -> Supposition:
@@ -191,7 +196,6 @@ def _page(
     names = names_in_season(ledger, season, **cut._asdict())
     card = f"/seasons/{season}/units/{unit}/scorecard"
     whose = f"{names.get(unit, unit)}, năm {season}"
-    found = [one for one in answer.units if one.changed] if answer else []
     return render(
         request,
         "what_if.html",
@@ -201,9 +205,7 @@ def _page(
         unit=unit,
         question=question,
         answer=answer,
-        own=next((o for o in found if o.unit == unit), None),
-        said=supposition_said(answer, ledger.regulations) if answer else (),
-        others=[o for o in found if o.unit != unit and o.reads_otherwise],
+        **_effect(ledger, answer),
         awards=awards_on_card(ledger, season, unit, **cut._asdict()),
         names=names,
     )

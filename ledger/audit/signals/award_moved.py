@@ -1,6 +1,7 @@
 """AWARD_MOVED: an award stands on a total or a verdict that has changed since it was granted.
 
-The new verdict is that of the award's last flag, or today's if the change has no flag.
+The new verdict is that of the award's last flag, or today's if the change has no flag. The cause
+is that of the flag which led to the new conclusion.
 """
 
 from collections.abc import Iterator
@@ -39,7 +40,10 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
         gained = unit.total - had if unit and had is not None else NO_POINTS
         if last and last.after.conclusion != then.conclusion:
             now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
-            since = f"sau đó {CAUSES[last.cause]}, nay xét theo quy định: {now.words(last.said)}"
+            conclusions = [then.conclusion, *(flag.facts.after.conclusion for flag in flags)]
+            turn = max(n for n, was in enumerate(conclusions) if was != conclusions[-1])
+            cause = CAUSES[flags[turn].facts.cause]
+            since = f"sau đó {cause}, nay xét theo quy định: {now.words(last.said)}"
         elif not flags and (better := grounds.improved):
             since = f"nay xét theo quy định: {better.words(Wording.of(record.rules))}"
         elif unit and gained and (changes or flags or unflagged):

@@ -16,6 +16,7 @@ from ledger.cli.in_english.wording import (
 )
 from ledger.journal.checked_reads import Damaged
 from ledger.kernel.refusals import Unknown
+from ledger.projections.rosters import has_left
 from ledger.questions.awarding.award_faults import open_ends
 from ledger.questions.awarding.award_register import (
     AWARD_STATUSES,
@@ -77,10 +78,15 @@ _BARS = {"EXCLUDED", "DEFERRED", "DOWNGRADED"}
 _PROVISIONAL = " (provisional)"
 
 
-def eligibility_said(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
+def eligibility_said(  # noqa: C901 — one branch for each part of the answer
+    words: EnglishWords, answer: Eligibility
+) -> Iterator[str]:
     """Yield a unit's verdict on each award, with its grounds."""
     total = "no total yet" if answer.points is None else words.total(answer.points, answer.layer)
     yield f"{words.name(answer.unit)}, season {answer.season}: {total}"
+    if has_left(words.ledger.reckoning(words.cut), answer.season, answer.unit):
+        yield "It has left its cluster, and is not considered for any award."
+        return
     if settled := is_unverified(words.ledger, answer):
         yield "No verification of these points is recorded."
     if words.rules.party_levels:
@@ -233,7 +239,7 @@ def _result(words: EnglishWords, result: UnitResult) -> Iterator[str]:
         has_awards and (gets if result.award else "no award") + _PROVISIONAL * result.provisional,
         has_awards and differs and f"its present rank and figures {earns}",
     )
-    for one in result.obstacles:
+    for one in result.misses:
         if why := _shortfall(words, one, result.total):
             clause = words.rules.cite(next(iter(one.clauses), None))
             yield f"{words.rung(result.wanted)}: {why}{cited(clause)}"

@@ -24,8 +24,9 @@ class AwardState:
         total: The points that the standings show.
         provisional: Whether unsettled points, a missing fact or an open tie can still change it.
         left: Whether it is in no cluster. It then meets nothing and has no slot.
-        meets: The highest award on offer whose conditions it meets, after any downgrade.
+        meets: The highest award whose conditions it meets, after any downgrade.
         waits: Whether `meets` assumes that a missing fact turns out well.
+        titles: The titles beside the ladder of awards whose conditions it meets.
         places: The awards that its rank gives it; None if no number of slots is set.
         tied: The awards for whose last slot it is in an open tie.
         grade: The grade that the rules give it; `graded` is the decided one.
@@ -42,6 +43,7 @@ class AwardState:
     rank: int | None = None
     meets: str | None = None
     waits: bool = False
+    titles: tuple[str, ...] = ()
     places: tuple[str, ...] | None = None
     tied: tuple[str, ...] = ()
     grade: str | None = None
@@ -63,17 +65,18 @@ class StatePair:
     after: AwardState
 
 
-def award_state(result: ClusterResult | None, unit: str) -> AwardState:
+def award_state(result: ClusterResult, unit: str) -> AwardState:
     """Return a unit's state in a cluster's result. Pass `as_asked` to agree with the standings."""
-    if result is None or unit not in result.units:
+    if unit not in result.units:
         return AwardState(left=True)
-    placing, recorded = result.placing, recorded_state(result.units[unit])
+    placing, recorded = result.placing, _recorded_state(result.units[unit])
     has_numbers = any(places.number is not None for places in placing.awards.values())
     if (unit, None) not in result.members:
         return replace(recorded, left=True, places=() if has_numbers else None)
 
     contender, given = Contender(result, unit), allotment(placing, unit)
     meets, waits = _highest_met(contender) if given.rank else (None, False)
+    titles = result.rules.in_order(result.rules.titles - contender.ladder.keys())
     wanted = contender.above(contender.sure) if given.rank else None
     return replace(
         recorded,
@@ -81,6 +84,7 @@ def award_state(result: ClusterResult | None, unit: str) -> AwardState:
         rank=given.rank,
         meets=meets,
         waits=waits,
+        titles=tuple(filter(placing.grounds[unit].admits, titles)) if given.rank else (),
         places=given.awards if has_numbers else None,
         tied=given.tied,
         grade=given.grade,
@@ -90,7 +94,12 @@ def award_state(result: ClusterResult | None, unit: str) -> AwardState:
     )
 
 
-def recorded_state(member: MemberResult) -> AwardState:
+def state_outside_clusters(member: MemberResult) -> AwardState:
+    """Return the state of a unit that competes in no cluster."""
+    return replace(_recorded_state(member), left=True, places=())
+
+
+def _recorded_state(member: MemberResult) -> AwardState:
     """Return the part of a unit's state that does not depend on its cluster."""
     award, facts, in_order = member.award, member.entrant.facts, member.rules.in_order
     cancelled = (code for code, decision in award.decisions.items() if decision.cancelled)
@@ -116,12 +125,10 @@ def state_pairs(
 
 def _highest_met(contender: Contender) -> tuple[str | None, bool]:
     """Return the highest award whose conditions a unit meets, and whether a fact is missing."""
-    result, unit = contender.result, contender.unit
-    placing, grounds = result.placing, result.placing.grounds[unit]
-    reached = {*placing.gives(unit), *placing.may_give(unit), placing.lowered.get(unit)}
+    result = contender.result
+    grounds = result.placing.grounds[contender.unit]
     for award in open_awards(result.rules, result.quotas):
-        is_offered = award.code in reached or award.code not in result.omitted
-        if is_offered and award.code in contender.ladder and grounds.admits(award.code):
+        if award.code in contender.ladder and grounds.admits(award.code):
             met = award.code if award.at_discretion else grounds.at_best(award.code)[1]
             if met:
                 return met, grounds.verdict(award.code).headline == "PENDING"

@@ -8,7 +8,6 @@ example, a unit falls from 905 to 896 points by cuts of 8 and 1: only the cut of
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
-from decimal import Decimal
 from functools import partial
 from itertools import chain
 from typing import NamedTuple, TypeVar
@@ -25,8 +24,10 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing, successors
-from ledger.kernel.values import VIETNAM, Points, viet
+from ledger.kernel.values import VIETNAM, Points
 from ledger.projections.versions import is_correction, mistaken
+from ledger.questions.awarding.award_state import AwardState, StatePair
+from ledger.questions.awarding.effect_table import effect_table
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -40,6 +41,7 @@ from ledger.questions.awarding.outcomes import (
     replayed_year,
     telling_events,
 )
+from ledger.rulebook.regulation import Regulation
 
 P = TypeVar("P")
 Traits = set[tuple[str, str]]
@@ -56,6 +58,7 @@ class CauseClaim:
 
     `together`: no paper suffices alone, and `without` has the events of all that are named.
     `without` also has the later changes on the paper's lines, if `says` tells so.
+    `says` has the condition, then the unit's state as it is and as it would be.
     """
 
     without: tuple[int, ...]
@@ -68,15 +71,14 @@ class DecidingPaper(NamedTuple):
     """A paper that is a cause, and the positions of its events that did it: it may fill a table.
 
     `without` has the positions to leave out, by paper; several if they only count together. Then
-    the unit has `total`, and `supposed` is its present outcome with the part that moves back.
+    the unit has the state `supposed`.
     `is_correction`: the cause is a correction, and not the paper that it corrected.
     """
 
     events: ActEvents
     decisive: tuple[int, ...]
     without: Sequence[Collection[int]]
-    total: Decimal | None
-    supposed: AwardOutcome
+    supposed: AwardState
     is_correction: bool
 
 
@@ -89,9 +91,12 @@ class _Candidate(NamedTuple):
 
 
 def cause_claim(
-    papers: Sequence[Collection[int]], total: Decimal | None, gets: str, later: Collection[int] = ()
+    papers: Sequence[Collection[int]],
+    states: StatePair,
+    *rules: Regulation,
+    later: Collection[int] = (),
 ) -> CauseClaim:
-    """Return the claim that a unit has a total and `gets` something without some papers.
+    """Return the claim that a unit would have the second of two `states` without some papers.
 
     `later` are the positions of later changes on their lines that are left out with them.
     """
@@ -99,10 +104,10 @@ def cause_claim(
     what = f"cả việc này và {others} việc khác nêu ở đây" if others else "việc này"
     if later:
         what += f" và {'các ' if len(later) > 1 else ''}lần đổi điểm sau đó ở cùng tiêu chí"
-    has = "chưa có điểm" if total is None else f"có {viet(total)} điểm"
+    table = effect_table([states], *rules)
     return CauseClaim(
-        without=tuple(sorted(chain(*papers, later))), total=total, together=bool(others),
-        says=f"Nếu không có {what}, đơn vị {', '.join(filter(None, (has, gets)))}",
+        without=tuple(sorted(chain(*papers, later))), total=states.after.total,
+        together=bool(others), says=f"Nếu không có {what} – {table.line(table.rows[0])}",
     )  # fmt: skip
 
 
@@ -199,6 +204,24 @@ def weightiest_part(then: AwardOutcome, now: AwardOutcome) -> tuple[str, ...]:
     return _PLACE if part in _PLACE else (part,)
 
 
+def has_gained(then: AwardOutcome, now: AwardOutcome, rules: Sequence[Regulation]) -> bool:
+    """Return whether a change is a gain, judged by the part by which its causes are found."""
+    part = weightiest_part(then, now)
+    if part == ("graded",) and not then.graded:
+        then = then._replace(graded=now.grade)
+    has_risen = height_of(now, part, rules) > height_of(then, part, rules)
+    return has_risen != (part[0] in {"left", "outside", "waiting"})
+
+
+def height_of(
+    outcome: AwardOutcome, part: Collection[str], rules: Sequence[Regulation]
+) -> list[tuple[int, bool, str]]:
+    """Return a key that is greater for an outcome with higher awards or grades in `part`."""
+    ranks = {code: n for one in rules for code, n in {**one.rank, **one.grade_rank}.items()}
+    traits = ((of, code) for of, code in traits_of(outcome) if of in part)
+    return sorted(((-ranks.get(c, 0), of != "tied", c) for of, c in traits), reverse=True)
+
+
 def _candidates(year: ReplayedYear) -> list[_Candidate]:
     """Return by day the acts that changed a figure or a fact, each as it reads today.
 
@@ -247,12 +270,7 @@ def _causes(
     """Yield the causes of one unit's change since a baseline; none if no papers explain it."""
     unit, part = history.unit, weightiest_part(baseline.outcome, history.outcome)
     rules = (*history.regulations.values(), year.now.units[unit].rules)
-    ranks = {code: n for one in rules for code, n in {**one.rank, **one.grade_rank}.items()}
-
-    def height(outcome: AwardOutcome) -> list[tuple[int, bool, str]]:
-        traits = ((of, code) for of, code in traits_of(outcome) if of in part)
-        return sorted(((-ranks.get(c, 0), of != "tied", c) for of, c in traits), reverse=True)
-
+    height = partial(height_of, part=part, rules=rules)
     now, was_higher = height(history.outcome), height(baseline.outcome) > height(history.outcome)
 
     def moves_back(*papers: Iterable[AnyRecorded]) -> bool:
@@ -279,18 +297,11 @@ def _causes(
         for n, paper in enumerate(rows):
             rows[n] = _narrowed(paper, unit, partial(moves_back, *rows[:n], *rows[n + 1 :]))
         gone = [[r.position for r in paper] for paper in rows]
-        known = without(frozenset(chain(*gone)))
-        moved = known.outcome(unit)
-        supposed = history.outcome._replace(**{field: getattr(moved, field) for field in part})
-        opened = (c for c in moved.waiting if c in supposed.open and c not in history.outcome.open)
-        supposed = supposed._replace(waiting=(*supposed.waiting, *opened))
-        total = known.units[unit].score.figure
+        supposed = without(frozenset(chain(*gone))).state(unit)
         for (_, events, changes), positions in zip(named, gone, strict=True):
             decisive = [r.position for r in events if r.position in positions]
             decisive = decisive or [r.position for r in events]
-            yield DecidingPaper(
-                events, (*decisive,), gone, total, supposed, is_correction(changes[0])
-            )
+            yield DecidingPaper(events, (*decisive,), gone, supposed, is_correction(changes[0]))
 
 
 def _tried_last(history: OutcomeHistory, baseline: Baseline) -> set[int]:

@@ -13,6 +13,8 @@ from ledger.rulebook.regulation import Regulation
 
 _NONE = "không"
 _NOMINATED, _MISSES = "Được suy tôn", "Còn thiếu"
+_EMPTY = {"Có suất": "không xét theo suất"}
+"""What an empty cell means in a column that is shown, if that is not «không»."""
 
 
 @dataclass(frozen=True)
@@ -62,11 +64,18 @@ def effect_table(
     rows = (
         EffectRow(
             pair.unit,
-            tuple(tuple(dict.fromkeys(side[c] or _NONE for side in both)) for c in columns),
+            tuple(tuple(dict.fromkeys(side[c] or _EMPTY.get(c, _NONE) for side in both)) for c in columns),
         )
         for pair, both in zip(pairs, sides, strict=True)
     )
     return EffectTable(columns, tuple(rows), any(pair.after.provisional for pair in pairs))
+
+
+def changed_cells(before: AwardState, after: AwardState, *rules: Regulation) -> list[str]:
+    """Return only the cells that differ between two states, as the parts of a line."""
+    was, now = _cells(before, rules), _cells(after, rules)
+    changed = (column for column in was if was[column] != now[column])
+    return [f"{c.lower()}: {was[c] or _NONE} → {now[c] or _NONE}" for c in changed]
 
 
 def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
@@ -78,7 +87,8 @@ def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
         label = names.get(code) or rules[0].award_label(code) if code else ""
         return f"{label} ({note})" if label and note else label
 
-    meets = name(state.meets, "chờ thông tin" if state.waits else "")
+    highest = name(state.meets, "chờ thông tin" if state.waits else "")
+    meets = ", ".join(filter(None, (highest, *map(name, state.titles))))
     places = [*map(name, state.places or ()), *(name(code, "ngang điểm") for code in state.tied)]
     granted = [name(c, "ngoài kết quả xét" if c in state.unfounded else "") for c in state.granted]
     granted += (name(code, "đã hủy") for code in state.cancelled)
@@ -92,5 +102,5 @@ def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
         "Đã xếp loại": name(state.graded),
         _NOMINATED: ", ".join(map(name, state.nominated)),
         "Đã được tặng": ", ".join(granted),
-        _MISSES: misses and f"{misses} ({name(state.wanted)})",
+        _MISSES: misses and f"{name(state.wanted)}: {misses}",
     }

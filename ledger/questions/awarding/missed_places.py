@@ -24,11 +24,12 @@ from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.values import viet, viet_whole
+from ledger.kernel.values import viet
 from ledger.projections.cluster_result import ClusterResult, cluster_result, histories_of
 from ledger.projections.history import units_of
 from ledger.projections.versions import is_correction
 from ledger.questions.answer import documents_of
+from ledger.questions.awarding.award_state import StatePair, award_state
 from ledger.questions.awarding.deciding_acts import CauseClaim, cause_claim, causes_among
 from ledger.questions.awarding.obstacles import Contender, Obstacle
 from ledger.questions.inspecting.corrected import first_acts
@@ -74,21 +75,22 @@ def costly_papers(
         trims = frozenset(chain(*(paper.later for paper in papers))) - gone
         for later in dict.fromkeys((frozenset[int](), trims)):
             supposed = effect(read, season, cluster, gone | later, ()).after
-            if gets := gain(supposed):
-                return cause_claim(named, supposed.placing.grounds[unit].facts.points, gets, later)
+            if is_gain(supposed):
+                states = StatePair(unit, award_state(now.result, unit), award_state(supposed, unit))
+                return cause_claim(named, states, now.rules, supposed.rules, later=later)
         return None
 
-    def gain(supposed: ClusterResult) -> str:
+    def is_gain(supposed: ClusterResult) -> bool:
         if unit not in supposed.placing.ranks:
-            return ""
-        if (more := _gain(now, Contender(supposed, unit))) or not supposed.ceilings:
+            return False
+        if (more := _gets_more(now, Contender(supposed, unit))) or not supposed.ceilings:
             return more
         # An award may have lapsed only because this unit fell below its threshold. Today's ceilings
-        # then give nobody that place, so only the threshold is claimed.
-        if threshold and (supposed.placing.grounds[unit].facts.points or 0) >= threshold:
-            is_placed = _gain(now, Contender(replace(supposed, ceilings={}), unit))
-            return is_placed and f"đạt mốc\u00a0{viet_whole(threshold)}"
-        return ""
+        # then give nobody that place, so the claim shows only that it would meet the conditions.
+        points = supposed.placing.grounds[unit].facts.points or 0
+        uncapped = replace(supposed, ceilings={})
+        is_reached = threshold is not None and points >= threshold
+        return is_reached and _gets_more(now, Contender(uncapped, unit))
 
     rivals = {other for other, rank in ranks.items() if rank <= ranks[unit] and other != unit}
     rivals = rivals if now.result.is_placed else set()
@@ -102,9 +104,9 @@ def costly_papers(
     return [(paper, said) for papers in causes if (said := claim(papers)) for paper in papers]
 
 
-def _gain(now: Contender, supposed: Contender) -> str:
-    """Return in Vietnamese the higher rung that a unit would get or be tied for; else nothing."""
-    unit, rules, ladder = now.unit, now.rules, [*now.ladder]
+def _gets_more(now: Contender, supposed: Contender) -> bool:
+    """Return whether a unit would get a higher rung or be tied for one, and holds none above it."""
+    unit, ladder = now.unit, [*now.ladder]
 
     def reach(among: Contender) -> tuple[int, bool]:
         """Return the index of the unit's highest rung, and whether it is only tied for it."""
@@ -112,20 +114,8 @@ def _gain(now: Contender, supposed: Contender) -> str:
         return min([(ladder.index(sure) if (sure := among.sure) else len(ladder), False), *tied])
 
     index, is_tied = reach(supposed)
-    if (index, is_tied) >= reach(now):
-        return ""
-    if {*ladder[:index]} & {*now.result.units[unit].entrant.facts.holds}:
-        return ""  # It was granted more than that.
-    code = ladder[index]
-    if not rules.awards:
-        return f"đạt loại «{now.ladder[code].name}»"
-    if is_tied:
-        verb = "ngang điểm ở suất cuối"
-    elif any(finding.effect == "PENDING" for finding in supposed.findings(code)):
-        verb = "có thể được xét"
-    else:
-        verb = "có suất" if code in supposed.result.numbered else "đủ điều kiện xét"
-    return f"{verb} {rules.award_label(code)}"
+    holds_more = {*ladder[:index]} & {*now.result.units[unit].entrant.facts.holds}
+    return (index, is_tied) < reach(now) and not holds_more
 
 
 @reckoned

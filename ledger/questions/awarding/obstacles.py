@@ -114,9 +114,11 @@ class Contender:
         holders = [*places.inside, *places.contending]
         shortfall = max((o.threshold - total for o in obstacles if o.threshold), default=0)
         is_full = len(holders) + len(places.used_by) >= places.number
-        if is_full and all(self._gap(holder) >= shortfall for holder in holders):
-            return [*obstacles, *self._outranked(wanted)]
-        return obstacles
+        gap = min(map(self._gap, holders), default=None)
+        if not is_full or (gap is not None and gap < shortfall):
+            return obstacles
+        behind = f"kém suất cuối {viet_whole(gap)} điểm" if gap else ""
+        return [*obstacles, *(replace(o, gist=behind or o.gist) for o in self._outranked(wanted))]
 
     def unmet(self, wanted: str, effects: Collection[str] = AGAINST) -> list[Obstacle]:
         """Return the conditions alone, each by its gravest finding."""

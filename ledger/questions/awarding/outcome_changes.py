@@ -1,6 +1,5 @@
 """Query: who gained and who lost in a season, and by which acts (ai được, ai mất, do việc nào)."""
 
-from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date, timedelta
@@ -33,15 +32,18 @@ from ledger.questions.answer import (
     unknown_season,
     voiders,
 )
+from ledger.questions.awarding.award_state import AwardState, StatePair
 from ledger.questions.awarding.deciding_acts import (
     CauseClaim,
     DecidingPaper,
     cause_claim,
     changed_traits,
     deciding_acts,
+    has_gained,
+    height_of,
     is_about,
-    traits_of,
 )
+from ledger.questions.awarding.effect_table import EffectTable, changed_cells, effect_table
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -52,6 +54,7 @@ from ledger.questions.awarding.outcomes import (
     cluster_outcomes,
     compared_outcomes,
     moves_in_standings,
+    replayed_year,
 )
 from ledger.rulebook.regulation import Regulation
 
@@ -62,22 +65,12 @@ BASELINES: dict[str, str] = {
 }
 name_codes(BaselineKind, BASELINES)
 
-_OF_AWARDS = (
-    ("open", "được xét", "không còn được xét"),
-    ("inside", "vào số suất", "ra khỏi số suất"),
-    ("tied", "chờ phân định suất", "không còn chờ phân định suất"),
-    ("nominated", "được suy tôn", "không còn được suy tôn"),
-    ("granted", "được tặng", "không còn được tặng"),
-)
+_COLUMNS = (
+    ("open", "waiting"), ("inside", "tied"), ("nominated",), ("granted",), ("grade",), ("graded",),
+)  # fmt: skip
+"""The fields of an outcome behind each cell. The first decides whether its change is a gain."""
 _OUTSIDE = ("nay ngoài số suất", "không còn ngoài số suất")
 _IN_CONTEST = ("nay ngoài số suất", "không còn xét theo suất")
-_OF_GRADES = (("grade", "xếp loại theo quy định"), ("graded", "xếp loại đã quyết định"))
-_HAVING = {
-    "left": "không ở cụm, khối nào", "open": "được xét", **dict(_OF_GRADES), "inside": "có suất",
-    "outside": "ngoài số suất", "tied": "chờ phân định suất", "granted": "được tặng",
-    "nominated": "được suy tôn", "waiting": "thiếu thông tin để xét",
-}  # fmt: skip
-"""The parts of an outcome, the weightiest first; but a granted award outweighs all."""
 
 
 class OutcomeDifference(Value):
@@ -150,8 +143,8 @@ class DecidingAct(CitedAct):
 
     @property
     def telling(self) -> list[EventTold]:
-        """The first of the decisive events."""
-        return [event for event in self.events if event.position in self.decisive][:3]
+        """The decisive events."""
+        return [event for event in self.events if event.position in self.decisive]
 
 
 class OutcomeComparison(Value):
@@ -279,13 +272,12 @@ class MovedUnit(NamedTuple):
 
 
 class OutcomeRow(NamedTuple):
-    """The same in Vietnamese, with every act that caused it. `notice`: the first one's position."""
+    """The same with its states then and now, and its causes. `notice`: where the first one is."""
 
     unit: str
     cluster: str
     gained: bool
-    before: str
-    now: str
+    states: StatePair
     deciding: Sequence[DecidingAct]
     notice: int | None
 
@@ -331,13 +323,24 @@ class SeasonOutcomes:
         for (_, history, baseline), acts in zip(units, deciding, strict=True):
             cited = [_decided(history, act, events, self) for act in acts]
             notice = history.baseline("NOTICE")
-            said = before_and_now(baseline, history, self.rules, *history.regulations.values())
-            rows.append(
-                OutcomeRow(
-                    history.unit, history.cluster, *said, cited, notice.position if notice else None
-                )
-            )
+            rules = (*history.regulations.values(), self.rules)
+            gained = has_gained(baseline.outcome, history.outcome, rules)
+            then = history.compared[baseline].state(history.unit)
+            states = StatePair(history.unit, then, self.state(history))
+            notified = notice.position if notice else None
+            rows.append(OutcomeRow(history.unit, history.cluster, gained, states, cited, notified))
         return rows
+
+    def state(self, history: OutcomeHistory) -> AwardState:
+        """Return a unit's present award state."""
+        year = replayed_year(self.read, self.season, history.cluster, self.on, True)  # noqa: FBT003
+        return year.now.state(history.unit)
+
+    def table(self, rows: Iterable[OutcomeRow]) -> EffectTable:
+        """Return the table of some rows: each unit at the baseline, and now."""
+        moved = (m for c in self.clusters for m in _moved(self.read, self.season, c, self.on))
+        earlier = {id_: rules for m in moved for id_, rules in m.history.regulations.items()}
+        return effect_table([row.states for row in rows], self.rules, *earlier.values())
 
     def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[DecidingPaper]:
         """Return the latest cause of a unit's gain or loss, or all that only count together."""
@@ -420,50 +423,6 @@ def winners_and_losers(rows: Sequence[OutcomeRow]) -> str:
     return " ".join(said)
 
 
-def before_and_now(
-    then: Baseline, now: OutcomeHistory, *rules: Regulation
-) -> tuple[bool, str, str]:
-    """Return whether the weightiest change is a gain, and both sides of all that changed."""
-    change = changed_traits(then.outcome, now.outcome)
-    granted = {trait for trait in change if trait[0] == "granted"}
-    awards, grades = _names(rules)
-
-    def said(side: Baseline | OutcomeHistory) -> str:
-        has, verbs = traits_of(side.outcome), defaultdict(list)
-        shown = has & change | {t for t in has if t[0] in {"inside", "tied", "granted"}}
-        is_placed, still_open = side.outcome.inside or side.outcome.tied, side.outcome.open
-        missed = (c for part, c in change if part != "open") if is_placed else side.outcome.outside
-        shown |= has & {("outside", code) for code in missed}
-        for part, words in ({"granted": ""} | _HAVING if granted else _HAVING).items():
-            names = grades if part in dict(_OF_GRADES) else awards
-            if part in dict(shown):
-                verbs[", ".join(names[c] for c in names if (part, c) in shown)].append(words)
-            elif part == "open" and part in dict(change):
-                # Giấy khen is not among the open awards, so «only» and «none» may not be true.
-                is_all = still_open and all(
-                    code in still_open for _, code in shown if code in awards
-                )
-                codes = still_open if is_all else [c for c in awards if (part, c) in change]
-                what = ", ".join(awards[code] for code in codes)
-                verbs[f"xét {what}"].append("chỉ được" if is_all else "chưa đủ điều kiện")
-        points = "Chưa có" if side.total is None else viet(side.total)
-        parts = (f"{', '.join(words)} {what}".strip() for what, words in verbs.items())
-        cancelled = _cancelled(then, now, rules) if side is now else ()
-        return "; ".join([f"{points} điểm", *parts, *cancelled])
-
-    ranks = {**rules[0].rank, **rules[0].grade_rank}
-    weight = {part: n for n, part in enumerate(_HAVING)}
-    places = dict.fromkeys(("outside", "tied"), weight["inside"])  # there the highest award counts
-    first = min(
-        granted or change,
-        key=lambda t: ((weight | places)[t[0]], ranks.get(t[1], len(ranks)), weight[t[0]], t),
-    )
-    is_good = first[0] not in {"left", "outside", "waiting"}
-    if first[0] == "graded" and not then.outcome.graded:
-        is_good = bool(_rises(now.outcome.grade or "", first[1], rules[0].grade_rank))
-    return (first in traits_of(now.outcome)) == is_good, said(then), said(now)
-
-
 def _cancelled(since: Baseline, history: OutcomeHistory, rules: Sequence[Regulation]) -> list[str]:
     """Return in Vietnamese the awards that were both granted and cancelled after a baseline."""
     held = {*since.outcome.granted, *history.outcome.granted}
@@ -474,13 +433,12 @@ def _cancelled(since: Baseline, history: OutcomeHistory, rules: Sequence[Regulat
         if type(r.facts) is AwardCancelled and is_about(history.unit, r)
         if r.facts.level in {*step.before.granted} - held
     )
-    return [f"được tặng rồi bị hủy {_names(rules)[0].get(level, level)}" for level in levels]
+    return [f"được tặng rồi bị hủy {_award_name(level, rules)}" for level in levels]
 
 
-def _names(rules: Sequence[Regulation]) -> tuple[dict[str, str], dict[str, str]]:
-    """Return what the first of some regulations that has them calls awards, and grades."""
-    awards = {a.code: one.award_name(a.code) for one in reversed(rules) for a in one.awards}
-    return awards, {grade.code: grade.name for one in reversed(rules) for grade in one.grades}
+def _award_name(code: str, rules: Sequence[Regulation]) -> str:
+    """Return what the first of some regulations that has an award calls it."""
+    return next((one for one in rules if one.award(code)), rules[0]).award_name(code)
 
 
 def _view(recorded: AnyRecorded, voided_by: int | None) -> EventTold:
@@ -496,45 +454,36 @@ def _view(recorded: AnyRecorded, voided_by: int | None) -> EventTold:
 def differences(
     before: AwardOutcome, after: AwardOutcome, *rules: Regulation
 ) -> list[tuple[bool | None, str]]:
-    """Return in Vietnamese what differs, each with whether it is a gain; None: it is neither."""
-    awards, grades = _names(rules)
+    """Return the cells that differ, each with whether it is a gain; None: it is neither."""
     said: list[tuple[bool | None, str]] = []
-    for part, gains, loses in _OF_AWARDS:
-        was, now = getattr(before, part), getattr(after, part)
-        won = [c for c in now if c not in was]
-        # The end of a lowering does not close Giấy khen.
-        stay = [a.code for a in rules[0].awards if a.at_discretion and part == "open" and won]
-        lost = [c for c in was if c not in (*now, *stay)]
-        new, old = (", ".join(awards.get(code, code) for code in codes) for codes in (won, lost))
-        if part == "inside" and won and lost:
-            rose = _rises(lost[0], won[0], rules[0].rank)
-            said.append((rose, f"từ suất {old} sang suất {new}"))
-            continue
-        for gained, words, names in ((True, gains, new), (False, loses, old)):
-            if names:
-                said.append((None if part == "tied" else gained, f"{words} {names}"))
-    for part, words in _OF_GRADES:
-        was, now = getattr(before, part), getattr(after, part)
-        if was != now:
-            old, new = (f"«{grades.get(code, code)}»" if code else "chưa có" for code in (was, now))
-            said.append((_rises(was, now, rules[0].grade_rank), f"{words} từ {old} thành {new}"))
+    for fields in _COLUMNS:
+        changed = before._replace(**{field: getattr(after, field) for field in fields})
+        was, now = (height_of(side, fields[:1], rules) for side in (before, changed))
+        is_first_grade = fields[0] in {"grade", "graded"} and not (was and now)
+        gained = None if was == now or is_first_grade else now > was
+        if fields[0] == "open" and was == now and {*after.waiting} - {*before.waiting}:
+            gained = False
+        cells = changed_cells(_as_state(before, rules), _as_state(changed, rules), *rules)
+        said += ((gained, cell) for cell in cells)
     if before.left != after.left:
         said.append((before.left, "rời cụm, khối" if after.left else "vào lại cụm, khối"))
-    said = said or [  # only a number was set or lifted, or Giấy khen was opened or closed
-        (a in before.outside, f"{_OUTSIDE[a in before.outside]} {awards.get(a, a)}")
+    return said or [  # only a number was set or lifted, or Giấy khen was opened or closed
+        (a in before.outside, f"{_OUTSIDE[a in before.outside]} {_award_name(a, rules)}")
         if a in after.open
-        else (None, f"{_IN_CONTEST[a in before.outside]} {awards.get(a, a)}")
+        else (None, f"{_IN_CONTEST[a in before.outside]} {_award_name(a, rules)}")
         for a in sorted({*before.outside} ^ {*after.outside})
     ]
-    if {*after.waiting} & {*before.open} - {*before.waiting}:
-        said.append((False, "lại thiếu thông tin để xét"))
-    if {*before.waiting} & {*after.open} - {*after.waiting}:
-        said.append((None, "đã đủ thông tin để xét"))
-    return said
 
 
-def _rises(was: str, now: str, ranks: Mapping[str, int]) -> bool | None:
-    return ranks[now] < ranks[was] if was in ranks and now in ranks else None
+def _as_state(outcome: AwardOutcome, rules: Sequence[Regulation]) -> AwardState:
+    """Return the parts of an award state that an outcome has."""
+    titles = tuple(code for code in outcome.open if any(code in one.titles for one in rules))
+    meets = next((code for code in outcome.open if code not in titles), None)
+    return AwardState(
+        meets=meets, waits=meets in outcome.waiting, titles=titles, places=outcome.inside,
+        tied=outcome.tied, grade=outcome.grade, graded=outcome.graded,
+        nominated=outcome.nominated, granted=outcome.granted,
+    )  # fmt: skip
 
 
 def _compared(history: OutcomeHistory) -> list[Baseline]:
@@ -588,18 +537,8 @@ def _decided(
     events: Mapping[int, EventTold],
     asked: SeasonOutcomes,
 ) -> DecidingAct:
-    rules, now, supposed = (
-        (asked.rules, *history.regulations.values()),
-        history.outcome,
-        cause.supposed,
-    )
-    unsure = [code for code in supposed.waiting if code not in now.open]
-    sure = supposed._replace(open=tuple(code for code in supposed.open if code not in unsure))
-    gets = [says for _, says in differences(now, sure, *rules)]
-    if unsure:
-        gets.append(f"có thể được xét {', '.join(_names(rules)[0][code] for code in unsure)}")
-    stays = now.left and not supposed.left
-    claim = cause_claim(cause.without, cause.total, "vẫn ở cụm, khối" if stays else ", ".join(gets))
+    states = StatePair(history.unit, asked.state(history), cause.supposed)
+    claim = cause_claim(cause.without, states, asked.rules, *history.regulations.values())
     if not cause.is_correction and (mended := [r.position for r in cause.events if r.corrects]):
         # The paper is its author's, though a correction recorded its present version.
         events = {**events, **{r.position: event_view(r, None) for r in asked.read.chosen(mended)}}

@@ -32,7 +32,7 @@ def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Ma
         ],
         "Điều chưa đạt:": [
             f"{one.says} ({'; '.join(map(rules.cited, one.clauses or (None,)))})"
-            for one in result.obstacles
+            for one in result.misses
         ],
         "Việc chưa xong:": [f"{debt.says}: {debt.waits}" for debt in result.owed],
         "Lưu ý:": [*result.remarks, *result.open, *(one.says for one in result.conflicts)],

@@ -6,12 +6,18 @@ so the points that the council has voted for in the cluster's other disagreement
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal
+from typing import Annotated
+
+from pydantic import Field
 
 from ledger.aggregates.dispute import Dispute
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.values import Points, Value
+from ledger.projections.cluster_result import ClusterResult
+from ledger.questions.awarding.award_state import state_pairs
+from ledger.questions.awarding.effect_table import effect_table
 from ledger.questions.awarding.eligibility import EligibilityFinding, verdict_views
 from ledger.questions.awarding.place_views import grades_of_units, places_of_units
 from ledger.questions.disagreements.stake import figures_spoken_of, pending_claims
@@ -41,6 +47,8 @@ class FigureOption:
     gist: str = ""
     refused: str | None = None
     shifts: tuple[Shift, ...] = ()
+    rivals: Annotated[tuple[str, ...], Field(exclude=True)] = ()
+    """The line of each other unit among the `shifts`."""
 
 
 class DisputeOptions(Value):
@@ -80,17 +88,19 @@ def options_in(
         if one.voted and one.unit and one.criterion and one.best is not None
         if one.best != one.figure and (one.unit, one.criterion) != (unit, criterion)
     }
-    options, cases, before = [], [], cluster.placing(counted)
+    options, cases, before = [], [], _result_with(cluster, counted)
     for points, whys in sorted(reasons.items()):
         if refused := cluster.refusal(unit, criterion, points):
             options.append(FigureOption(points=points, why=tuple(whys), refused=refused))
             continue
         cases.append(case := _Case(cluster, unit, {**counted, (unit, criterion): points}))
-        moved = tuple(shift for shift in shifts(before, case.placing) if shift.is_moved)
+        moved = tuple(shift for shift in shifts(before.placing, case.placing) if shift.is_moved)
+        pairs = state_pairs(before, case.result, (shift.unit for shift in moved))
+        rivals = effect_table([pair for pair in pairs if pair.unit != unit], cluster.rules)
         options.append(
             FigureOption(
                 points=points, why=tuple(whys), total=case.member.score.figure, says=case.says,
-                gist=case.gist,
+                gist=case.gist, rivals=tuple(rivals.lines()),
                 rank=case.placing.ranks.get(unit), award=case.award, shifts=moved,
             )
         )  # fmt: skip
@@ -107,12 +117,18 @@ def options_in(
     )
 
 
+def _result_with(cluster: SupposedCluster, lines: Lines) -> ClusterResult:
+    members = {unit: cluster.member(unit, lines) for unit, _ in lines}
+    return replace(cluster.result, units={**cluster.result.units, **members})
+
+
 class _Case:
     """A unit with some lines supposed: the `award` in its reach, and what its verdict `says`."""
 
     def __init__(self, cluster: SupposedCluster, unit: str, lines: Lines) -> None:
         rules, self.member = cluster.rules, cluster.member(unit, lines)
-        self.placing = placing = cluster.placing(lines)
+        self.result = _result_with(cluster, lines)
+        self.placing = placing = self.result.placing
         judged = assess_each(self.member.facts, rules, rules.requestable[:1])
         verdicts = verdict_views(judged, rules, placing if cluster.result.is_placed else None, unit)
         self.findings = [f for one in verdicts for f in one.findings if f.effect in _HINDERS]

@@ -3,9 +3,9 @@
 The sentences have the codes of units and bodies; whoever shows them puts in the names.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from typing import Any
 
@@ -20,10 +20,12 @@ from ledger.journal.journal import Act, Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import LedgerError
-from ledger.kernel.values import viet, viet_day
+from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import histories_of
+from ledger.projections.cluster_result import ClusterResult, histories_of
 from ledger.projections.history import units_of
+from ledger.questions.awarding.award_state import state_pairs
+from ledger.questions.awarding.effect_table import effect_table
 from ledger.questions.disagreements.handovers import FollowUp, Handover, follow_ups, handovers
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.remedies import (
@@ -36,8 +38,6 @@ from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.supposing.shifts import Shift, shifts
 from ledger.questions.supposing.supposed_cards import imagined
 from ledger.rulebook.leadership import VIET_LEADS
-from ledger.rulebook.placing import Placing
-from ledger.rulebook.regulation import Regulation
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -128,15 +128,14 @@ def ruling_of(
         now = cluster.figure(unit, criterion)
         effects = [Effect(unit=unit, criterion=criterion, before=now, after=points)]
         voted = Ruling(remedy.outcome_by_points(effects), effects)
-        return _view(
-            remedy, voted, (), None, (cluster, cluster.placing({(unit, criterion): points}))
-        )
+        decided = {**cluster.result.units, unit: cluster.member(unit, {(unit, criterion): points})}
+        return _view(remedy, voted, (), None, (cluster, replace(cluster.result, units=decided)))
     ruling = Ruling((motion and motion.outcome) or "ACCEPTED")
     if ruling.outcome == "STANDS" or (matter.kind == "SCORE" and not remedy.fact):
         return None
     parts = supposed_parts(read, remedy.parts(ruling))
     after = SupposedCluster(read, remedy.season, remedy.unit, parts) if parts else cluster
-    return _view(remedy, ruling, parts, remedy.referee(ruling, read), (cluster, after.placing({})))
+    return _view(remedy, ruling, parts, remedy.referee(ruling, read), (cluster, after.result))
 
 
 def decided_ruling(ledger: Ledger, season: str, code: str, cut: Cut) -> RulingView | None:
@@ -170,7 +169,7 @@ def _recorded(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -
         then = ledger.reckoning(Cut(parts[-1].position, read.valid_on))
         before = SupposedCluster(then, remedy.season, remedy.unit, without=parts)
         after = SupposedCluster(then, remedy.season, remedy.unit)
-    sides = before, after.placing({})
+    sides = before, after.result
     return _view(remedy, remedy.ruled, parts, decision.facts.referred_to, sides)
 
 
@@ -179,13 +178,13 @@ def _view(
     ruling: Ruling,
     parts: Sequence[AnyRecorded],
     body: str | None,
-    sides: tuple[SupposedCluster, Placing],
+    sides: tuple[SupposedCluster, ClusterResult],
 ) -> RulingView:
-    """Return the view; `sides` are the cluster without the ruling, and its placing with it."""
+    """Return the view; `sides` are the cluster without the ruling, and its result with it."""
     before, after = sides
-    moved, rules = shifts(before.placing({}), after), before.rules
-    said = [f"{s.unit}: {'; '.join(own)}" for s in moved if (own := [*_changes(s, rules)])]
-    handed = tuple(handovers(moved, after, rules))
+    moved, rules = shifts(before.result.placing, after.placing), before.rules
+    said = effect_table(state_pairs(before.result, after, (s.unit for s in moved)), rules).lines()
+    handed = tuple(handovers(moved, after.placing, rules))
     ended = [(units_of(r)[0], r.facts.level) for r in parts if type(r.facts) is NominationEnded]
     awards = {unit: remedy.award_then(unit) for unit in before.result.units if handed or ended}
     does = (says for r in parts if (says := _operative(remedy, r.facts, units_of(r))))
@@ -219,15 +218,3 @@ def _operative(remedy: DisputeRemedy, part: Event, units: Sequence[str]) -> str 
         case LeadershipAssigned(unit=unit, role=role, season=season, from_day=day):
             return f"Phân công {unit} làm {VIET_LEADS[role]} năm {season}, từ ngày {viet_day(day)}"
     return None
-
-
-def _changes(shift: Shift, rules: Regulation) -> Iterator[str]:
-    """Yield in Vietnamese how a unit's total, rank and grade change."""
-    was, now = shift.before, shift.after
-    if was.total != now.total:
-        yield f"tổng điểm từ {viet(was.total)} thành {viet(now.total)}"
-    if was.rank != now.rank:
-        yield f"từ hạng {was.rank or '—'} sang hạng {now.rank or '—'}"
-    if was.grade != now.grade:
-        names = {grade.code: f"«{grade.name}»" for grade in rules.grades}
-        yield f"xếp loại theo quy định: {names.get(now.grade or '', 'chưa có')}"

@@ -176,7 +176,8 @@ def test_a_signal_on_a_threshold_also_tells_the_place_that_went_with_it():
     season = with_one_flag(A="905", B="700")
     season.adjust("A", "-10", on=NOTICE_DAY)
     (signal,) = crossed(season.record())
-    assert signal.at_stake.endswith("có 905,00 điểm và được Cờ thi đua của Chính phủ")
+    assert "điểm: 895,00 → 905,00" in signal.at_stake
+    assert signal.at_stake.endswith("có suất: không → Cờ thi đua Chính phủ")
 
 
 def test_a_signal_does_not_credit_its_steps_with_what_later_acts_brought():
@@ -190,7 +191,7 @@ def test_a_signal_does_not_credit_its_steps_with_what_later_acts_brought():
     season.agree_on("C")
     assert season.record().outcomes["C"].outcome.inside == ("CITY_FLAG",)
     (told,) = (s.at_stake for s in crossed(season.record()) if s.units[0] == "C")
-    assert told == "Vào số suất Bằng khen của Chủ tịch UBND Thành phố"
+    assert told == "Có suất: không → Bằng khen Thành phố"
 
 
 def test_a_number_that_is_set_after_the_notice_is_one_weak_signal_for_all_it_moves():
@@ -437,7 +438,7 @@ def test_a_trim_by_the_council_does_not_hide_that_a_head_raised_itself():
     season.adjust("H", "-1", by=COUNCIL, on=NOTICE_DAY)
     (signal,) = own_unit(season.record())
     assert (signal.strength, signal.stake) == ("STRONG", "AWARD")
-    assert "số điểm còn lại của việc này, Đơn vị H có 915,00 điểm" in signal.at_stake
+    assert "số điểm còn lại của việc này: Đơn vị H – điểm: 926,00 → 915,00" in signal.at_stake
 
 
 @pytest.mark.parametrize(("returned", "strength"), [("0", "WEAK"), ("10", "STRONG")])

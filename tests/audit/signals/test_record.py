@@ -17,7 +17,6 @@ from ledger.rulebook.regulation import AwardRule, GradeRule, ScaleRule, ScoringS
 from tests.audit.signals.seasons import FIRST, LAST, NOTICE_DAY, PAPER, REVIEW_DAY, STANDING, Played
 from tests.audit.signals.whole_years import Year, leaf
 
-WITHOUT = "Nếu không có việc này, Đơn vị A có"
 REPRIMAND = {"printed": "Văn bản số 412/UBND-VP"}
 
 
@@ -29,6 +28,13 @@ def ruled(**tables):
     rules = regulation()
     fields = {name: getattr(rules, name) for name in type(rules).model_fields}
     return type(rules)(**fields | {"id": "rieng"} | tables)
+
+
+def moves(stake):
+    """Return by unit the cells of a stake's table that differ."""
+    return {
+        row.unit: [" → ".join(cell) for cell in row.cells if cell[1:]] for row in stake.table.rows
+    }
 
 
 def stake(season, gained, unit="A"):
@@ -131,15 +137,14 @@ def test_the_places_of_the_guidance_are_filled_from_the_top():
     season = Played(A="930", B="940", C="920", E="910", F="905")
     assert stake(season, "21").level == "PLACE"
     season.quotas(GOV_FLAG=1, CITY_FLAG=2)
-    assert stake(season, "11").says == f"{WITHOUT} 919,00 điểm và xếp hạng 3, thay vì 2"
-    assert (
-        stake(season, "21").says
-        == f"{WITHOUT} 909,00 điểm và Cờ thi đua Thành phố thuộc về Đơn vị E"
-    )
-    assert (
-        stake(season, "-11").says
-        == f"{WITHOUT} 941,00 điểm và được Cờ thi đua của Chính phủ thay cho Đơn vị B"
-    )
+    assert moves(stake(season, "11")) == {"A": ["930,00 → 919,00", "2 → 3"]}
+    flag = moves(stake(season, "21"))
+    assert (flag["A"][0], flag["A"][-1]) == ("930,00 → 909,00", "Cờ thi đua Thành phố → không")
+    assert flag["E"] == ["4 → 3", "không → Cờ thi đua Thành phố"]
+    assert moves(stake(season, "-11")) == {
+        "A": ["930,00 → 941,00", "2 → 1", "Cờ thi đua Thành phố → Cờ thi đua Chính phủ"],
+        "B": ["1 → 2", "Cờ thi đua Chính phủ → Cờ thi đua Thành phố"],
+    }
 
 
 def test_grades_shares_and_per_cent_come_from_the_regulation():
@@ -151,23 +156,24 @@ def test_grades_shares_and_per_cent_come_from_the_regulation():
         grades=[GradeRule(clause="1", code="TOT", name="Loại tốt", threshold_percent="80")],
     )
     season = Played(rules, "120", A="110", B="105", C="96")
-    assert (
-        stake(season, "0.01", "C").says
-        == "Nếu không có việc này, Đơn vị C có 95,99 điểm và không được mức «Loại tốt»"
-    )
+    assert moves(stake(season, "0.01", "C")) == {"C": ["96,00 → 95,99", "Loại tốt → không"]}
     assert [stake(season, gained).level for gained in ("4.99", "5")] == ["NONE", "AWARD"]
 
 
 def test_a_tie_that_the_council_has_decided_against_a_unit_gives_it_no_place():
     season = Played(A="941", B="940")
     season.quotas(GOV_FLAG=1)
-    assert stake(season, "1").says.endswith("phải phân định giữa Đơn vị A, Đơn vị B")
+    tied = moves(stake(season, "1"))
+    assert [tied[unit][-1].endswith("→ Cờ thi đua Chính phủ (ngang điểm)") for unit in "AB"] == [
+        True,
+        True,
+    ]
     order = QuotaTieDecided.model_construct(cluster="C1", level="GOV_FLAG", units=("B", "A"))
     season.add("guidance/2024", order)
-    assert (
-        stake(season, "1").says
-        == f"{WITHOUT} 940,00 điểm và Cờ thi đua của Chính phủ thuộc về Đơn vị B"
-    )
+    assert moves(stake(season, "1")) == {
+        "A": ["941,00 → 940,00", "Cờ thi đua Chính phủ → không"],
+        "B": ["2 → 1", "không → Cờ thi đua Chính phủ"],
+    }
 
 
 def test_a_changed_figure_redoes_neither_other_clusters_nor_the_comparison_of_self_scores():

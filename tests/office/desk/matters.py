@@ -128,7 +128,7 @@ class Case(NamedTuple):
 CASES = {
     "SCORE": Case(
         C, {"kind": "SCORE", "unit": C, "criterion": "I.1", "claimed": "390"},
-        f"{C}: tổng điểm từ 942,50 thành 952,50; từ hạng 3 sang hạng 1;",
+        f"{C} – điểm: 942,50 → 952,50; hạng: 3 → 1;",
         {"effects": [{"unit": C, "criterion": "I.1", "points": "390", "seen": "380"}]},
         fact=lambda office: office.card(C).figure("I.1", Layer.COUNCIL),
     ),
