@@ -1,10 +1,10 @@
 """AWARD_MOVED: an award stands on a total or a verdict that has changed since it was granted.
 
-The new verdict is that of the award's last flag, or today's if the change has no flag. The cause
-is that of the flag which led to the new conclusion.
+The new verdict is that of the award's last flag, or today's if the change has no flag.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from itertools import takewhile
 
 from ledger.aggregates.award.terms import CAUSES
 from ledger.aggregates.award.wording import Wording
@@ -12,7 +12,8 @@ from ledger.audit.signals.grants import standing_grants
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.stake import rank_of
 from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView, Stake
-from ledger.kernel.values import viet
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_grounds import AwardGrounds
 
 AWARD_MOVED = SignalKind(
@@ -40,10 +41,8 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
         gained = unit.total - had if unit and had is not None else NO_POINTS
         if last and last.after.conclusion != then.conclusion:
             now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
-            conclusions = [then.conclusion, *(flag.facts.after.conclusion for flag in flags)]
-            turn = max(n for n, was in enumerate(conclusions) if was != conclusions[-1])
-            cause = CAUSES[flags[turn].facts.cause]
-            since = f"sau đó {cause}, nay xét theo quy định: {now.words(last.said)}"
+            cause = _deciding_flag(flags).facts.cause
+            since = f"sau đó {CAUSES[cause]}, nay xét theo quy định: {now.words(last.said)}"
         elif not flags and (better := grounds.improved):
             since = f"nay xét theo quy định: {better.words(Wording.of(record.rules))}"
         elif unit and gained and (changes or flags or unflagged):
@@ -61,8 +60,9 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
             stake = Stake("AWARD", f"Không còn đủ điều kiện: {grant.award}", rank=rank)
         total = "" if then.points is None else f" khi có {viet(then.points)} điểm"
         total = f" khi {corrected.says}" if corrected else total
+        day = viet_day(grant.decided.on)
         yield AWARD_MOVED.seen(
-            f"{grant.name} được tặng {grant.award}{total}; {since}.",
+            f"{grant.name} được tặng {grant.award} ngày {day}{total}; {since}.",
             cluster=grant.cluster,
             units=[grant.unit],
             about=[grant.unit, grant.decided.facts.level],
@@ -77,3 +77,10 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
             stake=stake,
             figures=[*grant.figures(), *(unit.figures(changes) if unit else ())],
         )
+
+
+def _deciding_flag(flags: Sequence[AnyRecorded]) -> AnyRecorded:
+    """Return the flag since which the conclusion has been that of the last one."""
+    conclusion = flags[-1].facts.after.conclusion
+    *_, first = takewhile(lambda flag: flag.facts.after.conclusion == conclusion, reversed(flags))
+    return first

@@ -3,11 +3,13 @@
 A paper is a cause if, without it, the weightiest changed part of the outcome moves back. For
 example, a unit falls from 905 to 896 points by cuts of 8 and 1: only the cut of 8 is a cause. From
 900 points, neither is a cause alone, and both are named together. `effect` works out each case.
+That holds on one criterion too, where the later cut's figure must be left out with the earlier cut.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
+from decimal import Decimal
 from functools import partial
 from itertools import chain
 from typing import NamedTuple, TypeVar
@@ -17,6 +19,7 @@ from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.scorecard import (
     ReviewCompleted,
     ReviewOpened,
+    Scorecard,
     ScoresAgreed,
     ScoreVerified,
     SelfScoreSubmitted,
@@ -73,6 +76,7 @@ class DecidingPaper(NamedTuple):
     `without` has the positions to leave out, by paper; several if they only count together. Then
     the unit has the state `supposed`.
     `is_correction`: the cause is a correction, and not the paper that it corrected.
+    `later` are the positions in `without` of changes that are no cause, but whose figure has it.
     """
 
     events: ActEvents
@@ -80,6 +84,7 @@ class DecidingPaper(NamedTuple):
     without: Sequence[Collection[int]]
     supposed: AwardState
     is_correction: bool
+    later: Collection[int] = ()
 
 
 class _Candidate(NamedTuple):
@@ -106,7 +111,7 @@ def cause_claim(
         what += f" và {'các ' if len(later) > 1 else ''}lần đổi điểm sau đó ở cùng tiêu chí"
     table = effect_table([states], *rules)
     return CauseClaim(
-        without=tuple(sorted(chain(*papers, later))), total=states.after.total,
+        without=tuple(sorted({*chain(*papers, later)})), total=states.after.total,
         together=bool(others), says=f"Nếu không có {what} – {table.line(table.rows[0])}",
     )  # fmt: skip
 
@@ -180,9 +185,12 @@ def deciding_acts(
 
     year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003
 
-    def without(positions: frozenset[int]) -> KnownYear:
+    def without(positions: frozenset[int], undone: ActEvents) -> KnownYear:
         # Without a move between clusters, a unit would be in a neighbouring one.
-        results = [effect(read, season, r.cluster, positions, ()).after for r in year.now.results]
+        results = [
+            effect(read, season, r.cluster, positions, _amounts_back(undone, r.units)).after
+            for r in year.now.results
+        ]
         units = {unit: member for result in results for unit, member in result.units.items()}
         return replace(year.now, units={**year.now.units, **units}, results=results)
 
@@ -263,7 +271,7 @@ def _voided_self_score(event: AnyRecorded, history: Sequence[AnyRecorded]) -> Ac
 def _causes(
     year: ReplayedYear,
     candidates: Sequence[_Candidate],
-    without: Callable[[frozenset[int]], KnownYear],
+    without: Callable[[frozenset[int], ActEvents], KnownYear],
     history: OutcomeHistory,
     baseline: Baseline,
 ) -> Iterator[DecidingPaper]:
@@ -273,10 +281,16 @@ def _causes(
     height = partial(height_of, part=part, rules=rules)
     now, was_higher = height(history.outcome), height(baseline.outcome) > height(history.outcome)
 
-    def moves_back(*papers: Iterable[AnyRecorded]) -> bool:
+    def is_back(known: KnownYear) -> bool:
         # Only the direction counts: without a cut, a unit may rise above the place that it had.
-        supposed = height(without(frozenset(r.position for r in chain(*papers))).outcome(unit))
+        supposed = height(known.outcome(unit))
         return supposed > now if was_higher else supposed < now
+
+    def moves_back(*papers: Iterable[AnyRecorded]) -> bool:
+        return is_back(without(frozenset(r.position for r in chain(*papers)), ()))
+
+    def suffice_by_size(papers: Sequence[ActEvents]) -> bool:
+        return is_back(without(frozenset(), (*chain(*papers),)))
 
     def suffice(some: Sequence[_Candidate]) -> bool:
         return moves_back(*(act.changes for act in some))
@@ -296,12 +310,49 @@ def _causes(
         rows = [act.changes for act in named]
         for n, paper in enumerate(rows):
             rows[n] = _narrowed(paper, unit, partial(moves_back, *rows[:n], *rows[n + 1 :]))
-        gone = [[r.position for r in paper] for paper in rows]
-        supposed = without(frozenset(chain(*gone))).state(unit)
-        for (_, events, changes), positions in zip(named, gone, strict=True):
+        needed = _needed_by_size(rows, suffice_by_size)
+        later = [r.position for paper in rows if paper not in needed for r in paper]
+        blamed = [act for act, paper in zip(named, rows, strict=True) if paper in needed]
+        gone = [[r.position for r in paper] for paper in needed]
+        gone[-1] += later
+        supposed = without(frozenset(chain(*gone)), ()).state(unit)
+        for (_, events, changes), positions in zip(blamed, gone, strict=True):
             decisive = [r.position for r in events if r.position in positions]
             decisive = decisive or [r.position for r in events]
-            yield DecidingPaper(events, (*decisive,), gone, supposed, is_correction(changes[0]))
+            yield DecidingPaper(
+                events, (*decisive,), gone, supposed, is_correction(changes[0]), later
+            )
+
+
+def _needed_by_size(
+    papers: Sequence[ActEvents], suffice: Callable[[Sequence[ActEvents]], bool]
+) -> Sequence[ActEvents]:
+    """Return those of joint causes whose amounts did it.
+
+    A later figure stands in a what-if, so any change after a cut on its criterion looks necessary.
+    """
+    events = [*chain(*papers)]
+    lines = [(r.stream, line) for r in events for line in lines_set(r.facts)]
+    shares_line = len({(stream, line.criterion) for stream, line in lines}) < len(lines)
+    has_amounts = all(
+        lines_set(r.facts) and type(r.facts) is not SelfScoreSubmitted for r in events
+    ) and all(line.before is not None for _, line in lines)
+    if not (papers[1:] and shares_line and has_amounts):
+        return papers
+    return next(iter(causes_among(papers, suffice)), papers)
+
+
+def _amounts_back(
+    events: ActEvents, units: Collection[str]
+) -> tuple[tuple[str, str, Decimal], ...]:
+    """Return the unit, criterion and points that take back each change of these units' points."""
+    return tuple(
+        (unit, line.criterion, line.before - line.after)
+        for event in events
+        if (unit := Scorecard.part(event.stream, "unit")) in units
+        for line in lines_set(event.facts)
+        if line.before is not None
+    )
 
 
 def _tried_last(history: OutcomeHistory, baseline: Baseline) -> set[int]:

@@ -64,7 +64,10 @@ def effect_table(
     rows = (
         EffectRow(
             pair.unit,
-            tuple(tuple(dict.fromkeys(side[c] or _EMPTY.get(c, _NONE) for side in both)) for c in columns),
+            tuple(
+                tuple(dict.fromkeys(side[c] or _EMPTY.get(c, _NONE) for side in both))
+                for c in columns
+            ),
         )
         for pair, both in zip(pairs, sides, strict=True)
     )

@@ -538,7 +538,8 @@ def _decided(
     asked: SeasonOutcomes,
 ) -> DecidingAct:
     states = StatePair(history.unit, asked.state(history), cause.supposed)
-    claim = cause_claim(cause.without, states, asked.rules, *history.regulations.values())
+    rules = (asked.rules, *history.regulations.values())
+    claim = cause_claim(cause.without, states, *rules, later=cause.later)
     if not cause.is_correction and (mended := [r.position for r in cause.events if r.corrects]):
         # The paper is its author's, though a correction recorded its present version.
         events = {**events, **{r.position: event_view(r, None) for r in asked.read.chosen(mended)}}

@@ -84,12 +84,13 @@ def test_a_verdict_that_changed_without_points_is_told_with_its_cause():
     assert "khi có 852,00 điểm; sau đó xếp loại tổ chức đảng thay đổi" in signal.says
 
 
-def test_later_points_are_not_blamed_for_a_verdict_that_a_rating_changed():
+def test_the_cause_is_that_of_the_flag_which_changed_the_conclusion():
     year, at = decided("852")
-    for cause, points in (("PARTY_RATING_MOVED", "852"), ("SCORE_MOVED", "851")):
+    lowered = verdict("852", allowed=False)
+    for cause, before in (("PARTY_RATING_MOVED", verdict("852")), ("SCORE_MOVED", lowered)):
         flag = AwardReviewFlagged(
-            level=LEVEL, decided=at, because_of=1, cause=cause, before=verdict("852"),
-            after=verdict(points, allowed=False), contradicts=True,
+            level=LEVEL, decided=at, because_of=1, cause=cause, before=before, after=lowered,
+            contradicts=True,
         )  # fmt: skip
         year.add(STREAM, flag)
     (signal,) = award_moved(year.record())
