@@ -120,7 +120,10 @@ class CardHeard(Value):
 
 
 class StepHeard(Value):
-    """An event that set the disputed criterion's points, with the points before and after."""
+    """An event that set the disputed criterion's points, with the points before and after.
+
+    If a group or the total is disputed, `criterion` names the part of it that the event changed.
+    """
 
     position: EventAt
     layer: Annotated[Code, Called("Bước chấm"), Codes({**LAYERS})]
@@ -129,6 +132,7 @@ class StepHeard(Value):
     body: Annotated[Code, Called("Cơ quan")]
     role: Annotated[Code, Called("Vai trò"), Codes(names_of(Role))]
     conflict: Conflicted = None
+    criterion: CriterionCode | None = None
 
 
 class EvidenceHeard(Value):

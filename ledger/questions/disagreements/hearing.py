@@ -5,12 +5,13 @@ the journal up to the position before the report, and compared by its SHA-256. I
 procedure are those of the cluster's year, up to the position and day that they name.
 """
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from datetime import date
 from hashlib import sha256
 from typing import NamedTuple
 
 from ledger.aggregates.award import Award, AwardReviewClosed, AwardReviewFlagged
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import (
     CardHeard,
     DisagreementRaised,
@@ -60,6 +61,7 @@ from ledger.questions.disagreements.ending import COURSE
 from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
 from ledger.questions.working_year.findings.year import READING, findings_to_seal
 from ledger.rulebook.leaf import NOTHING
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import rest_of
 
 Histories = Mapping[str, Sequence[AnyRecorded]]
@@ -82,12 +84,18 @@ class Prepared(NamedTuple):
 
 
 def prepared(
-    stream: str, read: Read, procedure: ProcedureHeard | None = None, *, all_rounds: bool = True
+    stream: str,
+    read: Read,
+    procedure: ProcedureHeard | None = None,
+    *,
+    all_rounds: bool = True,
+    with_parts: bool = True,
 ) -> Prepared | None:
     """Return the hearing file as it stands where `read` looks; None when nothing is in dispute.
 
     `read` returns the histories of streams, as `Journal.histories` does; `procedure` becomes a part
-    of the file as it is given. Earlier releases sealed files without `all_rounds`.
+    of the file as it is given. Earlier releases sealed files without `all_rounds`, and without the
+    steps on the parts of a disputed group (`with_parts`).
     """
     histories = dict(read([stream]))
     matter = Dispute.folded(stream, histories[stream]).matter
@@ -96,7 +104,9 @@ def prepared(
     card, award = _about(stream, matter)
     histories.update(read([card, award]))
     histories.update(read(_sessions(histories[stream], histories[card], matter)))
-    file = _file(stream, matter, histories, all_rounds=all_rounds)
+    scorecard = Scorecard.folded(card, histories[card])
+    parts = _parts_of(matter.criterion, scorecard, read) if with_parts else set()
+    file = _file(stream, matter, histories, parts, all_rounds=all_rounds)
     events = {r.position: r for h in histories.values() for r in h}
     # Not `whose`: sealed files have the objections of a head for whom its deputy acted.
     bodies = {*matter.parties, *(r.on_behalf_of or r.by.body for r in events.values())}
@@ -164,7 +174,9 @@ def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Pr
         found = procedure_heard(stream, readings, part.cluster, part.at, part.on)
         part = found and _with_frozen_flags(_with_frozen_names(found, part), part)
     read = readings(Cut(frozen.escalated - 1)).histories
-    again = prepared(stream, read, part, all_rounds=bool(frozen.file.all_rounds))
+    all_rounds = bool(frozen.file.all_rounds)
+    with_parts = any(step.criterion for step in frozen.file.steps)
+    again = prepared(stream, read, part, all_rounds=all_rounds, with_parts=with_parts)
     if again and frozen.file.attributions is None:  # earlier versions sealed none
         file = again.file.model_copy(update={"attributions": None})
         again = again._replace(file=file, sha256=digest(file))
@@ -240,8 +252,21 @@ def _sessions(
     return list(dict.fromkeys(m for m in named if m))
 
 
+def _parts_of(code: str | None, card: Scorecard, read: Read) -> set[str]:
+    """Return the criteria and smaller groups within a group or the total; none for a criterion."""
+    if not (code and card.leaves) or code in card.leaves:
+        return set()
+    if code == TOTAL_LINE:
+        return {*card.leaves, *card.groups}
+    table = CriteriaSet.folded(card.criteria, read([card.criteria])[card.criteria])
+    is_issued = card.criteria_version in table.sets
+    criteria = {*table.below(code, card.criteria_version)} if is_issued else set()
+    groups = {group for group, below in card.groups.items() if criteria >= {*below}}
+    return (criteria | groups) - {TOTAL_LINE}
+
+
 def _file(
-    stream: str, matter: DisputeMatter, histories: Histories, *, all_rounds: bool
+    stream: str, matter: DisputeMatter, histories: Histories, parts: set[str], *, all_rounds: bool
 ) -> HearingFile:
     dispute = [r for r in standing(histories[stream]) if all_rounds or type(r.facts) not in COURSE]
     state = Dispute.folded(stream, histories[stream])
@@ -255,7 +280,7 @@ def _file(
         figure=state.figure,
         claimed=state.claimed,
         card=_card(Scorecard.folded(card, histories[card])),
-        steps=tuple(_steps(card, on_card, matter.criterion)),
+        steps=tuple(_steps(card, on_card, matter.criterion, parts)),
         evidence=tuple(_evidence([*on_card, *dispute], matter.criterion)),
         sides=tuple(_sides(dispute)),
         sessions=tuple(
@@ -310,11 +335,14 @@ def _reached(card: Scorecard) -> list[Layer]:
     return found
 
 
-def _steps(stream: str, card: Sequence[AnyRecorded], criterion: str | None) -> Iterator[StepHeard]:
-    """Return how each event changed the disputed line, in order."""
+def _steps(
+    stream: str, card: Sequence[AnyRecorded], criterion: str | None, parts: Container[str]
+) -> Iterator[StepHeard]:
+    """Yield in order each event that set the disputed points, or changed one of their `parts`."""
     for recorded, moves in movements(stream, card):
         for move in moves:
-            if move.criterion == criterion:
+            is_disputed = move.criterion == criterion
+            if is_disputed or (move.criterion in parts and move.before not in {None, move.after}):
                 yield StepHeard(
                     position=recorded.position,
                     layer=move.layer,
@@ -323,6 +351,7 @@ def _steps(stream: str, card: Sequence[AnyRecorded], criterion: str | None) -> I
                     body=recorded.author.body,
                     role=recorded.author.role.value,
                     conflict=getattr(recorded.facts, "conflict", None),
+                    criterion=None if is_disputed else move.criterion,
                 )
 
 

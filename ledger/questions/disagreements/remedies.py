@@ -161,8 +161,11 @@ class DisputeRemedy:
         complaint is accepted if the unit loses points.
         """
         outcome = self.state.outcome_of(effects)
-        if outcome != "OTHERWISE" or self.state.claimed is not None:
+        if outcome != "OTHERWISE":
             return outcome
+        if (claimed := self.state.claimed) is not None:
+            figures = self._disputed_figure(effects)
+            return "ACCEPTED" if figures and figures[1] == claimed else outcome
         if self.unit != self.matter.raised_by:
             is_met = self._is_on_reprimand and sum(self._gains(effects).values()) < 0
             return "ACCEPTED" if is_met else outcome
@@ -184,11 +187,30 @@ class DisputeRemedy:
                 back < sum(cost.lost + cost.returned for cost in costs)
                 for back, costs in self._returned(ruling.effects)
             )
-        return any(
-            min(e.before, claimed) < e.after < max(e.before, claimed)
-            for e in ruling.effects
-            if e.before is not None and (e.unit, e.criterion) == (self.unit, self.matter.criterion)
+        figures = self._disputed_figure(ruling.effects)
+        return figures is not None and min(figures[0], claimed) < figures[1] < max(
+            figures[0], claimed
         )
+
+    def _disputed_figure(self, effects: Sequence[Effect]) -> tuple[Decimal, Decimal] | None:
+        """Return the disputed points before and after a decision; None if it does not set them.
+
+        A group or the total also moves with its parts, unless they only itemise its figure.
+        """
+        code, figure = self.matter.criterion, self.state.figure
+        changes = {
+            effect.criterion: (effect.before, effect.after)
+            for effect in effects
+            if effect.unit == self.unit and effect.before is not None
+            if effect.criterion == code or not effect.itemises
+        }
+        if code is None or code in changes or figure is None:
+            return changes.get(code or "")
+        card = with_group(self.read, self.read.state(Scorecard, self.season, self.unit), code)
+        parts = changes.keys() & codes_below(card.groups, code)
+        outermost = parts.difference(*(codes_below(card.groups, part) for part in parts))
+        gained = sum(changes[part][1] - changes[part][0] for part in outermost)
+        return (figure, figure + gained) if parts else None
 
     def outcome_says(self) -> str:
         """Return what the last decision did, in Vietnamese words that follow «Hội đồng»."""

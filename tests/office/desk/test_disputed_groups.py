@@ -13,9 +13,11 @@ from ledger.aggregates.dispute import Dispute
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
+from ledger.journal.journal import Cut
 from ledger.kernel.refusals import OutOfRange, Refused
 from ledger.questions.disagreements.dispute import hearing_file
 from ledger.questions.disagreements.dispute_list import disputes
+from ledger.questions.disagreements.hearing import prepared, reproduced
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.owed.debts import debts
 from ledger.rulebook.tariffs import TARIFF_LINE
@@ -202,3 +204,29 @@ def test_a_program_raises_and_decides_it_over_http(stand):
     line = {"unit": SEN, "criterion": "II.1", "seen": "8.5", "points": "9", "itemises": False}
     post(f"{AT}/decisions", COUNCIL, effects=[line], document=DECISION, reasons="Đã xem hồ sơ")
     assert (total(stand, SEN), outcome(stand)) == (92.5, ("ACCEPTED", 28.5))
+
+
+@pytest.mark.parametrize(("claimed", "ruled"), [("93", "OTHERWISE"), ("92.5", "ACCEPTED")])
+def test_the_parts_of_a_disputed_total_count_in_its_file_and_its_outcome(stand, claimed, ruled):
+    review(stand)
+    complain(stand, TOTAL_LINE, claimed)
+    agree(stand)
+    enter(stand, "dispute.escalate", "11-26", dispute="KN", reason="Chưa thống nhất")
+    frozen = hearing_file(stand.ledger, SEASON, "KN")
+    assert frozen.reproduced
+    assert "II" in {step.criterion for step in frozen.file.steps}
+    _check_file_sealed_without_parts(stand)
+
+    decide(stand, "II", "28", "28.5")
+    assert outcome(stand)[0] == ruled
+    assert hearing_sheet(stand.ledger, SEASON, "KN").ruling.is_partial == (ruled == "OTHERWISE")
+
+
+def _check_file_sealed_without_parts(stand):
+    journal, stream = stand.ledger.journal, Dispute.stream_id(SEASON, "KN")
+    frozen = journal.history(stream)[-1].facts
+    read = stand.ledger.reckoning(Cut(frozen.escalated - 1)).histories
+    earlier = prepared(stream, read, with_parts=False)
+    assert not any(step.criterion for step in earlier.file.steps)
+    sealed = frozen.model_copy(update={"file": earlier.file, "sha256": earlier.sha256})
+    assert reproduced(stream, sealed, stand.ledger.reckoning).sha256 == earlier.sha256
