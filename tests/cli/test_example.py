@@ -85,18 +85,23 @@ def test_the_guides_lines_print_what_it_shows(run, record):
     assert "I.2 Trật tự đô thị: 434,50" in run("explain", "2024", "SEN", "I.2", terminal=True)
 
 
-def test_the_example_has_no_serious_finding_no_signal_and_no_assumed_day_of_a_paper(
+def test_the_example_has_no_serious_finding_one_overturned_cut_and_no_assumed_day_of_a_paper(
     run, record, stand
 ):
     run(*record)
     findings = json.loads(run("findings", "2024", "--json"))["findings"]
     assert [f for f in findings if f["serious"] or "Chưa ghi nhận" not in f["says"]] == []
-    assert re.search(r"\b0 dấu hiệu.*Không có việc cần xem", run("signals", "2024"), re.DOTALL)
+    listed, raw = run("signals", "2024"), run("signals", "2024", "--all")
+    assert listed.startswith("1 việc cần xem")
+    assert listed.count("Hội đồng trả lại 20,00 điểm") == 1
+    assert ": 1 dấu hiệu" in raw
+    assert "1. Giảm điểm, bị Hội đồng sửa lại (mạnh)" in raw
+    assert "việc cần xem" not in raw
     app = application(stand.ledger, demo=False)
     cookies = {"thidua-session": app.state.identity.sessions.begin("lan")}
     page = TestClient(app, cookies=cookies).get("/seasons/2024/matters?valid_on=2024-12-31").text
     assert "Chưa ghi nhận trong sổ" in page
-    assert "Không có việc cần xem" in page
+    assert "1 việc cần xem" in page
     assert "Đã tặng 3 trên 3" in run("awards", "2024")
     assert not debts(stand.ledger.reckoning(), "2024", stand.ledger.today())
     assert "vì cán bộ, công chức, viên chức của đơn vị bị khởi tố" in run("explain", "2024", "MAI")

@@ -4,9 +4,10 @@ The order of positions counts, never the delay until recording: a season that is
 is late throughout.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.audit.signals.changes import ScoreChange
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel.events import AnyRecorded, standing, voided
@@ -22,7 +23,10 @@ BACKDATED = SignalKind(
 
 
 def backdated(record: ClusterRecord) -> Iterator[SignalView]:
-    """Yield one signal for each unit with such changes; strong if they decide an award."""
+    """Yield one signal for each unit with such changes.
+
+    It is strong if they decide an award, unless only somebody's later change made them decide it.
+    """
     for unit in record.units.values():
         if (notice := unit.notice) is None:
             continue
@@ -44,11 +48,27 @@ def backdated(record: ClusterRecord) -> Iterator[SignalView]:
             cluster=unit.cluster,
             units=[unit.code],
             positions=[notice.position, *(change.position for change in changes)],
-            strong=stake.is_award,
+            strong=stake.is_award and not _became_decisive_later(record, unit.code, changes),
             points=points,
             stake=stake,
             figures=unit.figures(changes),
         )
+
+
+def _became_decisive_later(
+    record: ClusterRecord, unit: str, changes: Sequence[ScoreChange]
+) -> bool:
+    """Return whether changes moved nobody's outcome, and later points then moved the unit's."""
+    positions = {change.position for change in changes}
+    is_overtaken = False
+    for history in record.outcomes.values():
+        for step in (step for step in history.steps if step.moved):
+            if not step.corrector and positions & {*map(record.present, step.events)}:
+                return False
+            if history.unit == unit and step.position > max(positions):
+                sets_points = any(lines_set(event.facts) for event in step.events)
+                is_overtaken |= sets_points or step.corrector is not None
+    return is_overtaken
 
 
 def _was_notified(record: ClusterRecord, change: AnyRecorded, notice: AnyRecorded) -> bool:

@@ -16,6 +16,7 @@ from ledger.audit.signals.copied import copied
 from ledger.audit.signals.crossed import crossed
 from ledger.audit.signals.interested_vote import interested_vote
 from ledger.audit.signals.lenient import lenient
+from ledger.audit.signals.overturned import overturned
 from ledger.audit.signals.own_cluster import own_cluster
 from ledger.audit.signals.own_unit import own_unit
 from ledger.audit.signals.passed_over import passed_over
@@ -34,7 +35,7 @@ from ledger.questions.inspecting.signatures import CitedPdf
 
 FINDERS: tuple[Callable[[ClusterRecord], Iterable[SignalView]], ...] = (
     own_unit, rival, unexplained, backdated, twice, contradicted, award_against_rules,
-    against_ballot, award_moved, own_cluster, passed_over, postdated,
+    against_ballot, award_moved, own_cluster, passed_over, postdated, overturned,
 )  # fmt: skip
 
 
@@ -107,4 +108,6 @@ def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tup
 
 
 def _weight(signal: SignalView) -> tuple[bool, bool]:
-    return signal.strength == "STRONG", not signal.routine
+    # BACKDATED has judged whether its late paper is to blame, so CROSSED must not say it again.
+    is_judged = signal.signal == "BACKDATED" and signal.stake == "AWARD"
+    return is_judged or signal.strength == "STRONG", not signal.routine

@@ -97,7 +97,7 @@ def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[Priced
             for paper, cost, (price, basis) in zip(papers, costs, prices, strict=True):
                 lines = first.criteria if first else (*charged_to[paper.kind],)
                 no_room = price is not None and cost < price and _at_limit(record, unit, lines)
-                excused = _excuse(unit, first, no_room=no_room, mixed=mixed)
+                excused = _excuse(record, unit, first, no_room=no_room, mixed=mixed)
                 excused = "Hội đồng trả lại điểm" if paper.is_returned else excused
                 if first and not (first.is_exact or papers[1:] or excused) and cost > (price or 0):
                     excused = "không rõ số điểm trừ theo văn bản"
@@ -181,11 +181,14 @@ def _unitemised_excuse(unit: UnitRecord, price: Decimal | None) -> str:
     return "có thể đã trừ trong điểm chưa chia theo tiêu chí" if is_possible else ""
 
 
-def _excuse(unit: UnitRecord, first: PaperCost | None, *, no_room: bool, mixed: bool) -> str:
+def _excuse(
+    record: ClusterRecord, unit: UnitRecord, first: PaperCost | None, *, no_room: bool, mixed: bool
+) -> str:
     """Return why a price is not compared; `mixed`: it was paid with a paper that has no price."""
     if first and first.by == "UNIT":
         return "đơn vị tự trừ"
-    if LOCKED.isdisjoint({unit.card.stage, unit.card.closed_from}):
+    holds_award = record.result.units[unit.code].entrant.facts.holds
+    if not holds_award and LOCKED.isdisjoint({unit.card.stage, unit.card.closed_from}):
         return "phiếu chưa thống nhất điểm"
     if mixed:
         return "trừ chung với văn bản khác"
