@@ -45,7 +45,9 @@ def short_signals(
     listed = season_matters(ledger, answer.season, as_of, answer.valid_on).listed(cluster)
     rows = [
         f"{rank}. {matter.lead.title}: "
-        + for_officials(f"{matter.says} {matter.otherwise}".strip(), names, about=[matter.cluster])
+        + for_officials(
+            f"{matter.says} {matter.effect_line(names)}".strip(), names, about=[matter.cluster]
+        )
         for rank, matter in enumerate(listed, start=1)
     ]
     caveat = (

@@ -159,8 +159,11 @@ def signals_command(
             return
         from ledger.cli import briefs  # noqa: PLC0415 — slow to load
 
-        short = briefs.short_signals(ledger, answer, at, cluster)
-    short.end_on_a_terminal(whole=whole)
+        if not whole:
+            short = briefs.short_signals(ledger, answer, at, cluster)
+            short.end_on_a_terminal(whole=False)
+            short.say(title="")
+            return
     say(f"Năm {season}, xét ngày {viet_day(answer.on)}: {len(answer.signals)} dấu hiệu")
     say_regulation(rules, answer.regulation_status)
     for number, signal in enumerate(answer.signals, start=1):
@@ -169,7 +172,6 @@ def signals_command(
         say(f"   {stake}Sự kiện: {', '.join(map(str, signal.positions))}")
         say(f"   Có thể có lý do chính đáng: {signal.rule_out}")
     say("Dấu hiệu không phải là kết luận; không có dấu hiệu cũng chưa chắc là không có sai sót.")
-    short.say()
 
 
 def address_command(

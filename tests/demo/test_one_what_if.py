@@ -107,16 +107,19 @@ def test_the_start_page_the_command_and_the_page_begin_with_the_same_matters(led
     ]
     command = short_signals(ledger, signals(ledger, "NAM-NAY"), None, None).rows
     assert (len(start), len(page), len(command)) == (5, len(listed), len(listed))
-    assert any(matter.otherwise for matter in listed[:5])
+    assert any(matter.effect for matter in listed[:5])
     for matter, *rows in zip(listed, start, page, command, strict=False):
         for row in rows:
             assert matter.lead.title in row
-            assert matter.otherwise in row
+            cells = matter.effect[1].rows[0].cells if matter.effect else ()
+            assert all(text in row for cell in cells for text in cell)
 
 
 def test_each_claim_on_the_page_links_to_a_scenario_with_its_total(inspector):
-    claims = inspector.read("/seasons/NAM-NAY/matters").main.all(class_="result")
+    rows = inspector.read("/seasons/NAM-NAY/matters").main.all(class_="to-see")
+    claims = [row for row in rows if "Tính thử" in row.one(class_="tags").text]
     assert claims
     for claim in claims:
-        total = re.search(r" có ([\d.,]+) điểm", claim.text)[1]
-        assert total in inspector.read(claim.one("a").attributes["href"]).main.text
+        total = claim.one(class_="result").all("td")[0].text.split()[-1]
+        link = claim.one(class_="tags").all("a")[-1].attributes["href"]
+        assert total in inspector.read(link).main.text

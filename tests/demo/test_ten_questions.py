@@ -250,7 +250,7 @@ def test_the_flag_after_a_failed_ballot_is_the_first_row_with_all_its_checks(ins
     first, *others = inspector.read("/seasons/2024/matters").main.all(class_="to-see")
     assert "dù thiếu phiếu" in first.all("p")[0].text
     # The later change of its points has a scenario, and so a row, of its own.
-    [moved] = (other for other in others if "Mẫu 02" in other.one("h3").text)
+    [moved] = (other for other in others if "Mẫu 02" in other.all("p")[0].text)
     assert "Nếu điểm không đổi sau khi tặng" in moved.text
     assert "Đã tặng, cần xem xét lại" in moved.text
     row = first.text

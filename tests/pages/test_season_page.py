@@ -7,7 +7,7 @@ from itertools import combinations
 import pytest
 
 from api.pages.scoring.dots import dot_chart, thresholds
-from api.pages.scoring.season_summary import Urgent, heading, most_urgent, slowest_first, steps_of
+from api.pages.scoring.season_summary import heading, slowest_first, steps_of
 from ledger.office.summary_check.awards import TypedAward, typed_rules
 from ledger.questions.scoring.season_overview import ClusterOverview
 from ledger.questions.scoring.standings import Standing
@@ -58,12 +58,6 @@ def test_clusters_are_ordered_by_their_step_and_then_by_the_units_that_lack_it()
         for code, of in stages.items()
     ]
     assert [one.cluster for one in slowest_first(clusters, steps_of(RULES))] == [*"DCBA"]
-
-
-def test_what_waits_keeps_a_place_beside_the_worst_breaches():
-    a, b, c, waits = (Urgent(says, "", "", "") for says in "abcw")
-    assert most_urgent([a, b, c], [waits]) == [a, b, waits]
-    assert most_urgent([a, b, c], []) == [a, b, c]
 
 
 def test_a_unit_fell_only_if_its_self_score_reached_a_threshold_that_it_misses():
@@ -126,7 +120,7 @@ def test_the_season_and_its_units_are_shown_as_they_were(visit):
 
 
 def test_before_any_unit_has_scored_itself_the_next_deadline_is_shown_instead(visit):
-    urgent = visit.read("/seasons/2024?valid_on=2024-02-01").main.one(class_="urgent")
+    urgent = visit.read("/seasons/2024?valid_on=2024-02-01").main.all(class_="urgent")[-1]
     assert "Hạn gần nhất" in urgent.text
     assert "chưa gửi điểm tự chấm" not in urgent.text
     for link in urgent.all("a"):

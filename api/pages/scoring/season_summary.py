@@ -2,21 +2,17 @@
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from datetime import date
 from typing import NamedTuple
 
 from api.pages.scoring.dots import brief
 from api.pages.short_names import short_names
 from ledger.kernel.values import counted, viet_count, viet_day
-from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardTold
+from ledger.questions.awarding.award_register import AwardTold
 from ledger.questions.awarding.place_views import UNVERIFIED
 from ledger.questions.disagreements.dispute_list import DisputeRow
-from ledger.questions.organising.directory import NamesView
-from ledger.questions.plain_words import for_officials
 from ledger.questions.scoring.season_overview import ClusterOverview, is_left_out, is_past, progress
 from ledger.questions.scoring.standings import Standing
-from ledger.questions.working_year.calendar import DutyFinding, unrecorded_duties_said
-from ledger.questions.working_year.harm import kind_of, serious
+from ledger.questions.working_year.calendar import unrecorded_duties_said
 from ledger.questions.working_year.season_duties import DutyOfMany
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layers_under
@@ -125,73 +121,12 @@ def _counted(clusters: Sequence[ClusterOverview]) -> str:
     return f"{viet_count(len(clusters))} {', '.join(kinds)}"
 
 
-def most_urgent(breaches: Sequence[Urgent], waiting: Sequence[Urgent]) -> list[Urgent]:
-    """Return the worst breaches first; the last place is for what waits, if anything does."""
-    return [*breaches[: MOST_URGENT - 1], *waiting, *breaches[MOST_URGENT - 1 :]][:MOST_URGENT]
-
-
-def breaches(
-    findings: Sequence[DutyFinding], awards: Sequence[AwardTold], names: NamesView
-) -> Iterator[Urgent]:
-    """Yield the worst open finding of each unit that bears on an award or a score, worst first.
-
-    Awards whose conditions are no longer met come right after granted ones whose basis has moved.
-    """
-    told: set[str | None] = set()
-    lapsed = [
-        DutyFinding(finding=LAPSED, clause=None, rule="", says="", unit=a.unit, arose_on=date.min)
-        for a in awards
-        if a.lapsed
-    ]
-    ranked = sorted([*lapsed, *serious(findings)], key=lambda f: f.finding != "MOVED_AFTER_AWARD")
-    for finding in ranked:
-        if (about := finding.unit or finding.cluster) in told:
-            continue
-        told.add(about)
-        name, kind = _unbroken(names.get(about or "", "")), kind_of(finding)
-        own = [award for award in awards if award.unit == finding.unit]
-        moved = next((award for award in own if award.review_flagged), None)
-        codes = (
-            {finding.finding, MENDED} if finding.finding == "AGAINST_RULES" else {finding.finding}
-        )
-        faulty = next((a for a in own for c in a.faults if c.code in codes), None)
-        if finding.finding == "MOVED_AFTER_AWARD" and moved:
-            says = f"{moved.level_name} của {name} cần xét lại"
-            then, now = (
-                moved.corrected.points if moved.corrected else moved.points_then,
-                moved.points,
-            )
-            if then is not None and now is not None and then != now:
-                way = "xuống" if now < then else "lên"
-                why = f"Sau khi tặng, điểm từ {brief(then)} {way}\u00a0{brief(now)}."
-                yield Urgent(says, why, "Xem điểm đã đổi", "/awards/changed")
-                continue
-            why = f"{moved.lapsed.says}." if moved.lapsed else "Căn cứ đã thay đổi sau khi tặng."
-            why = f"Khi tặng, {moved.corrected.says}." if moved.corrected else why
-            yield Urgent(says, why, "Xem hồ sơ", f"/units/{moved.unit}/scorecard")
-        elif faulty:
-            first, *more = sorted(faulty.faults, key=lambda c: c.code not in codes)
-            why = for_officials(first.says, names) + (
-                f"; thêm {len(more)} sai sót khác." if more else "."
-            )
-            wrong = {LAPSED: "cần xét lại", MENDED: "chưa đúng trình tự"}
-            says = f"{faulty.level_name} của {name} {wrong.get(first.code, 'chưa đúng quy định')}"
-            yield Urgent(says, why, "Xem hồ sơ", "/awards", (("against", "1"),))
-        else:
-            if not finding.unit and about:
-                name = short_names([about], names)[about]
-            says = f"{name}: {kind.name.lower()}" if name else kind.name
-            if finding.finding == "OVER_QUOTA" and not finding.unit:
-                says = f"{name} vượt số lượng khen thưởng"
-            if finding.finding == "GRADE_AGAINST_RULES":
-                says = f"{name} được xếp loại trái quy định"
-            why = for_officials(finding.says, names, about=[about] if about else []) + "."
-            yield Urgent(says, why, "Xem phát hiện", "/findings", (("kind", kind.code),))
-
-
-def _unbroken(name: str) -> str:
-    """Return a name whose last word, often a number, cannot stand alone on a line."""
-    return "\u00a0".join(name.rsplit(" ", 1))
+def lapsed(awards: Sequence[AwardTold], names: Mapping[str, str]) -> Iterator[Urgent]:
+    """Yield the awards that wait for a decision although their conditions are no longer met."""
+    for award in awards:
+        if award.lapsed and award.status != "GRANTED":  # a granted one is on the list of matters
+            says = f"{award.level_name} của {names.get(award.unit, award.unit)} cần xét lại"
+            yield Urgent(says, f"{award.lapsed.says}.", "Xem hồ sơ", "/awards", (("against", "1"),))
 
 
 def waiting(

@@ -46,6 +46,7 @@ from ledger.questions.plain_words import plainly
 from ledger.questions.scoring.card_page import CardPage, card_alone, card_page
 from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
 from ledger.questions.scoring.own_card import AskedToExplain, OwnLine, asked_to_explain, own_lines
+from ledger.questions.scoring.reprimands import unapplied_reprimands
 from ledger.questions.scoring.scorecard import LayerPoints
 from ledger.rulebook.regulation import ScoringSteps
 from ledger.rulebook.steps import layer_names, layers_under
@@ -209,9 +210,10 @@ def eligibility_page(
     answer = eligibility(ledger, season, unit, **cut._asdict())
     names = names_in_season(ledger, season, **cut._asdict())
     page = _page_of("Điều kiện xét", answer, names, cut, "eligibility")
-    result = None
+    result, unapplied = None, []
     with suppress(Damaged):  # it depends on the other units too
         at = answer.as_of.position
+        unapplied = unapplied_reprimands(ledger, season, unit, as_of=at, valid_on=cut.valid_on)
         result = unit_result(ledger, season, unit, as_of=at, valid_on=cut.valid_on)
     return render(
         request,
@@ -220,6 +222,7 @@ def eligibility_page(
         answer=answer,
         names=names,
         result=result,
+        unapplied=unapplied,
         disagreeing=cut == (None, None) and raising(request, ledger, season, "ELIGIBILITY", [unit]),
     )
 
@@ -265,9 +268,9 @@ def _result_and_matters(
     """Return a unit's result; for an inspector also its matters, and those of its rival."""
     result = result_on_card(ledger, card)
     units = [*filter(None, (card.unit, result.taken_by))]
-    if inspects and (cluster := result.cluster or card.cluster):
+    if inspects and (result.cluster or card.cluster):
         with suppress(Unknown):  # the season had not begun on that day
-            return result, unit_matters(ledger, card.season, cluster, units, *cut)
+            return result, unit_matters(ledger, card.season, units, *cut)
     return result, None
 
 

@@ -116,7 +116,7 @@ def matters_page(
     cluster: str = "",
 ) -> Response:
     """Return a page of matters. Unlisted ones are only counted, unless they are asked for."""
-    page = Page(f"Cần xem, năm {season}" if season else "Sửa việc đã ghi, mọi năm", *cut)
+    page = Page(f"Cần xem, năm {season}" if season else "Ghi đè, mọi năm", *cut)
     ticked = ",".join(wanted.why or ()).split(",")
     wanted.why = [tag for tag in TAGS if tag in ticked or request.url.path.endswith(f"/{tag}s")]
     answer: Answer

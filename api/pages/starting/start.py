@@ -17,7 +17,6 @@ from api.bodies import Route
 from api.pages.menu import checking_role, desk
 from api.pages.offers import objecting_desks
 from api.pages.rendering import Page, address, render
-from api.pages.scrutiny.matter_rows import signals_of
 from api.pages.starting.places import places
 from api.pages.starting.preparations import is_under_way, preparations
 from api.pages.starting.showcase import showcase
@@ -38,7 +37,8 @@ from ledger.journal.checked_reads import Damaged
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import INSPECTING
-from ledger.office.case_files.reading import all_closed, concluded_signals
+from ledger.office.case_files.pinning import signals_of
+from ledger.office.case_files.reading import concluded_signals, is_closed
 from ledger.office.desk import shared
 from ledger.office.filling.inbox import waiting_files
 from ledger.operations.backup.last_backup import last_backup
@@ -134,7 +134,7 @@ def start(request: Request, ledger: Asked) -> Response:
         if caller and inspected
         else {}
     )
-    left = [matter for matter in matters if not all_closed(signals_of(matter), concluded)]
+    left = [matter for matter in matters if not is_closed(signals_of(matter), concluded)]
     checklist = preparations(ledger, at.roles) if caller else []
     bodies = [place.role.body for place in own if place.role.role is Role.STANDING_BODY][:1]
     clerks = [

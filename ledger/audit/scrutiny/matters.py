@@ -1,4 +1,4 @@
-"""The inspectors' one list (việc cần xem), for the start page, the command and the page.
+"""The inspectors' one list (việc cần xem), for every page, the command and case files.
 
 Signals, findings and overrides that are about the same thing form one matter. Listed is what moves
 an award or breaks a rule on awards or scores, then what crosses a threshold, then other strong
@@ -12,7 +12,7 @@ differ. The list judges nothing anew, and routes and feeds keep every single ans
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property, partial
 from operator import attrgetter
@@ -22,9 +22,10 @@ from ledger.aggregates.award import Award, AwardCancelled
 from ledger.aggregates.season import Season
 from ledger.audit.scrutiny.same_matters import SIGNAL_OF, tells
 from ledger.audit.signals.overriding import is_harmless, is_strong
+from ledger.audit.signals.overturned import OVERTURNED
 from ledger.audit.signals.postdated import POSTDATED
 from ledger.audit.signals.query import SignalsView, read_record, signals
-from ledger.audit.signals.record import SeasonRecord
+from ledger.audit.signals.record import ClusterRecord, SeasonRecord
 from ledger.audit.signals.stake import rank_of
 from ledger.audit.signals.view import (
     MOVES_AWARD,
@@ -41,6 +42,8 @@ from ledger.kernel.values import VIETNAM, counted, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.versions import GRACE, carried_from
 from ledger.questions.answer import Moment
+from ledger.questions.awarding.award_state import state_pairs
+from ledger.questions.awarding.effect_table import EffectTable, effect_table
 from ledger.questions.inspecting.overrides import Override, changes_in
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.foreseen import unit_of
@@ -58,7 +61,7 @@ TAGS = {
     "finding": "Chưa đúng quy định",
     "absence": "Chưa ghi nhận",
     "cancellation": "Đã hủy",
-    "override": "Sửa việc đã chốt",
+    "override": "Ghi đè",
     "signal": "Khác thường",
 }
 """The labels of remarks, which are the page's filters too."""
@@ -67,6 +70,8 @@ FOLDS = ("other", "minor", "late")
 """Where the matters that are not listed are counted."""
 _LAST = len(STAKES)
 """Sorts a remark after the signals on the same award."""
+_OF_A_CUT = frozenset({"RIVAL", "CROSSED", "UNEXPLAINED", "BACKDATED", "AWARD_MOVED"})
+"""The signals that can tell an overturned cut, or the return of its points, of its victim."""
 _Events = Mapping[int, AnyRecorded]
 
 
@@ -87,6 +92,8 @@ class CheckRemark:
     tag: str = ""
     order: tuple[object, ...] = (UNLISTED,)
     """Comparable with `SignalView.order`."""
+    held: EffectTable | None = None
+    """For an unapplied reprimand, the state of its unit, if that holds or leads for an award."""
 
     @property
     def label(self) -> str:
@@ -129,7 +136,8 @@ class SeasonMatter:
     @cached_property
     def units(self) -> Sequence[str]:
         """The units that it is about, the main one first."""
-        return [*dict.fromkeys(unit for remark in self.remarks for unit in remark.units)]
+        remarks = (self.lead, *self.remarks)
+        return [*dict.fromkeys(unit for remark in remarks for unit in remark.units)]
 
     @property
     def part(self) -> str:
@@ -138,9 +146,18 @@ class SeasonMatter:
 
     @cached_property
     def lead(self) -> CheckRemark:
-        """The remark that speaks for it: one that says what would be different, if there is one."""
+        """The remark that speaks for it: an overturned cut, or else one with a scenario."""
+        cuts = (r for r in self.remarks if OVERTURNED.code in r.kinds)
         supposing = (r for r in self.remarks if r.source == "signal" and r.item.scenario)
-        return next((r for r in supposing if r.fold == self.part), self.remarks[0])
+        return next((r for r in (*cuts, *supposing) if r.fold == self.part), self.remarks[0])
+
+    @property
+    def days(self) -> Sequence[date]:
+        """The day of what its lead tells, or the first and the last if it took several."""
+        if self.lead.source == "finding":
+            return [self.lead.item.arose_on]
+        days = sorted({event.on for event in self.lead.events})
+        return [*dict.fromkeys(days[:1] + days[-1:])]
 
     @property
     def says(self) -> str:
@@ -157,11 +174,19 @@ class SeasonMatter:
                 return item.says if source == "signal" else ""
 
     @property
-    def otherwise(self) -> str:
-        """The sentence on what would be different without it; empty if nothing would."""
+    def effect(self) -> tuple[str, EffectTable] | None:
+        """The caption and the table of what it means for awards; None if it has none."""
         signal = self.lead.item
-        is_supposed = self.lead.source == "signal" and signal.scenario and signal.stake != "NONE"
-        return f"{signal.at_stake}." if is_supposed else ""
+        if self.lead.source == "signal" and signal.table:
+            return signal.supposes, signal.table
+        return next((("Kết quả xét", r.held) for r in self.remarks if r.held), None)
+
+    def effect_line(self, names: Mapping[str, str]) -> str:
+        """Return `effect` as one line; empty if it has none."""
+        if self.effect is None:
+            return ""
+        caption, table = self.effect
+        return f"{caption}: {'. '.join(table.lines(names))}."
 
     @cached_property
     def titles(self) -> Sequence[str]:
@@ -264,20 +289,23 @@ def _of_cluster(
     rules = own.rules if own else read.regulations.of(read.state(Season, record.season), record.on)
     raised = [one for one in items if isinstance(one, SignalView)]
     groups: dict[object, list[CheckRemark]] = defaultdict(list)
+    group_of = {signal.key: _group_of(signal, raised) for signal in raised}
     for signal in raised:
-        groups[signal.outcome].append(_of_signal(signal, events))
+        groups[group_of[signal.key]].append(_of_signal(signal, events))
     strong = {at: s for s in reversed(raised) if s.strength == "STRONG" for at in s.positions}
     by_key = {signal.key: signal for signal in raised}
     for one in (one for one in items if isinstance(one, Override)):
         remark = override_remark(read, one, record.on)
         citing = (strong.get(link.event.position) for link in one.links)
         teller = by_key.get(f"OVERRIDE~{one.event.position}") or next(filter(None, citing), None)
-        groups[teller.outcome if teller else remark].append(remark)
+        groups[group_of[teller.key] if teller else remark].append(remark)
     for finding in by_harm(item for item in items if isinstance(item, DutyFinding)):
         remark = _of_finding(finding, events, raised, rules)
-        same = (s.outcome for s in raised if s.listed and tells(s, finding, remark.units))
+        same = (group_of[s.key] for s in raised if s.listed and tells(s, finding, remark.units))
         is_of_award = remark.units and not remark.fold and remark.order[1] != NO_AWARD
         alone = (remark.units[0], "award", remark.order[1]) if is_of_award else remark
+        if own and finding.finding == "UNAPPLIED_REPRIMAND" and not remark.fold:
+            remark = _with_award_held(remark, own)
         groups[next(same, alone)].append(remark)
     for award in [own.result.units[unit].award for unit in own.members] if own else ():
         groups |= {remark: [remark] for remark in _cancellations(award, rules)}
@@ -285,6 +313,28 @@ def _of_cluster(
     return [
         SeasonMatter(record.season, cluster, sorted(g, key=place), scored) for g in groups.values()
     ]
+
+
+def _group_of(signal: SignalView, raised: Iterable[SignalView]) -> object:
+    """Return the key of a signal's matter. What tells of an overturned cut joins that cut."""
+    if signal.signal == OVERTURNED.code:
+        return signal.key
+    for cut in raised if signal.signal in _OF_A_CUT else ():
+        if cut.signal == OVERTURNED.code and {*cut.positions} & {*signal.positions}:
+            return cut.key
+    return signal.outcome
+
+
+def _with_award_held(remark: CheckRemark, record: ClusterRecord) -> CheckRemark:
+    """Return a remark ranked by the highest award that its unit holds or has a slot for."""
+    result = record.result.as_asked
+    pairs = state_pairs(result, result, remark.units)
+    state = pairs[0].before
+    if not (awards := (*state.granted, *(state.places or ()), *state.tied)):
+        return remark
+    rank = min(rank_of(record.rules, award) for award in awards)
+    order = (MOVES_AWARD, rank, False, _LAST)
+    return replace(remark, order=order, held=effect_table(pairs, record.rules))
 
 
 def _cancellations(award: Award, rules: Regulation) -> Iterator[CheckRemark]:
@@ -344,8 +394,7 @@ def override_remark(read: Reckoning, one: Override, on: date) -> CheckRemark:
     """Return the remark of an override or a plain correction."""
     fold = "minor" if is_harmless(read, one, on) and not is_strong(read, one, on) else "other"
     kind = "corrections" if fold == "minor" else "objected" if one.objections else "overrides"
-    is_unsettled = one.over and not any(link.rested for link in one.links)
-    tag = "Tự sửa sai" if one.is_plain else "Sửa việc của nơi khác" if is_unsettled else ""
+    tag = "Tự sửa sai" if one.is_plain else ""
     return CheckRemark(
         "override", one, fold, [kind], tag or TAGS["override"], one.units, [one.event], tag,
     )  # fmt: skip

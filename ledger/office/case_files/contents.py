@@ -14,6 +14,13 @@ ClosedAs = Literal["EXPLAINED", "UPHELD"]
 CLOSED_AS: dict[ClosedAs, str] = {"EXPLAINED": "đã được giải thích", "UPHELD": "có cơ sở"}
 
 
+@dataclass(frozen=True, kw_only=True)
+class PinnedSignal(SignalView):
+    """A signal or a finding, with what the `others` of its matter said."""
+
+    others: tuple[SignalView, ...] = ()
+
+
 class PinnedFigure(Value):
     """A unit's total, or one line of its card, as it stood."""
 
@@ -60,6 +67,8 @@ class ConcludedSignal:
     case: str
     matter: str
     outcome: ClosedAs | None
+    position: int
+    """Up to where the inspector had read the ledger."""
 
     @property
     def says(self) -> str:
@@ -84,7 +93,7 @@ class PinnedMatter:
     """Those behind it, read from the journal: a reason that was erased since is gone."""
     added: tuple[EventTold, ...] = ()
     """Those that its signal has gained since it was pinned."""
-    signal: SignalView | None = None
+    signal: PinnedSignal | None = None
     figure: PinnedFigure | None = None
     signal_now: SignalView | None = None
     """The same signal at the case's `as_of`; None if the ledger no longer gives it."""
@@ -128,7 +137,10 @@ class CaseHeading:
 
 @dataclass(frozen=True, kw_only=True)
 class CaseFile(CaseHeading):
-    """A whole case; matters and notes are in the order in which they were added."""
+    """A whole case; notes, figures and events are in the order in which they were added.
+
+    Among them, its signals come in the order of the season's list.
+    """
 
     as_of: CutTold
     inspectors: tuple[str, ...]

@@ -6,22 +6,22 @@ from zlib import crc32
 
 from pydantic import TypeAdapter
 
-from ledger.audit.signals.query import signals
+from ledger.audit.scrutiny.matters import SeasonMatter, season_matters
 from ledger.audit.signals.view import SignalKind, SignalView
 from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import position_written, viet_day
 from ledger.ledger import Ledger
 from ledger.office.case_files.cases import case_heading, random_id, writing_in
-from ledger.office.case_files.contents import PinKind, PinnedFigure
+from ledger.office.case_files.contents import PinKind, PinnedFigure, PinnedSignal
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.inspecting.history import event
 from ledger.questions.organising.directory import directory
 from ledger.questions.scoring.explanation import explanation
-from ledger.questions.working_year.calendar import DutyFinding, findings_of_season
+from ledger.questions.working_year.calendar import DutyFinding
 from ledger.questions.working_year.finding_kinds import TITLES, basis_of, kind_by_code
 
-STORED_SIGNAL = TypeAdapter(SignalView)
+STORED_SIGNAL = TypeAdapter(PinnedSignal)
 """Pins are read for ever, so a new field of a signal needs a default."""
 
 _SAME = """
@@ -94,11 +94,31 @@ def snapshot_of(ledger: Ledger, season: str, what: ToPin) -> str:
 
 def signals_at(
     ledger: Ledger, season: str, position: int, valid_on: date | None = None
-) -> dict[str, SignalView]:
-    """Return the signals of a season by their keys, and then its findings in the same form."""
-    answer = signals(ledger, season, as_of=position, valid_on=valid_on)
-    findings = findings_of_season(ledger, season, as_of=position, valid_on=valid_on).findings
-    return {one.key: one for one in (*answer.signals, *map(finding_as_signal, findings))}
+) -> dict[str, PinnedSignal]:
+    """Return by key a season's signals and findings, in the order of its list of matters.
+
+    The first of each matter carries the others, so that one pin keeps the whole matter.
+    """
+    season_list = season_matters(ledger, season, position, valid_on, whole=True)
+    pinnable = {}
+    for matter in season_list.matters:
+        signals = signals_of(matter)
+        for signal in signals:
+            others = tuple(signals[1:]) if signal is signals[0] else ()
+            pinnable[signal.key] = PinnedSignal(**vars(signal), others=others)
+    findings = map(finding_as_signal, season_list.findings.findings)
+    for signal in (*season_list.signals.signals, *findings):  # steps that nobody recorded
+        pinnable.setdefault(signal.key, PinnedSignal(**vars(signal)))
+    return pinnable
+
+
+def signals_of(matter: SeasonMatter) -> list[SignalView]:
+    """Return a matter's signals and findings in the form in which they are pinned, lead first."""
+    return [
+        remark.item if remark.source == "signal" else finding_as_signal(remark.item)
+        for remark in dict.fromkeys((matter.lead, *matter.remarks))
+        if remark.source in {"signal", "finding"}
+    ]
 
 
 def finding_as_signal(finding: DutyFinding) -> SignalView:

@@ -45,7 +45,7 @@ _QUESTIONS = """
      where case_id = %s order by q.position
 """
 _LAST_CLOSINGS = """
-    select distinct on (subject) subject, case_id, pin, outcome, positions
+    select distinct on (subject) subject, case_id, pin, outcome, positions, c.position
       from desk.case_closings c join desk.case_pins p on p.id = pin
      where case_id = any(%s) order by subject, c.at desc
 """
@@ -92,7 +92,7 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
     asked = inquiries(ledger, heading.season, as_of=now.position)
     put = {inquiry.question.position: inquiry for inquiry in asked.inquiries}
     matters = []
-    for one in pins:
+    for one in _in_list_order(pins, [*present]):
         if one.kind == "EVENT" and int(one.subject) in put:
             questions[one.id].insert(0, int(one.subject))
         matter = replace(
@@ -125,6 +125,13 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
     )
 
 
+def _in_list_order(pins: Sequence[_Pin], keys: Sequence[str]) -> list[_Pin]:
+    """Return pins with the signals in the order of their `keys`; all others keep their places."""
+    ranks = {key: rank for rank, key in enumerate(keys)}
+    ranked = iter(sorted((p for p in pins if p.subject in ranks), key=lambda p: ranks[p.subject]))
+    return [next(ranked) if pin.subject in ranks else pin for pin in pins]
+
+
 def pinned_subjects(ledger: Ledger, person: str, season: str) -> set[str]:
     """Return what is pinned in the cases of a season which a person sees."""
     own = [case.id for case in cases_of(ledger, person) if case.season == season]
@@ -150,8 +157,9 @@ def concluded_signals(
             case=case,
             matter=pin,
             outcome=outcome if _followed(ledger, then, now[key]) == now[key] else None,
+            position=seen,
         )
-        for key, case, pin, outcome, then in rows
+        for key, case, pin, outcome, then, seen in rows
         if key in now
     }
 
@@ -179,9 +187,12 @@ def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
     figure = PinnedFigure.model_validate_json(pin.snapshot) if pin.kind == "FIGURE" else None
     kept = signal or figure
     positions = kept.positions if kept else [int(pin.subject)]
-    events = _as_counted(ledger, positions, Cut(pin.position, pin.valid_on))
+    others = signal.others if signal else ()
+    cited = {*positions, *(position for other in others for position in other.positions)}
+    events = _as_counted(ledger, cited, Cut(pin.position, pin.valid_on))
     if signal:
-        says, units = signal.says, signal.units
+        says = signal.says
+        units = tuple(dict.fromkeys(unit for s in (signal, *others) for unit in s.units))
     elif figure:
         what = f"Tiêu chí {figure.criterion}" if figure.criterion else "Tổng điểm"
         unit = names_now(ledger).get(figure.unit, figure.unit)
@@ -197,6 +208,11 @@ def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
     )  # fmt: skip
 
 
-def all_closed(found: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]) -> bool:
-    """Return whether the reader has closed each of some signals, and none has come back."""
-    return bool(found) and all(s.key in concluded and concluded[s.key].outcome for s in found)
+def is_closed(signals: Sequence[SignalView], concluded: Mapping[str, ConcludedSignal]) -> bool:
+    """Return whether the reader has closed the matter of some signals, and nothing came since."""
+    closings = [concluded[signal.key] for signal in signals if signal.key in concluded]
+    if not closings or not all(closing.outcome for closing in closings):
+        return False
+    seen = max(closing.position for closing in closings)
+    others = (signal for signal in signals if signal.key not in concluded)
+    return all(position <= seen for signal in others for position in signal.positions)

@@ -43,7 +43,7 @@ class ReportSection:
 
 
 def report_sections(ledger: Ledger, case: CaseFile) -> list[ReportSection]:
-    """Return the sections of a case's report, in the order in which the matters were pinned."""
+    """Return the sections of a case's report, in the order of its matters."""
     names = names_in_season(ledger, case.season, None, None)
     return [
         ReportSection(

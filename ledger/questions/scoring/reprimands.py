@@ -71,6 +71,15 @@ def reprimands(
     )
 
 
+def unapplied_reprimands(
+    ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
+) -> list[ReprimandTold]:
+    """Return the reprimands of a unit that its points in a season do not count yet."""
+    read = ledger.reckoning(ledger.cut(as_of, valid_on)[0])
+    papers = reprimands_in(read, season, {unit})
+    return [p for p in papers if p.state == "UNAPPLIED" and (p.belongs_to or p.season) == season]
+
+
 def reprimands_in(
     read: Reckoning, season: str, among: Collection[str] | None = None
 ) -> tuple[ReprimandTold, ...]:

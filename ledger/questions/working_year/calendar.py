@@ -303,16 +303,13 @@ def findings_of_season(
 
 
 def findings_in(
-    ledger: Ledger, read: Reckoning, dossiers: Sequence[Dossier], *, of_duties: bool = True
+    ledger: Ledger, read: Reckoning, dossiers: Sequence[Dossier]
 ) -> tuple[DutyFinding, ...]:
-    """Return the findings of several clusters without duplicates, by the day they arose.
-
-    Late and missing duties are among them only with `of_duties`.
-    """
+    """Return the findings of several clusters without duplicates, by the day they arose."""
     if not dossiers:
         return ()
     season, on, clusters = dossiers[0].code, dossiers[0].on, [d.cluster.code(1) for d in dossiers]
-    found = _of_clusters(read, season, (*clusters,), on, of_duties)
+    found = _of_clusters(read, season, (*clusters,), on)
     of_papers = of_signed_papers(ledger, read.cut, dossiers)
     more = _once(read, season, (_finding_view(f, of.cluster.code(1)) for of, f in of_papers))
     return tuple(sorted((*found, *more), key=_order)) if more else found
@@ -320,13 +317,9 @@ def findings_in(
 
 @reckoned
 def _of_clusters(
-    read: Reckoning,
-    season: str,
-    clusters: tuple[str, ...],
-    on: date,
-    of_duties: bool,  # noqa: FBT001
+    read: Reckoning, season: str, clusters: tuple[str, ...], on: date
 ) -> tuple[DutyFinding, ...]:
-    parts = (_missed, _faults) if of_duties else (_faults,)
+    parts = (_missed, _faults)
     found = (f for cluster in clusters for part in parts for f in part(read, season, cluster, on))
     return tuple(sorted(_once(read, season, found), key=_order))
 

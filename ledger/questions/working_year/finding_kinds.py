@@ -98,7 +98,7 @@ KINDS = (
         "DAY_OUTSIDE_SEASON": (FACT, "Hạn tự chấm ngoài năm thi đua"),
         "SAME_LEADER": (FACT, "Hai nhiệm kỳ liền nhau"),
     }),
-    FindingKind("DEADLINES", "Việc không đúng hạn", {}),
+    FindingKind("DEADLINES", "Việc quá hạn", {}),
 )  # fmt: skip
 """The last kind has the findings about duties, whose codes are made of a state and a duty."""
 

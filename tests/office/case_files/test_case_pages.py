@@ -98,12 +98,12 @@ def test_pins_keep_what_the_page_showed_and_a_closed_signal_comes_back(office, a
     refused = press(inspector, page, "Lưu kết luận", 422)
     assert len(refused.main.one("section", role="alert").all("li")) == 2
     closed = press(inspector, page, "Lưu kết luận", outcome="EXPLAINED", reason="Có minh chứng.")
-    assert "đã kết luận 1 trong 1 dấu hiệu" in closed.main.text
+    assert "đã kết luận 1 trong 1 việc" in closed.main.text
     office.put("scorecard.complete-review", HEAD, **office.of(A))
     assert case_file(ledger, opened.id, ONE).matters[-1].closing.outcome == "EXPLAINED"
     third = raise_own(office, "II.1", "170", "175")
     stale = press(inspector, closed, "Lưu kết luận", outcome="UPHELD", reason="Chưa thấy lần ba.")
-    assert "1 dấu hiệu cần xem lại" in stale.main.text
+    assert "1 việc cần xem lại" in stale.main.text
     assert f"Có thêm sự kiện số {third}" in stale.main.text
     press(inspector, stale, "Lưu kết luận", outcome="UPHELD", reason="Ba lần tự cộng.")
     matter = case_file(ledger, opened.id, ONE).matters[-1]

@@ -52,11 +52,12 @@ def test_a_step_against_the_rules_is_not_shown_as_today_s_verdict(office, at_des
     determine(office, "380", "332")
     propose(office, "CITY_FLAG")
     reader, recorded = at_desk(INSPECTOR.person), flag(office).contradictions
-    assert "chưa đủ điều kiện, nay cũng chưa đủ" in reader.read(SEASON).main.text
+    register = f"{SEASON}/awards?against=1"
+    assert "chưa đủ điều kiện, nay cũng chưa đủ" in reader.read(register).main.text
     determine(office, "332", "380")
     assert flag(office).contradictions == recorded
-    for page in (SEASON, f"{SEASON}/awards?against=1"):
-        assert "chưa đủ điều kiện, nay đã đủ" in reader.read(page).main.text
+    assert "chưa đủ điều kiện, nay đã đủ" in reader.read(register).main.text
+    assert "Chưa đủ điều kiện khi xét" in reader.read(SEASON).main.one(class_="first-matters").text
 
 
 def test_a_finding_that_is_a_signal_too_is_told_once_and_routes_keep_both(office, at_desk):

@@ -131,7 +131,7 @@ def test_a_spelling_that_gives_a_result_another_name_is_shown_first(office, at_d
     own, other = (office.stand.journal.history(f"unit/{unit}")[0] for unit in (A, UNITS[3]))
     clerk, typed = at_desk(STANDING.person), {"name": other.facts.name, "reason": "Sai chính tả"}
     page = clerk.read(f"/events/{own.position}/correction")
-    assert "lịch sử sửa đổi" in page.main.all("form")[0].text
+    assert "được lưu trong lịch sử" in page.main.all("form")[0].text
     check = submit(clerk, page, _do="respell", **typed)
     assert FORETOLD in check.main.text
     assert "nay mang tên" in check.main.text
