@@ -26,6 +26,7 @@ from api.pages.rendering import Page, render
 from ledger.exports.workbooks.sheet import XLSX
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
+from ledger.kernel.values import position_written
 from ledger.ledger import Ledger
 from ledger.office.desk import shared, uploads
 from ledger.office.desk.form_fields import FormField
@@ -37,6 +38,7 @@ from ledger.office.desk.office_files import (
     office_file,
     remove_file,
 )
+from ledger.office.desk.overtaking import changes_since
 from ledger.office.filling.filled_form import DEFAULT
 from ledger.office.filling.inbox import GLANCE, read_with, tell_waiting
 from ledger.office.filling.recognising import UNITS
@@ -177,9 +179,17 @@ class FileFlow(ABC):
         return attached(noted.name if noted.is_copy else apart, noted.content)
 
     def shown(
-        self, request: Request, refused: Mapping[str, Sequence[str]] = {}, seen: str | None = None
+        self,
+        request: Request,
+        refused: Mapping[str, Sequence[str]] = {},
+        seen: str | None = None,
+        opened: str = "",
     ) -> Response:
-        """Return the preview; `refused` is by field, and `seen` the mark of an outdated one."""
+        """Return the preview; `refused` is by field, and `seen` the mark of an outdated one.
+
+        `opened` is the ledger's position when that one was shown.
+        """
+        since = position_written(opened or request.query_params.get("outdated", ""))
         window, known = request.query_params.get("rows", ""), {*(seen or "").split()}
         unmoved: list[str] | None = [] if "outdated" in request.query_params else None
         preview = ShownPreview(self.preview, self.faults, self.file.answers, window, self.remarks)
@@ -187,7 +197,8 @@ class FileFlow(ABC):
             request, self.template, Page(f"Đọc tệp {self.file.name}"),
             status=422 if refused else 200, hat=self.hat, names=names_now(self.ledger), flow=self,
             file=self.file, refused=refused, dropped=GLANCE in self.file.answers,
-            preview=preview,
+            preview=preview, opened=self.ledger.journal.head()[0],
+            meanwhile=changes_since(self.ledger, since, self.file.place) if since else (),
             asked=[replace(one, faults=tuple(refused.get(one.name, ()))) for one in self.asked()],
             moved=unmoved if seen is None else [s for s in self.lines if _digest(s) not in known],
             edited="edited" in request.query_params, **self.drawn(request),
@@ -234,7 +245,7 @@ class FileFlow(ABC):
                 return self.follow(request, sent)
         except Conflict:
             self._read(self.file)
-        return self.shown(request, seen=seen)
+        return self.shown(request, seen=seen, opened=sent.own.get("_opened", ""))
 
 
 def _digest(shown: object) -> str:

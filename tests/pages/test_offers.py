@@ -48,9 +48,11 @@ def test_whoever_only_reads_is_offered_nothing(visit):
     assert offered(visit.read(CARD)) == {}
 
 
-def test_an_event_offers_to_declare_it_an_error_to_whoever_recorded_it_only(stranger):
-    stranger.sign_in("p-011")
+def test_an_event_offers_to_declare_it_an_error_only_to_whoever_may(stranger):
+    stranger.sign_in("p-001")
     assert "/events/49/correction" in stranger.read("/events/49").links
+    stranger.sign_in("p-011")  # the head recorded it, but the card is locked
+    assert "/events/49/correction" not in stranger.read("/events/49").links
     assert stranger.client.get("/events/49/correction").url.path == "/desk/PA:HEAD/corrections/49"
     stranger.sign_in("p-013")
     assert not any("correction" in path for path in stranger.read("/events/49").links)

@@ -2,13 +2,15 @@
 
 from collections.abc import Mapping
 from dataclasses import replace
+from typing import cast
 
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.desk.correcting.refilling import act_that_records
+from api.desk.correcting.refilling import act_that_records, on_present_entry
 from api.desk.forms.places import entered_at, place_field
 from api.desk.hats import Hat
+from api.desk.scoring.self_scores import correction_rows
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.in_place import TO_THE_COUNCIL, entry_at
@@ -30,6 +32,8 @@ from ledger.office.desk.wrong_entry import (
     REASON,
     WHOLE,
     WrongEntry,
+    is_entry_replaced,
+    wrong_entry,
 )
 from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import names_over_time
@@ -43,9 +47,17 @@ _OFTEN_WRONG = frozenset({"unit", "units", "organisation", "level", "kind"})
 
 
 def correcting_slip(
-    request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled, wrong: WrongEntry
+    request: Request, ledger: Ledger, hat: Hat, stored: Form, filled: Filled
 ) -> Response:
-    """Return the page of a correction as far as it is filled in, with what is wrong."""
+    """Return the page of a correction as far as it is filled in, with what is wrong.
+
+    Refused: its entry was voided.
+    """
+    form = stored
+    if is_entry_replaced(ledger, stored):
+        form = on_present_entry(ledger, hat.about(stored.place.get("season")), stored)
+        filled = Filled(form.typed, files=[*filled.files.values()])
+    wrong = cast("WrongEntry", wrong_entry(ledger, form.typed))
     action, names, first = ACTIONS[form.act], names_over_time(ledger, None, None), wrong.events[0]
     hat, place = hat.about(form.place.get("season")), {**entered_at(dict(form.typed)), **form.place}
     choices = Choices(wrong.before, hat.actor, action, place)
@@ -53,6 +65,8 @@ def correcting_slip(
     choices.needless -= {name.partition(".")[0] for name, value in form.typed if value}
     if wrong.is_units_own and "unit" in form.place:
         choices.needless |= {"on_behalf_of"}
+    is_sheet = isinstance(first.facts, SelfScoreSubmitted)
+    rows = correction_rows(wrong.before, hat, form, filled) if is_sheet else []
     own = drawn(action.body, filled, choices=choices)
     usual = {field.name for field in without_what_stands(own, {}, choices)}
     day = f"Đã ghi là {viet_day(first.on)}."
@@ -91,7 +105,10 @@ def correcting_slip(
         Page("Sửa sai"),
         hat=hat,
         names=names,
-        form=form,
+        form=stored,
+        opened=form.opened,
+        rows=rows,
+        scorers=choices.scorers,
         action=action,
         event=event_view(first),
         unit=next(filter(None, map(unit_of, wrong.events)), None),
@@ -101,11 +118,11 @@ def correcting_slip(
         in_its_act=len(whole) if has_form else 0,
         is_whole=bool(filled.value(WHOLE)),
         fixed={name: code for name, code in form.place.items() if name not in _MOVABLE},
-        fields=fields,
+        fields=[field for field in fields if not (rows and field.name in {"lines", "notes"})],
         reason=reason,
         general=elsewhere([*fields, reason], filled),
         wrong=[*wrong_fields([*fields, reason])],
-        is_sheet=isinstance(first.facts, SelfScoreSubmitted),
+        is_sheet=is_sheet,
         is_for_council=is_for_council,
     )
 

@@ -37,7 +37,7 @@ from ledger.kernel.events import (
     EnteredInError,
 )
 from ledger.kernel.refusals import LedgerError, Refused
-from ledger.kernel.values import LAST_POSITION, viet_day
+from ledger.kernel.values import LAST_POSITION, position_written, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import replacement
 from ledger.office.desk.form_fields import Filled
@@ -47,11 +47,13 @@ from ledger.office.desk.mending import (
     acts_to_mend,
     correcting_role,
     correction_at,
+    may_correct_in_place,
     named_entry,
     still_misspelt,
     voiding_of,
 )
 from ledger.office.desk.office_files import file_at_hand, unfinished_file
+from ledger.office.desk.overtaking import changes_to_entry
 from ledger.office.desk.wrong_entry import POSITION, REASON, WHOLE
 from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time
@@ -146,6 +148,8 @@ def _form(ledger: Ledger, hat: Hat, named: AnyRecorded, *, whole: bool) -> Form 
         wrong = entry_at(ledger, named.position, whole=whole)
     except Refused:
         return None
+    if not any(may_correct_in_place(ledger, hat.actor.role, event) for event in wrong):
+        return None
     hat = hat.about(named_by_stream(named.stream).get("season"))
     if (action := act_that_records(hat, wrong)) is None:
         return None
@@ -177,7 +181,8 @@ def record(request: Request, ledger: Asked, hat: Worn, position: At, sent: SentF
             except LedgerError as answer:
                 faults = {"": [answer.says]}
         if not events:
-            again = Filled([*sent.typed, ("act", act)], faults or {"": [_CHANGED]})
+            typed = [*sent.typed, ("act", act), ("_opened", sent.own.get("_opened", ""))]
+            again = Filled(typed, faults or {"": [_CHANGED]})
             along = (
                 filled.value("along") if filled.value("along") in get_args(Along) else "DEPENDENT"
             )
@@ -265,7 +270,7 @@ def _page(
     events, of = seen.events if seen else (), falling(ledger, named.position, along)
     names = _names(ledger, of.restored)
     flags = [r for r in events if isinstance(r.facts, AwardReviewFlagged)]
-    act = act_around(ledger, named, along)
+    act, opened = act_around(ledger, named, along), position_written(filled.value("_opened"))
     return render(
         request,
         "desk/correction.html",
@@ -297,6 +302,8 @@ def _page(
         ),
         corrected_since=act.corrected_since,
         filled=filled,
+        opened=ledger.journal.head()[0],
+        meanwhile=changes_to_entry(ledger, named.position, opened) if opened else (),
         mark=_mark(seen) if seen else "",
         id=new_id(),
     )

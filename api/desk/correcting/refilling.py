@@ -1,13 +1,15 @@
 """Refilling (điền lại): the form of an act as it was filled in, read back from its events."""
 
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
 from api.desk.hats import Hat
-from ledger.acts.act import Action
+from ledger.acts.act import ACTIONS, Action
 from ledger.acts.correcting.falling import DERIVED
+from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.requests import (
     acts_that_record,
     leading,
@@ -18,15 +20,24 @@ from ledger.acts.rights import LEADS
 from ledger.acts.scope import scope_of
 from ledger.acts.standing_in import OWN_PAPERS, entered_rights, rights_of
 from ledger.acts.steps import rights_in
+from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.days import without_days_derived
+from ledger.office.desk.draft_rows import row_of
 from ledger.office.desk.fields import SEEN
 from ledger.office.desk.filled import typed_fields
-from ledger.office.desk.forms import Typed
+from ledger.office.desk.forms import Form, Typed, with_values
 from ledger.office.desk.represented import represented
+from ledger.office.desk.wrong_entry import POSITION, WHOLE
+from ledger.projections.versions import FactVersions
 from ledger.questions.awarding.party_basis import units_covered
+
+_Fields = dict[tuple[str, str], list[str]]
+"""A form's non-empty values, by what their row is about and by their name within the row."""
+_ADDED_ROWS = 100_000
+"""The first number for rows that another correction added; no page numbers its rows so high."""
 
 
 class Refilled(NamedTuple):
@@ -85,3 +96,58 @@ def refilled(ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecor
         whole[SEEN] = Choices(ledger, hat.actor, action, place).present_rating
     typed = [*typed_fields(action.body, whole)]
     return Refilled(action.name, place, without_days_derived(action.name, typed))
+
+
+def on_present_entry(ledger: Ledger, hat: Hat, form: Form) -> Form:
+    """Return a correction whose entry was replaced meanwhile, as one of the present version.
+
+    It keeps what its author changed and takes the rest from that version, so that it does not undo
+    the other correction. Refused: the entry was voided.
+    """
+    journal, given, action = ledger.journal, dict(form.typed), ACTIONS[form.act]
+    named, head = journal.at(int(given[POSITION])), journal.head()[0]
+    position = FactVersions.around(journal, [named], Cut(head)).present(named).position
+    present = entry_at(ledger, position, whole=given.get(WHOLE) == "1")
+    seen = []
+    for event in present:
+        versions = (event.position, *(event.corrects.replaced if event.corrects else ()))
+        if seen_at := max((at for at in versions if at <= form.opened), default=None):
+            seen.append(journal.at(seen_at))
+    before, now = (refilled(ledger, hat, action, events) for events in (seen or present, present))
+    return form._replace(
+        place=now.place if form.place == before.place else form.place,
+        typed=with_values(_merged(form.typed, before.typed, now.typed), {POSITION: str(position)}),
+        opened=head,
+    )
+
+
+def _merged(typed: Typed, before: Typed, now: Typed) -> Typed:
+    """Return what was typed, with the changes from `before` to `now` in its untouched fields."""
+    (own, own_rows), (old, _), (new, new_rows) = map(_by_subject, (typed, before, now))
+    changes: dict[str, list[str]] = {}
+    for key in old | new:
+        if own.get(key) == old.get(key) != new.get(key):
+            subject, name = key
+            added = f"{subject.partition('.')[0]}.{_ADDED_ROWS + len(own_rows)}."
+            is_numbered = new_rows.get(subject) == subject
+            row = own_rows.setdefault(subject, subject if is_numbered else added)
+            changes[row + name] = new.get(key, [])
+    untouched = [(name, value) for name, value in typed if name not in changes]
+    return [*untouched, *((name, value) for name, values in changes.items() for value in values)]
+
+
+def _by_subject(typed: Typed) -> tuple[_Fields, dict[str, str]]:
+    """Return a form's values, and how the names in each subject's row begin.
+
+    A row's subject is its unit and criterion; a row without them is known by its number.
+    """
+    values, rows = dict(typed), {"": ""}
+    fields: _Fields = defaultdict(list)
+    for name, value in typed:
+        row = row_of(name)
+        about = [values.get(row + part, "") for part in ("unit", "criterion")] if row else []
+        subject = ".".join([row.partition(".")[0], *about]) if any(about) else row
+        rows[subject] = row
+        if value:
+            fields[subject, name.removeprefix(row)].append(value.replace("\r\n", "\n"))
+    return fields, rows

@@ -11,6 +11,7 @@ from ledger.office.desk import shared
 from ledger.office.desk.form_fields import Filled
 from ledger.office.desk.forms import Form
 from ledger.office.desk.office_files import office_file
+from ledger.office.desk.overtaking import overtaking_changes
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.plain_words import for_officials
 
@@ -30,6 +31,8 @@ def page_of(ledger: Ledger, hat: Hat, form: Form, *, faults: bool = False) -> st
     if form.act not in PAGES:
         file = office_file(ledger, mark, hat.actor) if mark.isalnum() else None
         return hat.link(f"/loads/{file.act}/{file.id}") if file else None
+    if overtaking_changes(ledger, form, refused=faults):  # that page may no longer have the form
+        return None
     path, _, part = PAGES[form.act].format(**form.place).partition("#")
     page = address(path) if path.startswith("/") else hat.link(f"/{path}")
     query = f"form={form.id}" + ("&faults#faults" if faults else f"#{part}")

@@ -115,6 +115,8 @@ _CHOICES = {"_keep_size": KEEP_SIZE, "_late": "late", "_keep_agreed": "keep_agre
 def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -> Response:
     """Store what was typed and the files with it, and lead to its check."""
     do = sent.own.get("_do", "check")
+    if recorded := _recorded_already(ledger, hat, sent):
+        return _to(hat, recorded, "/receipt")
     form = _kept_with_files(ledger, hat, act, sent)
     if refused := {file.field: [file.fault] for file in sent.files if file.fault}:
         filled = Filled(form.typed, refused, uploads.listed(ledger, form))
@@ -124,10 +126,8 @@ def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -
         uploads.remove(ledger, form, removed := _stored_name(ledger, form, sent, unwanted))
     if not is_correction(form.typed):
         keep_letters(ledger, form, removed)
-    for kept in uploads.listed(ledger, form) if do.startswith(DROP) else ():
-        row = _stored_name(ledger, form, sent, f"{do.removeprefix(DROP)}.")
-        if row and kept.field.startswith(row):
-            uploads.remove(ledger, form, kept.field)
+    if do.startswith(DROP):
+        _remove_files_of_row(ledger, form, sent, do.removeprefix(DROP))
     if do in {"check", "draft"} and not unwanted:
         return _to(hat, form, "/draft" if do == "draft" else "")
     if do == "present" and form.owner:
@@ -141,6 +141,26 @@ def send(request: Request, ledger: Asked, hat: Worn, act: str, sent: SentForm) -
         sheet = hat.link(SHEETS[act].path.format(**form.place))
         return RedirectResponse(f"{sheet}{query}#{list_of(do)}", 303)
     return _to(hat, form, f"?edit#{list_of(do)}")
+
+
+def _remove_files_of_row(ledger: Ledger, form: Form, sent: Sent, dropped: str) -> None:
+    for kept in uploads.listed(ledger, form):
+        row = _stored_name(ledger, form, sent, f"{dropped}.")
+        if row and kept.field.startswith(row):
+            uploads.remove(ledger, form, kept.field)
+
+
+def _recorded_already(ledger: Ledger, hat: Hat, sent: Sent) -> Form | None:
+    """Return the form of a save that arrives after the same content was recorded."""
+    id_ = sent.own.get("_form", "")
+    if sent.own.get("_do") != "save" or sent.files or not id_.isalnum():
+        return None
+    form = forms.form(ledger, id_, hat.actor.person, shared.owners(ledger, hat.actor))
+    if form is None or form.recorded is None:
+        return None
+    sheet = SHEETS.get(form.act)
+    typed = sheet.cleaned(sent.typed) if sheet else sent.typed
+    return form if forms.was_recorded_with(form, typed) else None
 
 
 def _kept_with_files(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
@@ -372,8 +392,8 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
         )
     except LedgerError:
         return _back(ledger, hat, form, why, "?changed")
-    if (notices := [*receipt.notices, *supposed_in(ledger, form.id)]) or not form.marks:
-        forms.recorded(ledger, form, receipt.position, notices)
+    notices = [*receipt.notices, *supposed_in(ledger, form.id)]
+    forms.recorded(ledger, form, receipt.position, notices)
     return _to(hat, form, "/receipt")
 
 

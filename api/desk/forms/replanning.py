@@ -30,5 +30,5 @@ def outdated_preview(ledger: Ledger, hat: Hat, files: Iterable[OfficeFile], head
             continue
         if file.by != hat.actor:
             raise Conflict(f"sổ vừa ghi thêm về tệp «{file.name}»; người gửi tệp cần mở lại nó")
-        return f"{now.address}?outdated"
+        return f"{now.address}?outdated={file.answers[PLANNED_AT]}"
     return ""

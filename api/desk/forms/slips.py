@@ -25,19 +25,19 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.rights import LEADS
 from ledger.aggregates.reading_pass import STREAM as PASSES
 from ledger.aggregates.reprimand import batch_named
-from ledger.kernel.refusals import Unknown
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import position_written
 from ledger.ledger import Ledger
 from ledger.office.desk import shared
 from ledger.office.desk.choices import Choices
 from ledger.office.desk.days import overdue
 from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
-from ledger.office.desk.form_fields import Filled
+from ledger.office.desk.form_fields import Filled, FormField
 from ledger.office.desk.forms import Form
 from ledger.office.desk.proposals import proposed, without_what_stands
 from ledger.office.desk.uploads import listed
 from ledger.office.desk.verifying import cards_to_verify, without_tariff_line
-from ledger.office.desk.wrong_entry import wrong_entry
+from ledger.office.desk.wrong_entry import REASON, is_correction
 from ledger.office.filling.inbox import waiting_files
 from ledger.questions.inspecting.inquiries import InquiryView, inquiries
 from ledger.questions.organising.coming_season import opened_after
@@ -61,7 +61,7 @@ def others(request: Request, ledger: Asked, hat: Worn, q: str = "") -> Response:
         not_now=not_now(ledger, hat, [act for one in found for act in one.acts]),
         subject_of=subject_of,
         asked=q,
-        waiting=shared.begun(ledger, hat.actor),
+        waiting=shared.drafts(ledger, hat.actor),
         table=ACTIONS,
     )
 
@@ -151,15 +151,35 @@ def _to_correction(hat: Hat, place: Mapping[str, str]) -> Response:
 
 
 def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
-    """Return the page of a slip as far as it is filled in, with what is wrong."""
+    """Return the page of a form as far as it is filled in, with what is wrong.
+
+    A stored draft always opens: if its subject is gone, with the refusal and its bare fields.
+    """
+    try:
+        return _form_page(request, ledger, hat, form, filled)
+    except (Refused, Unknown, NotAllowed) as refusal:
+        if not form.id:
+            raise
+        action, names = action_of(form.act), names_over_time(ledger, None, None)
+        fields = drawn(action.body, Filled(form.typed, files=[*filled.files.values()]))
+        reason = FormField(REASON, "line", "Nhầm ở chỗ nào?", value=filled.value(REASON))
+        return render(
+            request, "desk/stranded.html", Page(action.says), hat=hat, names=names, form=form,
+            action=action, refusal=for_officials(refusal.says, names),
+            fields=[field for field in (reason, *fields) if field.filled],
+        )  # fmt: skip
+
+
+def _form_page(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> Response:
+    """Return the page that a form has: that of a correction, a sheet or a slip."""
     action, names = action_of(form.act), names_over_time(ledger, None, None)
     if "position" in action.parameters:
         return _to_correction(hat, form.place)
     filled.faults = {
         n: [for_officials(one, names) for one in says] for n, says in filled.faults.items()
     }
-    if wrong := wrong_entry(ledger, form.typed):
-        return correcting_slip(request, ledger, hat, form, filled, wrong)
+    if is_correction(form.typed):
+        return correcting_slip(request, ledger, hat, form, filled)
     if "source" in filled.faults and not filled.is_filled("source."):
         entered = {**entered_at(dict(form.typed)), **form.place}
         if paper := Choices(ledger, hat.actor, action, entered).paper_needed:  # it may be its own

@@ -17,7 +17,7 @@ from ledger.acts.partly_read import refused_besides
 from ledger.acts.rehearsal import NotRehearsed, Rehearsal, rehearse
 from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScored
 from ledger.kernel.json_input import in_vietnamese
-from ledger.kernel.refusals import Fault, LedgerError, NotAllowed
+from ledger.kernel.refusals import Fault, LedgerError, NotAllowed, Refused, Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.batch_place import place_for
@@ -36,7 +36,7 @@ from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import lines_read, with_details_read
 from ledger.office.desk.reprimand_fields import has_ticks, ticked_in_vain, with_whole_cuts
 from ledger.office.desk.uploads import Upload
-from ledger.office.desk.wrong_entry import WrongEntry, is_correction, wrong_entry
+from ledger.office.desk.wrong_entry import WrongEntry, is_correction, is_entry_replaced, wrong_entry
 
 
 class MovedFigure(NamedTuple):
@@ -78,6 +78,8 @@ class _Attempt(NamedTuple):
 def tried(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Tried:
     """Return what a form would record now, or everything that is wrong with it."""
     typed = [*form.typed]
+    if is_entry_replaced(ledger, form):
+        return Tried(typed, None, faults={"": ["việc này vừa được sửa hoặc đã bỏ"]})
     found = _attempt(ledger, form, typed, uploads)
     if unseen := _seen_in(found, typed, given=False):
         then = {}
@@ -231,6 +233,8 @@ def _attempt(
             besides = refused_besides(ledger, form.act, form.place, error.body, unread, by=form.by)
             faults += besides.errors if besides else ()
         return _Attempt(None, faults=faults)
+    except (Refused, Unknown) as refusal:  # the form's subject is gone
+        return _Attempt(None, faults=[Fault(refusal.says)])
     try:
         place = place_for(ledger, form, body)
         seen = rehearse(ledger, form.act, place, body, by=form.by, until=until)

@@ -141,21 +141,39 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
     )
 
 
+def correction_rows(ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> list[ScoredRow]:
+    """Return the sheet's rows for the correction of one unit's self-score.
+
+    `ledger` is as it was before that entry. There are none if the form has several units, or a
+    line that the sheet would lose.
+    """
+    action, lines = ACTIONS[form.act], [f"lines.{n}." for n in filled.rows("lines")]
+    unit, *others = {form.place.get("unit") or filled.value(f"{line}unit") for line in lines}
+    choices = Choices(ledger, hat.actor, action, {**form.place, "unit": unit})
+    if others or not {filled.value(f"{line}criterion") for line in lines} <= choices.leaves.keys():
+        return []
+    filled = _on_every_line(filled, choices, "" if "unit" in form.place else unit)
+    fields = {field.name: field for field in drawn(action.body, filled, choices=choices)}
+    return [*_rows(choices, fields, unit)]
+
+
 def _is_owed(row: ScoredRow) -> bool:
     """Tell whether a row's points are blank and may not be."""
     is_blank = row.points is not None and not row.points.value.strip()
     return is_blank and not (row.leaf and row.leaf.may_be_blank)
 
 
-def _on_every_line(filled: Filled, choices: Choices) -> Filled:
-    """Return a draft with empty rows for the criteria that came after it was saved."""
+def _on_every_line(filled: Filled, choices: Choices, unit: str = "") -> Filled:
+    """Return a draft with empty rows for the criteria that it lacks, naming `unit` if given."""
     typed = [(name, value) for name, values in filled.typed.items() for value in values]
     for rows in ("lines", "notes"):
         numbers = filled.rows(rows)
         there = {filled.value(f"{rows}.{n}.criterion") for n in numbers}
         new = (code for code in choices.leaves if code not in there)
         for n, code in enumerate(new, start=numbers[-1] + 1):
-            typed += [(f"{rows}.{n}.{GIVEN}", "criterion"), (f"{rows}.{n}.criterion", code)]
+            about = {"unit": unit, "criterion": code} if unit else {"criterion": code}
+            typed.append((f"{rows}.{n}.{GIVEN}", " ".join(about)))
+            typed += [(f"{rows}.{n}.{name}", value) for name, value in about.items()]
     return Filled(typed, filled.faults, [*filled.files.values()])
 
 
@@ -187,7 +205,8 @@ def _wrong(
 
 def _rows(choices: Choices, fields: Mapping[str, FormField], unit: str) -> Iterator[ScoredRow]:
     """Yield the criteria that apply to the unit, in order, with the headings above them."""
-    lines, notes = _by_criterion(fields["lines"]), _by_criterion(fields["notes"])
+    lines = _by_criterion(fields["lines"])
+    notes = _by_criterion(fields["notes"]) if "notes" in fields else {}
     leaves = choices.leaves
     found: dict[str, ScoredRow] = {}
     for criterion in choices.criteria:

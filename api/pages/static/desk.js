@@ -18,7 +18,7 @@ const fillLine = (old, fresh) => {
 };
 
 for (const form of document.querySelectorAll("form[data-draft]")) {
-  let waiting = 0, sending = Promise.resolve();
+  let waiting = 0, sending = Promise.resolve(), underWay = 0;
 
   // Posts the form under one of its buttons and returns the page that comes back.
   const post = async (button) => {
@@ -26,12 +26,14 @@ for (const form of document.querySelectorAll("form[data-draft]")) {
     body.set("_do", button);
     const answer = await fetch(form.action, { method: "POST", body });
     if (!answer.ok || answer.url.includes("/sign-in")) throw new Error(answer.status);
+    if (answer.url.endsWith("/receipt")) return location.assign(answer.url); // it was recorded as it stands here
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
     if (!page.getElementById("_form")) throw new Error("no form came back");
     history.replaceState(null, "", answer.url.split("#")[0]); // so that a reload opens the draft
     if (button === "save") takeOver(page, sent);
     swap(page.querySelectorAll("[data-live]"));
     document.querySelectorAll("[data-unsaved]").forEach((part) => (part.hidden = true));
+    document.querySelectorAll("[data-overtaken]").forEach((part) => (part.hidden = !page.querySelector("#overtaken *")));
     return page;
   };
   // A part in which somebody works stays as it is. A field for a file comes back empty, with the name of the file that
@@ -73,7 +75,10 @@ for (const form of document.querySelectorAll("form[data-draft]")) {
     form.elements._seen.value = seen.value;
   };
   const unsaved = () => document.querySelectorAll("[data-unsaved]").forEach((part) => (part.hidden = false));
-  const inTurn = (work) => (sending = sending.then(work).then(() => true).catch(unsaved));
+  const inTurn = (work) => {
+    underWay += 1;
+    return (sending = sending.then(work).then(() => true).catch(unsaved).finally(() => (underWay -= 1)));
+  };
   const save = () => {
     clearTimeout(waiting);
     waiting = 0;
@@ -124,6 +129,13 @@ for (const form of document.querySelectorAll("form[data-draft]")) {
         (fields.find((field) => !before.has(field.name)) ?? fresh).focus();
       });
       return;
+    }
+    // A save that is under way names the draft. Sent before that, the form would become a second one.
+    if (underWay) {
+      event.preventDefault();
+      const { name, value } = event.submitter ?? {}; // the save may replace the button
+      const button = () => [...form.elements].findLast((one) => one.type === "submit" && one.name === name && one.value === value);
+      return sending.then(() => form.requestSubmit(button()));
     }
     // A file that is taken away or replaced takes along the line that was read from it.
     for (const part of form.querySelectorAll(".upload")) {

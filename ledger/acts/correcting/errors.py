@@ -412,7 +412,7 @@ def _locked_nothing(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
     """
     if desk.mandate.by.role in ABOVE_THE_LOCK:
         return {}
-    cards, read = agreed_at(desk, meant)
+    cards, read = agreed_at(desk.ledger, meant.stream)
     if cards:
         raise NotAllowed(
             f"{viet_stream(cards[0])}: đã thống nhất tại cuộc họp này; chỉ Hội đồng TĐKT, "
@@ -422,11 +422,11 @@ def _locked_nothing(desk: Desk, meant: AnyRecorded) -> dict[str, int]:
     return read
 
 
-def agreed_at(desk: Desk, meeting: AnyRecorded) -> tuple[list[str], dict[str, int]]:
+def agreed_at(ledger: Ledger, meeting: str) -> tuple[list[str], dict[str, int]]:
     """Return the cards that were agreed at a meeting, and the versions of all in its season."""
-    cards = desk.ledger.journal.below(Scorecard.stream_prefix(meeting.stream.split("/")[1]))
+    cards = ledger.journal.below(Scorecard.stream_prefix(meeting.split("/")[1]))
     agreed = (r for h in cards.values() for r in standing(h) if isinstance(r.facts, ScoresAgreed))
-    return [r.stream for r in agreed if r.facts.meeting == meeting.stream], versions(cards)
+    return [r.stream for r in agreed if r.facts.meeting == meeting], versions(cards)
 
 
 def _nothing_rests_on(

@@ -767,7 +767,9 @@ def _is_locked(desk: Desk, recorded: AnyRecorded) -> bool:
     ):
         return True
     if isinstance(recorded.facts, MeetingHeld):
-        return desk.mandate.by.role not in ABOVE_THE_LOCK and bool(agreed_at(desk, recorded)[0])
+        return desk.mandate.by.role not in ABOVE_THE_LOCK and bool(
+            agreed_at(desk.ledger, recorded.stream)[0]
+        )
     if not Scorecard.owns(recorded.stream):
         return False
     return desk.state(Scorecard, recorded.stream).stage in LOCKED

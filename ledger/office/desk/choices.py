@@ -505,6 +505,10 @@ class Choices(KnownPlace):
             return [
                 ChoiceGroup("", {u: one.name for u, one in units.items() if u == self._by.body})
             ]
+        if self._action.name == "dispute.notify" and "dispute" in self._place:
+            return [
+                ChoiceGroup("", {u: units[u].name for u in self.members_of_dispute if u in units})
+            ]
         allowed = self._clusters()
         here = (
             self._place.get("cluster")

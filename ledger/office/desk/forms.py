@@ -11,6 +11,7 @@ import json
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime
+from hashlib import sha256
 from typing import Any, Literal, NamedTuple, Self
 
 from ledger.journal.clock import DOUBTED
@@ -108,7 +109,7 @@ class Form(NamedTuple):
     opened: int = 0
     """The last position of the ledger when the form was opened: what its author saw then."""
     marks: Marks | None = None
-    """What identifies the events that the check page showed last."""
+    """What identifies the events that the check page showed last; once recorded, what was typed."""
     notices: Sequence[str] = ()
     """Remarks for the author that came with the recorded events."""
     owner: str | None = None
@@ -217,6 +218,21 @@ def recording(form: Form) -> list[Write]:
     return [(_RECORDED, (form.id, form.version, *_author(form)))]
 
 
+def was_recorded_with(form: Form, typed: Typed) -> bool:
+    """Tell whether a form is recorded with just this content, so that saving it adds nothing."""
+    return form.recorded is not None and form.marks == [_digest(typed)]
+
+
+def _digest(typed: Typed) -> str:
+    """Return a digest of what a person typed, without the fields that the desk adds."""
+    own = [
+        (name, value)
+        for name, value in typed
+        if value and not name.startswith("_") and not name.endswith(("._", "seen"))
+    ]
+    return sha256(json.dumps(sorted(own)).encode()).hexdigest()
+
+
 def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] = ()) -> None:
     """Remember what a form recorded, if that was not written with it, and remarks for its author.
 
@@ -225,8 +241,8 @@ def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] =
     with ledger.glancing() as connection:
         connection.execute(
             "update desk.forms set recorded = coalesce(recorded, %s), typed = '[]', notices = %s,"
-            " person = %s, body = %s, role = %s where id = %s and version = %s",
-            (position, [*notices], *_author(form), form.id, form.version),
+            " marks = %s, person = %s, body = %s, role = %s where id = %s and version = %s",
+            (position, [*notices], [_digest(form.typed)], *_author(form), form.id, form.version),
         )
         connection.execute(_SAVES_GONE, (form.id,))
 

@@ -3,14 +3,21 @@
 from itertools import chain
 from typing import NamedTuple, Protocol
 
-from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL, LOCKED
+from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL, LOCKED, agreed_at
 from ledger.acts.correcting.falling import DERIVED, Along
-from ledger.acts.scope import is_author, taken_away
+from ledger.acts.scope import is_author, named_by_stream, taken_away
 from ledger.aggregates.dispute import HearingFileFrozen
+from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.name_register import NameErased
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
-from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, Scorecard
+from ledger.aggregates.scorecard import (
+    OPEN_FOR_HEAD,
+    LineRecomputed,
+    RecomputationFlagged,
+    Scorecard,
+    SelfScoreSubmitted,
+)
 from ledger.kernel.actors import Role
 from ledger.kernel.events import (
     AnyRecorded,
@@ -25,7 +32,7 @@ from ledger.kernel.refusals import NotAllowed, Unknown
 from ledger.ledger import Ledger
 from ledger.projections.entry_keys import entered_with, entry_keys
 from ledger.projections.versions import FactVersions
-from ledger.questions.answer import EventTold, version_view, voiders
+from ledger.questions.answer import EventTold, event_view, version_view, voiders
 from ledger.questions.inspecting.attribution import objections_at
 from ledger.questions.organising.directory import names_now
 from ledger.questions.organising.present_roles import PresentRole, at_work
@@ -109,6 +116,12 @@ def role_to_mend(
     return next(chain(own, higher) if in_place else chain(higher, own), None)
 
 
+def may_only_void(ledger: Ledger, person: str, stream: str, by: Author) -> bool:
+    """Tell whether an event in a season is another body's, which alone may change its content."""
+    held = role_to_mend(ledger, person, stream, by, in_place=True)
+    return "season" in named_by_stream(stream) and (held is None or held.body != by.body)
+
+
 def role_to_restore(ledger: Ledger, person: str, declaration: int) -> PresentRole | None:
     """Return the role of a person whose own act a declaration of error has voided."""
     if (own := taken_away(ledger, ledger.journal.at(declaration))) is None:
@@ -117,10 +130,27 @@ def role_to_restore(ledger: Ledger, person: str, declaration: int) -> PresentRol
     return next((r for at in places for r in at.roles if is_author(r.body, r.role, own)), None)
 
 
-def is_locked_for(ledger: Ledger, role: PresentRole, stream: str) -> bool:
-    """Tell whether a stream is a locked card on which a role can restore nothing."""
-    is_bound = Scorecard.owns(stream) and role.role not in ABOVE_THE_LOCK
-    return is_bound and ledger.states_of(Scorecard, [stream])[0].stage in LOCKED
+def is_locked_for(ledger: Ledger, role: Role, stream: str, topic: str) -> bool:
+    """Tell whether a lock keeps a role from correcting, voiding or restoring an event."""
+
+    def is_locked() -> bool:
+        if topic == MeetingHeld.topic:
+            return bool(agreed_at(ledger, stream)[0])
+        stage = ledger.states_of(Scorecard, [stream])[0].stage
+        return stage in LOCKED or (topic == SelfScoreSubmitted.topic and stage in OPEN_FOR_HEAD)
+
+    if role in ABOVE_THE_LOCK or not (Scorecard.owns(stream) or topic == MeetingHeld.topic):
+        return False
+    return ledger.kept.cached(("locked", stream, topic), is_locked)
+
+
+def may_correct_in_place(ledger: Ledger, role: Role, event: AnyRecorded) -> bool:
+    """Tell whether the lock lets a role correct its event; above it, only one copied from paper."""
+    if role not in ABOVE_THE_LOCK:
+        return not is_locked_for(ledger, role, event.stream, event.topic)
+    if not Scorecard.owns(event.stream) or event.entered_for or event_view(event).documents:
+        return True
+    return ledger.states_of(Scorecard, [event.stream])[0].stage not in LOCKED
 
 
 def main_event(ledger: Ledger, named: AnyRecorded) -> AnyRecorded:
@@ -168,7 +198,12 @@ def acts_to_mend(ledger: Ledger, person: str) -> list[list[AnyRecorded]]:
     entry_of = entry_keys(latest)
     for recorded in latest:
         acts.setdefault(entry_of(recorded), []).append(recorded)
-    own = (a for a in reversed(acts.values()) if role_to_mend(ledger, person, a[0].stream, a[0].by))
+
+    def may_mend(event: AnyRecorded) -> bool:
+        held = role_to_mend(ledger, person, event.stream, event.by)
+        return held is not None and not is_locked_for(ledger, held.role, event.stream, event.topic)
+
+    own = (act for act in reversed(acts.values()) if may_mend(act[0]))
     return [act for act, _ in zip(own, range(_LISTED), strict=False)]
 
 

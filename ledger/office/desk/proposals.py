@@ -98,10 +98,10 @@ def _known(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[
     if "body" in fields and names_something(fields["body"]) is None and choices.own_name:
         yield "body", choices.own_name
     yield from _of_meeting(fields, choices)
-    if "addressees" in fields and names_something(fields["addressees"]) and choices.own_cluster:
-        yield from (("addressees", unit) for unit in choices.names("unit"))
-    elif choices.act == "dispute.notify":
+    if choices.act == "dispute.notify":
         yield from (("addressees", unit) for unit in choices.members_of_dispute)
+    elif "addressees" in fields and names_something(fields["addressees"]) and choices.own_cluster:
+        yield from (("addressees", unit) for unit in choices.names("unit"))
     if "level" in fields and "instead" not in fields and choices.nominated:
         yield "level", choices.nominated
     if "dossier_deadline" in fields and choices.guidance.deadline:

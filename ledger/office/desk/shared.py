@@ -148,12 +148,15 @@ def owners(ledger: Ledger, by: Actor, season: str | None = None) -> tuple[str, .
     return tuple(r.cluster for r in held if r.cluster and (r.body, r.role) == (by.body, by.role))
 
 
-def begun(ledger: Ledger, by: Actor) -> list[Form]:
-    """Return the forms that wait for somebody in a role: their own, and those shared with them."""
+def drafts(ledger: Ledger, by: Actor) -> list[Form]:
+    """Return the unrecorded forms of somebody in a role: their own, and those shared with them."""
     found = forms.waiting(ledger, by.person, owners(ledger, by))
-    return [
-        form for form in found if is_open_to(ledger, form, by) and not is_overtaken(ledger, form)
-    ]
+    return [form for form in found if is_open_to(ledger, form, by)]
+
+
+def begun(ledger: Ledger, by: Actor) -> list[Form]:
+    """Return the drafts that are still work to do, since their subject has not moved past them."""
+    return [form for form in drafts(ledger, by) if not is_overtaken(ledger, form)]
 
 
 def is_open_to(ledger: Ledger, form: Form, by: Actor) -> bool:

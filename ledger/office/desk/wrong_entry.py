@@ -13,19 +13,37 @@ from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, successors
+from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef, position_written
 from ledger.ledger import Ledger
 from ledger.office.desk.days import with_paper_day
-from ledger.office.desk.forms import Typed
+from ledger.office.desk.forms import Form, Typed
 from ledger.office.desk.paper_lines import with_details_read
 
 POSITION, WHOLE, REASON = "corrects.position", "corrects.whole", "corrects.reason"
 KEEP_SIZE, KEEP_FILES = "corrects.keep_size", "corrects.keep_files"
 
 
+def corrected_position(typed: Typed) -> int | None:
+    """Return the position of the entry that a form corrects; None if it is no correction."""
+    return position_written(dict(typed).get(POSITION, ""))
+
+
 def is_correction(typed: Typed) -> bool:
     """Tell whether a form is recorded in the place of a wrong entry."""
-    return bool(position_written(dict(typed).get(POSITION, "")))
+    return bool(corrected_position(typed))
+
+
+def is_entry_replaced(ledger: Ledger, form: Form) -> bool:
+    """Tell whether any part of the entry that a form corrects was replaced or voided meanwhile."""
+    position = corrected_position(form.typed)
+    if not position or not 0 < form.opened < ledger.journal.head()[0]:
+        return False
+    try:
+        entry = entry_at(ledger, position, whole=dict(form.typed).get(WHOLE) == "1")
+    except Refused:
+        return True
+    return any(event.position > form.opened for event in entry)
 
 
 class WrongEntry(NamedTuple):

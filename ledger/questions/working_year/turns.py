@@ -14,6 +14,7 @@ from functools import partial
 
 from ledger.aggregates.complaint import Complaint, ComplaintStage
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.dispute import DisputeStage
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.meeting import ConcurrenceWithheld, Meeting, MeetingProposed
 from ledger.aggregates.scorecard import (
@@ -49,7 +50,7 @@ from ledger.questions.disagreements.ties import has_open_tie
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import is_former_standing_body, names_now
-from ledger.questions.organising.present_roles import roles_of_unit
+from ledger.questions.organising.present_roles import bygone_seasons, roles_of_unit
 from ledger.questions.owed.debts import debts
 from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.awaited_scores import awaited_scores, stages_in
@@ -323,7 +324,7 @@ def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
     """Yield the disagreements in which a role has a step, the longest waiting first."""
     for row in disputes(ledger, season).disputes:
         signs = row.voted and by.role in {Role.COUNCIL, Role.STANDING_BODY}
-        if step := _step_of(row, by):
+        if step := _step_of(row, by) or _unowed_notice(ledger, season, row, by):
             says = f"Ý kiến khác nhau về {row.subject}: {step}"
             yield Turn(
                 says=says, cluster=row.cluster, dispute=row.dispute,
@@ -331,6 +332,19 @@ def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
                 voted=signs and not has_open_tie(ledger.reckoning(), season, row.dispute),
                 due=row.due if row.sent_back and _has_turn(row, by) else None,
             )  # fmt: skip
+
+
+def _unowed_notice(ledger: Ledger, season: str, row: DisputeRow, by: Actor) -> str | None:
+    """Return the head's step after a decision where no clause makes the notice a duty.
+
+    The members still have to learn of it, so it is listed while the season is at work.
+    """
+    if by.role is not Role.HEAD or row.turn or row.stage != DisputeStage.DECIDED:
+        return None
+    if ledger.state(Season, season).closed or season in bygone_seasons(ledger, ledger.today()):
+        return None
+    is_own = row.cluster in _of_role(ledger, ledger.reckoning(), season, by)
+    return "thông báo quyết định cho các thành viên" if is_own else None
 
 
 def _is_headless(row: DisputeRow) -> bool:

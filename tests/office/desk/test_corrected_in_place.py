@@ -42,8 +42,11 @@ def checked(clerk, position, changes):
 def test_a_form_that_is_sent_back_as_it_opened_changes_nothing(office, clerk):
     own = (r for r in office.stand.journal.since(0, limit=500) if r.by == STANDING)
     for r in {r.topic: r for r in own if r.facts.nature != "DERIVED"}.values():
-        page = resent(clerk, mend(clerk, r.position, "form=1&whole=1"))
-        assert "không khác gì" in page.main.text, r.topic
+        form = mend(clerk, r.position, "form=1&whole=1")
+        if "verified" in r.topic:  # it locks the card and copies no paper, so it is only voided
+            assert not form.main.all(name="corrects.reason")
+        else:
+            assert "không khác gì" in resent(clerk, form).main.text, r.topic
     assert not any(
         form.owner for form in forms.waiting(clerk.ledger, STANDING.person, ["PNV:STANDING_BODY"])
     )
