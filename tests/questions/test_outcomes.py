@@ -247,13 +247,20 @@ def test_the_meeting_s_change_decides_and_not_the_agreement_that_made_it_count()
 
 def test_minutes_that_only_close_the_review_give_way_to_its_cuts():
     played = Played(A=909)
-    first, second = played.adjust("A", -13), played.adjust("A", -5)
+    first, _ = played.adjust("A", -13), played.adjust("A", -5)
     raised = played.adjust("A", 1, "II", layer="AGREED")
     played.agree_on("A")
     card = played.known["scorecard/2024/A"]
     begins = {first: first - 1, raised + 1: raised}  # two tables: the review's, and the minutes
     card[:] = [r.model_copy(update={"act_from": begins.get(r.position, r.position)}) for r in card]
-    assert deciding(played, "FIRST_SCORE") == {"A": [first, second]}
+    assert deciding(played, "FIRST_SCORE") == {"A": [first]}
+
+
+@pytest.mark.parametrize(("total", "needed"), [(909, 1), (901, 2)])
+def test_a_later_cut_on_the_same_criterion_is_a_cause_only_if_its_size_matters(total, needed):
+    played = Played(A=total)
+    cuts = [played.adjust("A", -13), played.adjust("A", -5)]
+    assert deciding(played, "FIRST_SCORE") == {"A": cuts[:needed]}
 
 
 def test_of_a_rival_s_minutes_the_changes_are_one_cause_and_the_opening_is_none():

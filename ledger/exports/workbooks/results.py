@@ -334,5 +334,5 @@ def _note(row: Standing) -> str:
     if row.uncut is not None:
         notes.append(f"cộng được {viet(row.uncut)}, giới hạn theo thang điểm")
     if row.lacking:
-        notes.append(f"bước đang chấm còn thiếu {row.lacking} tiêu chí")
+        notes.append(f"tạm tính, còn thiếu {row.lacking} tiêu chí")
     return "; ".join(notes)

@@ -150,13 +150,16 @@ def figure_at(
     reached = [layer for layer, name in LAYER_FIELDS.items() if getattr(layers, name) is not None]
     if not reached:
         raise Unknown("ở mốc đã xem chưa có số điểm này")
+    layer, points = reached[-1], getattr(layers, LAYER_FIELDS[reached[-1]])
+    if not criterion and card.layer and card.figure is not None:
+        layer, points = card.layer, card.figure
     steps = (step for line in card.lines for step in line.steps if not step.voided_by)
     return PinnedFigure(
         unit=unit,
         criterion=criterion or None,
         name=card.lines[0].name if criterion else "",
-        points=getattr(layers, LAYER_FIELDS[reached[-1]]),
-        layer=reached[-1],
+        points=points,
+        layer=layer,
         own=layers.own,
         positions=tuple(
             sorted({step.position for step in steps if criterion or step.before != step.after})

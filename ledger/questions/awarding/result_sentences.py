@@ -15,12 +15,6 @@ def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Ma
     """Return the answer without its steps, as paragraphs by their first words."""
     rules = ledger.regulations.by_id(result.regulation)
     facts = [f"đạt {viet(result.total)} điểm"] if result.total is not None else []
-    running = [step.total for step in result.steps if step.postings]
-    if facts and running and running[-1] != result.total:
-        facts = [
-            f"đang được chấm, tạm tính {viet(running[-1])} điểm",
-            f"vẫn xếp hạng theo {viet(result.total)} điểm của bước đã chấm xong",
-        ]
     facts += [f"đứng thứ {result.rank}"] if result.rank else []
     rivals = [f"{one.unit}, {viet(one.total)} điểm, {one.says}" for one in result.rivals]
     if more := len(rivals[:-_NAMED_RIVALS]):
