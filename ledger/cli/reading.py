@@ -27,12 +27,14 @@ from ledger.exports.reporting.feed_requests import (
     read_whole,
     resume_after,
 )
+from ledger.journal.cut import Cut
 from ledger.kernel import durable
 from ledger.kernel.csv_cells import csv_lines
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.office.desk.corrected import corrections_of, corrections_said, replacement
 from ledger.projections.card_score import LAYER_FIELDS
+from ledger.projections.rosters import has_left
 from ledger.questions.awarding.award_words import RATINGS
 from ledger.questions.awarding.eligibility import (
     EligibilityFinding,
@@ -56,7 +58,7 @@ from ledger.questions.scoring.scorecard import LayerPoints, ScorecardTold, score
 from ledger.questions.scoring.standings import Standing, standings
 from ledger.questions.supposing.left_out import Affected
 from ledger.questions.supposing.scenario import Scenario
-from ledger.questions.supposing.supposed_words import changed_units, supposition_said
+from ledger.questions.supposing.supposed_words import supposed_heading, supposed_table
 from ledger.questions.supposing.what_if import Supposition, what_if
 from ledger.questions.working_year.year import LISTS, MeetingTold, year
 from ledger.rulebook.assessments import assess_input
@@ -236,7 +238,7 @@ def compare_criteria_command(  # noqa: PLR0913, PLR0917 — each is an option
         say("  không có tiêu chí nào khác")
 
 
-def eligibility_command(
+def eligibility_command(  # noqa: C901 — one branch for each part of the answer
     season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
 ) -> None:
     """Đơn vị có thể được đề nghị khen thưởng gì, vì những căn cứ nào."""
@@ -246,11 +248,16 @@ def eligibility_command(
         rules = ledger.regulations.by_id(answer.regulation)
         earlier = ledger.regulations.by_id((answer.under_previous or answer).regulation)
         settled = not json and is_unverified(ledger, answer)
+        read = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
+        left = not json and has_left(read, season, unit)
     end_with_json(answer, wanted=json)
     rating = RATINGS[answer.party_rating] if answer.party_rating else "—"
     rated = f", xếp loại tổ chức đảng: {rating}" if rules.party_levels else ""
     unverified = f" ({UNVERIFIED})" if settled else ""
     say(f"{unit}, năm {season}: {viet(answer.points)} điểm{unverified}{rated}")
+    if left:
+        say("Đơn vị đã rời cụm, khối nên không được xếp hạng, bình xét")
+        return
     if answer.party_basis:
         say(f"    {answer.party_basis}")
     say_regulation(rules, answer.regulation_status)
@@ -399,7 +406,7 @@ def what_if_command(
         end_with_json(answer, wanted=json)
         short = _short_supposition(ledger, answer)
     short.end_on_a_terminal(whole=whole)
-    say("\n".join([*short.head, ""]))
+    say("\n".join([*short.head, *short.rows, ""]))
     _say_supposition(answer, named, rules)
 
 
@@ -412,18 +419,10 @@ def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
 
 
 def _short_supposition(ledger: Ledger, answer: Supposition) -> ShortAnswer:
-    """Return the answer in one or two sentences, then only what would differ for each unit."""
+    """Return how many units would differ, then a line for each."""
     names = names_in_season(ledger, answer.season, answer.as_of.position, answer.valid_on)
-    rows = []
-    for unit in changed_units(answer, ledger.regulations):
-        figures = (
-            ("điểm", viet(unit.before.figure), viet(unit.after.figure)),
-            ("hạng", unit.shift.rank_before or "–", unit.shift.rank or "–"),
-        )
-        moved = ", ".join(f"{name} {was} → {would}" for name, was, would in figures if was != would)
-        lines = [f"· {unit.unit}{moved and f': {moved}'}"]
-        lines += (f"    {name}: {a} → {b}" for name, a, b in unit.in_words() if a != b)
-        rows.append("\n".join(for_officials(line, names) for line in lines))
+    table = supposed_table(answer, ledger.regulations)
+    rows = [for_officials(f"· {line}", names) for line in table.lines()]
     foot = [
         f"{len(events)} việc đã ghi {says}."
         for events, says in (
@@ -432,8 +431,7 @@ def _short_supposition(ledger: Ledger, answer: Supposition) -> ShortAnswer:
         )
         if events
     ]
-    head = (f"{for_officials(s, names)}." for s in supposition_said(answer, ledger.regulations))
-    return ShortAnswer([*head], rows, foot, noun="đơn vị")
+    return ShortAnswer([f"{supposed_heading(table)}."], rows, foot, noun="đơn vị")
 
 
 def _say_supposition(answer: Supposition, named: Mapping[str, str], rules: Regulation) -> None:
@@ -447,13 +445,6 @@ def _say_supposition(answer: Supposition, named: Mapping[str, str], rules: Regul
     for kept in answer.resting:
         _say_affected(kept)
     _say_regulations(answer, named)
-    for unit in answer.units:
-        if unit.changed:
-            ranks = unit.shift.rank_before or "–", unit.shift.rank or "–"
-            rank = f", hạng {ranks[0]} → {ranks[1]}" if ranks[0] != ranks[1] else ""
-            say(f"{unit.unit}: {viet(unit.before.figure)} → {viet(unit.after.figure)} điểm{rank}")
-            for name, was, would in unit.in_words():
-                say(f"    {name}: {was} → {would}")
     for cluster in answer.clusters:
         say(f"Xếp hạng {cluster.cluster} sau giả định")
         for row in cluster.after:

@@ -28,6 +28,7 @@ from tests.pages.conftest import Visit
 pytestmark = pytest.mark.slow
 
 WHY = "không được Cờ thi đua Thành phố vì thiếu 1 điểm so với mốc 900"
+WHY += " và kém suất cuối 18,50 điểm"
 
 
 @pytest.fixture(scope="module")
@@ -50,6 +51,7 @@ def test_a_search_and_two_clicks_give_the_answer_and_its_paper(open_page):
     page.wait_for_selector(".turns")
     assert " ".join(page.inner_text("h1").split()).endswith(WHY)
     assert "31/QĐ-HĐTĐKT" in page.inner_text(".decisive")
+    page.click(".matters summary >> nth=0")
     for part in (".rivals", ".matters"):
         assert "Mẫu 02" in " ".join(page.inner_text(part).split())
     assert violations(page) == []

@@ -15,9 +15,9 @@ from ledger.audit.signals.query import signals
 from ledger.cli.briefs import short_signals
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Refused
-from ledger.kernel.values import viet
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
+from ledger.questions.awarding.effect_table import effect_table
 from ledger.questions.supposing.effect import cluster_events, effect
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
@@ -50,16 +50,13 @@ def test_each_claim_of_a_signal_is_the_answer_of_what_if_to_its_scenario(ledger,
     for signal in claims:
         unit = signal.units[0]
         answer = what_if(ledger, Scenario(season=season, units=[unit], **asdict(signal.scenario)))
-        own = next(one for one in answer.units if one.unit == unit)
-        assert f" có {viet(own.after.figure)} điểm" in signal.at_stake
-        rules = ledger.regulations.by_id(own.after.regulation)
-        moved = [a for a in rules.awards if any(a.code in u.shift.at_stake for u in answer.units)]
-        for award in sorted(moved, key=lambda award: award.beside)[:1]:
-            assert rules.award_name(award.code) in signal.at_stake
-            names = {row.unit: row.name for one in answer.clusters for row in one.after}
-            takers = [names[u.unit] for u in answer.units if award.code in u.shift.gains]
-            assert [name for name in takers if name not in signal.at_stake] == []
-        assert moved or not re.search("thuộc về|thay cho|phân định", signal.at_stake)
+        states = {one.unit: one.states for one in answer.units}
+        moved = {one.unit for one in answer.units if one.shift.at_stake}
+        assert {row.unit for row in signal.table.rows} == {unit, *moved}
+        rules = ledger.regulations.by_id(answer.units[0].after.regulation)
+        table = effect_table([states[row.unit] for row in signal.table.rows], rules)
+        assert table == signal.table
+        assert all(table.line(row) in signal.at_stake for row in table.rows)
 
 
 @pytest.mark.parametrize("season", SEASONS)

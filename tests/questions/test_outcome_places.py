@@ -84,5 +84,5 @@ def test_after_any_act_the_places_and_grades_are_those_of_the_ledgers_placing(te
 def test_a_move_between_two_numbers_is_one_loss():
     before, after = AwardOutcome(inside=("GOV_FLAG",)), AwardOutcome(inside=("CITY_FLAG",))
     assert differences(before, after, regulation()) == [
-        (False, "từ suất Cờ thi đua của Chính phủ sang suất Cờ thi đua Thành phố")
+        (False, "có suất: Cờ thi đua Chính phủ → Cờ thi đua Thành phố")
     ]

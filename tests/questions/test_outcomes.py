@@ -9,14 +9,11 @@ from ledger.aggregates.cluster import MemberAdmitted, MemberLeft
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.scorecard import ReviewOpened, ScorecardReturned, ScoreVerified
 from ledger.kernel.events import EnteredInError
-from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts
+from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts, has_gained
 from ledger.questions.awarding.missed_places import costly_papers
 from ledger.questions.awarding.obstacles import Contender
-from ledger.questions.awarding.outcome_changes import before_and_now
 from ledger.questions.awarding.outcomes import (
     AwardOutcome,
-    Baseline,
-    OutcomeHistory,
     cluster_outcomes,
 )
 from ledger.questions.awarding.result_steps import _costly
@@ -334,8 +331,7 @@ def test_the_place_at_the_highest_award_tells_a_gain_from_a_loss():
         AwardOutcome(open=both, inside=(flag,)),
     ]
     for (was, then), (place, now) in permutations(enumerate(rising), 2):
-        sides = Baseline("NOTICE", 1, LAST, then, None), OutcomeHistory("A", {}, outcome=now)
-        assert before_and_now(*sides, regulation())[0] == (place > was)
+        assert has_gained(then, now, [regulation()]) == (place > was)
 
 
 def test_the_voiding_of_a_seasons_regulation_is_named_as_a_cause():

@@ -59,6 +59,7 @@ from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
 from ledger.projections.cluster_result import cluster_result
+from ledger.projections.rosters import has_left
 from ledger.questions.awarding.award_register import AWARD_STATUSES, award_register
 from ledger.questions.awarding.deciding_acts import changed_traits, is_change
 from ledger.questions.awarding.eligibility import eligibilities, eligibility
@@ -90,6 +91,7 @@ from tests.season.clerk import Clerk, roles_today
 from tests.season.comparing import same
 from tests.season.entering import Entry, as_own
 from tests.season.excuses import Excuse
+from tests.season.fed_verdicts import as_fed
 from tests.season.inserting import appended
 from tests.season.late_files import by_acts, by_files, with_grants
 from tests.season.oracle import Put
@@ -495,6 +497,7 @@ def verdicts(season: str, cluster: str, walk: Any) -> None:
         if not Excuse.OTHER_REGULATION.covers(found.regulation != fed_under):
             rules = walk.ledger.regulations.by_id(found.regulation)
             said = [(v.requested, v.headline, v.award) for v in found.verdicts]
+            left = has_left(walk.ledger.reckoning(), season, unit)
             numbered = {level for _, level in walk.ledger.state(Guidance, season).quotas}
             for own in (a for a in rules.awards if a.at_discretion and a.code in numbered):
                 _, lowest, _ = said[-1]  # only a bar or a missing fact closes Giấy khen
@@ -502,7 +505,7 @@ def verdicts(season: str, cluster: str, walk: Any) -> None:
                 said.append((own.code, *(("ELIGIBLE", own.code) if is_open else (lowest, None))))
             alike(
                 f"verdicts on {unit} in {season}, and their feed",
-                said,
+                [(code, *as_fed(h, code, award, left=left)) for code, h, award in said],
                 [
                     (r["requested"], r["headline"], r["award"])
                     for r in fed_rows

@@ -9,6 +9,7 @@ from ledger.cli.score_brief import short_explanation
 from ledger.exports.documents.result_statement import steps_table
 from ledger.kernel.refusals import Refused
 from ledger.projections.cluster_result import cluster_result
+from ledger.questions.awarding.effect_table import effect_table
 from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.explanation import explanation
@@ -97,18 +98,20 @@ def deciding_steps_decided(season, cluster, walk):
 
 
 def _is_gain(claim, supposed, rules):
-    """Tell whether a what-if gives the unit what a claim says, and the unit lacks that today."""
-    now, would = supposed.shift.before, supposed.shift.after
-    if mark := re.search(r"đạt mốc\s([\d.,]+)$", claim.says):
-        return now.total < figure(mark[1]) <= would.total
-    if not rules.awards:
-        return any(
-            claim.says.endswith(f"«{g.name}»") and g.code == would.grade for g in rules.grades
-        )
-    [*_, code] = (a.code for a in rules.awards if claim.says.endswith(rules.award_label(a.code)))
-    if "ngang điểm" in claim.says:
-        return code in {*would.tied} - {*now.reach}
-    # Until an award has a number, the standings give it to nobody; the verdict tells.
-    verdicts = {v.merit if v.headline == "PENDING" else v.award for v in supposed.after.verdicts}
-    allowed = would.reach if "có suất" in claim.says else (*would.reach, *verdicts)
-    return code in allowed and code not in now.awards
+    """Tell whether a claim has the line of its what-if, and the unit is better off in that."""
+    now, would = supposed.states.before, supposed.states.after
+    table = effect_table([supposed.states], rules)
+    ranks = {**rules.rank, **rules.grade_rank}
+
+    def best(*codes):
+        return min((ranks[code] for code in codes if code in ranks), default=len(ranks))
+
+    def ladders(state):
+        places = state.places or ()
+        return (
+            best(state.meets), -len(state.titles), best(*places), best(*places, *state.tied),
+            best(state.grade), best(state.wanted) if state.wanted else -1,
+        )  # fmt: skip
+
+    is_better = any(a < b for a, b in zip(ladders(would), ladders(now), strict=True))
+    return is_better and claim.says.endswith(table.line(table.rows[0]))

@@ -108,9 +108,10 @@ def _results(
         ledger.regulations.by_id(register.regulation),
         whole=cluster is None,
     )
+    staying = [row.unit for of in ranked for row in of.rows if not row.left_on]
     verdicts = {
         (of.unit, verdict.requested): verdict_words(verdict, of.lowered)
-        for of in eligibilities(ledger, season, units, as_of=at, valid_on=valid_on)
+        for of in eligibilities(ledger, season, staying, as_of=at, valid_on=valid_on)
         for verdict in of.verdicts
     }
     corrected = defaultdict(list)

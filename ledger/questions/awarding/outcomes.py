@@ -47,6 +47,7 @@ from ledger.projections.entry_keys import entry_keys
 from ledger.projections.projection import carry_on
 from ledger.projections.rosters import MemberPlace, bearing_on, places
 from ledger.projections.scores import SCORE, CardDraft
+from ledger.questions.awarding.award_state import AwardState, award_state, state_outside_clusters
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.placing import Placing
@@ -135,7 +136,8 @@ class OutcomeHistory:
     `regulations` are all that were applied on the way, by id; they name its awards and grades.
     `counted` are the first positions of the acts whose first scores its own first baseline counts.
     `moments` has what was known at each baseline, by its position. `retyped` is what was known
-    after the last correction of its self-score before any review.
+    after the last correction of its self-score before any review. `compared` has what each
+    baseline is computed from; only `compared_outcomes` fills it.
     """
 
     unit: str
@@ -148,6 +150,7 @@ class OutcomeHistory:
     counted: set[int] = field(default_factory=set)
     moments: dict[int, "KnownYear"] = field(default_factory=dict, compare=False, repr=False)
     retyped: "KnownYear | None" = field(default=None, compare=False, repr=False)
+    compared: dict[Baseline, "KnownYear"] = field(default_factory=dict, compare=False, repr=False)
 
     def baseline(self, kind: BaselineKind) -> Baseline | None:
         """Return the first baseline of a kind."""
@@ -215,6 +218,11 @@ class KnownYear:
         return max(
             homes, key=lambda r: (dict(r.members)[unit] or date.max, r.cluster), default=None
         )
+
+    def state(self, unit: str) -> AwardState:
+        """Return a unit's award state."""
+        home = self.home(unit)
+        return award_state(home, unit) if home else state_outside_clusters(self.units[unit])
 
     def outcome(self, unit: str) -> AwardOutcome:
         """Return what a unit may get and gets."""
@@ -336,21 +344,22 @@ def compared_outcomes(
     year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003 — with reviews
     ratings, rated = first_ratings(year.events), dict[int, KnownYear]()
 
-    def as_rated(baseline: Baseline, known: KnownYear, unit: str) -> Baseline:
+    def as_rated(baseline: Baseline, known: KnownYear, unit: str) -> tuple[Baseline, KnownYear]:
         if id(known) not in rated:  # Many baselines share one moment.
             missing = {r.stream: (r,) for r in ratings if not known.histories.get(r.stream)}
             rated[id(known)] = known.after(missing) if missing else known
-        total = known.units[unit].score.figure
-        return baseline._replace(outcome=rated[id(known)].outcome(unit), total=total)
+        total, then = known.units[unit].score.figure, rated[id(known)]
+        return baseline._replace(outcome=then.outcome(unit), total=total), then
 
     def compared(history: OutcomeHistory) -> OutcomeHistory:
         unit = history.unit
         first, *later = (as_rated(b, history.moments[b.position], unit) for b in history.baselines)
-        if history.retyped and first.kind == "FIRST_SCORE":
-            retyped = as_rated(first, history.retyped, unit)
-            if not any(one.outcome.inside or one.outcome.tied for one in (first, retyped)):
+        if history.retyped and first[0].kind == "FIRST_SCORE":
+            retyped = as_rated(first[0], history.retyped, unit)
+            if not any(one.outcome.inside or one.outcome.tied for one, _ in (first, retyped)):
                 first = retyped
-        return replace(history, baselines=[first, *later])
+        sides = [first, *later]
+        return replace(history, baselines=[one for one, _ in sides], compared=dict(sides))
 
     return {unit: compared(history) for unit, history in year.histories.items()}
 

@@ -23,7 +23,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, viet_day, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_around
-from ledger.projections.rosters import MemberPlace, bearing_on, rosters
+from ledger.projections.rosters import MemberPlace, bearing_on, has_left
 from ledger.questions.answer import Answer, CutTold, Moment
 from ledger.questions.awarding.award_register import award_remarks
 from ledger.questions.awarding.background import background
@@ -83,6 +83,8 @@ class UnitResult(Answer):
     `wanted` is the next higher award; or the one that it holds without a place, if it asked for no
     higher. `obstacles` are its own unmet conditions for that award; if it has none, its gap to the
     last place. `otherwise`: the rules give it that, and recorded steps show another choice.
+    `misses` are the obstacles, and that gap too if it would remain once they were met.
+    `left`: it has left its cluster, and so meets no award's conditions.
     `stopped_at` is the step towards it that the unit has not passed. `open` tells ties and awaited
     facts. `taken_by` is the rival in the last place. `layer` is that of the `total`.
     `says` is the answer and `has` what the unit gets; both follow the unit's name.
@@ -117,6 +119,8 @@ class UnitResult(Answer):
     owed: tuple[Debt, ...] = ()
     background: tuple[int, ...] = ()
     unverified: bool = False
+    misses: tuple[Obstacle, ...] = ()
+    left: bool = False
 
 
 def unit_result(
@@ -167,10 +171,11 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
         "layer": result.scores[unit].layer,
         "unverified": own.member.entrant.facts.points_provisional and has_grants(own.among.placing),
     }  # fmt: skip
-    if not home and any(unit in dict(of) for of in rosters(read, season, read.valid_on).values()):
+    if not home and has_left(read, season, unit):
         says = "đã rời cụm, khối nên không được xếp hạng, bình xét"
         return fields | {
             "award": own.granted,
+            "left": True,
             "says": says,
             "has": own.has if own.granted else says,
         }
@@ -189,7 +194,7 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
         "by_rules": own.by_rules, "wanted": own.wanted, "provisional": own.provisional,
         "says": says, "has": says if own.has == own.says else own.has,
         "stopped_at": own.stop(own.wanted)[0], "obstacles": own.obstacles,
-        "otherwise": own.otherwise,
+        "otherwise": own.otherwise, "misses": own.misses,
         "open": (*dict.fromkeys(own.open()), *claims),
         "remarks": (*own.remarks(), *dict.fromkeys(one.says for one in behind)),
         "background": tuple(sorted({at for one in behind for at in one.positions})),
@@ -246,6 +251,9 @@ class _Standing:
             self.obstacles = (*(self.undue if wanted == self.granted else among.obstacles(wanted)),)
         elif not wanted:
             self.obstacles = (*self.barred,)
+        self.misses = self.obstacles
+        if wanted and self.obstacles and wanted != self.granted and not self.barred:
+            self.misses = (*among.misses(wanted),)
 
     def _instead(self, code: str) -> str:
         """Return what people chose in place of an award that the rules give the unit."""
@@ -467,7 +475,7 @@ class _Standing:
                 return ""
             unused = unasked_places(self.among.placing, wanted)
             return f"{_unawarded(self._not)}; {name}: {unused}"
-        why = _gists(self.obstacles)
+        why = _gists(self.misses)
         if self._is_passed_by_lower and (stopped := self.stop(wanted)[1]):
             why = f"{stopped}; nếu xét theo thứ hạng thì cũng {why}"
         return f"{self._not} được {name} vì {why}"

@@ -17,9 +17,12 @@ from decimal import Decimal
 from operator import attrgetter
 from typing import NamedTuple
 
+from pydantic import Field
+
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
 from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.grade import UnitGrade
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatch
@@ -34,12 +37,18 @@ from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Points, Value
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import MemberResult, own_results, result_among
+from ledger.projections.cluster_result import MemberResult, histories_of, own_results, result_of
 from ledger.projections.criteria import line_of, with_group
 from ledger.projections.directory import Membership, belongs_to
 from ledger.projections.reprimand_account import LineCost
 from ledger.projections.rosters import MemberPlace, places
 from ledger.questions.answer import Answer, cut_view, unknown_season
+from ledger.questions.awarding.award_state import (
+    AwardState,
+    StatePair,
+    award_state,
+    state_outside_clusters,
+)
 from ledger.questions.awarding.award_words import AWARDS
 from ledger.questions.awarding.eligibility import VerdictTold, verdict_views, verdict_words
 from ledger.questions.awarding.place_views import (
@@ -118,22 +127,7 @@ class UnitSupposed(Value):
     after: Case
     changed: bool
     shift: Shift = Shift(unit="")
-
-    def in_words(self) -> list[tuple[str, str, str]]:
-        """Return its grade, its place and each award by name, each as it is and as it would be.
-
-        An unchanged verdict is left out if the place for that award is won or lost.
-        """
-        was, would = self.before.in_words(), self.after.in_words()
-        lacking, at_stake = "Quy định không có", self.shift.at_stake if self.after.place else ()
-        moved = {_called(v) for v in self.after.verdicts if v.requested in at_stake}
-        rows = ((n, was.get(n, lacking), would.get(n, lacking)) for n in was | would)
-        return [(name, now, then) for name, now, then in rows if now != then or name not in moved]
-
-    @property
-    def reads_otherwise(self) -> bool:
-        """Whether its place or a conclusion would differ, not only the clauses cited."""
-        return self.shift.is_moved or (self.changed and any(a != b for _, a, b in self.in_words()))
+    states: StatePair = Field(default=StatePair("", AwardState(), AwardState()), exclude=True)
 
 
 class ClusterSupposed(Value):
@@ -164,6 +158,7 @@ class _Case(NamedTuple):
     outcome: Case
     allotment: Allotment
     own: tuple[object, ...]
+    state: AwardState
 
 
 class _Outcomes(NamedTuple):
@@ -430,8 +425,9 @@ def _unit(unit: str, was: _Case, would: _Case) -> UnitSupposed:
     shift = shift_of(unit, was.allotment, would.allotment)
     changed = shift.before != shift.after or was.own != would.own
     return UnitSupposed(
-        unit=unit, before=was.outcome, after=would.outcome, changed=changed, shift=shift
-    )
+        unit=unit, before=was.outcome, after=would.outcome, changed=changed, shift=shift,
+        states=StatePair(unit, was.state, would.state),
+    )  # fmt: skip
 
 
 def _outcomes(
@@ -453,7 +449,11 @@ def _outcomes(
         return facts if is_adopted else facts._replace(grade=None)
 
     def case(
-        one: MemberResult, has: Allotment, row: Standing | None, full: Placing | None
+        one: MemberResult,
+        has: Allotment,
+        state: AwardState,
+        row: Standing | None = None,
+        full: Placing | None = None,
     ) -> _Case:
         facts, grade = graded(one.facts), row.grade if row else None
         if rules.grades and grade is None:
@@ -470,18 +470,19 @@ def _outcomes(
             place=row.place if row else None,
         )
         own = verdict_views(verdicts, rules, None, one.unit)
-        return _Case(outcome, has, (outcome.layer, own, grade))
+        return _Case(outcome, has, (outcome.layer, own, grade), state)
 
     cases, clusters, ceilings = {}, {}, {**given_ceilings}
     day = read.state(Season, season, undated=True).within(read.valid_on or date.max)
     for cluster, members in rosters.items():
-        result = result_among(read, season, cluster, members, rules)
-        entrants = (one.entrant for one in result.staying)
-        supposed = {e.unit: e._replace(facts=graded(e.facts)) for e in entrants}
+        histories = histories_of(read, season, cluster, members)
+        if not is_adopted:
+            histories = {s: past for s, past in histories.items() if not UnitGrade.owns(s)}
+        result = result_of(season, cluster, members, rules, histories)
         if cluster not in ceilings:
             ceilings[cluster] = result.as_asked.ceilings
-        placing = replace(result, ceilings=ceilings[cluster]).placing_with(supposed)
-        full = result.placing_with(supposed) if result.is_placed else None
+        capped = replace(result, ceilings=ceilings[cluster])
+        placing, full = capped.placing, result.placing if result.is_placed else None
         names, grants = (
             member_names(read, members, day),
             grants_of(one.award for one in result.units.values()),
@@ -489,8 +490,9 @@ def _outcomes(
         rows = ranked(members, result.scores, names, rules, placing, grants)
         clusters[cluster] = rows, places_of_awards(placing, rules)
         for row in (row for row in rows if not row.left_on):
-            cases[row.unit] = case(result.units[row.unit], allotment(placing, row.unit), row, full)
+            has, state = allotment(placing, row.unit), award_state(capped, row.unit)
+            cases[row.unit] = case(result.units[row.unit], has, state, row, full)
     others = own_results(read, season, (unit for unit in units if unit not in cases), rules)
     for unit, one in others.items():
-        cases[unit] = case(one, Allotment(total=one.score.figure), None, None)
+        cases[unit] = case(one, Allotment(total=one.score.figure), state_outside_clusters(one))
     return _Outcomes(cases, clusters, ceilings)

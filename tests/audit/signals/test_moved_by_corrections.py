@@ -84,9 +84,10 @@ def test_a_correction_that_moves_an_award_is_strong_and_says_who_would_have_had_
     assert right.position in signal.positions
     assert signal.units == (A, B)
     assert f"Phường {A} đã được {stage} Cờ thi đua Thành phố" in signal.says
-    assert signal.at_stake.startswith(
-        f"Nếu không có việc này, Phường {A} có 939,50 điểm và được Cờ thi đua Thành phố"
-    )
+    own = signal.table.line(signal.table.rows[0])
+    assert signal.at_stake.startswith(f"Nếu không có việc này: Phường {A} – {own}")
+    assert "→ 939,50; hạng" in own
+    assert "→ Cờ thi đua Thành phố" in own.partition("có suất:")[2]
     assert f"Phường {B}" in signal.at_stake
     supposed = what_if(year.ledger, Scenario(**YEAR, without=signal.scenario.without, units=[A]))
     assert [str(row.after.figure) for row in supposed.units if row.unit == A] == ["939.50"]

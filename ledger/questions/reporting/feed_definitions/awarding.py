@@ -66,6 +66,8 @@ _GROUNDS = {
     "MATTER": "vụ việc được xác minh", "CONDITION": "điều kiện khác", "GRADE": "xếp loại đơn vị",
     "AWARD": "danh hiệu cần có",
 }  # fmt: skip
+_HEADLINES = {"LOWER_ONLY": "chỉ đủ điều kiện mức thấp hơn", "LEFT": "đã rời cụm, khối"}
+"""The conclusions that the feed `eligibility` has beside those of a verdict."""
 _STATUSES = {**names_of(AwardStatus), "REPLACED": NO_LONGER_NOMINATED}
 _FAULT_NAMES = TITLES | {
     MENDED: "Chưa đủ điều kiện khi xét, nay đã đủ",
@@ -145,8 +147,10 @@ def _add_verdicts(
             quotas = read.state(Guidance, season).quotas if needs_paper else {}
             for requested in (a.code for a in open_awards(grounds.rules, {c for _, c in quotas})):
                 v = grounds.verdict(requested)
+                is_lower = v.headline == "ELIGIBLE" and not v.requested_met
                 found[season, unit, requested] = {
-                    "headline": v.headline, "award": v.award, "merit": v.merit,
+                    "headline": "LOWER_ONLY" if is_lower else v.headline,
+                    "award": v.award, "merit": v.merit,
                     "requested_met": v.requested_met, "provisional": v.provisional,
                     "points": of.facts.points, "layer": of.layer,
                     "party_rating": of.facts.party_rating, "regulation": v.regulation,
@@ -157,6 +161,8 @@ def _add_verdicts(
                 }  # fmt: skip
     for row in rows:
         row.update(found.get((row["season"], row["unit"], row["requested"]), {"headline": None}))
+        if row["left_on"] and row["headline"]:
+            row.update(headline="LEFT", award=None, merit=None, requested_met=False)
 
 
 def _grounds(verdict: CaseVerdict, effects: Container[str]) -> str | None:
@@ -190,7 +196,7 @@ def _add_progress(
 
 
 def _headline(rules: Regulation, code: str) -> str:
-    return (HEADLINES if rules.is_shipped else ANY_HEADLINES)[code]
+    return ((HEADLINES if rules.is_shipped else ANY_HEADLINES) | _HEADLINES)[code]
 
 
 def _authority(rules: Regulation, code: Any) -> str:  # noqa: ANN401 — a code of a Literal
@@ -237,21 +243,14 @@ ELIGIBILITY = declare(
     SEASON,
     UNIT,
     key("requested", "Mã hình thức khen thưởng được xét"),
-    text(
-        "headline",
-        "Mã kết luận; ELIGIBLE có thể là cho mức thấp hơn, nên hãy xem requested_met",
-        Headline,
-    ),
+    text("headline", "Mã kết luận về hình thức được xét", {**names_of(Headline), **_HEADLINES}),
     text("award", "Mã hình thức khen thưởng có thể nhận"),
     text(
         "merit",
         "Mã hình thức theo điểm và các điều kiện, trước khi hạ mức; trống nếu bị loại trừ hoặc "
         "không đủ điều kiện. Chỉ theo điểm thì xem by_points",
     ),
-    flag(
-        "requested_met",
-        "Đủ điều kiện cho chính hình thức được xét; hãy lọc theo cột này, không theo headline",
-    ),
+    flag("requested_met", "Đủ điều kiện cho chính hình thức được xét"),
     flag("provisional", "Điểm dùng để xét chưa ghi nhận thẩm định"),
     points("points", "Tổng điểm dùng để xét"),
     text("layer", "Mã lớp điểm dùng để xét", Layer),
@@ -283,6 +282,7 @@ ELIGIBILITY = declare(
         several=True,
     ),
     FeedColumn("conflicts_says", "text", "Những căn cứ đó, và cách xử lý", personal=True),
+    day("left_on", "Ngày cuối ở cụm, khối, nếu đơn vị rời đi trong năm"),
     DELETED,
     present="headline",
     # Awards of the season's earlier regulations remain as deleted rows.
@@ -290,7 +290,7 @@ ELIGIBILITY = declare(
       select x.season, x.unit, r.requested,
         greatest(x.moved, n.position, p.moved, own.moved, always.moved, shared.moved,
           guided.moved) as position,
-        {sql.OF_UNIT}
+        {sql.OF_UNIT}, gone.left_on
       from (
         select season, unit, max(position) as moved from (
           select season, unit, position from {{at}}score
@@ -304,6 +304,10 @@ ELIGIBILITY = declare(
         where unit = '' and {sql.in_season("f")}
         union select * from unnest(%(seasons)s::text[], %(former)s::text[])
       ) r on r.season = x.season
+      left join (
+        select season, unit, max(to_day) as left_on from members join seasons n using (season)
+        where during group by 1, 2 having bool_and((to_day < n.ends_on) is true)
+      ) gone on gone.season = x.season and gone.unit = x.unit
       left join marked own on own.season = x.season and own.unit = x.unit
       left join marked always on always.season = '' and always.unit = x.unit
       left join (
