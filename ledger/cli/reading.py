@@ -54,6 +54,7 @@ from ledger.questions.plain_words import as_nominated, for_officials
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
 from ledger.questions.reporting.feeds import LIMIT_MAX, FeedRow
 from ledger.questions.scoring.comparison import comparison
+from ledger.questions.scoring.reprimands import unapplied_reprimands
 from ledger.questions.scoring.scorecard import LayerPoints, ScorecardTold, scorecard
 from ledger.questions.scoring.standings import Standing, standings
 from ledger.questions.supposing.left_out import Affected
@@ -250,6 +251,8 @@ def eligibility_command(  # noqa: C901 — one branch for each part of the answe
         settled = not json and is_unverified(ledger, answer)
         read = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
         left = not json and has_left(read, season, unit)
+        at, on = answer.as_of.position, answer.valid_on
+        unapplied = unapplied_reprimands(ledger, season, unit, as_of=at, valid_on=on)
     end_with_json(answer, wanted=json)
     rating = RATINGS[answer.party_rating] if answer.party_rating else "—"
     rated = f", xếp loại tổ chức đảng: {rating}" if rules.party_levels else ""
@@ -260,6 +263,8 @@ def eligibility_command(  # noqa: C901 — one branch for each part of the answe
         return
     if answer.party_basis:
         say(f"    {answer.party_basis}")
+    for reprimand in unapplied:
+        say(f"Văn bản phê bình chưa tính vào điểm: {reprimand.document.printed}")
     say_regulation(rules, answer.regulation_status)
     if answer.grade:
         say(f"Xếp loại: {answer.grade.says}")

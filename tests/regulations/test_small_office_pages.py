@@ -52,7 +52,9 @@ def test_a_tie_is_said_once_and_a_claim_keeps_its_total_after_the_decision(stand
     assert f"thứ 1 C{tie[1:]}" in hearing
     assert "thứ 3 Ngoài số lượng được xét" in hearing
     assert "Đúng 60,00 điểm: bằng điểm" in hearing
-    assert "phân định" not in council.read(AT).main.one("ol").text  # the totals may still change
+    assert (
+        "phân định" not in council.read(AT).main.one(class_="attention").text
+    )  # the totals may still change
 
     ward.put(
         "dispute.decide", COUNCIL, reasons="Có một phần", ballot={"members": 7, "votes_for": 6},
@@ -64,7 +66,10 @@ def test_a_tie_is_said_once_and_a_claim_keeps_its_total_after_the_decision(stand
     assert council.read(f"{AT}/clusters/C1/standings").main.text.count(f"Đứng thứ 1, {tie}") == 2
     season = council.read(AT).main
     assert "Các đơn vị ngang nhau chưa được phân định" in season.text
-    assert season.one("ol").all("a")[-1].attributes["href"] == f"{AT}/clusters/C1/standings"
+    assert (
+        season.one(class_="attention").all("a")[-1].attributes["href"]
+        == f"{AT}/clusters/C1/standings"
+    )
     assert sum("chờ phân định" in cell.text for cell in season.all("td")) == 2
 
 

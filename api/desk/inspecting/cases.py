@@ -1,7 +1,6 @@
 """Pages of inspectors' case files (hồ sơ kiểm tra). For everybody else they do not exist."""
 
 from collections.abc import Mapping
-from contextlib import suppress
 from datetime import date
 from typing import Annotated, NamedTuple, cast, get_args
 
@@ -122,9 +121,6 @@ def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm)
         title = f"Kiểm tra {season_in_words(ledger, season, 'năm thi đua')}"
         case = cases.open_case(ledger, person, title=title, season=season, once=str(position))
     matter = pinning.pin(ledger, case, person, what)
-    for key in form.text("also").split():
-        with suppress(Unknown):  # a unit's page may have a signal that the season's list merges
-            pinning.pin(ledger, case, person, what._replace(kind="SIGNAL", subject=key))
     return RedirectResponse(f"/cases/{case}#m-{matter}", 303)
 
 

@@ -19,10 +19,11 @@ from ledger.aggregates.scorecard.movements import LineMovement, lines_set
 from ledger.audit.evidence.glossary import OPEN_NAMES
 from ledger.journal.checked_reads import Damaged
 from ledger.journal.journal import Cut
-from ledger.kernel.events import Event, viet_stream
+from ledger.kernel.events import STREAMS, Event, viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
+from ledger.projections.projection import kind_of
 from ledger.questions.answer import EventTold
 from ledger.questions.inspecting.entry import entry, raw_event
 from ledger.questions.inspecting.history import event, units_concerned
@@ -73,9 +74,9 @@ def _event_page(
     facts = event_of(happened.topic, answer.facts)
     rules = ledger.regulations.by_id(happened.regulation or DEFAULT)
     is_open = happened.on_behalf_of and not happened.voided_by and cut.as_of is None
-    disagreeing = None
+    disagreeing, units = None, units_concerned(ledger, position)
     if happened.topic.startswith(OUTSIDE_FACTS) and not happened.voided_by and cut == (None, None):
-        season, units = happened.stream.split("/")[1], units_concerned(ledger, position)
+        season = happened.stream.split("/")[1]
         disagreeing = raising(request, ledger, season, "ELIGIBILITY", units)
     return render(
         request,
@@ -99,6 +100,7 @@ def _event_page(
         else {},
         stream_name=viet_stream(happened.stream),
         card=_card(happened.stream),
+        units={unit: _unit_page(happened.stream, unit) for unit in units},
     )
 
 
@@ -145,6 +147,14 @@ def _card(stream: str) -> str | None:
     """Return the address of the scorecard page for a scorecard's stream; None for other streams."""
     kind, *codes = stream.split("/")
     return f"/seasons/{codes[0]}/units/{codes[1]}/scorecard" if kind == "scorecard" else None
+
+
+def _unit_page(stream: str, unit: str) -> str:
+    """Return the address of a unit's history in a stream's season, or else of all its years."""
+    aggregate = STREAMS[kind_of(stream)]
+    if "season" not in aggregate.stream_key:
+        return f"/units/{unit}/years"
+    return f"/seasons/{aggregate.part(stream, 'season')}/units/{unit}/history"
 
 
 def _moves(facts: Event) -> Iterator[tuple[str, LineMovement]]:

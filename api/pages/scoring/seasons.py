@@ -6,7 +6,6 @@ Each asks all its questions for one point in time.
 from collections import Counter
 from collections.abc import Callable, Hashable
 from functools import partial
-from itertools import islice
 from typing import Annotated, NamedTuple
 from urllib.parse import urlencode
 
@@ -23,6 +22,7 @@ from api.pages.scoring.standings_table import StandingsTable
 from api.pages.scoring.units import raising
 from api.pages.starting.places import next_season_link
 from api.pages.watching import watched
+from ledger.audit.scrutiny.matters import SeasonMatter, matters_said, season_matters
 from ledger.journal.journal import Cut
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
@@ -37,10 +37,8 @@ from ledger.questions.scoring.season_overview import (
     progress,
     season_overview,
 )
-from ledger.questions.working_year.calendar import (
-    dossiers_in,
-    findings_in,
-)
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import dossiers_in
 from ledger.questions.working_year.season_duties import duties_to_watch
 
 router = page_router()
@@ -54,6 +52,7 @@ class _Glance(NamedTuple):
     steps: list[summary.ScoringStep]
     heading: str
     chart: DotChart | None
+    matters: list[SeasonMatter]
     urgent: list[summary.Urgent]
     awards: tuple[AwardTold, ...]
     way: Pipeline
@@ -85,6 +84,7 @@ def season_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
         onward=[link for role in roles if (link := next_season_link(ledger, role, season))],
         today=ledger.day_asked(*cut),
         many=len(glance.answer.clusters) > MANY,
+        matters_said=matters_said(len(glance.matters)),
         progress=progress,
         step_reached=summary.step_reached,
         left_out=[row for one in glance.answer.clusters for row in one.rows if is_left_out(row)],
@@ -113,21 +113,22 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
     register = award_register(ledger, season, as_of=at, valid_on=on)
     read, day = ledger.reckoning(Cut(at, on)), ledger.day_asked(*cut)
     years = dossiers_in(ledger, read, season, day)
-    findings = findings_in(ledger, read, years, of_duties=False)
+    matters = season_matters(ledger, season, *cut).listed()
     disputed = disputes(ledger, season, as_of=at, valid_on=on).disputes
-    breaches = islice(summary.breaches(findings, register.awards, names), summary.MOST_URGENT)
     waiting = () if answer.closed else summary.waiting(answer.clusters, steps, disputed, names)
-    urgent = summary.most_urgent([*breaches], [*waiting])
-    if len(urgent) < summary.MOST_URGENT and answer.clusters and not answer.closed:
+    room = max(summary.MOST_URGENT - len(matters), 1)
+    urgent = [*summary.lapsed(register.awards, names), *waiting][:room]
+    if len(urgent) < room and answer.clusters and not answer.closed:
         clusters = tuple(of.cluster.code(1) for of in years)
         due = summary.due(*duties_to_watch(read, season, clusters, day, answer.ends_on))
-        urgent = [*urgent, *due][: summary.MOST_URGENT]
+        urgent = [*urgent, *due][:room]
     return _Glance(
         answer,
         names,
         steps,
         summary.heading(answer.clusters, steps, closed=answer.closed),
         dot_chart({cluster.cluster: cluster.rows for cluster in answer.clusters}, rules, names),
+        matters,
         urgent,
         register.awards,
         pipeline_of(register, rules),

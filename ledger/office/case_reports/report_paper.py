@@ -144,6 +144,8 @@ class _Wording:
         if signal:
             seen = " ".join(self._plain(s, matter) for s in (signal.says, signal.at_stake) if s)
             yield Paragraph(seen, "Dấu hiệu (tính ra từ sổ):")
+            for other in signal.others:
+                yield Paragraph(self._plain(other.says, matter), f"{other.title}:")
             yield Paragraph(self._plain(signal.rule_out, matter), "Có thể có lý do chính đáng:")
         until = (
             f", với các việc đến hết ngày {viet_day(matter.valid_on)}" if matter.valid_on else ""
