@@ -98,7 +98,7 @@ def test_an_entry_older_than_the_regulation_is_corrected_in_the_offices_words(st
 
 
 @pytest.mark.parametrize("topic", ["dispute.council", "dispute.notice"])
-def test_a_decision_waits_for_its_notice_only_if_a_clause_asks_for_that(stand, at_desk, topic):  # noqa: F811
+def test_a_notice_is_always_listed_but_owed_only_if_a_clause_asks_for_it(stand, at_desk, topic):  # noqa: F811
     ward = under(stand, PRIZES.replace('["award"]', f'["award", "{topic}"]'), HUNDRED)
     send(ward, A, "54", "40")
     ward.put("cluster.open-reviews", HEAD, **C1)

@@ -96,6 +96,7 @@ def correcting_slip(
         faults=tuple(filled.faults.get(REASON, ())),
         focused=not (filled.faults or filled.value(REASON)),
     )  # fmt: skip
+    sheet_at = [field.name for field in fields].index("lines") if rows else 0
     is_for_council = any(TO_THE_COUNCIL in says for of in filled.faults.values() for says in of)
     whole = entry_at(ledger, first.position, whole=True)
     has_form = act_that_records(hat, whole) or main_event(ledger, first) is not first
@@ -118,7 +119,8 @@ def correcting_slip(
         in_its_act=len(whole) if has_form else 0,
         is_whole=bool(filled.value(WHOLE)),
         fixed={name: code for name, code in form.place.items() if name not in _MOVABLE},
-        fields=[field for field in fields if not (rows and field.name in {"lines", "notes"})],
+        above_sheet=fields[:sheet_at],
+        fields=[f for f in fields[sheet_at:] if not (rows and f.name in {"lines", "notes"})],
         reason=reason,
         general=elsewhere([*fields, reason], filled),
         wrong=[*wrong_fields([*fields, reason])],

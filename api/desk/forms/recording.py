@@ -160,7 +160,7 @@ def _recorded_already(ledger: Ledger, hat: Hat, sent: Sent) -> Form | None:
         return None
     sheet = SHEETS.get(form.act)
     typed = sheet.cleaned(sent.typed) if sheet else sent.typed
-    return form if forms.was_recorded_with(form, typed) else None
+    return form if forms.was_recorded_with(ledger, form, typed) else None
 
 
 def _kept_with_files(ledger: Ledger, hat: Hat, act: str, sent: Sent) -> Form:
@@ -392,8 +392,9 @@ def record(ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noq
         )
     except LedgerError:
         return _back(ledger, hat, form, why, "?changed")
-    notices = [*receipt.notices, *supposed_in(ledger, form.id)]
-    forms.recorded(ledger, form, receipt.position, notices)
+    if (notices := [*receipt.notices, *supposed_in(ledger, form.id)]) or not form.marks:
+        forms.recorded(ledger, form, receipt.position, notices)
+    forms.remember_content(ledger, form)
     return _to(hat, form, "/receipt")
 
 

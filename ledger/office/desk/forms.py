@@ -85,6 +85,11 @@ _HAND_OVER = (
     " where person = %s and owner is null and recorded is null and body || ':' || role = any(%s)"
 )
 _RECORDED = "select desk.record_form(%s, %s, %s, %s, %s)"
+_REMEMBER = (
+    "insert into desk.saves (form, n, field, typed, page, person)"
+    " select id, 0, '_recorded', %s, '', '' from desk.forms where id = %s on conflict do nothing"
+)
+_REMEMBERED = "select true from desk.saves where form = %s and field = '_recorded' and typed = %s"
 _SAVES_GONE = "delete from desk.saves where form = %s"
 
 
@@ -109,7 +114,7 @@ class Form(NamedTuple):
     opened: int = 0
     """The last position of the ledger when the form was opened: what its author saw then."""
     marks: Marks | None = None
-    """What identifies the events that the check page showed last; once recorded, what was typed."""
+    """What identifies the events that the check page showed last."""
     notices: Sequence[str] = ()
     """Remarks for the author that came with the recorded events."""
     owner: str | None = None
@@ -218,9 +223,16 @@ def recording(form: Form) -> list[Write]:
     return [(_RECORDED, (form.id, form.version, *_author(form)))]
 
 
-def was_recorded_with(form: Form, typed: Typed) -> bool:
-    """Tell whether a form is recorded with just this content, so that saving it adds nothing."""
-    return form.recorded is not None and form.marks == [_digest(typed)]
+def remember_content(ledger: Ledger, form: Form) -> None:
+    """Keep a digest of what was typed in a form that has just been recorded."""
+    with ledger.glancing() as connection:
+        connection.execute(_REMEMBER, ([_digest(form.typed)], form.id))
+
+
+def was_recorded_with(ledger: Ledger, form: Form, typed: Typed) -> bool:
+    """Tell whether a form was recorded with just this content, so that saving it adds nothing."""
+    with ledger.glancing() as connection:
+        return bool(connection.execute(_REMEMBERED, (form.id, [_digest(typed)])).fetchone())
 
 
 def _digest(typed: Typed) -> str:
@@ -241,8 +253,8 @@ def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] =
     with ledger.glancing() as connection:
         connection.execute(
             "update desk.forms set recorded = coalesce(recorded, %s), typed = '[]', notices = %s,"
-            " marks = %s, person = %s, body = %s, role = %s where id = %s and version = %s",
-            (position, [*notices], [_digest(form.typed)], *_author(form), form.id, form.version),
+            " person = %s, body = %s, role = %s where id = %s and version = %s",
+            (position, [*notices], *_author(form), form.id, form.version),
         )
         connection.execute(_SAVES_GONE, (form.id,))
 

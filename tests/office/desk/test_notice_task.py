@@ -19,5 +19,5 @@ def test_the_notice_goes_to_the_members_of_the_season(office, at_desk):
     assert "thông báo quyết định" in head.read(f"{desk}/seasons/2024/work").main.text
     form = head.read(f"{desk}/acts/dispute.notify?season=2024&dispute=YK").main
     boxes = [box.attributes for box in form.all("input", name="addressees")]
-    assert {box["value"] for box in boxes} == {*UNITS}
-    assert all("checked" in box for box in boxes)
+    assert {box["value"] for box in boxes if "checked" in box} == {*UNITS}
+    assert "MOI" not in {box["value"] for box in boxes}
