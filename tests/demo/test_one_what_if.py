@@ -1,6 +1,5 @@
 """The laws of «without this» and of the one list, on every signal and sampled event of the demo."""
 
-import re
 from dataclasses import asdict
 from decimal import Decimal
 from random import Random

@@ -37,7 +37,6 @@ from ledger.questions.scoring.season_overview import (
     progress,
     season_overview,
 )
-from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import dossiers_in
 from ledger.questions.working_year.season_duties import duties_to_watch
 
