@@ -60,12 +60,14 @@ from ledger.office.desk.mending import (
     COMPUTED,
     entry_of,
     is_locked_for,
+    may_only_void,
     meant_by,
     origin_of,
     role_to_mend,
     role_to_restore,
     undone_by,
 )
+from ledger.office.desk.overtaking import overtaking_changes
 from ledger.office.filling.inbox import DroppedFile, waiting_files
 from ledger.proofs.paper_signatures.verdicts import FAULTY, PAPER_VERDICTS
 from ledger.questions.answer import CutTold, EventTold
@@ -623,7 +625,7 @@ def mend_link(
     if not event or drawing.caller is None or drawing.page.as_of is not None:
         return Markup()
     ledger, position = drawing.ledger, event if isinstance(event, int) else event.position
-    person, restorer, restores = drawing.caller.person, None, False
+    person, restorer = drawing.caller.person, None
     if isinstance(event, int):
         topic, stream, by = origin_of(ledger, position)
     else:
@@ -632,11 +634,17 @@ def mend_link(
         is_void = bool(event.voided_by) and not replacement(ledger, event.voided_by)
         says = "Khôi phục" if is_void != takes_back else says
         says += " lần sửa" if takes_back and not is_void and undone_by(ledger, position) else ""
-        if restores := is_void != takes_back:
+        if is_void != takes_back:
             restorer = role_to_restore(ledger, person, event.voided_by or position)
     role = role_to_mend(ledger, person, stream, by) or restorer
-    if topic in COMPUTED or not role or (restores and is_locked_for(ledger, role, stream)):
+    if topic in COMPUTED or not role or is_locked_for(ledger, role.role, stream, topic):
         return Markup()
+    if (
+        says == "Sửa sai"
+        and topic != EnteredInError.topic
+        and may_only_void(ledger, person, stream, by)
+    ):
+        says = "Bỏ việc ghi nhầm"
     return _MEND.format(position, "?whole=1" if whole else "", says)
 
 
@@ -776,6 +784,9 @@ def _environment() -> Environment:
         attribution=attribution_of,
         name_then=_name_then,
         mend=mend_link,
+        overtaking_changes=lambda form, refused: overtaking_changes(
+            _DRAWN.get().ledger, form, refused=refused
+        ),
         debt_links=debt_links,
         corrections_said=lambda event: corrections_said(_DRAWN.get().ledger, event),
         replacement=lambda event: replacement(_DRAWN.get().ledger, event.voided_by),
