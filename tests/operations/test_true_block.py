@@ -97,6 +97,7 @@ def enter_ratings(clerk: Clerk) -> None:
 
 def enter_conference(clerk: Clerk) -> None:
     clerk.tick("cột «Khối thống nhất»")
+    clerk.tick("bỏ qua")  # the table of ranks and nominees, which are chosen below
     clerk.click("Trả lời")
     clerk.tick("V.1: từ")
     clerk.choose("Sở Tài chính", FLAG)

@@ -284,7 +284,7 @@ class Federation:
             )  # fmt: skip
         self.put(
             "scorecard.apply-reprimand", HEAD, batch="2026-11", document="VB1", criterion="3",
-            points=str(-n), seen="0",
+            points=str(-n), seen="0", other_matter=True,  # every paper here has one number
         )  # fmt: skip
         self.do("cluster.complete-reviews", HEAD, units=[A, B, C, D])
         self.day(12, 16)
