@@ -9,7 +9,6 @@ from typing import NamedTuple
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.correcting.falling import DERIVED
-from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.correcting.requests import (
     acts_that_record,
     leading,
@@ -20,7 +19,6 @@ from ledger.acts.rights import LEADS
 from ledger.acts.scope import scope_of
 from ledger.acts.standing_in import OWN_PAPERS, entered_rights, rights_of
 from ledger.acts.steps import rights_in
-from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.office.desk.choices import Choices
@@ -29,9 +27,9 @@ from ledger.office.desk.draft_rows import row_of
 from ledger.office.desk.fields import SEEN
 from ledger.office.desk.filled import typed_fields
 from ledger.office.desk.forms import Form, Typed, with_values
+from ledger.office.desk.mending import entry_since
 from ledger.office.desk.represented import represented
 from ledger.office.desk.wrong_entry import POSITION, WHOLE
-from ledger.projections.versions import FactVersions
 from ledger.questions.awarding.party_basis import units_covered
 
 _Fields = dict[tuple[str, str], list[str]]
@@ -104,15 +102,9 @@ def on_present_entry(ledger: Ledger, hat: Hat, form: Form) -> Form:
     It keeps what its author changed and takes the rest from that version, so that it does not undo
     the other correction. Refused: the entry was voided.
     """
-    journal, given, action = ledger.journal, dict(form.typed), ACTIONS[form.act]
-    named, head = journal.at(int(given[POSITION])), journal.head()[0]
-    position = FactVersions.around(journal, [named], Cut(head)).present(named).position
-    present = entry_at(ledger, position, whole=given.get(WHOLE) == "1")
-    seen = []
-    for event in present:
-        versions = (event.position, *(event.corrects.replaced if event.corrects else ()))
-        if seen_at := max((at for at in versions if at <= form.opened), default=None):
-            seen.append(journal.at(seen_at))
+    given, action, head = dict(form.typed), ACTIONS[form.act], ledger.journal.head()[0]
+    whole = given.get(WHOLE) == "1"
+    position, seen, present = entry_since(ledger, int(given[POSITION]), form.opened, whole=whole)
     before, now = (refilled(ledger, hat, action, events) for events in (seen or present, present))
     return form._replace(
         place=now.place if form.place == before.place else form.place,

@@ -18,14 +18,13 @@ from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
 from ledger.aggregates.scorecard.movements import LineMovement, lines_set
 from ledger.audit.evidence.glossary import OPEN_NAMES
 from ledger.journal.checked_reads import Damaged
-from ledger.journal.journal import Cut
 from ledger.kernel.events import STREAMS, Event, viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
 from ledger.projections.projection import kind_of
 from ledger.questions.answer import EventTold
-from ledger.questions.inspecting.entry import entry, raw_event
+from ledger.questions.inspecting.entry import entry, is_in_effect, raw_event
 from ledger.questions.inspecting.history import event, units_concerned
 from ledger.questions.organising.clauses import ClauseTold, rules_of_clause
 from ledger.questions.organising.clauses import clause as clause_of
@@ -66,7 +65,7 @@ def event_page(
 def _event_page(
     request: Request, ledger: Ledger, position: int, cut: PageCut, to: Seer
 ) -> Response:
-    if cut.valid_on and not Cut(position, cut.valid_on).keeps(ledger.journal.at(position)):
+    if cut.valid_on and not is_in_effect(ledger, position, cut.valid_on):
         cut = cut._replace(valid_on=None)  # a later event; the layout says that the day is passed
     answer = event(ledger, position, **cut._asdict(), to=to)
     happened = answer.event

@@ -113,7 +113,9 @@ class StandingsTable:
             "Tổng điểm": [row.figure for row in rows],
         }
         if self.rules.grades:
-            columns["Xếp loại"] = [row.grade and self._named(row.grade.says) for row in rows]
+            columns["Xếp loại"] = [
+                self._named(row.grade.says) if row.grade else None for row in rows
+            ]
         if self.outcome_heading:
             columns[self.outcome_heading] = [self._named(self.outcome(row)) for row in rows]
         if self.highest_heading:

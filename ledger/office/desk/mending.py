@@ -5,6 +5,7 @@ from typing import NamedTuple, Protocol
 
 from ledger.acts.correcting.errors import ABOVE_THE_LOCK, FINAL, LOCKED, agreed_at
 from ledger.acts.correcting.falling import DERIVED, Along
+from ledger.acts.correcting.in_place import entry_at
 from ledger.acts.scope import is_author, named_by_stream, taken_away
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.meeting import MeetingHeld
@@ -18,6 +19,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
+from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.events import (
     AnyRecorded,
@@ -211,6 +213,23 @@ def named_entry(ledger: Ledger, position: int, *, whole: bool = False) -> AnyRec
     """Return the event that a correction names; for a `whole` act, its main event."""
     named = ledger.journal.at(position)
     return main_event(ledger, named) if whole else named
+
+
+def entry_since(
+    ledger: Ledger, position: int, seen_at: int, *, whole: bool
+) -> tuple[int, list[AnyRecorded], list[AnyRecorded]]:
+    """Return where an event stands now, and its entry as it was at `seen_at` and as it is.
+
+    Refused: the entry was voided.
+    """
+    journal, named = ledger.journal, ledger.journal.at(position)
+    position = FactVersions.around(journal, [named], Cut(journal.head()[0])).present(named).position
+    present, seen = entry_at(ledger, position, whole=whole), list[AnyRecorded]()
+    for event in present:
+        versions = (event.position, *(event.corrects.replaced if event.corrects else ()))
+        if last := max((at for at in versions if at <= seen_at), default=None):
+            seen.append(journal.at(last))
+    return position, seen, present
 
 
 def voiding_of(ledger: Ledger, named: AnyRecorded) -> int | None:

@@ -258,7 +258,7 @@ class WholeFile(UnderstoodTable):
         if "cluster" not in self.file.place or not any(r.corrects for r in events):
             return
         ledger, place, names = self.ledger, self.file.place, names_now(self.ledger)
-        for _, unit, before, after in totals_moved(ledger, events):
+        for _, unit, before, after, _ in totals_moved(ledger, events):
             if before != after:
                 yield f"tổng điểm của {names[unit]}: {viet(before)} thành {viet(after)}"
         old, new = (

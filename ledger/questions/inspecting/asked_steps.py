@@ -40,7 +40,7 @@ _RESETTING = {
     ReprimandDocumentWithdrawn, scorecard.RecomputationFlagged, dispute.CouncilDecisionIssued,
     dispute.DisagreementSettled,
 }  # fmt: skip
-_TASK_COMMANDS = {
+_TASK_COMMANDS: dict[type, str] = {
     award.AwardNominated: "award.nominate",
     award.AwardProposed: "award.propose",
     award.ProposalReturned: "award.return-proposal",

@@ -232,3 +232,8 @@ def _related(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[R
     says = FactVersions(events, ledger.journal).says
     kept = filter(cut.keeps, events)
     return tuple(Related(position=r.position, stream=r.stream, says=says(r)) for r in kept)
+
+
+def is_in_effect(ledger: Ledger, position: int, day: date) -> bool:
+    """Return whether the ledger as of a day has an event. Unknown: there is no such event."""
+    return Cut(position, day).keeps(ledger.journal.at(position))
