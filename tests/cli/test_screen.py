@@ -30,7 +30,6 @@ def terminal(monkeypatch):
     [
         ("explain 2024 PX03 I.1", "điểm (tối đa"),
         ("explain 2024 PX03", "năm 2024: tổng"),
-        ("signals 2024", "việc cần xem"),
         ("outcomes 2024", "so với lúc"),
         ("findings 2024", "phát hiện"),
         ("findings 2024 --unit PX03", "phát hiện"),
@@ -54,6 +53,17 @@ def test_a_terminal_gets_one_screen_and_a_pipe_ends_with_all_of_it(
     monkeypatch.setenv("LINES", "10000")
     every_row = thidua(reviewed, *words)[1].removesuffix("Xem đầy đủ: thêm --all\n")
     assert piped[1].partition("\nTóm tắt\n")[2].split() == every_row.split()
+    assert thidua(reviewed, *words, "--json")[1].startswith("{")
+
+
+def test_signals_prints_one_list_and_the_raw_signals_only_on_request(thidua, reviewed, terminal):
+    words = "signals", "2024", "--valid-on", "2024-12-31"
+    piped = thidua(reviewed, *words)[1]
+    terminal()
+    printed = thidua(reviewed, *words)[1]
+    assert "việc cần xem" in printed.splitlines()[0]
+    assert printed.removesuffix("Xem đầy đủ: thêm --all\n").split() == piped.split()
+    assert "0 dấu hiệu" in thidua(reviewed, *words, "--all")[1]
     assert thidua(reviewed, *words, "--json")[1].startswith("{")
 
 
