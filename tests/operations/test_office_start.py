@@ -81,8 +81,8 @@ def test_the_administrator_backs_up_on_a_page_and_commands_find_the_office(data,
             assert (str(file) in shown, file.stat().st_mode & 0o077) == (True, 0)
             assert "Bản sao lưu gần nhất" in clerk.open("/")
         program = (
-            "import pathlib; from ledger.cli import program; "
-            f"program.office_data_directory = lambda: pathlib.Path({str(data)!r}); "
+            "import pathlib; from ledger import settings; "
+            f"settings.office_data_directory = lambda: pathlib.Path({str(data)!r}); "
         )
         command = [PYTHON, "-c", program + PROGRAM.format(["--office", "events"])]
         listed = subprocess.run(command, capture_output=True, text=True, check=True, timeout=60)

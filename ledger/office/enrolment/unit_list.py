@@ -440,6 +440,7 @@ def _with_telling_columns(
                 asks = f"Đọc {header.label(at)} là «{called[name]}»?"
                 if choose(reading, fault, asks, {YES: "có", NO: "không, bỏ qua cột này"}) == YES:
                     header = header.with_place(name, at)
+                header = header._replace(declined=header.declined | {at})  # It is asked only once.
     for at, heading in enumerate(header.headings):
         is_title = re.search(r"(?<!thủ )(?<!hiệu )\b(?:trưởng|phó)\b", _one_line(heading).lower())
         if is_title and at not in header.places.values() and any(column_of(sheet, header, at)):
@@ -448,6 +449,7 @@ def _with_telling_columns(
             asks = f"Các ô ở {header.label(at)} ghi đơn vị nào?"
             if (chosen := choose(reading, fault, asks, free | {NO: "bỏ qua cột này"}) or NO) != NO:
                 header = header.with_place(chosen, at)
+            header = header._replace(declined=header.declined | {at})
     if "email" in header.places and "person" not in header.places:
         return with_named_column(reading, sheet, header, "person", called["person"])
     return header
