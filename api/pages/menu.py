@@ -158,7 +158,7 @@ def _pages(season: str | None, *, log: bool) -> tuple[_Links, _Links]:
     at = f"/seasons/{season}"
     places = [("Tổng quan", at), *((name, at + paths[0]) for name, paths in _PLACES.items())]
     further = [
-        ("Việc muộn, còn thiếu", f"{at}/duties"),
+        ("Việc quá hạn", f"{at}/duties"),
         ("Văn bản, biểu mẫu", f"{at}/papers"),
         ("Các việc đã ghi", f"{at}/events"),
     ]

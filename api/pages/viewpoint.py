@@ -26,7 +26,8 @@ _EVENT_LINK = re.compile(r'href="/events/(\d{1,15})[?#"]')
 _TIMELESS = re.compile(r"/(v1|static|tlog|docs)\b|/(regulations/[^/]+/file|evidence/verify\.py)$")
 _OF_THE_PRESENT = re.compile(r"/$|/(desk|summary-check|sign-in)\b|/events/\d+/correction")
 """Pages on which people work: they record today, whatever day was being read."""
-_OWN_SEASON = re.compile(r"/(seasons|cases)/")
+_OWN_SEASON = re.compile(r"/(seasons|cases)/|/overrides$")
+"""Pages that know their season, or that take one only as a filter."""
 _LEAVES = ' title="Rời mốc đã chọn, về hôm nay"'
 
 

@@ -108,7 +108,7 @@ def events(
 @router.get(
     "/duties",
     operation_id="duties_of_season",
-    summary="Việc muộn, việc còn thiếu của mọi cụm, khối",
+    summary="Việc quá hạn của mọi cụm, khối",
     responses=READ,
 )
 def late(

@@ -123,6 +123,8 @@ class StandingsTable:
                 cell and cell.says + " (tạm tính)" * cell.is_marked_provisional
                 for cell in map(self.highest, rows)
             ]
+        if any(row.lacking for row in rows):
+            columns["Ghi chú"] = ["tổng điểm tạm tính" if row.lacking else None for row in rows]
         return Tab("Xếp hạng", [*map(TabColumn, columns)], zip(*columns.values(), strict=True))
 
     def _named(self, text: str) -> str:

@@ -230,5 +230,5 @@ def _pages(role: PresentRole, season: str) -> Iterable[tuple[str, str]]:
     if role.role in _ON_DISAGREEMENTS:
         yield "Ý kiến khác nhau", f"{season}/disputes"
     if role.role in _ON_TIME:
-        yield "Việc muộn, việc còn thiếu", f"{season}/duties"
+        yield "Việc quá hạn", f"{season}/duties"
     yield "Khen thưởng", f"{season}/awards"

@@ -44,9 +44,9 @@ def duties_page(
         request,
         "duties.html",
         Page(
-            f"Việc muộn, việc còn thiếu: {listed.name}",
+            f"Việc quá hạn: {listed.name}",
             *cut,
-            trail=(("Việc muộn, việc còn thiếu", f"/seasons/{season}/duties"),),
+            trail=(("Việc quá hạn", f"/seasons/{season}/duties"),),
         ),
         status=422 if fault else 200,
         answer=answer,

@@ -30,7 +30,7 @@ def overturned(record: ClusterRecord) -> Iterator[SignalView]:
     the cuts decided their author's own award too.
     """
     for unit in record.units.values():
-        returns = [change for change in unit.changes if _is_returned_by_council(change)]
+        returns = [change for change in unit.changes if _is_returned_by_council(unit, change)]
         cuts_by: dict[str, list[ScoreChange]] = defaultdict(list)
         for cut in unit.judged:
             if cut.points < 0 and any(_answers(unit, back, cut) for back in returns):
@@ -41,9 +41,16 @@ def overturned(record: ClusterRecord) -> Iterator[SignalView]:
                 yield signal
 
 
-def _is_returned_by_council(change: ScoreChange) -> bool:
-    is_decided = type(change.event.facts) is CouncilScoreDetermined and change.prompted
-    return is_decided and change.points > 0
+def _is_returned_by_council(unit: UnitRecord, change: ScoreChange) -> bool:
+    """Return whether the council gave points back, and not those of a reprimand."""
+    decision = change.event.facts
+    if type(decision) is not CouncilScoreDetermined or decision.reprimands:
+        return False
+    undone = [
+        c for c in unit.changes if (c.criterion, -c.points) == (change.criterion, change.points)
+    ]
+    is_of_reprimand = bool(undone) and all(cut.deduction for cut in undone)
+    return change.prompted and change.points > 0 and not is_of_reprimand
 
 
 def _answers(unit: UnitRecord, back: ScoreChange, cut: ScoreChange) -> bool:

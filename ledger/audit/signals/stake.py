@@ -22,11 +22,12 @@ from ledger.audit.signals.view import (
     SignalScenario,
     Stake,
 )
+from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult
 from ledger.questions.awarding.award_state import state_pairs
 from ledger.questions.awarding.effect_table import effect_table
-from ledger.questions.supposing.effect import ClusterEvents
+from ledger.questions.supposing.effect import Amounts, ClusterEffect, ClusterEvents
 from ledger.questions.supposing.shifts import allotment
 from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
@@ -121,7 +122,8 @@ class Stakes:
     ) -> Stake:
         """Return the stake of leaving out events, and of deducting points from the unit's criteria.
 
-        `lead` is the condition under which the table holds.
+        `lead` is the condition under which the table holds. If that cannot be computed truly, the
+        stake says why, and an estimate only decides where its signal stands on the list.
         """
         code, left_out = unit.code, tuple(sorted(without))
         if unit.left:
@@ -129,7 +131,23 @@ class Stakes:
         amounts = tuple(
             (code, line, -points) for line, points in (deducted or {}).items() if points
         )
-        effect = self._events.effect(self._result, left_out, amounts)
+        try:
+            effect = self._events.effect(self._result, left_out, amounts, exact=True)
+        except Refused as cause:
+            effect = self._events.effect(self._result, left_out, amounts)
+            estimate = self._stake(unit, effect, left_out, amounts, lead)
+            return Stake(estimate.level, f"{lead}: {cause.says}", rank=estimate.rank)
+        return self._stake(unit, effect, left_out, amounts, lead)
+
+    def _stake(
+        self,
+        unit: UnitRecord,
+        effect: ClusterEffect,
+        left_out: tuple[int, ...],
+        amounts: Amounts,
+        lead: str,
+    ) -> Stake:
+        code = unit.code
         if code not in effect.after.units or not (card := effect.after.units[code].card).leaves:
             return NO_STAKE
         total = card.summing.total(present_points(card))

@@ -20,7 +20,7 @@ def sheet_of_duties(
     answer: SeasonDuties, names: Mapping[str, str], rules: Regulation | None = None
 ) -> Tab:
     """Return what the page of late and missing duties shows."""
-    return Tab("Việc muộn, việc còn thiếu", COLUMNS, _rows(answer, names, rules or regulation()))
+    return Tab("Việc quá hạn", COLUMNS, _rows(answer, names, rules or regulation()))
 
 
 def _rows(

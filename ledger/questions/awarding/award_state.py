@@ -22,6 +22,7 @@ class AwardState:
 
     Attributes:
         total: The points that the standings show.
+        is_partly_scored: Whether `total` counts self-scores of criteria that await their scorer.
         provisional: Whether unsettled points, a missing fact or an open tie can still change it.
         left: Whether it is in no cluster. It then meets nothing and has no slot.
         meets: The highest award whose conditions it meets, after any downgrade.
@@ -38,6 +39,7 @@ class AwardState:
     """
 
     total: Points | None = None
+    is_partly_scored: bool = field(default=False, compare=False)
     provisional: bool = False
     left: bool = False
     rank: int | None = None
@@ -80,6 +82,7 @@ def award_state(result: ClusterResult, unit: str) -> AwardState:
     wanted = contender.above(contender.sure) if given.rank else None
     return replace(
         recorded,
+        is_partly_scored=bool(result.units[unit].score.lacking),
         provisional=is_provisional(placing),
         rank=given.rank,
         meets=meets,

@@ -95,9 +95,10 @@ def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
     places = [*map(name, state.places or ()), *(name(code, "ngang điểm") for code in state.tied)]
     granted = [name(c, "ngoài kết quả xét" if c in state.unfounded else "") for c in state.granted]
     granted += (name(code, "đã hủy") for code in state.cancelled)
+    total = viet(state.total) + " (tạm tính)" * state.is_partly_scored
     misses = " và ".join(dict.fromkeys(obstacle.gist for obstacle in state.misses))
     return {
-        "Điểm": "chưa có" if state.total is None else viet(state.total),
+        "Điểm": "chưa có" if state.total is None else total,
         "Hạng": "không ở cụm, khối" if state.left else str(state.rank or "chưa xếp"),
         "Đủ điều kiện đến": meets or (_NONE if any(one.awards for one in rules) else ""),
         "Có suất": ", ".join(places) or ("" if state.places is None else _NONE),

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 from decimal import Decimal
 from functools import cached_property, partial
+from itertools import takewhile
 from typing import Any, ClassVar, NamedTuple
 
 from ledger.aggregates.award import Award
@@ -25,7 +26,7 @@ from ledger.aggregates.dispute.terms import OUTCOMES, OUTSIDE_FACTS
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard import CouncilScoreDetermined, Scorecard
 from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act
@@ -197,20 +198,28 @@ class DisputeRemedy:
 
         A group or the total also moves with its parts, unless they only itemise its figure.
         """
-        code, figure = self.matter.criterion, self.state.figure
+        code = self.matter.criterion
         changes = {
             effect.criterion: (effect.before, effect.after)
             for effect in effects
             if effect.unit == self.unit and effect.before is not None
             if effect.criterion == code or not effect.itemises
         }
-        if code is None or code in changes or figure is None:
+        if code is None or code in changes:
             return changes.get(code or "")
-        card = with_group(self.read, self.read.state(Scorecard, self.season, self.unit), code)
+        card = self.read.state(Scorecard, self.season, self.unit)
+        earlier = takewhile(lambda event: not self._is_own_decision(event), card.past)
+        card = with_group(self.read, Scorecard.folded(card.stream, [*earlier]), code)
+        if code not in card.groups or (figure := card.group_figure(code, card.counted())) is None:
+            return None
         parts = changes.keys() & codes_below(card.groups, code)
         outermost = parts.difference(*(codes_below(card.groups, part) for part in parts))
         gained = sum(changes[part][1] - changes[part][0] for part in outermost)
         return (figure, figure + gained) if parts else None
+
+    def _is_own_decision(self, event: AnyRecorded) -> bool:
+        facts = event.facts
+        return isinstance(facts, CouncilScoreDetermined) and facts.dispute == self.state.stream
 
     def outcome_says(self) -> str:
         """Return what the last decision did, in Vietnamese words that follow «Hội đồng»."""

@@ -27,7 +27,7 @@ from ledger.projections.rosters import places
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.consequences import dependants, read_from
 from ledger.questions.supposing.shifts import Shift, shifts
-from ledger.questions.supposing.supposed_cards import points_without, settings
+from ledger.questions.supposing.supposed_cards import check_formulas, points_without, settings
 
 Amounts = tuple[tuple[str, str, Decimal], ...]
 """Points to add: the unit, a criterion or a stated group, and the points, negative if cut."""
@@ -55,9 +55,14 @@ class ClusterEvents(NamedTuple):
     regulations: Regulations
 
     def effect(
-        self, result: ClusterResult, without: Collection[int], amounts: Amounts
+        self,
+        result: ClusterResult,
+        without: Collection[int],
+        amounts: Amounts,
+        *,
+        exact: bool = False,
     ) -> ClusterEffect:
-        """Return `effect`, given the cluster's result for these events."""
+        """Return `effect`, given the cluster's result. With `exact`, refuse what `what_if` does."""
         before, season, histories = result.as_asked, self.season.code(1), self.histories
         named = [self.present.get(r.position, r) for r in self.in_order if r.position in without]
         first = read_from(named) if named else LAST_POSITION
@@ -76,7 +81,8 @@ class ClusterEvents(NamedTuple):
             if Scorecard.owns(stream):
                 points = points_without(history, gone)
                 points |= {c: points.get(c, 0) + amount for c, amount in added[stream].items()}
-                supposed[stream] += (*settings(history, gone, points, self.in_order[-1].position),)
+                last = self.in_order[-1].position
+                supposed[stream] += (*settings(history, gone, points, last, exact=exact),)
 
         members, cluster = before.members, Cluster.stream_id(before.cluster)
         if any(r.stream == cluster for r in dropped):
@@ -92,6 +98,8 @@ class ClusterEvents(NamedTuple):
         anew = result_of(season, before.cluster, changed, rules, supposed)
         units = {m.unit: anew.units.get(m.unit) or before.units[m.unit] for m in members}
         after = replace(before, rules=rules, members=members, units=units, guidance=anew.guidance)
+        if exact and dropped:
+            check_formulas(*([m.card for m in side.units.values()] for side in (before, after)))
         return ClusterEffect(before, after, shifts(before.placing, after.placing))
 
 

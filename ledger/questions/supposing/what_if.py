@@ -185,7 +185,7 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     without = left_out(ledger.journal, scenario, cut)
     units = _units(read, scenario, without.events)
     on = scenario.valid_on or season.ends_on
-    supposed = _supposed(read, scenario, without.events, exact=True)
+    supposed = _supposed(read, scenario, without.events)
     rosters, would_be = _rosters((read, supposed), units, season, on)
     for cluster in rosters if without.events else ():
         check_formulas(
@@ -284,16 +284,14 @@ def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
     return dispute
 
 
-def _supposed(
-    read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded], *, exact: bool
-) -> Reckoning:
-    """Return the remaining events, followed by the supposed decisions; `exact` as in `settings`."""
+def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]) -> Reckoning:
+    """Return the remaining events, followed by the supposed decisions."""
     coming: list[AnyRecorded] = []
     gone = {r.position for r in without}
     supposed, groups = _points(read, scenario, without)
     for stream, points in supposed.items():
         history, after = read.histories([stream])[stream], read.cut.position + len(coming)
-        coming += settings(history, gone, points, after, groups.get(stream), exact=exact)
+        coming += settings(history, gone, points, after, groups.get(stream), exact=True)
     for n, decision in enumerate(scenario.decisions, start=len(coming) + 1):
         stream, event = _event(read, scenario.season, decision, read.supposing(coming, without))
         if event is not None:

@@ -306,7 +306,9 @@ ELIGIBILITY = declare(
       ) r on r.season = x.season
       left join (
         select season, unit, max(to_day) as left_on from members join seasons n using (season)
-        where during group by 1, 2 having bool_and((to_day < n.ends_on) is true)
+        where during group by 1, 2 having bool_and(
+          (to_day < least(n.ends_on, %(valid_on)s::date)) is true
+        )
       ) gone on gone.season = x.season and gone.unit = x.unit
       left join marked own on own.season = x.season and own.unit = x.unit
       left join marked always on always.season = '' and always.unit = x.unit

@@ -84,7 +84,7 @@ from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.steps import has_meeting
 
-READING = 14
+READING = 15
 """The version of the rules that compute findings. It rises when the same events give other findings
 or other texts. Findings that a hearing file froze under an earlier version are not recomputed.
 """
