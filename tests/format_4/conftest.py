@@ -50,6 +50,7 @@ _CORRECTED = {
     "Cuộc họp, chủ trì là cụm trưởng, Khối trưởng": "Cuộc họp, đứng tên cụm trưởng, Khối trưởng",
     "thống nhất tại họp trừ bị": "thống nhất",
     "đã thống nhất tại họp trừ bị": "đã thống nhất điểm",
+    "đã suy tôn hình thức khác": "không còn được suy tôn",  # the council had ended the nomination
 }
 """Wrong answers of earlier releases, with the right ones."""
 _SENT_AGAIN = {

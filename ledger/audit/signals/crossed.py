@@ -46,7 +46,7 @@ from ledger.rulebook.regulation import Regulation
 
 CROSSED = SignalKind(
     "CROSSED",
-    "Qua mốc, đổi kết quả xét khen thưởng",
+    "Đổi kết quả xét khen thưởng",
     "Minh chứng đến muộn, hoặc sửa một chỗ ghi nhầm.",
     rests_on="FACT",
 )

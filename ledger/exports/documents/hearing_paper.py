@@ -127,6 +127,8 @@ def _fact(sheet: HearingSheet, known: ClusterNames) -> list[str]:
     said = [sheet.fact.says] if sheet.fact else []
     if ranked := [f"thứ {p.rank}: {p.unit}, {viet(p.points)} điểm" for p in sheet.standings]:
         said.append(f"Xếp hạng hiện nay, {'; '.join(ranked)}")
+    if sheet.partly_scored:
+        said.append(sheet.provisional_note)
     for unit, step in sheet.under_way.items():
         said.append(f"{unit} đã được {step.done} {known.rules.award_name(step.level)}")
     for found in hindering:

@@ -70,7 +70,7 @@ _COLUMNS = (
 )  # fmt: skip
 """The fields of an outcome behind each cell. The first decides whether its change is a gain."""
 _OUTSIDE = ("nay ngoài số suất", "không còn ngoài số suất")
-_IN_CONTEST = ("nay ngoài số suất", "không còn xét theo suất")
+_IN_CONTEST = ("nay ngoài số suất", "không còn trong diện xét")
 
 
 class OutcomeDifference(Value):

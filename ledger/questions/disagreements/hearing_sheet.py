@@ -143,7 +143,6 @@ class PeerPoints:
     unit: str
     points: Points
     rank: int | None = None
-    provisional: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -207,12 +206,20 @@ class HearingSheet(Answer):
     """How far the awards of the units have come on which the matter bears."""
     unitemised: tuple[str, ...] = ()
     """The groups above the disputed line that hold a difference; a decision must say `itemises`."""
+    partly_scored: tuple[str, ...] = ()
+    """The cluster's units whose totals are provisional, because criteria await their scorer."""
 
     @property
     def ruling_supposes(self) -> str:
         """Return in Vietnamese what the `ruling` of an undecided matter supposes."""
         is_voted = self.ruling and self.ruling.outcome != "ACCEPTED"
         return "Theo kết quả biểu quyết" if is_voted else "Nếu chấp nhận ý kiến"
+
+    @property
+    def provisional_note(self) -> str:
+        """Return in Vietnamese whose totals are provisional, or nothing if every total is whole."""
+        units = ", ".join(self.partly_scored)
+        return units and f"Tổng điểm của {units} là tạm tính: tiêu chí chưa chấm giữ điểm tự chấm."
 
     @property
     def is_in_words(self) -> bool:
@@ -306,6 +313,7 @@ def sheet_in(
         matter=row,
         line=line_or_group(ledger, scored, row.criterion or "", cut) if on_card else None,
         unitemised=(*scored.unitemised(row.criterion or "", Layer.COUNCIL),) if on_card else (),
+        partly_scored=tuple(peer for peer, member in result.units.items() if member.score.lacking),
         sides=tuple(_sides(row, head, scored, histories[card], events, versions)),
         report=_last(events, DisagreementEscalated),
         consequences=options_in(read, state, cluster, tried),
@@ -337,7 +345,6 @@ def sheet_in(
                 unit=peer,
                 points=total,
                 rank=result.placing.ranks[peer],
-                provisional=result.units[peer].score.lacking > 0,
             )
             for peer in ranked
             if (total := result.units[peer].score.figure) is not None
