@@ -181,7 +181,8 @@ def test_postings_and_rows_add_up_to_the_total(seed):
         assert sum(p.effect for p in postings) == postings[-1].total
         assert total in {None, postings[-1].total}
         layer = score["layer"]
-        assert score["figure"] == card.total == postings[-1].total
+        assert card.total == postings[-1].total
+        assert score["figure"] == card.summing.total(card.counted(Layer(layer)))
         assert card.sum(Layer(layer))[0] in {None, score["figure"]}
         if card.sum(Layer(layer))[0] is not None and card.summing.is_sum(score["figure"]):
             assert sum(line[layer.lower()] or 0 for line in lines.values()) == score["figure"]

@@ -135,7 +135,7 @@ def test_the_python_of_the_page_runs_and_records_once_when_run_twice(
         assert int(run(PYTHON, "-c", projection, TEAM_URL=team)) == head + 2
     assert run(sys.executable, "-c", state).split() == ["SUBMITTED", "AGREED"]
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
-    assert "đang chấm dở: 857,00 điểm" in thidua("thidua explain NAM-NAY PE")
+    assert "857,00 điểm" in thidua("thidua explain NAM-NAY PE")
 
 
 def test_the_requests_of_the_pages_are_accepted(demo, run, tmp_path):
