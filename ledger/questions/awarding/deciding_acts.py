@@ -184,8 +184,11 @@ def deciding_acts(
     from ledger.questions.supposing.effect import effect  # noqa: PLC0415 — `explain` seldom needs it
 
     year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003
+    present = successors(chain(*map(standing, year.events.values())))
 
     def without(positions: frozenset[int], undone: ActEvents) -> KnownYear:
+        # A late document may have changed the size of a change that was typed before it.
+        undone = tuple(present.get(event.position, event) for event in undone)
         # Without a move between clusters, a unit would be in a neighbouring one.
         results = [
             effect(read, season, r.cluster, positions, _amounts_back(undone, r.units)).after
@@ -194,7 +197,7 @@ def deciding_acts(
         units = {unit: member for result in results for unit, member in result.units.items()}
         return replace(year.now, units={**year.now.units, **units}, results=results)
 
-    candidates = _candidates(year)
+    candidates = _candidates(year, present)
     return {
         (unit, baseline.position): [*_causes(year, candidates, without, history, baseline)]
         for unit, history in compared_outcomes(read, season, cluster, on).items()
@@ -230,14 +233,13 @@ def height_of(
     return sorted(((-ranks.get(c, 0), of != "tied", c) for of, c in traits), reverse=True)
 
 
-def _candidates(year: ReplayedYear) -> list[_Candidate]:
+def _candidates(year: ReplayedYear, present: Mapping[int, AnyRecorded]) -> list[_Candidate]:
     """Return by day the acts that changed a figure or a fact, each as it reads today.
 
     A what-if takes an error declaration of a correction for the whole correction. Without a first
     party rating there would be no fact at all, not another one, so it is no candidate.
     """
     wrong = set[int]().union(*map(mistaken, year.events.values()))
-    present = successors(chain(*map(standing, year.events.values())))
     ratings = {r.position for r in first_ratings(year.events)}
 
     def valid(events: ActEvents) -> ActEvents:
