@@ -116,6 +116,18 @@ def test_no_place_is_told_that_a_unit_held_only_by_the_order_of_typing(office):
     assert [says.startswith("suất có đổi lúc vào sổ") for says in told] == [True, True]
 
 
+def test_a_cut_that_a_late_paper_made_smaller_is_no_cause(office):
+    """As typed first, the cut of the 5th was 15 points; the cuts of 9.5 and 9 decide."""
+    first = Paper("review", december(2), {(A, "I.1"): "-9.5"})
+    rival = Paper("review", december(3), {(B, "I.2"): "-7.5"})
+    second = Paper("review", december(5), {(A, "I.1"): "-5.5"})
+    decision = Paper("decision", december(14), {(A, "I.1"): "-9"})
+    papers = [first, rival, second, Paper("preparatory", december(10)), decision]
+    ledger = typed(office, papers, [*papers[1:4], first, decision])
+    causes = gains_and_losses(ledger)[A].deciding
+    assert [cause.telling[0].on for cause in causes] == [first.day, decision.day]
+
+
 @pytest.mark.parametrize("page", [f"units/{A}/scorecard", "outcomes"])
 def test_each_claim_on_a_page_links_to_its_what_if(office, at_desk, page):  # noqa: F811
     typed(office, [LEAD, EARLY], [LEAD, EARLY])
