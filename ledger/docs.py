@@ -207,7 +207,7 @@ def _ask_for_other_texts() -> None:
 
 def main(arguments: Sequence[str] | None = None, *, root: Path = ROOT) -> int:
     """Write every page and the catalogue; with --check, list the outdated ones."""
-    from ledger.cli.catalogue import SOURCE, Catalogue  # noqa: PLC0415 — only a clone has Babel
+    from ledger.cli.catalogue import SOURCE, Catalogue, templates  # noqa: PLC0415 — only a clone has Babel
 
     parser = argparse.ArgumentParser(prog="python -m ledger.docs", description=__doc__)
     parser.add_argument("--check", action="store_true", help="chỉ so sánh, không ghi")
@@ -216,6 +216,8 @@ def main(arguments: Sequence[str] | None = None, *, root: Path = ROOT) -> int:
     with translated_by(catalogue.translate):
         pages = {path: page().encode() for path, page in PAGES.items()}
         _ask_for_other_texts()
+    for template in templates(ROOT):
+        catalogue.translate(template)
     stale = []
     for path, fresh in (pages | catalogue.files()).items():
         place = root / path

@@ -6,8 +6,8 @@ from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.cli.console import say, say_json
 from ledger.cli.in_english.asking import end_in_english, opened_for
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment
-from ledger.cli.reading import say_regulation
 from ledger.cli.screen import All
+from ledger.cli.standings import say_regulation
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_register import (
     AwardTold,

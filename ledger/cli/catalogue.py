@@ -1,5 +1,7 @@
 """Keeps the English catalogue: it has exactly the texts that the program asks it for."""
 
+import ast
+from collections.abc import Iterator
 from io import BytesIO
 from pathlib import Path
 
@@ -7,7 +9,10 @@ from babel.messages import Catalog
 from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po, write_po
 
+from ledger.kernel import patterns as re
+
 SOURCE, COMPILED = "ledger/english/en.po", "ledger/english/en.mo"
+_CALL, _FIELD = re.compile(r"\b(?:phrase|tr)\("), re.compile(r"\{[^{}]*\}")
 _COMMENT = """\
 # English for the fixed Vietnamese texts. «python -m ledger.docs» adds and removes entries.
 # Translate the meaning, with the words of docs/programmer/vocabulary.md."""
@@ -17,6 +22,26 @@ class _Undated(Catalog):
     """Names no day and no version of Babel, so that the same texts give the same files."""
 
     mime_headers = (("Language", "en"), ("Content-Type", "text/plain; charset=utf-8"))  # type: ignore[assignment]
+
+
+def templates(root: Path) -> Iterator[str]:
+    """Yield the literal first argument of each call of `phrase` or `tr` in a clone's source."""
+    for file in (root / "ledger").rglob("*.py"):
+        source = file.read_text("utf-8")
+        for node in ast.walk(ast.parse(source)) if _CALL.search(source) else ():
+            match node:
+                case ast.Call(ast.Name("phrase" | "tr"), [argument]):
+                    yield from _literals(argument)
+
+
+def _literals(argument: ast.expr) -> Iterator[str]:
+    match argument:
+        case ast.Constant(str(template)) if any(map(str.isalpha, _FIELD.sub("", template))):
+            yield template
+        case ast.IfExp(body=first, orelse=second):
+            yield from (*_literals(first), *_literals(second))
+        case ast.JoinedStr():
+            raise TypeError(f"An f-string cannot be looked up: {ast.unparse(argument)}")
 
 
 class Catalogue:
@@ -34,8 +59,13 @@ class Catalogue:
         return self._known.get(text) or text
 
     def missing(self) -> list[str]:
-        """Return the texts that were asked for and have no translation."""
-        return sorted(text for text in self._asked if not self._known.get(text))
+        """Return the asked texts that have no translation, or one with other fields."""
+        return sorted(
+            text
+            for text in self._asked
+            if not (known := self._known.get(text))
+            or {*_FIELD.findall(known)} != {*_FIELD.findall(text)}
+        )
 
     def files(self) -> dict[str, bytes]:
         """Return both files by path, with an entry for each text that was asked for."""

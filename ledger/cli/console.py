@@ -13,6 +13,7 @@ from pydantic import BaseModel, ValidationError
 
 from ledger.cli.language import is_english
 from ledger.english.faults import in_english
+from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.json_input import WHOLE, FaultyInput, InputFault, judged
@@ -128,6 +129,11 @@ def _clause(clause: str, rules: Regulation) -> str:
         return f" ({clause})"
     silent = all(c.id != clause for c in rules.clauses)
     return f" ({clause}, quy định {rules.id}{' không có điều khoản này' if silent else ''})"
+
+
+def tr(template: str, /, **values: object) -> str:
+    """Return a `phrase` in the chosen language, for a line that is about to be printed."""
+    return in_chosen_language(phrase(template, **values))
 
 
 def say(text: str, *, err: bool = False, nl: bool = True) -> None:

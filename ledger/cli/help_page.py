@@ -5,6 +5,7 @@ from textwrap import wrap
 
 from typer.main import get_command
 
+from ledger.cli.language import INSPECTING, VERIFYING
 from ledger.cli.program import program
 from ledger.english import Translate
 
@@ -13,12 +14,8 @@ app = program()
 WIDTH = 100
 GROUPS = {
     "Bắt đầu": "start serve load check",
-    "Thanh tra, Hội đồng: tra cứu": (
-        "explain signals outcomes findings scorecard standings eligibility awards history what-if"
-        " reprimands double-effect dispute hearing-file complaint year calendar compare-criteria"
-        " leadership lineage clause events event"
-    ),
-    "Thanh tra, người ngoài: kiểm chứng": "verify signatures bundle policy proof consistency",
+    "Thanh tra, Hội đồng: tra cứu": INSPECTING,
+    "Thanh tra, người ngoài: kiểm chứng": VERIFYING,
     "Cơ quan: quy định, bảng tính, văn bản": (
         "regulation assess season record self-score-form results paper meeting-papers"
         " calendar-address"

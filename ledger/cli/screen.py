@@ -1,33 +1,46 @@
 """Short answers for a terminal: the conclusion, as many rows as fit, and a count of the rest."""
 
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from itertools import pairwise
 from shutil import get_terminal_size
 from textwrap import wrap
 from typing import Annotated, NamedTuple
 
 import typer
 
-from ledger.cli.console import say
+from ledger.cli.console import say, tr
+from ledger.english.phrases import phrase
 from ledger.kernel import patterns as re
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.terminal import escaped
-from ledger.kernel.values import counted
 
 All = Annotated[bool, typer.Option("--all", help="In đầy đủ, không rút gọn cho vừa màn hình.")]
 _TO_COPY = re.compile(r"\bthidua |(?:^|[\s«'(=])[.~]*/\S|^— ")
 """Finds a command, a path or a note's signature. Its line is left for the terminal to fold."""
 _MARGIN = re.compile(r" *(?:(?:[+−]?\d[\d.,]*  |\d+\. |· ) *)?")
 _LEAST_ROWS = 3
+_ALL_HINT = phrase("Xem đầy đủ: thêm --all")
 
 
 class ShortAnswer(NamedTuple):
-    """What a terminal says, as `show` takes it. A pipe gets it uncut, after the long answer."""
+    """An answer that is a list, as `show` takes it. Only a terminal cuts it to its height."""
 
     head: Sequence[str]
     rows: Sequence[str]
     foot: Sequence[str] = ()
     noun: str | None = None
     abridged: bool = True
+
+    def print(self, *, whole: bool) -> None:
+        """Print it once; `whole`: it has the rows of `--all`, and is never cut."""
+        if is_brief(whole=whole):
+            show(self.head, self.rows, self.foot, noun=self.noun, abridged=self.abridged)
+        else:
+            hint = [_ALL_HINT] * (self.abridged and not whole)
+            parts = ([*filter(None, part)] for part in (self.head, self.rows, [*self.foot, *hint]))
+            paragraphs = ("\n".join(map(in_chosen_language, part)) for part in parts if part)
+            say("\n\n".join(paragraphs))
 
     def end_on_a_terminal(self, *, whole: bool) -> None:
         """Print it and end the command, unless the long answer is wanted."""
@@ -40,6 +53,13 @@ class ShortAnswer(NamedTuple):
         say("\n".join(filter(None, (title, *self.head, *self.rows, *self.foot))))
 
 
+def say_lines(lines: Iterable[str]) -> None:
+    """Print an answer without repeated empty lines; on a terminal, wrapped at its width."""
+    for before, line in pairwise(["", *lines]):
+        if line or before:
+            say("\n".join(wrapped(line)) if is_brief() else line)
+
+
 def is_brief(*, whole: bool = False) -> bool:
     """Return whether the answer goes to a terminal, and no option asks for the whole of it."""
     return not whole and sys.stdout.isatty()
@@ -49,7 +69,9 @@ def wrapped(*texts: str) -> list[str]:
     """Return the lines of texts at the terminal's width, hanging behind a number or a bullet."""
     width = get_terminal_size().columns
     lines = []
-    for line in (line for text in texts if text for line in escaped(text).split("\n")):
+    for line in (
+        line for text in texts if text for line in escaped(in_chosen_language(text)).split("\n")
+    ):
         if len(line) <= width or _TO_COPY.search(line):
             lines.append(line)
             continue
@@ -79,10 +101,10 @@ def show(
     for shown, row in enumerate(rows):
         lines = wrapped(row)
         if noun and shown >= _LEAST_ROWS and len(body) + len(lines) > room:
-            body += wrapped(f"… và {counted(len(rows) - shown)} {noun} nữa.")
+            body += wrapped(tr("… và {count} {noun} nữa.", count=len(rows) - shown, noun=noun))
             abridged = True
             break
         body += lines
     if abridged:
-        bottom.append("Xem đầy đủ: thêm --all")
+        bottom.append(in_chosen_language(_ALL_HINT))
     say("\n\n".join("\n".join(part) for part in (top, body, bottom) if part))

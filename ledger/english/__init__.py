@@ -5,8 +5,9 @@ It covers descriptions, help, and the names of codes and events, so that each is
 entry is one sentence, label or name, with one translation wherever it is used. A text is recognised
 as Vietnamese by its accents. Schema titles are not translated: generated clients depend on them.
 
-A sentence with figures in it cannot be looked up here. Refusals and notices get their English where
-they are written, with `ledger.kernel.bilingual`. Pages and printed documents stay Vietnamese.
+A sentence with figures in it is looked up by its template (`phrases.py`). Refusals and notices may
+instead get their English where they are written, with `ledger.kernel.bilingual`. Pages and printed
+documents stay Vietnamese.
 """
 
 from collections.abc import Callable, Iterator

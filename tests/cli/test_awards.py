@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.aggregates.year import DocumentAdopted
-from ledger.cli import awards, reading
+from ledger.cli import awards, feeds
 from ledger.exports.reporting.feed_requests import FeedRequest
 from ledger.kernel.values import DocumentRef
 from ledger.questions.awarding.award_register import AwardTold, QuotaTold
@@ -36,10 +36,10 @@ def test_an_award_says_its_state_its_points_and_that_its_file_was_late():
 
 
 def test_a_feed_names_its_columns_on_a_screen_and_to_no_program(monkeypatch, capsys):
-    reading._say_rows(FeedRequest(name="scores"), [], None)
+    feeds._say_rows(FeedRequest(name="scores"), [], None)
     assert capsys.readouterr().out == ""
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True, raising=False)
-    reading._say_rows(FeedRequest(name="scores"), [], None)
+    feeds._say_rows(FeedRequest(name="scores"), [], None)
     assert capsys.readouterr().out.startswith("season\tunit\tcriterion")
 
 

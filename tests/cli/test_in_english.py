@@ -9,8 +9,8 @@ import pytest
 
 from ledger.audit.evidence.findings import VERDICTS
 from ledger.cli.in_english import verdicts
-from ledger.cli.in_english.wording import EnglishWords
 from ledger.cli.language import IN_ENGLISH
+from ledger.cli.wording import Wording
 from ledger.kernel.events import TOPICS
 from ledger.questions.scoring.explanation import explanation
 from tests.cli.english import vietnamese_in
@@ -93,7 +93,7 @@ def test_only_what_was_typed_is_vietnamese(run, stand):
 
 def test_the_facts_of_every_kind_of_event_have_english_words(reviewed):
     ledger = reviewed.stand.ledger
-    words = EnglishWords(ledger, explanation(ledger, "2024", "PX03"), "2024")
+    words = Wording(ledger, explanation(ledger, "2024", "PX03"), "2024")
     told = {topic: "; ".join(words.facts(sample(kind))) for topic, kind in TOPICS.items()}
     assert {
         topic: says for topic, says in told.items() if not re.fullmatch("[ -~→«»’]*", says)

@@ -46,7 +46,7 @@ def test_whatever_rows_are_made_by_is_part_of_the_definition(copied):
 
 def test_what_only_shows_or_puts_is_no_part_of_it(copied):
     was = definition(copied)
-    for name in ("questions/history.py", "acts/year.py", "cli/reading.py", "journal/journal.py"):
+    for name in ("questions/history.py", "acts/year.py", "cli/standings.py", "journal/journal.py"):
         (copied / name).write_text("")
     definition.cache_clear()
     assert definition(copied) == was

@@ -32,8 +32,8 @@ from ledger.cli.in_english.awards import (
     places_said,
     result_said,
 )
-from ledger.cli.in_english.wording import (
-    EnglishWords,
+from ledger.cli.wording import (
+    Wording,
     called,
     cited,
     line_named,
@@ -76,7 +76,7 @@ Worded = Explanation | History | Standings | DisputeTold | Eligibility | AwardRe
 
 def said(ledger: Ledger, answer: Worded, *, whole: bool, of_criterion: bool) -> Iterator[str]:
     """Yield the lines of an answer; `whole`: also the steps and awards that need no look."""
-    words = EnglishWords(ledger, answer, answer.season)
+    words = Wording(ledger, answer, answer.season)
     match answer:
         case Explanation():
             yield from _explanation(words, answer, of_criterion=of_criterion, whole=whole)
@@ -95,7 +95,7 @@ def said(ledger: Ledger, answer: Worded, *, whole: bool, of_criterion: bool) -> 
 
 
 def _explanation(
-    words: EnglishWords, answer: Explanation, *, of_criterion: bool, whole: bool
+    words: Wording, answer: Explanation, *, of_criterion: bool, whole: bool
 ) -> Iterator[str]:
     """Yield a criterion with every step, or the result and the total with what changed it."""
     rows = explanation_rows(words.ledger, answer, of_criterion=of_criterion, whole=whole)
@@ -105,7 +105,7 @@ def _explanation(
             yield from _row(words, answer, row)
 
 
-def _row(words: EnglishWords, answer: Explanation, row: Row) -> Iterator[str]:  # noqa: C901, PLR0912 — one case for each row
+def _row(words: Wording, answer: Explanation, row: Row) -> Iterator[str]:  # noqa: C901, PLR0912 — one case for each row
     match row:
         case LineExplained():
             yield _criterion(row)
@@ -167,7 +167,7 @@ def _criterion(line: LineExplained) -> str:
     return f"{line.criterion} {line.name}: {has}{most}"
 
 
-def _open_review(words: EnglishWords, review: OpenReviewRow) -> str:
+def _open_review(words: Wording, review: OpenReviewRow) -> str:
     return listed(
         "The review is open" if review.is_in_review else "The scoring is not finished",
         review.own is not None and f"it began with {words.total(review.own, 'SELF')}",
@@ -175,7 +175,7 @@ def _open_review(words: EnglishWords, review: OpenReviewRow) -> str:
     )
 
 
-def _review_of(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
+def _review_of(words: Wording, answer: Eligibility) -> Iterator[str]:
     """Yield why a unit that has a scorecard has no total, or a provisional one."""
     if answer.points is None or answer.lacking:
         at, day = answer.as_of.position, answer.valid_on
@@ -204,7 +204,7 @@ def _stated(group: str) -> str:
 
 
 def _posting(
-    words: EnglishWords, answer: Explanation, row: PostingView, step: FigureStep | None
+    words: Wording, answer: Explanation, row: PostingView, step: FigureStep | None
 ) -> Iterator[str]:
     """Yield one change of the total, with its event unless it is a remainder."""
     what = listed(row.criterion, row.criterion_name, between=" ")
@@ -224,7 +224,7 @@ def _posting(
 
 
 def _step(
-    words: EnglishWords, step: FigureStep, figures: str, posting: PostingView | None = None
+    words: Wording, step: FigureStep, figures: str, posting: PostingView | None = None
 ) -> Iterator[str]:
     yield from words.event(step, figures, [note.english for note in step_notes(step, posting)])
     papers = (paper for cause in step.causes for paper in cause.reprimands)
@@ -243,7 +243,7 @@ def _proof(proof: ProofTold) -> str:
     return f"Witnessed by {', '.join(others)}." if others else "No independent witness has signed."
 
 
-def _history(words: EnglishWords, answer: History) -> Iterator[str]:
+def _history(words: Wording, answer: History) -> Iterator[str]:
     """Yield every event about a unit."""
     yield f"{words.name(answer.unit)}, season {answer.season}"
     yield ""
@@ -259,7 +259,7 @@ def _history(words: EnglishWords, answer: History) -> Iterator[str]:
     yield ""
 
 
-def _standings(words: EnglishWords, answer: Standings) -> Iterator[str]:
+def _standings(words: Wording, answer: Standings) -> Iterator[str]:
     """Yield the units by rank, then who gets each award."""
     yield f"{answer.name} ({answer.cluster}), season {answer.season}"
     yield words.regulation()
@@ -286,7 +286,7 @@ def _standings(words: EnglishWords, answer: Standings) -> Iterator[str]:
     yield from (places_said(words, places, provisional=is_open) for places in answer.places)
 
 
-def _ending(words: EnglishWords, answer: DisputeTold) -> Iterator[str]:
+def _ending(words: Wording, answer: DisputeTold) -> Iterator[str]:
     """Yield how a disagreement ended or where it stands, and each award that changed hands."""
     ruling = decided_ruling(words.ledger, answer.season, answer.dispute, words.cut)
     if ruling is None:
@@ -306,7 +306,7 @@ def _ending(words: EnglishWords, answer: DisputeTold) -> Iterator[str]:
         yield f"By rank, {words.rung(one.level)}: {listed(*moves)}."
 
 
-def _dispute(words: EnglishWords, answer: DisputeTold, *, whole: bool) -> Iterator[str]:
+def _dispute(words: Wording, answer: DisputeTold, *, whole: bool) -> Iterator[str]:
     """Yield a disagreement's ending and what it is about; with `whole`, also its rounds."""
     matter, stages = answer.matter, names_of(DisputeStage)
     yield from _ending(words, answer)

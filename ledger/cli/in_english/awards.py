@@ -6,8 +6,8 @@ from contextlib import suppress
 from decimal import Decimal
 
 from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.cli.in_english.wording import (
-    EnglishWords,
+from ledger.cli.wording import (
+    Wording,
     cited,
     listed,
     named,
@@ -79,7 +79,7 @@ _PROVISIONAL = " (provisional)"
 
 
 def eligibility_said(  # noqa: C901 — one branch for each part of the answer
-    words: EnglishWords, answer: Eligibility
+    words: Wording, answer: Eligibility
 ) -> Iterator[str]:
     """Yield a unit's verdict on each award, with its grounds."""
     total = "no total yet" if answer.points is None else words.total(answer.points, answer.layer)
@@ -118,9 +118,7 @@ def eligibility_said(  # noqa: C901 — one branch for each part of the answer
     yield ""
 
 
-def _missed_threshold(
-    words: EnglishWords, answer: Eligibility, verdict: VerdictTold
-) -> Decimal | None:
+def _missed_threshold(words: Wording, answer: Eligibility, verdict: VerdictTold) -> Decimal | None:
     """Return the award's threshold if the unit is below it, and it is in the card's own points."""
     rule = words.rules.award(verdict.requested)
     if not rule or rule.threshold_percent or answer.out_of not in {None, words.rules.scale.total}:
@@ -129,11 +127,11 @@ def _missed_threshold(
     return mark if mark is not None and answer.points is not None and answer.points < mark else None
 
 
-def _lowering(words: EnglishWords, lowered: Lowered) -> str:
+def _lowering(words: Wording, lowered: Lowered) -> str:
     return f"nominated for {words.rung(lowered.nominated)}, lowered to {words.rung(lowered.award)}"
 
 
-def bar_said(words: EnglishWords, season: str, unit: str) -> str:
+def bar_said(words: Wording, season: str, unit: str) -> str:
     """Return that a unit is excluded, deferred or lowered, whatever its rank; else nothing."""
     case = eligibility(
         words.ledger, season, unit, as_of=words.cut.position, valid_on=words.cut.valid_on
@@ -144,21 +142,21 @@ def bar_said(words: EnglishWords, season: str, unit: str) -> str:
     return named(headlines.pop(), HEADLINES) if len(headlines) == 1 and headlines < _BARS else ""
 
 
-def flagged_awards(words: EnglishWords, season: str) -> set[tuple[str, str]]:
+def flagged_awards(words: Wording, season: str) -> set[tuple[str, str]]:
     """Return the unit and level of each award that is flagged for review."""
     at, day = words.cut.position, words.cut.valid_on
     awards = award_register(words.ledger, season, as_of=at, valid_on=day).awards
     return {(award.unit, award.level) for award in awards if award.review_flagged}
 
 
-def _grade(words: EnglishWords, answer: Eligibility) -> Iterator[str]:
+def _grade(words: Wording, answer: Eligibility) -> Iterator[str]:
     if answer.grade:
         yield f"Grade: {grade_said(words, answer.grade)}"
         yield from _findings(words, answer.grade_findings)
 
 
 def _verdict(
-    words: EnglishWords, verdict: VerdictTold, lowered: Lowered | None = None, *, settled: bool
+    words: Wording, verdict: VerdictTold, lowered: Lowered | None = None, *, settled: bool
 ) -> str:
     says = named(verdict.headline, HEADLINES)
     if fits_lowered(verdict, lowered):
@@ -174,7 +172,7 @@ def _verdict(
 
 
 def _findings(
-    words: EnglishWords, findings: Iterable[EligibilityFinding], missed: Decimal | None = None
+    words: Wording, findings: Iterable[EligibilityFinding], missed: Decimal | None = None
 ) -> Iterator[str]:
     for one in findings:
         source = cited(words.rules.cite(one.clause), one.positions)
@@ -190,7 +188,7 @@ def _conflict(conflict: GroundConflict) -> str:
     return f"A ground needs checking: {named(conflict.code)}{cited(None, conflict.positions)}"
 
 
-def grade_said(words: EnglishWords, grade: GradeOfUnit) -> str:
+def grade_said(words: Wording, grade: GradeOfUnit) -> str:
     """Return a grade, whether it is decided, and what the rules give if that is another."""
     differs = grade.grade != grade.by_rules and f"the rules give {words.rung(grade.by_rules)}"
     return listed(
@@ -202,7 +200,7 @@ def grade_said(words: EnglishWords, grade: GradeOfUnit) -> str:
     )
 
 
-def places_said(words: EnglishWords, places: PlacesOfAward, *, provisional: bool) -> str:
+def places_said(words: Wording, places: PlacesOfAward, *, provisional: bool) -> str:
     """Return to whom the rules give an award."""
     number = "" if places.number is None else f", places: {places.number}"
     nobody = "nobody yet" if provisional or places.tie == "OPEN" else "nobody"
@@ -218,7 +216,7 @@ def _tie(row: PlacesOfAward | QuotaTold) -> str:
     return f"{named(row.tie, TIES)}: {', '.join(row.order or row.tied)}" if row.tied else ""
 
 
-def result_said(words: EnglishWords, result: UnitResult | None) -> list[str]:
+def result_said(words: Wording, result: UnitResult | None) -> list[str]:
     """Return the lines of a unit's result; None stands for one that rests on damaged data."""
     with suppress(Damaged):
         if result:
@@ -226,7 +224,7 @@ def result_said(words: EnglishWords, result: UnitResult | None) -> list[str]:
     return ["Rank and result are unknown, because related data was tampered with."]
 
 
-def _result(words: EnglishWords, result: UnitResult) -> Iterator[str]:
+def _result(words: Wording, result: UnitResult) -> Iterator[str]:
     """Yield what a unit gets, what keeps it from more, and what can still change."""
     gets = f"{'granted' if result.granted else 'in line for'}: {words.rung(result.award)}"
     has_awards = words.rules.awards or result.granted  # else the result is the grade, told below
@@ -260,13 +258,13 @@ def _result(words: EnglishWords, result: UnitResult) -> Iterator[str]:
         yield f"Still to be done: {named(debt.code, DEBTS)}{cited(None, [debt.fact])}"
 
 
-def _rival(words: EnglishWords, rival: Rival) -> str:
+def _rival(words: Wording, rival: Rival) -> str:
     has = "granted" if rival.granted else "in line for"
     award = f"{has}: {words.rung(rival.award)}" if rival.award else "tied"
     return f"{words.name(rival.unit)}, {points(rival.total)} points, {award}"
 
 
-def _shortfall(words: EnglishWords, obstacle: Obstacle, total: Decimal | None) -> str:
+def _shortfall(words: Wording, obstacle: Obstacle, total: Decimal | None) -> str:
     """Return how a unit lacks points or a place; nothing for another obstacle."""
     if obstacle.needed is None or total is None:
         return "its cluster has no place for it" if obstacle.fact == "quota" else ""
@@ -277,7 +275,7 @@ def _shortfall(words: EnglishWords, obstacle: Obstacle, total: Decimal | None) -
     return f"{behind} {words.name(obstacle.holder)}, the last unit that ranks high enough"
 
 
-def _case(words: EnglishWords, result: UnitResult) -> Iterator[str]:
+def _case(words: Wording, result: UnitResult) -> Iterator[str]:
     """Yield a unit's grade, the grounds against it, its ties, and how far its awards have come."""
     ledger, season, unit = words.ledger, result.season, result.unit
     at, day = result.as_of.position, result.valid_on
@@ -298,7 +296,7 @@ def _case(words: EnglishWords, result: UnitResult) -> Iterator[str]:
             yield from _award(words, award)
 
 
-def awards_said(words: EnglishWords, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
+def awards_said(words: Wording, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
     """Yield a count of the awards, then quotas and awards: all, or those that need a look."""
     at = answer.as_of.position
     loose = loose_ends(words.ledger, answer.season, as_of=at, valid_on=answer.valid_on)
@@ -327,7 +325,7 @@ def awards_said(words: EnglishWords, answer: AwardRegister, *, whole: bool) -> I
         yield "For every quota and award, add --all."
 
 
-def _quota(words: EnglishWords, quota: QuotaTold) -> str:
+def _quota(words: Wording, quota: QuotaTold) -> str:
     room = "no quota" if quota.quota is None else f"quota {quota.quota}"
     return listed(
         f"{words.rung(quota.level)}: {room}",
@@ -347,7 +345,7 @@ def fault_name(code: str) -> str:
     return _FAULTS.get(code) or named(code)
 
 
-def _award(words: EnglishWords, award: AwardTold) -> Iterator[str]:
+def _award(words: Wording, award: AwardTold) -> Iterator[str]:
     now, moved = award.verdict_now, award.moved_by
     bar = f" ({named(now.headline, HEADLINES)})" if now and now.headline in _BARS else ""
     then = f"it had {points(award.points_then)} at its last step, on {award.points_then_on}"

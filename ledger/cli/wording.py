@@ -1,4 +1,4 @@
-"""The English words that all answers share: figures, codes, names, regulations and events."""
+"""The words that all answers share, in the chosen language: figures, codes, names and events."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
@@ -9,7 +9,7 @@ from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.dispute import Ballot, Motion
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.season import Season
-from ledger.english import english
+from ledger.cli.console import tr
 from ledger.journal.cut import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import names_of
@@ -35,33 +35,39 @@ _FLAGS = {
 
 
 def points(figure: Decimal | None) -> str:
-    """Return a figure with a decimal point.
+    """Return a figure as the chosen language writes it.
 
     >>> points(Decimal(1000)), points(None)
-    ('1000.00', 'no')
+    ('1.000,00', 'chưa có')
     """
-    return "no" if figure is None else f"{figure:.2f}"
+    return tr("chưa có") if figure is None else tr("{figure}", figure=figure)
+
+
+def signed_points(change: Decimal) -> str:
+    """Return a change of points with its sign."""
+    return "+" * (change > 0) + points(change)
+
+
+def day_named(day: date) -> str:
+    """Return a day as the chosen language writes it."""
+    return tr("{day}", day=day)
 
 
 def named(code: str, names: Mapping[Any, str] | None = None) -> str:
-    """Return the English name of a code; one without a name is English itself.
-
-    >>> named("OVER_QUOTA")
-    'over quota'
-    """
+    """Return the name of a code for the middle of a sentence; one without a name is spelled out."""
     name = names and names.get(code)
     return _in_a_sentence(name) if name else code.lower().replace("_", " ")
 
 
 def party_rating_said(level: str | None) -> str:
     """Return the line with the party rating that counts for a unit."""
-    rating = named(level, names_of(PartyLevel)) if level else "none that counts is recorded"
-    return f"Party rating: {rating}"
+    rating = named(level, names_of(PartyLevel)) if level else tr("chưa ghi xếp loại nào được tính")
+    return tr("Xếp loại tổ chức đảng: {rating}", rating=rating)
 
 
 def line_named(code: str) -> str:
     """Return the code of a criterion or a group; the total has a word instead."""
-    return "total" if code == TOTAL_LINE else code
+    return tr("tổng điểm") if code == TOTAL_LINE else code
 
 
 def listed(*parts: object, between: str = "; ") -> str:
@@ -73,15 +79,15 @@ def cited(clause: str | None, positions: Iterable[int] = ()) -> str:
     """Return a clause and events in brackets, after a space.
 
     >>> cited("B.II.2", [7, 9]), cited(None)
-    (' (events 7, 9; clause B.II.2)', '')
+    (' (các sự kiện 7, 9; mục B.II.2)', '')
     """
-    numbers = [*map(str, positions)]
-    events = numbers and f"event{'s' * (len(numbers) > 1)} {', '.join(numbers)}"
-    both = listed(events, clause and f"clause {clause}")
+    numbers = [*positions]
+    events = tr("các sự kiện {numbers}" if numbers[1:] else "sự kiện {numbers}", numbers=numbers)
+    both = listed(numbers and events, clause and tr("mục {clause}", clause=clause))
     return both and f" ({both})"
 
 
-class EnglishWords:
+class Wording:
     """Words an answer with the names and the regulation of its season and its point in time."""
 
     def __init__(self, ledger: Ledger, answer: Answer, season: str) -> None:
@@ -100,22 +106,23 @@ class EnglishWords:
     def rung(self, code: str | None) -> str:
         """Return the name of an award or a grade; an office's own stay as it typed them."""
         if code is None:
-            return "nothing"
+            return tr("không có")
         if not self.rules.is_shipped and self.rules.award(code):
             return self.rules.award_label(code)
         grade = next((grade.name for grade in self.rules.grades if grade.code == code), None)
-        return grade or english(self.rules.award_name(code))
+        return grade or tr(self.rules.award_name(code))
 
     def total(self, figure: Decimal | None, layer: str | None) -> str:
         """Return a total with its layer, whose meaning depends on the regulation's steps."""
+        total = tr("{points} điểm", points=points(figure))
         if figure is None or layer is None:
-            return f"{points(figure)} points"
+            return total
         own = {
-            "SELF": not self.rules.scoring.self and "first figure",
-            "REVIEW": not self.rules.scoring.review and "scored by the standing body",
-            "COUNCIL": not self.rules.is_shipped and "final figure",
+            "SELF": not self.rules.scoring.self and tr("điểm ban đầu"),
+            "REVIEW": not self.rules.scoring.review and tr("Thường trực chấm"),
+            "COUNCIL": not self.rules.is_shipped and tr("điểm sau cùng"),
         }
-        return f"{points(figure)} points ({own.get(layer) or named(layer, LAYERS)})"
+        return f"{total} ({own.get(layer) or named(layer, LAYERS)})"
 
     def regulation(self) -> str:
         """Return which regulation applies, and whatever keeps it from being the law."""
@@ -123,21 +130,27 @@ class EnglishWords:
         successor = regulations.successor(rules, self._season.council, self.cut)
         ended = out_of_date(rules, self._day, successor)
         return listed(
-            f"Regulation: {rules.id if rules.is_shipped else f'«{rules.title}»'}",
-            rules.paper and rules.paper.example and "an example, not a real document",
-            rules.paper and rules.paper.unwritten and "a template, as the office has no document",
-            rules.construction and "drafted for this ledger, not an official text",
-            ended and f"no longer in force since {ended.since}",
+            tr("Quy định: {name}", name=rules.id if rules.is_shipped else f"«{rules.title}»"),
+            rules.paper and rules.paper.example and tr("chỉ là ví dụ, không phải văn bản thật"),
+            rules.paper and rules.paper.unwritten and tr("bản mẫu, vì cơ quan chưa có văn bản"),
+            rules.construction and tr("soạn cho sổ này, không phải văn bản chính thức"),
+            ended and tr("hết hiệu lực từ {day}", day=ended.since),
         )
 
     def foot(self) -> Iterator[str]:
         """Yield the objections to the answer's events, and its point in time."""
-        for one in self._answer.contested:
-            why = f"«{one.reason}»" if one.reason else "the reason is erased"
-            who = f"{one.on}, {self.name(one.body)}"
-            yield f"On {who} objected to event {one.entry}: {why}{cited(None, [one.position])}"
-        only = self.cut.valid_on and f", counting only what happened by {self.cut.valid_on}"
-        yield f"As recorded up to event {self.cut.position}{only or ''}."
+        for objection in self._answer.contested:
+            yield tr(
+                "Ngày {day}, {body} không đồng ý với sự kiện {event}: {reason}",
+                day=objection.on, body=self.name(objection.body), event=objection.entry,
+                reason=f"«{objection.reason}»" if objection.reason else tr("lý do đã bị xóa"),
+            ) + cited(None, [objection.position])  # fmt: skip
+        dated = self.cut.valid_on
+        yield tr(
+            "Theo sổ đến sự kiện {event}, chỉ tính việc đến hết ngày {day}." if dated
+            else "Theo sổ đến sự kiện {event}.",
+            event=self.cut.position, day=dated,
+        )  # fmt: skip
 
     def event(
         self, event: EventTold, figures: str = "", notes: Sequence[str] = ()
@@ -148,8 +161,9 @@ class EnglishWords:
         """
         rules = rules_of_clause(self.ledger, event)
         source = cited(rules.cite(event.clause) if rules else None, [event.position])
-        void = "VOID: " if event.voided_by else ""
-        yield f"· {event.on}  {void}{listed(figures, called(event), between=': ')}{source}"
+        void = tr("VÔ HIỆU: ") if event.voided_by else ""
+        what = listed(figures, called(event), between=": ")
+        yield f"· {day_named(event.on)}  {void}{what}{source}"
         if not figures and (facts := self.facts(self.ledger.journal.at(event.position).facts)):
             yield f"    {listed(*facts)}"
         yield from (f"    {line}" for line in self.source(event, notes))
@@ -160,33 +174,36 @@ class EnglishWords:
         who = f"{named(author.role, names_of(Role))} ({self.names.on(author.body, event.on)})"
         if behalf and author.body == event.by.body and author.role == event.by.role:
             body = named(behalf, bodies) if behalf in (bodies := names_of(Authority)) else None
-            who += f", on behalf of {body or self.names.on(behalf, event.on)}"
+            who += tr(", thay mặt {body}", body=body or self.names.on(behalf, event.on))
         elif behalf:
-            who += f"; entered by {self.names.on(event.by.body, event.on)}"
+            who += tr("; {body} ghi thay", body=self.names.on(event.by.body, event.on))
         if TOPICS[event.topic].nature == "DERIVED":
-            who = f"the ledger, in an act of the {who}"
-        yield f"By: {'a meeting, chaired by the ' if event.by_meeting else ''}{who}"
+            who = tr("sổ tự ghi, trong một việc của {author}", author=who)
+        if event.by_meeting:
+            who = tr("cuộc họp, chủ trì là {author}", author=who)
+        yield tr("Do: {author}", author=who)
         if event.implied:
-            yield "The ledger added this step, to reach the next one."
+            yield tr("Sổ tự thêm bước này để ghi bước sau.")
         yield from notes
         if event.conflict and not notes:
-            yield "Its author decided on their own unit."
-        if event.reason:
-            yield f"Reason: {event.reason}"
-        elif event.erased:
-            order = event.erased_by and f"erased lawfully, by event {event.erased_by}"
-            yield f"Reason: {order or 'GONE without an order: the ledger was tampered with'}"
+            yield tr("Người ghi tự quyết định về đơn vị mình.")
+        if event.reason or event.erased:
+            yield tr("Lý do: {reason}", reason=event.reason or _why_erased(event))
         if event.documents:
-            yield f"Document: {listed(*(paper.printed for paper in event.documents))}"
+            yield tr(
+                "Văn bản: {documents}", documents=listed(*(d.printed for d in event.documents))
+            )
         yield from self._fate(event)
 
     def _fate(self, event: EventTold) -> Iterator[str]:
         journal = self.ledger.journal
         if event.inserted_at:
-            yield f"Entered late, on {event.first_recorded_at.astimezone(VIETNAM).date()}."
+            yield tr(
+                "Ghi muộn, ngày {day}.", day=event.first_recorded_at.astimezone(VIETNAM).date()
+            )
         copied = event.corrects and event.topic != EnteredInError.topic and event.corrects.replaced
         if copied and all(revision.position != event.position for revision in event.revisions):
-            yield f"Recorded again in place of event {copied[-1]}, as an earlier entry changed."
+            yield tr("Ghi lại thay sự kiện {event}, vì một việc trước đó đã đổi.", event=copied[-1])
         for revision in event.revisions:
             copy = journal.at(revision.position)
             first = journal.at(copy.act_from or copy.position).facts
@@ -196,19 +213,26 @@ class EnglishWords:
             was = [
                 f for at in replaced[-1:] for f in self.facts(journal.at(at).facts) if f not in now
             ]
-            day = revision.recorded_at.astimezone(VIETNAM).date()
+            revised = tr(
+                "Đã tính lại ngày {day}, do {body}" if revision.is_late
+                else "Đã sửa ngày {day}, do {body}",
+                day=revision.recorded_at.astimezone(VIETNAM).date(),
+                body=self.name(revision.by.body),
+            )  # fmt: skip
             yield listed(
-                f"{'Recomputed' if revision.is_late else 'Corrected'} on {day} by "
-                f"{self.name(revision.by.body)}{cited(None, [revision.position])}",
-                was and f"it read {', '.join(fact.removeprefix('after: ') for fact in was)}",
-                why and f"reason: {why}",
+                revised + cited(None, [revision.position]),
+                was and tr("trước đó ghi {facts}", facts=[f.removeprefix("after: ") for f in was]),
+                why and tr("lý do: {reason}", reason=why),
             )
         if event.voided_by:
-            instead = f", and replaced by event {event.replaced_by}" if event.replaced_by else ""
-            yield f"Declared an error by event {event.voided_by}{instead}."
+            yield tr(
+                "Vô hiệu theo sự kiện {event}, thay bằng sự kiện {other}." if event.replaced_by
+                else "Vô hiệu theo sự kiện {event}.",
+                event=event.voided_by, other=event.replaced_by,
+            )  # fmt: skip
         for one in self._answer.contested:
             if event.position in one.events:
-                yield f"Contested by event {one.position}."
+                yield tr("Có ý kiến không đồng ý ở sự kiện {event}.", event=one.position)
 
     def facts(self, facts: Value) -> list[str]:
         """Return the figures, days and codes of an event, by the names of their fields."""
@@ -240,12 +264,18 @@ class EnglishWords:
 
 
 def called(event: EventTold) -> str:
-    """Return the English name of an event's kind."""
+    """Return the name of an event's kind."""
     return _in_a_sentence(TOPICS[event.topic].viet_name)
 
 
+def _why_erased(event: EventTold) -> str:
+    if event.erased_by is None:
+        return tr("KHÔNG CÒN, mà không có lệnh xóa: sổ cái đã bị can thiệp")
+    return tr("đã xóa theo luật, theo lệnh ở sự kiện {event}", event=event.erased_by)
+
+
 def _in_a_sentence(name: str) -> str:
-    """Return a fixed name in English, without the capital that it may have as a label."""
-    first, *others = english(name).split(" ")
+    """Return a fixed name in the chosen language, without the capital of an English label."""
+    first, *others = tr(name).split(" ")
     is_proper = any(word.istitle() for word in others) or first.isupper()
-    return " ".join([first if is_proper else first.lower(), *others])
+    return " ".join([first if is_proper or name.startswith(first) else first.lower(), *others])
