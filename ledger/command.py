@@ -12,8 +12,6 @@ from importlib.metadata import version
 from importlib.resources import files
 
 DISTRIBUTION = "thidua-ledger"
-HELP, HELP_IN_ENGLISH = "help.txt", "help.en.txt"
-"""The file names of the help page in this package."""
 
 ONLY_LINUX = (
     "Sổ cái chỉ chạy trên Linux; trên máy này hãy dùng WSL (Windows), Docker Compose, "
@@ -28,12 +26,14 @@ _NEW_OBJECTS = 200_000
 def main() -> None:
     """Run the command line."""
     words, language = sys.argv[1:], os.environ.get("THIDUA_LANG")
+    if words[:1] in (["--lang=en"], ["--lang=vi"]):
+        words[:1] = words[0].split("=")
     if words[:2] in (["--lang", "en"], ["--lang", "vi"]):
         _, language, *words = words
     if words in (["--version"], ["-V"]):
         sys.stdout.write(f"thidua {version(DISTRIBUTION)}\n")
-    elif words in (["--help"], ["-h"]):
-        sys.stdout.write(_help_page(language))
+    elif {*words} - {"--all"} in ({"--help"}, {"-h"}):
+        sys.stdout.write(_help_page(language, whole="--all" in words))
     elif not words:
         sys.stderr.write(_help_page(language))
         sys.exit(_WRONG_USAGE)
@@ -51,7 +51,10 @@ def main() -> None:
         run()
 
 
-def _help_page(language: str | None) -> str:
-    return (
-        files("ledger").joinpath(HELP_IN_ENGLISH if language == "en" else HELP).read_text("utf-8")
-    )
+def help_file(language: str | None, *, whole: bool) -> str:
+    """Return the name of a help page in this package; `whole`: the one with every command."""
+    return f"help{'-all' * whole}{'.en' * (language == 'en')}.txt"
+
+
+def _help_page(language: str | None, *, whole: bool = False) -> str:
+    return files("ledger").joinpath(help_file(language, whole=whole)).read_text("utf-8")

@@ -5,6 +5,7 @@ import os
 import re
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 from urllib.parse import unquote, urlsplit
 
 from pydantic import Field, field_validator
@@ -15,6 +16,8 @@ from pydantic_settings import (
     PydanticBaseSettingsSource,
     SettingsConfigDict,
 )
+
+from ledger.kernel.bilingual import both
 
 _CLONE = Path(__file__).resolve().parent.parent
 # PostgreSQL refuses to run as root, and other accounts can rarely enter root's home directory.
@@ -80,6 +83,13 @@ def _parts(secret: str) -> Iterator[str]:
     yield from filter(None, (secret, unquote(secret), *re.split(r"[@/:?#\s]+", secret)))
 
 
+def _setting(variable: str, vietnamese: str, english: str, **field: Any) -> Any:  # noqa: ANN401 — as `Field`
+    """Declare a setting, with its row in the manual's two lists. It is None without a default."""
+    if "default_factory" not in field:
+        field.setdefault("default", None)
+    return Field(validation_alias=variable, description=both(vietnamese, english), **field)
+
+
 class Settings(BaseSettings):
     """Every setting, under the name of its environment variable; programs may use the field's too.
 
@@ -89,97 +99,215 @@ class Settings(BaseSettings):
 
     model_config = SettingsConfigDict(env_ignore_empty=True, extra="ignore", frozen=True)
 
-    host: str = Field(default="127.0.0.1", validation_alias="HOST")
-    port: int = Field(default=8000, ge=0, le=65535, validation_alias="PORT")
-    workers: int | None = Field(default=None, ge=1, le=64, validation_alias="THIDUA_WORKERS")
-    """How many processes answer requests; None: as many as there are processor cores."""
-
-    data: Path = Field(default_factory=default_data_directory, validation_alias="THIDUA_DATA")
-    """The data directory: the embedded server's cluster and all other files."""
-    ledgers: Path | None = Field(default=None, validation_alias="THIDUA_LEDGERS")
-    """A directory with a data directory for each of many ledgers; None: there is one ledger."""
-    shared: Path | None = Field(default=None, validation_alias="THIDUA_SHARED")
-    """The directory of the log and the promises, which all hosts share; None: `data`."""
-    database_url: str | None = Field(default=None, validation_alias="DATABASE_URL", repr=False)
-    """The owner's address, for migrating and rebuilding; None: the embedded server."""
-    app_url: str | None = Field(default=None, validation_alias="THIDUA_APP_URL", repr=False)
-    """The service's address, with a role that only reads and adds; None: made when migrating."""
-    pg_bin: Path | None = Field(default=None, validation_alias="THIDUA_PG_BIN")
-    """The directory of PostgreSQL's programs; None: those from the installation."""
-
-    reports: bool = Field(default=True, validation_alias="THIDUA_REPORTS")
-    """Whether schema `reports` is made at the start and kept by the service."""
-    reports_url: str | None = Field(default=None, validation_alias="THIDUA_REPORTS_URL", repr=False)
-    """The writer's address of another database that holds it; None: it lies in the ledger's."""
-    reports_consent: bool = Field(default=False, validation_alias="THIDUA_REPORTS_CONSENT")
-    """Whether rows go to that database only after the ledger's administrator has agreed."""
-    reports_owner_url: str | None = Field(
-        default=None, validation_alias="THIDUA_REPORTS_OWNER_URL", repr=False
+    host: str = _setting(
+        "HOST",
+        "Địa chỉ mà dịch vụ nghe.",
+        "The address on which the service listens.",
+        default="127.0.0.1",
     )
-    """The owner's address of that database, for admitting ledgers and readers only."""
-
-    keys: Path | None = Field(default=None, validation_alias="THIDUA_KEYS")
-    """The directory of the signing keys; None: `keys` in the data directory."""
-    app_key: str | None = Field(default=None, validation_alias="THIDUA_APP_KEY", repr=False)
-    """The application's key itself, instead of `app.key` there; the next two likewise."""
-    log_key: str | None = Field(default=None, validation_alias="THIDUA_LOG_KEY", repr=False)
-    witness_key: str | None = Field(default=None, validation_alias="THIDUA_WITNESS_KEY", repr=False)
-    origin: str | None = Field(default=None, validation_alias="THIDUA_ORIGIN")
-    """The log's name, such as `thidua.example.vn/ha-dong`; None: from its keys, or a new one."""
-
-    signer: str | None = Field(default=None, validation_alias="THIDUA_SIGNER")
-    """The address of the signer of checkpoints (`thidua signer`); None: it runs with the log."""
-    signer_secret: str | None = Field(
-        default=None, validation_alias="THIDUA_SIGNER_SECRET", repr=False
+    port: int = _setting("PORT", "Cổng của dịch vụ.", "Its port.", default=8000, ge=0, le=65535)
+    public_url: str | None = _setting(
+        "THIDUA_PUBLIC_URL",
+        "Địa chỉ mọi người dùng để vào sổ, như `https://thidua.example.vn`.",
+        "The address that people open, such as `https://thidua.example.vn`. Set it behind a proxy.",
     )
-    """The shared secret of the log and a remote signer."""
-    witness: Path | None = Field(default=None, validation_alias="THIDUA_WITNESS")
-    """A file from `thidua witness --invite`: that witness is entered in the log's policy."""
-    tsa: str | None = Field(default=None, validation_alias="THIDUA_TSA")
-    """The address of a time-stamping authority (RFC 3161); None: no timestamps."""
-    tsa_roots: Path | None = Field(default=None, validation_alias="THIDUA_TSA_ROOTS")
-    """A PEM file with trusted root certificates for the authority."""
-
-    certificates: Path | None = Field(default=None, validation_alias="THIDUA_CERTIFICATES")
-    """A directory of certificates and revocation lists, for the signatures of papers."""
-
-    issuer: str | None = Field(default=None, validation_alias="THIDUA_ISSUER")
-    """The trusted issuer of tokens: their `iss`."""
-    audience: str = Field(default="thidua-ledger", validation_alias="THIDUA_AUDIENCE")
-    """The required audience of tokens: their `aud`."""
-    jwks: str | None = Field(default=None, validation_alias="THIDUA_JWKS")
-    """The issuer's public keys: a file, or an https address; None: where the issuer says."""
-    client_id: str | None = Field(default=None, validation_alias="THIDUA_CLIENT_ID")
-    """The id under which the issuer knows this service; None: browsers cannot sign in there."""
-    client_secret: str | None = Field(
-        default=None, validation_alias="THIDUA_CLIENT_SECRET", repr=False
+    workers: int | None = _setting(
+        "THIDUA_WORKERS",
+        "Số tiến trình; bỏ trống là số nhân của máy, tối đa 8.",
+        "How many processes answer requests; by default one for each core, up to 8.",
+        ge=1,
+        le=64,
     )
-    """The secret that goes with it; None: the service is a public client."""
-    public_url: str | None = Field(default=None, validation_alias="THIDUA_PUBLIC_URL")
-    """The service's public address, such as `https://thidua.example.vn`; None: HOST and PORT."""
-    demo: bool = Field(default=False, validation_alias="THIDUA_DEMO")
-    """Whether the demo's own token issuer is trusted beyond the loopback address."""
 
-    smtp: str | None = Field(default=None, validation_alias="THIDUA_SMTP")
-    """The mail server for letters, such as `smtp://thu.don-vi.vn:587`; None: no letters."""
-    smtp_user: str | None = Field(default=None, validation_alias="THIDUA_SMTP_USER")
-    """The account there; None: the server asks for none."""
-    smtp_password: str | None = Field(
-        default=None, validation_alias="THIDUA_SMTP_PASSWORD", repr=False
+    data: Path = _setting(
+        "THIDUA_DATA",
+        "Thư mục dữ liệu; bỏ trống là `.data/`, với root thì nằm dưới `/var/lib/thidua`.",
+        "The data directory; by default `.data/`, and for root one below `/var/lib/thidua`.",
+        default_factory=default_data_directory,
     )
-    mail_from: str | None = Field(default=None, validation_alias="THIDUA_MAIL_FROM")
-    """Who sends the letters, such as `Phòng Nội vụ <thidua@don-vi.vn>`."""
-    mail_file: Path | None = Field(default=None, validation_alias="THIDUA_MAIL_FILE")
-    """A file to which letters are appended in place of being sent, to try them out."""
+    ledgers: Path | None = _setting(
+        "THIDUA_LEDGERS",
+        "Thư mục chứa [nhiều sổ](../operator/province.md).",
+        "A directory with a data directory for each of [many ledgers](../operator/province.md).",
+    )
+    shared: Path | None = _setting(
+        "THIDUA_SHARED",
+        "Thư mục nhật ký mà mọi máy của một sổ dùng chung; bỏ trống là thư mục dữ liệu.",
+        "The directory of the log, which all hosts share; by default the data directory.",
+    )
+    database_url: str | None = _setting(
+        "DATABASE_URL",
+        "Địa chỉ kết nối của chủ cơ sở dữ liệu; bỏ trống thì dùng PostgreSQL nhúng.",
+        "The database owner's address, for migrating; by default the embedded server.",
+        repr=False,
+    )
+    app_url: str | None = _setting(
+        "THIDUA_APP_URL",
+        "Địa chỉ kết nối của dịch vụ; bỏ trống thì sổ tự tạo vai trò `thidua_app_<tên>`.",
+        "The service's address, whose role only reads and adds; by default made when migrating.",
+        repr=False,
+    )
+    pg_bin: Path | None = _setting(
+        "THIDUA_PG_BIN",
+        "Thư mục chương trình PostgreSQL; bỏ trống là bản kèm theo.",
+        "The directory of PostgreSQL's programs; by default the bundled ones.",
+    )
 
-    monitor_secret: str | None = Field(
-        default=None, min_length=16, validation_alias="THIDUA_MONITOR_SECRET", repr=False
+    reports: bool = _setting(
+        "THIDUA_REPORTS",
+        "`0`: không chép số liệu báo cáo.",
+        "`0`: do not keep the schema `reports`.",
+        default=True,
     )
-    """The bearer token with which a monitoring program reads /metrics and /readyz in full."""
-    notify_socket: str | None = Field(default=None, validation_alias="NOTIFY_SOCKET")
-    """The socket to inform systemd that the service is ready; set by systemd for `Type=notify`."""
-    watchdog: int | None = Field(default=None, validation_alias="WATCHDOG_USEC")
-    """Set by systemd for `WatchdogSec=`: it restarts a service that gives no sign of life."""
+    reports_url: str | None = _setting(
+        "THIDUA_REPORTS_URL",
+        "Địa chỉ để ghi vào [kho báo cáo chung](../operator/province.md#kho-báo-cáo-chung).",
+        "The writer's address of another database that holds that schema.",
+        repr=False,
+    )
+    reports_consent: bool = _setting(
+        "THIDUA_REPORTS_CONSENT",
+        "`1`: chỉ gửi vào kho khi người quản trị đã đồng ý. Luôn bật khi có nhiều sổ.",
+        "`1`: rows go there only after the administrator has agreed. On with many ledgers.",
+        default=False,
+    )
+    reports_owner_url: str | None = _setting(
+        "THIDUA_REPORTS_OWNER_URL",
+        "Địa chỉ kết nối của chủ kho; chỉ đặt khi chạy lệnh quản lý kho.",
+        "The owner's address of that database; set it only to admit ledgers and readers.",
+        repr=False,
+    )
+
+    keys: Path | None = _setting(
+        "THIDUA_KEYS",
+        "Thư mục khóa ký; bỏ trống là `keys/` trong thư mục dữ liệu.",
+        "The directory of the signing keys; by default `keys/` in the data directory.",
+    )
+    app_key: str | None = _setting(
+        "THIDUA_APP_KEY",
+        "Nội dung khóa ký sự kiện, thay cho tệp.",
+        "The key that signs events, instead of its file.",
+        repr=False,
+    )
+    log_key: str | None = _setting(
+        "THIDUA_LOG_KEY",
+        "Nội dung khóa của nhật ký, thay cho tệp.",
+        "The log's key, instead of its file.",
+        repr=False,
+    )
+    witness_key: str | None = _setting(
+        "THIDUA_WITNESS_KEY",
+        "Nội dung khóa của nhân chứng tại chỗ, thay cho tệp.",
+        "The local witness's key, instead of its file.",
+        repr=False,
+    )
+    origin: str | None = _setting(
+        "THIDUA_ORIGIN",
+        "Tên nhật ký, như `thidua.example.vn/ha-dong`; đặt trước khi tạo khóa, sau đó không đổi.",
+        "The log's name, such as `thidua.example.vn/ha-dong`. It is fixed when the keys are made.",
+    )
+
+    signer: str | None = _setting(
+        "THIDUA_SIGNER",
+        "Địa chỉ của máy ký riêng (`thidua signer`).",
+        "The address of a separate signer of checkpoints (`thidua signer`).",
+    )
+    signer_secret: str | None = _setting(
+        "THIDUA_SIGNER_SECRET",
+        "Bí mật chung của nhật ký và máy ký đó.",
+        "The secret that the log shares with that signer.",
+        repr=False,
+    )
+    witness: Path | None = _setting(
+        "THIDUA_WITNESS",
+        "Tệp lời mời của [một nhân chứng](../operator/province.md#nhân-chứng-của-tỉnh).",
+        "A file from `thidua witness --invite`; that witness is entered in the log's policy.",
+    )
+    tsa: str | None = _setting(
+        "THIDUA_TSA",
+        "Địa chỉ nơi cấp dấu thời gian (RFC 3161).",
+        "The address of a time-stamping authority (RFC 3161).",
+    )
+    tsa_roots: Path | None = _setting(
+        "THIDUA_TSA_ROOTS",
+        "Tệp PEM các chứng thư gốc của nơi đó.",
+        "A PEM file with that authority's trusted root certificates.",
+    )
+    certificates: Path | None = _setting(
+        "THIDUA_CERTIFICATES",
+        "Thư mục chứng thư và danh sách thu hồi, để kiểm tra chữ ký số của văn bản.",
+        "A directory of certificates and revocation lists, for the signatures of documents.",
+    )
+
+    issuer: str | None = _setting(
+        "THIDUA_ISSUER",
+        "Nơi cấp danh tính, đúng từng ký tự của `iss`.",
+        "The trusted issuer of tokens, exactly as their `iss` has it.",
+    )
+    audience: str = _setting(
+        "THIDUA_AUDIENCE",
+        "Người nhận ghi trong thẻ truy cập (`aud`).",
+        "The required audience of tokens (`aud`).",
+        default="thidua-ledger",
+    )
+    jwks: str | None = _setting(
+        "THIDUA_JWKS",
+        "Tệp hay địa chỉ https có khóa công khai của nơi cấp; cần khi thiếu `THIDUA_CLIENT_ID`.",
+        "The issuer's public keys, as a file or https address; needed without `THIDUA_CLIENT_ID`.",
+    )
+    client_id: str | None = _setting(
+        "THIDUA_CLIENT_ID",
+        "Tên của sổ ở nơi cấp danh tính, để đăng nhập bằng trình duyệt.",
+        "The id under which the issuer knows this service, so that browsers can sign in there.",
+    )
+    client_secret: str | None = _setting(
+        "THIDUA_CLIENT_SECRET",
+        "Bí mật đi cùng tên đó, nếu có.",
+        "The secret that goes with that id; none for a public client.",
+        repr=False,
+    )
+    demo: bool = _setting(
+        "THIDUA_DEMO",
+        "`1`: ai cũng chọn được người mẫu, và sổ nhận từ xa thẻ mẫu. **Đừng đặt cho sổ thật.**",
+        "`1`: demo people and tokens work from other machines. **Never for a real ledger.**",
+        default=False,
+    )
+
+    smtp: str | None = _setting(
+        "THIDUA_SMTP",
+        "Máy chủ thư: `smtp://MÁY:587` (STARTTLS), `smtps://MÁY:465` hoặc `plain://127.0.0.1:25`.",
+        "Mail server: `smtp://HOST:587` (STARTTLS), `smtps://HOST:465` or `plain://127.0.0.1:25`.",
+    )
+    smtp_user: str | None = _setting(
+        "THIDUA_SMTP_USER", "Tài khoản ở máy chủ thư.", "The account at the mail server."
+    )
+    smtp_password: str | None = _setting(
+        "THIDUA_SMTP_PASSWORD", "Mật khẩu của tài khoản đó.", "Its password.", repr=False
+    )
+    mail_from: str | None = _setting(
+        "THIDUA_MAIL_FROM",
+        "Người gửi, như `Phòng Nội vụ <thidua@don-vi.vn>`; cần khi có máy chủ thư.",
+        "The sender, such as `Office <thidua@example.org>`; needed with a mail server.",
+    )
+    mail_file: Path | None = _setting(
+        "THIDUA_MAIL_FILE",
+        "Để thử: ghi thư vào tệp này thay vì gửi.",
+        "For trials: letters are appended to this file, and not sent.",
+    )
+
+    monitor_secret: str | None = _setting(
+        "THIDUA_MONITOR_SECRET",
+        "Bí mật từ 16 ký tự để đọc `/metrics` và toàn bộ `/readyz`.",
+        "The bearer token, of 16 characters or more, for `/metrics` and all of `/readyz`.",
+        min_length=16,
+        repr=False,
+    )
+    notify_socket: str | None = _setting(
+        "NOTIFY_SOCKET", "systemd tự đặt, với `Type=notify`.", "Set by systemd for `Type=notify`."
+    )
+    watchdog: int | None = _setting(
+        "WATCHDOG_USEC", "systemd tự đặt, với `WatchdogSec=`.", "Set by systemd for `WatchdogSec=`."
+    )
 
     @classmethod
     def settings_customise_sources(

@@ -1,4 +1,4 @@
-"""The page that `thidua --help` prints: the commands by reader, each with its first sentence."""
+"""The pages that `thidua --help` prints: the commands by reader, each with its first sentence."""
 
 from collections.abc import Iterator
 from textwrap import wrap
@@ -28,34 +28,37 @@ GROUPS = {
     "Người lập trình": "act feed token",
 }
 """The headings of the page, and the commands under each, in order."""
+FIRST_PAGE = (
+    "start serve load explain signals outcomes standings eligibility awards history what-if"
+    " reprimands dispute verify bundle season role backup restore act"
+)
+"""The commands that a newcomer needs."""
+_ENGLISH = "For English, put --lang en before the command, or set THIDUA_LANG=en."
 _OPTIONS = {
     "--ledger TÊN": "Làm việc với một trong nhiều sổ (THIDUA_LEDGERS).",
-    "--lang en": (
-        "Help, refusals and the main commands in English (THIDUA_LANG). "
-        "record, check, signals, findings and hearing-file stay Vietnamese."
-    ),
     "--version": "In phiên bản của chương trình.",
     "--help": "In trang này; sau tên lệnh: in cách dùng lệnh đó.",
+    "--help --all": "In mọi lệnh, không chỉ các lệnh hay dùng.",
 }
 
 
-def help_page(say: Translate = str) -> str:
-    """Return the page, with each text as `say` translates it.
+def help_page(say: Translate = str, *, whole: bool) -> str:
+    """Return the first page or the `whole` list, with each text as `say` translates it.
 
     Raises LookupError unless `GROUPS` has exactly the program's commands.
     """
-    return "\n".join([*_lines(say), ""])
+    return "\n".join([_ENGLISH, "", *_lines(say, whole=whole), ""])
 
 
-def _lines(say: Translate) -> Iterator[str]:
-    whole = get_command(app)
-    commands: dict[str, object] = getattr(whole, "commands", {})
+def _lines(say: Translate, *, whole: bool) -> Iterator[str]:
+    group = get_command(app)
+    commands: dict[str, object] = getattr(group, "commands", {})
     if stray := commands.keys() ^ " ".join(GROUPS.values()).split():
         raise LookupError(f"GROUPS of {__name__} and the commands differ in {sorted(stray)}")
     column = max(map(len, commands)) + 4
     yield say("Cách dùng: thidua [TÙY CHỌN] LỆNH [THAM SỐ]…")
     yield ""
-    yield f"  {say(whole.help or '')}"
+    yield f"  {say(group.help or '')}"
     yield ""
     yield say("Tùy chọn:")
     for option, says in _OPTIONS.items():
@@ -63,7 +66,7 @@ def _lines(say: Translate) -> Iterator[str]:
     for heading, names in GROUPS.items():
         yield ""
         yield f"{say(heading)}:"
-        for name in names.split():
+        for name in (name for name in names.split() if whole or name in FIRST_PAGE.split()):
             says = (getattr(commands[name], "help", None) or "").partition("\n\n")[0]
             yield from _entry(name, say(" ".join(says.split())), column)
 

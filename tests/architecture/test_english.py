@@ -77,7 +77,9 @@ def test_the_api_and_the_feeds_are_described_in_english():
     assert vietnamese(texts) == []
 
 
-@pytest.mark.parametrize("page", ["docs/reference/feeds.md", "ledger/help.en.txt"])
+@pytest.mark.parametrize(
+    "page", ["docs/reference/feeds.md", "docs/reference/settings.md", "ledger/help-all.en.txt"]
+)
 def test_a_page_for_programmers_is_english(page):
     assert vietnamese((ROOT / page).read_text("utf-8").split("\n\n")) == []
 

@@ -24,7 +24,7 @@ def said(*words):
     )
 
 
-def test_help_lists_every_command_without_loading_the_ledger():
+def test_help_is_printed_without_loading_the_ledger():
     page = said("--help")
     assert page.returncode == 0
     assert page.stderr.split()[1:] == ["False", "False"]
@@ -72,15 +72,26 @@ def test_a_group_has_the_command_that_another_module_adds():
 
 
 def test_help_begins_with_the_first_step_and_names_each_command_once():
-    listed = re.findall(r"^  ([a-z][\w-]*)  ", help_page.help_page(), re.MULTILINE)
+    listed = re.findall(r"^  ([a-z][\w-]*)  ", help_page.help_page(whole=True), re.MULTILINE)
     assert listed[0] == "start"
     assert sorted(listed) == sorted(get_command(program()).commands)
+
+
+@pytest.mark.parametrize("language", [(), ("--lang", "en"), ("--lang=en",)])
+def test_the_first_page_says_how_to_get_english_and_the_other_commands(language):
+    first, whole = (said(*language, "--help", *more).stdout for more in ([], ["--all"]))
+    listed = [re.findall(r"^  ([a-z][\w-]*)  ", page, re.MULTILINE) for page in (first, whole)]
+    assert first.startswith("For English, put --lang en before the command")
+    assert ("--help --all" in first, "Usage:" in first) == (True, bool(language))
+    assert sorted(listed[0]) == sorted(help_page.FIRST_PAGE.split())
+    assert len(listed[0]) <= 20
+    assert sorted(listed[1]) == sorted(get_command(program()).commands)
 
 
 def test_a_command_without_a_reader_is_named_when_the_page_is_written(monkeypatch):
     monkeypatch.setitem(help_page.GROUPS, "Bắt đầu", "start")
     with pytest.raises(LookupError, match="serve"):
-        help_page.help_page()
+        help_page.help_page(whole=False)
 
 
 def test_it_says_the_version_of_the_project_which_is_the_newest_of_the_changelog():
