@@ -57,6 +57,8 @@ class Answers(NamedTuple):
     previewed: bool = False
     """The person sees warnings, and checks each line in a form, before anything is recorded."""
     preview: Preview | None = None
+    is_second_reading: bool = False
+    """The same file was just read for other figures, and its unread columns were asked about."""
 
     def grid(self, file: str, sheet: str) -> SheetGrid:
         """Return the grid of a sheet; without a preview, one that notes nothing."""

@@ -213,6 +213,8 @@ def with_unread_asked(
     reading: FileReading, sheet: Sheet, header: Header, layout: Layout = _NO_LAYOUT
 ) -> Header:
     """Ask about each unread column that could change a result; return the header as answered."""
+    if reading.answers.is_second_reading:
+        return header
     judged = {*header.places.values(), *header.declined, *sheet.grid.ruled_columns}
     judged.update(at for name in header.twice for at in header.rivals.get(name, ()))  # an error
     width = width_of(sheet.rows[header.last :])

@@ -201,7 +201,7 @@ def _scores(table: TableReading, choices: Choices, unit: str, layer: str) -> Fil
         choices.summing_of,
         layer,
     )
-    answers = table.answers._replace(previewed=True)
+    answers = table.answers._replace(previewed=True, is_second_reading=layer == REPEATED)
     before = [
         (sheet.grid, sheet.grid.meanings, {**sheet.grid.roles}) for sheet in table.sheets.sheets
     ]
