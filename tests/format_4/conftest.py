@@ -104,6 +104,7 @@ def changed_answers(ledger, kept_in):
             for new in now[_FINDINGS]["findings"]
             if any(not any(differences(old, new)) for old in findings["findings"])
         ]
+    _as_in_version_2(then.get("/v1/feeds/eligibility", {}).get("rows", ()))
     for address in (a for a in then if "/clusters/" in a and "/standings" in a):
         _as_listed_then(then[address], now[address])
     for address, (columns, may_move) in _SENT_AGAIN.items():
@@ -114,6 +115,15 @@ def changed_answers(ledger, kept_in):
                 old["position"] = max(old["position"], rows[key(old)]["position"])
             feed["rows"].sort(key=lambda row: (row["position"], key(row)))
     return [line for line in differences(then, now) if " witnesses 0 at was " not in line]
+
+
+def _as_in_version_2(eligibility_rows):
+    """ELIGIBLE now means the row's own award."""
+    for row in eligibility_rows:
+        if row["headline"] == "ELIGIBLE" and row["award"] != row["requested"]:
+            row["headline"] = "LOWER_ONLY"
+            if "headline_name" in row:
+                row["headline_name"] = "chỉ đủ điều kiện mức thấp hơn"
 
 
 def _as_listed_then(then, now):

@@ -20,7 +20,7 @@ from ledger.questions.awarding.place_views import places_of_units
 from ledger.questions.scoring.standings import standings
 from ledger.questions.supposing.left_out import left_out
 from ledger.questions.supposing.scenario import Scenario
-from ledger.questions.supposing.what_if import _supposed
+from ledger.questions.supposing.what_if import _points, settings
 
 
 class Outcome(NamedTuple):
@@ -101,9 +101,13 @@ def outcome_without(
     """Return a unit's outcome and total from the events of a what-if; None: in no cluster."""
     scenario, cut = Scenario(season=season, without=tuple(positions)), ledger.cut(None)[0]
     read = ledger.reckoning(cut)
-    supposed = _supposed(
-        read, scenario, left_out(ledger.journal, scenario, cut).events, exact=False
-    )
+    without, coming = left_out(ledger.journal, scenario, cut).events, []
+    points, groups = _points(read, scenario, without)
+    for stream, lines in points.items():  # a cause's figure is limited to its range, not refused
+        history, after = read.histories([stream])[stream], cut.position + len(coming)
+        gone = {event.position for event in without}
+        coming += settings(history, gone, lines, after, groups.get(stream), exact=False)
+    supposed = read.supposing(coming, without)
     homes = [c for c, members in rosters(supposed, season).items() if unit in dict(members)]
     results = [_with_todays_places(ledger, supposed, season, cluster) for cluster in homes]
     if not results:
