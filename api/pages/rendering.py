@@ -644,7 +644,7 @@ def mend_link(
         and topic != EnteredInError.topic
         and may_only_void(ledger, person, stream, by)
     ):
-        says = "Bỏ việc ghi nhầm"
+        says = "Bỏ nếu ghi sai"
     return _MEND.format(position, "?whole=1" if whole else "", says)
 
 

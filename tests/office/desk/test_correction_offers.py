@@ -13,7 +13,7 @@ def test_a_unit_is_offered_the_correction_of_its_self_score_until_the_review(off
     sent = office.put("scorecard.submit", member(A), lines=lines(), **office.of(A)).position
     unit, latest = at_desk(member(A).person), f"/desk/{A}:MEMBER/corrections"
     assert offers(unit, sent) == ["Sửa sai"]
-    assert offers(at_desk(STANDING.person), sent) == ["Bỏ việc ghi nhầm"]
+    assert offers(at_desk(STANDING.person), sent) == ["Bỏ nếu ghi sai"]
     assert any(f"/{sent}" in link for link in unit.read(latest).links)
     office.put("scorecard.open-review", HEAD, **office.of(A))
     assert offers(unit, sent) == []
