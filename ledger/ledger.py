@@ -183,7 +183,7 @@ class Ledger:
             raise Refused(
                 both(
                     f"sổ cái mới có {head} sự kiện, không có mốc {position}",
-                    f"The ledger ends with event {head}.",
+                    f"This position lies in the future: the ledger ends with event {head}.",
                 ),
                 field="as_of",
             )
@@ -259,7 +259,7 @@ class Ledger:
             raise Refused(
                 both(
                     f"sổ cái mới có {head} sự kiện, không có mốc {position}",
-                    f"The ledger ends with event {head}.",
+                    f"This position lies in the future: the ledger ends with event {head}.",
                 ),
                 field="as_of",
             )

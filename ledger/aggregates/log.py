@@ -15,11 +15,13 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Annotated, NamedTuple, Self
 
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined
 from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import Called, Link
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Document
-from ledger.kernel.values import Day, DocumentRef, Position, Text, Value, viet_day
+from ledger.kernel.values import Day, DocumentRef, Position, Text, Value
 from ledger.proofs.merkle.keys import ED25519, VerifierKey
 from ledger.proofs.merkle.reading import MerkleError
 
@@ -103,9 +105,12 @@ class AppKeyReplaced(Event, topic="log.app-key-replaced.v1", called="thay khóa 
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return (
-            f"Thay khóa ký của ứng dụng {self.before} bằng khóa {key_id(self.app)} từ sự kiện sau, "
-            f"theo {self.document.printed}; khóa cũ ký việc thay này"
+        return phrase(
+            "Thay khóa ký của ứng dụng {before} bằng khóa {new} từ sự kiện sau, theo {document}; "
+            "khóa cũ ký việc thay này",
+            before=self.before,
+            new=key_id(self.app),
+            document=self.document.printed,
         )
 
 
@@ -128,9 +133,12 @@ class AppKeyRecovered(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return (
-            f"Mất khóa ký của ứng dụng {self.before}: khóa mới {key_id(self.app)} tự công bố qua "
-            f"quyền chủ cơ sở dữ liệu, theo {self.document.printed}; không có chữ ký của khóa cũ"
+        return phrase(
+            "Mất khóa ký của ứng dụng {before}: khóa mới {new} tự công bố qua quyền chủ cơ sở dữ "
+            "liệu, theo {document}; không có chữ ký của khóa cũ",
+            before=self.before,
+            new=key_id(self.app),
+            document=self.document.printed,
         )
 
 
@@ -174,23 +182,38 @@ class SuccessorBegun(
     @property
     def lacks(self) -> str:
         """Describe in Vietnamese what was lost: events of the old log, or one of its keys."""
-        copy = f"bản sao lưu lúc {self.copied_at}" if self.copied_at else "một bản cũ hơn"
+        copy = (
+            phrase("bản sao lưu lúc {copied_at}", copied_at=self.copied_at)
+            if self.copied_at
+            else phrase("một bản cũ hơn")
+        )
         if not self.seen and not self.copied_at:
-            return "khóa của nhật ký cũ hoặc của nhân chứng tại chỗ đã mất"
+            return phrase("khóa của nhật ký cũ hoặc của nhân chứng tại chỗ đã mất")
         if not self.seen:
-            return f"sổ được phục hồi từ {copy}, có thể thiếu những gì ghi sau đó"
+            return phrase("sổ được phục hồi từ {copy}, có thể thiếu những gì ghi sau đó", copy=copy)
         first, last = self.position + 1, max(one.size for one in self.seen)
-        which = f"số {first} đến {last}" if last > first else f"số {first}"
-        return (
-            f"sổ được phục hồi từ {copy}, thiếu sự kiện {which} của nhật ký cũ "
-            f"({viet_seen(self.seen)})"
+        which = (
+            phrase("số {first} đến {last}", first=first, last=last)
+            if last > first
+            else phrase("số {first}", first=first)
+        )
+        return phrase(
+            "sổ được phục hồi từ {copy}, thiếu sự kiện {which} của nhật ký cũ ({seen})",
+            copy=copy,
+            which=which,
+            seen=viet_seen(self.seen),
         )
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return (
-            f"Mở nhật ký mới {self.origin} nối tiếp nhật ký {self.before} từ sau sự kiện số "
-            f"{self.position}, theo {self.document.printed}: {self.lacks}"
+        return phrase(
+            "Mở nhật ký mới {origin} nối tiếp nhật ký {before} từ sau sự kiện số {position}, theo "
+            "{document}: {lacks}",
+            origin=self.origin,
+            before=self.before,
+            position=self.position,
+            document=self.document.printed,
+            lacks=self.lacks,
         )
 
 
@@ -230,11 +253,26 @@ class ClockConfirmed(Event, topic="log.clock-confirmed.v1", called="xác nhận 
         return "; ".join(["Xác nhận đồng hồ của sổ đang đúng", *self.consequences, *apart])
 
 
+_OBSERVERS = {
+    "người ký": "the signer",
+    "sổ hứa": "the file of promises",
+    "nhật ký tại đây": "the log here",
+}
+
+
 def viet_seen(seen: Iterable[Seen]) -> str:
     """Describe in Vietnamese how many events of the transparency log each observer has seen."""
-    return "; ".join(
-        f"{one.who} có {one.size} sự kiện{f' ngày {viet_day(one.day)}' if one.day else ''}"
-        for one in seen
+    return joined(
+        "; ",
+        (
+            phrase(
+                "{who} có {size} sự kiện ngày {day}" if one.day else "{who} có {size} sự kiện",
+                who=both(one.who, _OBSERVERS.get(one.who)),
+                size=one.size,
+                day=one.day,
+            )
+            for one in seen
+        ),
     )
 
 

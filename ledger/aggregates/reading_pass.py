@@ -14,6 +14,7 @@ from typing import Annotated, Literal, Self
 
 from pydantic import Field
 
+from ledger.english.phrases import phrase
 from ledger.kernel.events import ERASABLE, AnyRecorded, Event, Recorded, State
 from ledger.kernel.fields import STATED, Called
 from ledger.kernel.refusals import Faults, Refused
@@ -42,7 +43,9 @@ _Acting = Annotated[Literal[True] | None, Called("Khóa ghi sổ")]
 
 
 def _called(number: int, acting: _Acting) -> str:
-    return f"khóa {'ghi sổ' if acting else 'đọc số liệu'} số {number}"
+    return phrase(
+        "khóa ghi sổ số {number}" if acting else "khóa đọc số liệu số {number}", number=number
+    )
 
 
 class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa cho chương trình"):
@@ -62,9 +65,13 @@ class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa cho 
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        verb = "Người vận hành cấp" if self.by_operator else "Cấp"
-        called = _called(self.number, self.acting)
-        return f"{verb} {called}, dùng đến hết ngày {viet_day(self.until)}"
+        return phrase(
+            "Người vận hành cấp {name}, dùng đến hết ngày {until}"
+            if self.by_operator
+            else "Cấp {name}, dùng đến hết ngày {until}",
+            name=_called(self.number, self.acting),
+            until=self.until,
+        )
 
 
 class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khóa của chương trình"):
@@ -79,7 +86,7 @@ class PassRevoked(Event, topic="reading-pass.revoked.v1", called="thu hồi khó
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Thu hồi {_called(self.number, self.acting)}"
+        return phrase("Thu hồi {pass_name}", pass_name=_called(self.number, self.acting))
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -124,7 +124,9 @@ def _why_not_run(error: Exception) -> str | None:
         says = f"không làm việc được với cơ sở dữ liệu: {_with_notes(error)}"
         return both(says, f"The database failed: {_with_notes(error, prefer_english)}")
     if isinstance(error, OSError):
-        return f"hệ điều hành không cho: {_with_notes(error)}{_remedy(error)}"
+        says = f"hệ điều hành không cho: {_with_notes(error)}{_remedy(error)}"
+        notes = map(prefer_english, getattr(error, "__notes__", ()))
+        return both(says, ". ".join([f"The system refused: {error}", *notes]))
     return None
 
 

@@ -8,10 +8,9 @@ import typer
 from ledger.acts.policy import require
 from ledger.acts.rights import ADMIN
 from ledger.acts.scope import Scope
-from ledger.cli.console import say
+from ledger.cli.console import say, tr
 from ledger.cli.opening import As, Json, actor, opened, recording
 from ledger.cli.writing import record_act
-from ledger.kernel.values import viet_moment
 from ledger.office.desk.local_accounts import invite, unreachable
 from ledger.questions.organising.accounts import linked_accounts
 from ledger.settings import Settings
@@ -53,10 +52,18 @@ def invite_command(
         admin = actor(by, ledger)
         for one in who:
             invitation = invite(ledger, one, by=admin, phone_lost=phone_lost)
-            say(f"{one}, đến {viet_moment(invitation.until)}: {settings.address}{invitation.path}")
+            say(
+                tr(
+                    "{person}, đến {until}: {address}{path}",
+                    person=one,
+                    until=invitation.until,
+                    address=settings.address,
+                    path=invitation.path,
+                )
+            )
             if invitation.about_codes:
                 say(invitation.about_codes)
-    say("Mỗi địa chỉ dùng một lần, và không in lại được: mất thì mời lại.")
+    say(tr("Mỗi địa chỉ dùng một lần, và không in lại được: mất thì mời lại."))
     if warning := unreachable(settings.address):
         say(warning)
 

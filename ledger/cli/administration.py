@@ -108,16 +108,14 @@ def erasure_reapply() -> None:
 def init_command(  # noqa: PLR0913, PLR0917 — its options
     who: Annotated[str, typer.Argument(metavar="NGƯỜI:CƠ_QUAN")],
     council: Annotated[str, typer.Option(help="Mã hội đồng.")] = "HDTDKT",
-    name: Annotated[str, typer.Option(help="Tên hội đồng.")] = "Hội đồng Thi đua - Khen thưởng",
+    name: Annotated[str | None, typer.Option(help="Tên hội đồng.")] = None,
     from_day: Annotated[
         datetime | None, typer.Option("--from", formats=["%Y-%m-%d"], help="Từ ngày nào.")
     ] = None,
     level: Annotated[
         Level, typer.Option(help="Cấp: COMMUNE (xã, phường), CITY (tỉnh), DISTRICT (huyện cũ).")
     ] = "DISTRICT",
-    body_name: Annotated[
-        str, typer.Option(help="Tên cơ quan thường trực.")
-    ] = "Thường trực Hội đồng Thi đua - Khen thưởng",
+    body_name: Annotated[str | None, typer.Option(help="Tên cơ quan thường trực.")] = None,
     clerk: Annotated[bool, typer.Option("--clerk", help="Người đó làm cả Thường trực.")] = False,
     others: Annotated[
         list[str] | None,

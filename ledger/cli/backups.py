@@ -15,7 +15,7 @@ import psycopg
 import typer
 
 from ledger.audit.evidence.findings import FORKED
-from ledger.cli.console import expect_writable, say
+from ledger.cli.console import expect_writable, say, tr
 from ledger.cli.restore_dialogue import (
     AFTER_LOSS,
     ask_keys,
@@ -24,12 +24,13 @@ from ledger.cli.restore_dialogue import (
     how_to_open,
     next_command,
 )
+from ledger.english.phrases import phrase
 from ledger.journal.server.closing import close, reopen
 from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, joined
+from ledger.kernel.chosen_language import marked, message_of
 from ledger.kernel.durable import Differs, write_once
 from ledger.kernel.system_errors import is_there, why
-from ledger.kernel.values import viet_moment
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.log.restored import restored
@@ -78,15 +79,11 @@ from ledger.proofs.signing.keys import (
 from ledger.settings import Settings
 
 PIPE = Path("-")
-_LOG_ELSEWHERE = (
-    "nhật ký không nằm trong bản sao lưu này. Nếu nó chạy ở máy khác, hãy chạy «thidua log "
-    "run» ở đó trước khi mở dịch vụ; nó từ chối nếu sổ thiếu điều đã ký, khi đó chạy "
-    "«thidua log succeed» ở máy đó. Nếu sổ cũ còn ghi sau lúc sao lưu, hãy thôi dùng nó và ghi lại "
-    "những việc đó, kể cả lệnh xóa"
-)
-_OTHER_KEYS = (
-    "trong {} đã có khóa khác, và khóa không bao giờ bị ghi đè. Chưa phục hồi gì. Nếu đó là sổ "
-    "trống vừa mở bằng «thidua start»: hãy dừng nó, đổi tên cả thư mục dữ liệu của nó, rồi chạy lại"
+_LOG_ELSEWHERE = phrase(
+    "nhật ký không nằm trong bản sao lưu này. Nếu nó chạy ở máy khác, hãy chạy «thidua log run» ở "
+    "đó trước khi mở dịch vụ; nó từ chối nếu sổ thiếu điều đã ký, khi đó chạy «thidua log succeed» "
+    "ở máy đó. Nếu sổ cũ còn ghi sau lúc sao lưu, hãy thôi dùng nó và ghi lại những việc đó, kể cả "
+    "lệnh xóa"
 )
 File = Annotated[
     Path, typer.Argument(metavar="TỆP", help="Tệp sao lưu; - là đầu ra, đầu vào chuẩn.")
@@ -126,18 +123,18 @@ def backup_command(
     keys = keyring(settings)
     summary, done = back_up(settings, file, move=move, replace=replace)
     to_people = file == PIPE
-    say(
-        f"đã sao lưu đến sự kiện số {summary.position}: {file}, {done.size} byte, "
-        f"SHA-256 {done.sha256}",
-        err=to_people,
-    )
+    last = summary.position
+    written = f"{file}, {done.size} {tr('byte')}, SHA-256 {done.sha256}"
+    say(tr("đã sao lưu đến sự kiện số {n}: {file}", n=last, file=written), err=to_people)
     say(_reminder(summary, keys), err=to_people)
     if file != PIPE and file.stat().st_mode & 0o044:
-        say("CHÚ Ý: đĩa này không giữ quyền của tệp, nên người khác cũng đọc được bản sao lưu")
+        say(tr("CHÚ Ý: đĩa này không giữ quyền của tệp, nên người khác cũng đọc được bản sao lưu"))
     if move:
         say(
-            "Sổ ở đây đã đóng: chỉ còn xem được. Phục hồi bản này ở nơi mới, đúng một nơi. Nếu "
-            "việc chuyển không thành: hủy bản sao lưu này rồi chạy «thidua reopen»",
+            tr(
+                "Sổ ở đây đã đóng: chỉ còn xem được. Phục hồi bản này ở nơi mới, đúng một nơi. Nếu "
+                "việc chuyển không thành: hủy bản sao lưu này rồi chạy «thidua reopen»"
+            ),
             err=to_people,
         )
         for says in _to_settle(Settings()):
@@ -147,12 +144,12 @@ def backup_command(
 def _to_settle(settings: Settings) -> Iterator[str]:
     """Yield what still ties a ledger to the place that it leaves."""
     if settings.witness is not None:
-        yield (
+        yield phrase(
             "Sổ vẫn cần nhân chứng của nơi này. Nếu nơi này thôi làm chứng, nơi mới phải chạy "
             "«thidua log release-witness» sau khi phục hồi"
         )
     if settings.reports_url is not None:
-        yield (
+        yield phrase(
             "Số liệu đã gửi còn ở kho báo cáo chung cho đến lệnh «thidua ledgers remove», hoặc "
             "«thidua reports dismiss» của chủ kho"
         )
@@ -169,11 +166,16 @@ def back_up(
     keys, wanted = keyring(settings), file
     with owned(settings, there=True) as owner:
         if missing := missing_events(settings, owner):
-            warn(f"CHÚ Ý: cơ sở dữ liệu đang thiếu {missing}")
+            warn(phrase("CHÚ Ý: cơ sở dữ liệu đang thiếu {missing}", missing=missing))
             if replace and (held := _events_in(file)) > (recorded(owner) or 0):
                 raise CannotRun(
-                    f"không thay {file}: tệp đó có đến sự kiện số {held}, mà sổ đang thiếu "
-                    f"{missing}. Hãy phục hồi từ tệp đó, hoặc sao lưu vào nơi khác"
+                    phrase(
+                        "không thay {file}: tệp đó có đến sự kiện số {held}, mà sổ đang thiếu "
+                        "{missing}. Hãy phục hồi từ tệp đó, hoặc sao lưu vào nơi khác",
+                        file=file,
+                        held=held,
+                        missing=missing,
+                    )
                 )
         doubt, is_tampered = _verify(settings, owner)
         if doubt and replace and file.is_file():
@@ -190,16 +192,16 @@ def back_up(
                 last=move,
             )
         if file != wanted or (is_tampered and not move):
-            kept = f"không thay {wanted}, mà " if file != wanted else ""
-            raise CannotRun(
-                f"{doubt}. Vì vậy {kept}đã ghi {file} làm chứng cứ. Đừng xóa bản sao lưu cũ nào"
-            )
+            kept = phrase("không thay {file}, mà ", file=wanted) if file != wanted else ""
+            done_so = phrase("{kept}đã ghi {file} làm chứng cứ", kept=kept, file=file)
+            says = phrase("Vì vậy {done}. Đừng xóa bản sao lưu cũ nào", done=done_so)
+            raise CannotRun(joined(". ", [doubt, says]))
         if doubt:
-            warn(f"CHÚ Ý: {doubt}")
+            warn(phrase("CHÚ Ý: {doubt}", doubt=doubt))
         try:
             note_backup(owner, summary)
         except psycopg.Error:  # as on a standby; the backup itself is good
-            warn("cơ sở dữ liệu không cho ghi, nên trang đầu không biết có bản sao lưu này")
+            warn(phrase("cơ sở dữ liệu không cho ghi, nên trang đầu không biết có bản sao lưu này"))
     note_outcome(settings.data, "backup", f"{done.size} byte", good=True)
     return summary, done
 
@@ -209,11 +211,12 @@ def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
     try:
         result, tampering = verify_unattended(settings, owner)
     except NotVerified as reason:
-        return f"chưa kiểm chứng được sổ trước khi sao lưu: {reason}", False
+        cause = message_of(reason)
+        return phrase("chưa kiểm chứng được sổ trước khi sao lưu: {reason}", reason=cause), False
     if tampering or VerdictFile(settings.log_home).read().failures:
-        return f"sổ không qua kiểm chứng; {WHAT_TO_DO}", True
+        return phrase("sổ không qua kiểm chứng; {advice}", advice=WHAT_TO_DO), True
     if result.code == FORKED and not missing_events(settings, owner):  # the caller tells of those
-        return "sổ không còn là lịch sử mà nhật ký đã ký; xem «thidua verify»", False
+        return phrase("sổ không còn là lịch sử mà nhật ký đã ký; xem «thidua verify»"), False
     return None, False
 
 
@@ -264,9 +267,10 @@ def restore_from(
         backup = checked(opened)
         summary = backup.summary
         migrations_of(summary)
-        made_at = viet_moment(datetime.fromisoformat(summary.made_at))
+        made_at = datetime.fromisoformat(summary.made_at)
         if check:
-            say(f"bản sao lưu nguyên vẹn: đến sự kiện số {summary.position}, lúc {made_at}")
+            last = summary.position
+            say(tr("bản sao lưu nguyên vẹn: đến sự kiện số {n}, lúc {at}", n=last, at=made_at))
             return
         settings = ask_place(settings) if asks else settings
         keys, asks = keyring(settings), asks and not (complete or without_keys)
@@ -286,7 +290,7 @@ def restore_from(
             place = LedgerPlace(owner, settings.data, keys.folder, settings.shared)
             if not ((asks or saved_keys) and _is_restored(settings, owner, summary, waited=waited)):
                 done = restore(place, backup, complete=complete or summary.last, report=_progress)
-                _progress("xong", end="\n")
+                _progress(tr("xong"), end="\n")
                 _say_restored(done, summary.position, made_at)
                 if done.log_elsewhere and not restored(first_log(settings)):
                     say(_LOG_ELSEWHERE)
@@ -295,7 +299,9 @@ def restore_from(
         _go_on(settings, owner, made_at, asks=asks, has_keys=not (lost or _unmet(keys, backup)))
 
 
-def _go_on(settings: Settings, owner: str, made_at: str, *, asks: bool, has_keys: bool) -> None:
+def _go_on(
+    settings: Settings, owner: str, made_at: datetime, *, asks: bool, has_keys: bool
+) -> None:
     """Prepare a restored ledger for work; begin the successor log that it needs, or say how."""
     left, mark = prepare_restored(owner, settings), restored(first_log(settings))
     keyless = not has_keys and lost_keys(settings, keyring(settings)) - {APP}
@@ -306,9 +312,12 @@ def _go_on(settings: Settings, owner: str, made_at: str, *, asks: bool, has_keys
     if mark:
         say(mark.says())
     if left:
-        raise CannotRun(f"Sổ đã phục hồi trọn vẹn; còn một việc trước khi mở dịch vụ: {left}")
+        says = phrase("Sổ đã phục hồi trọn vẹn; còn một việc trước khi mở dịch vụ")
+        raise CannotRun(joined(": ", [says, marked(left)]))
     if not has_keys:
-        say("Tìm được khóa thì chạy lại kèm --keys THƯ_MỤC. Lệnh sau chỉ dùng khi khóa mất hẳn.")
+        say(
+            tr("Tìm được khóa thì chạy lại kèm --keys THƯ_MỤC. Lệnh sau chỉ dùng khi khóa mất hẳn.")
+        )
         say(next_command(settings, owner, AFTER_LOSS if behind else "keys recover"))
     elif behind:
         say(next_command(settings, owner))
@@ -322,26 +331,40 @@ def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_k
     saved = Keyring(folder, keys.given, keys.origin) if folder else keys
     if (lacking := _unmet(saved, backup)) and not without_keys:
         raise KeyUnusable(
-            f"thiếu khóa ký {lacking}. Chưa ghi gì; hãy chép khóa từ nơi giữ riêng vào đúng chỗ "
-            "rồi chạy lại, hoặc thêm --keys THƯ_MỤC. "
-            "Chỉ cần xem và kiểm chứng, hoặc khóa đã mất hẳn, thì thêm --without-keys"
+            phrase(
+                "thiếu khóa ký {lacking}. Chưa ghi gì; hãy chép khóa từ nơi giữ riêng vào đúng chỗ "
+                "rồi chạy lại, hoặc thêm --keys THƯ_MỤC. Chỉ cần xem và kiểm chứng, hoặc khóa đã "
+                "mất hẳn, thì thêm --without-keys",
+                lacking=lacking,
+            )
         )
     is_nameless = backup.is_dump and not any(backup.signers.values())  # a later key may be ours
     if _are_foreign(keys, backup) and not (is_nameless and without_keys):
-        raise KeyUnusable(_OTHER_KEYS.format(keys.folder))
+        raise _other_keys(keys)
     if folder and _are_foreign(saved, backup):
-        say(f"không dùng khóa trong {folder}: đó là khóa của sổ khác")
+        say(tr("không dùng khóa trong {folder}: đó là khóa của sổ khác", folder=folder))
     elif folder:
         try:
             keys.copy_from(folder)
         except Differs:
-            raise KeyUnusable(_OTHER_KEYS.format(keys.folder)) from None
+            raise _other_keys(keys) from None
     if not keys.known_apps():
         keys.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         apps = {k: f"{app.text()}\n".encode() for k, app in backup.signers.items() if app}
         write_once({keys.folder / f"{APP}-{k}.vkey": vkey for k, vkey in apps.items()})
-        for vkey in apps.values():
-            say(f"khóa công khai lấy từ tệp này; hãy so với bản đã cất: {vkey.decode().strip()}")
+        for key in (vkey.decode().strip() for vkey in apps.values()):
+            say(tr("khóa công khai lấy từ tệp này; hãy so với bản đã cất: {key}", key=key))
+
+
+def _other_keys(keys: Keyring) -> KeyUnusable:
+    return KeyUnusable(
+        phrase(
+            "trong {folder} đã có khóa khác, và khóa không bao giờ bị ghi đè. Chưa phục hồi gì. "
+            "Nếu đó là sổ trống vừa mở bằng «thidua start»: hãy dừng nó, đổi tên cả thư mục dữ "
+            "liệu của nó, rồi chạy lại",
+            folder=keys.folder,
+        )
+    )
 
 
 def _are_foreign(keys: Keyring, backup: Backup) -> bool:
@@ -359,28 +382,37 @@ def _is_restored(settings: Settings, owner: str, summary: Summary, *, waited: bo
     return is_same and recorded(owner) == summary.position
 
 
-def _say_restored(done: RestoreResult, position: int, made_at: str) -> None:
+def _say_restored(done: RestoreResult, position: int, made_at: datetime) -> None:
     """Say what was restored, and where it may differ from the ledger that was lost."""
     say(
-        f"đã phục hồi đến sự kiện số {position}, theo bản sao lưu lúc {made_at}; đã thi "
-        f"hành lại các lệnh xóa có trong sổ: {done.erased.parts} phần nội dung, "
-        f"{done.erased.names} tên người, {done.erased.accounts} tài khoản"
+        tr(
+            "đã phục hồi đến sự kiện số {position}, theo bản sao lưu lúc {at}; đã thi hành lại các "
+            "lệnh xóa có trong sổ: {parts} phần nội dung, {names} tên người, {accounts} tài khoản",
+            position=position,
+            at=made_at,
+            **done.erased._asdict(),
+        )
     )
     if any(done.erased):
-        say("phần vừa xóa lại còn trong tệp dữ liệu cho đến khi chạy «thidua erasure reapply»")
+        say(tr("phần vừa xóa lại còn trong tệp dữ liệu cho đến khi chạy «thidua erasure reapply»"))
     if done.absent:
         say(
-            f"CHÚ Ý: tệp này không có các bảng {', '.join(done.absent)}, nên nội dung của chúng "
-            "KHÔNG được phục hồi. Có bản sao lưu đầy đủ thì hãy phục hồi bản đó vào nơi khác"
+            tr(
+                "CHÚ Ý: tệp này không có các bảng {tables}, nên nội dung của chúng KHÔNG được phục "
+                "hồi. Có bản sao lưu đầy đủ thì hãy phục hồi bản đó vào nơi khác",
+                tables=", ".join(done.absent),
+            )
         )
     if done.rights_in_doubt:
         say(
-            "vai trò, mật khẩu, khóa đọc số liệu, khóa ghi sổ bị thu hồi sau lúc sao lưu nay lại "
-            "dùng được; trước khi mở dịch vụ, hãy thu hồi lại (xem «thidua role end», "
-            "«thidua reading-pass list», «thidua acting-pass list»)"
+            tr(
+                "vai trò, mật khẩu, khóa đọc số liệu, khóa ghi sổ bị thu hồi sau lúc sao lưu nay "
+                "lại dùng được; trước khi mở dịch vụ, hãy thu hồi lại (xem «thidua role end», "
+                "«thidua reading-pass list», «thidua acting-pass list»)"
+            )
         )
     if done.kept_log:
-        say("nhật ký có sẵn trong thư mục dữ liệu được giữ nguyên, không thay bằng bản sao lưu")
+        say(tr("nhật ký có sẵn trong thư mục dữ liệu được giữ nguyên, không thay bằng bản sao lưu"))
 
 
 def reopen_command() -> None:
@@ -412,14 +444,16 @@ def _closed(owner: str) -> Iterator[None]:
 
 def _reminder(summary: Summary, keys: Keyring) -> str:
     if not summary.keys:
-        return "Ở đây không có khóa ký nào; khóa ở máy khác phải được sao lưu riêng"
+        return phrase("Ở đây không có khóa ký nào; khóa ở máy khác phải được sao lưu riêng")
     names = ", ".join(f"{key.which}.key ({key.vkey.partition('+')[0]})" for key in summary.keys)
-    says = (
-        f"Khóa ký KHÔNG nằm trong tệp này. Muốn ghi tiếp sau khi phục hồi cần có: {names}. Hãy giữ "
-        "bản sao của các khóa đó ở nơi khác, tách khỏi bản sao lưu này"
+    says = phrase(
+        "Khóa ký KHÔNG nằm trong tệp này. Muốn ghi tiếp sau khi phục hồi cần có: {names}. Hãy giữ "
+        "bản sao của các khóa đó ở nơi khác, tách khỏi bản sao lưu này",
+        names=names,
     )
     lost = [str(keys.file(key.which)) for key in _lacking(keys, summary)]
-    return f"{says}. CHÚ Ý: ở đây đang thiếu {', '.join(lost)}" if lost else says
+    warning = phrase("{reminder}. CHÚ Ý: ở đây đang thiếu {files}", reminder=says, files=lost)
+    return warning if lost else says
 
 
 def _signing(settings: Settings, owner: str, keys: Keyring) -> tuple[PublicKey, ...]:
@@ -453,10 +487,15 @@ def _expect_same_ledger(name: str, keys: Keyring, summary: Summary) -> None:
     here = {origin_of(app) for app in keys.known_apps()}
     if here and summary.origin and summary.origin not in here:
         raise CannotRun(
-            f"đây là bản sao lưu của một sổ khác: tệp thuộc nhật ký {summary.origin}, còn khóa của "
-            f"sổ «{name}» thuộc {min(here)}. Chưa ghi gì; hãy chọn đúng tệp. Muốn nhận sổ kia dưới "
-            f"tên này thì tên phải còn trống («thidua ledgers remove {name}»), và --keys phải là "
-            "khóa của sổ kia"
+            phrase(
+                "đây là bản sao lưu của một sổ khác: tệp thuộc nhật ký {origin}, còn khóa của sổ "
+                "«{name}» thuộc {own}. Chưa ghi gì; hãy chọn đúng tệp. Muốn nhận sổ kia dưới tên "
+                "này thì tên phải còn trống («thidua ledgers remove {name}»), và --keys phải là "
+                "khóa của sổ kia",
+                origin=summary.origin,
+                name=name,
+                own=min(here),
+            )
         )
 
 
@@ -468,11 +507,12 @@ def _unmet(keys: Keyring, backup: Backup) -> str:
     here = {key.which for key in _needed(keys)}
     lacking = {key.which: key.vkey.rpartition("+")[0] for key in _lacking(keys, backup.summary)}
     if backup.is_dump and (APP not in here or _are_foreign(keys, backup)):
-        lacking[APP] = ", ".join(sorted(backup.signers)) or "ứng dụng"
-    return ", ".join(
-        f"{keys.file(which)} (khóa {name}{'; đang có một khóa khác' if which in here else ''})"
-        for which, name in lacking.items()
-    )
+        lacking[APP] = ", ".join(sorted(backup.signers)) or phrase("ứng dụng")
+    files = []
+    for which, name in lacking.items():
+        other = phrase("; đang có một khóa khác") if which in here else ""
+        files.append(phrase("{file} (khóa {k}{other})", file=keys.file(which), k=name, other=other))
+    return joined(", ", files)
 
 
 def _lacking(keys: Keyring, summary: Summary) -> list[PublicKey]:
@@ -519,5 +559,5 @@ def open_backup(file: Path) -> Iterator[BinaryIO]:
 
 def _progress(part: str, end: str = "") -> None:
     if sys.stderr.isatty():
-        sys.stderr.write(f"\rđang phục hồi {part:<30}{end}")
+        sys.stderr.write(f"\r{tr('đang phục hồi')} {part:<30}{end}")
         sys.stderr.flush()

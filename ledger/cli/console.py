@@ -43,12 +43,14 @@ def expect_writable(file: Path, *, made: bool = True) -> None:
         folder = folder.parent
     account = account_name(os.geteuid())
     if not folder.is_dir() and os.access(folder.parent, os.X_OK, effective_ids=True):
-        raise CannotRun(f"không có thư mục {folder}; hãy tạo nó cho tài khoản {account} ghi được")
+        says = f"không có thư mục {folder}; hãy tạo nó cho tài khoản {account} ghi được"
+        raise CannotRun(both(says, f"There is no folder {folder}. Create it for {account}."))
     if not os.access(folder, os.W_OK | os.X_OK, effective_ids=True):
-        raise CannotRun(
+        says = (
             f"tài khoản {account} không ghi được vào thư mục {folder}: hãy chọn thư mục khác, hoặc "
             f"tạo một thư mục cho tài khoản đó: «install -d -m 700 -o {account} THƯ_MỤC»"
         )
+        raise CannotRun(both(says, f"{account} cannot write to {folder}. Choose another folder."))
 
 
 def content_of(file: Path, most: int = -1) -> bytes:

@@ -10,22 +10,29 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.audit.evidence.account import report_of
 from ledger.audit.evidence.bundle import bundle, made_at
+from ledger.audit.evidence.findings import ERASED, SOUND
 from ledger.audit.evidence.glossary import glossary
 from ledger.audit.evidence.verifier import Outside, verified
-from ledger.cli.console import complain, say
-from ledger.cli.in_english.verdicts import bundle_said
-from ledger.cli.language import is_english
+from ledger.audit.verification.finding import verdict_line
+from ledger.cli.console import complain, say, tr
 from ledger.cli.opening import Season, actor, opened, recording
 from ledger.cli.output_files import Out, Replace, expect_free, write_files
 from ledger.cli.pasting import pasteable
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.chosen_language import message_of
 from ledger.kernel.system_errors import in_words
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import log_view
-from ledger.questions.inspecting.proof import awaited
+from ledger.questions.inspecting.proof import awaited, proof_words
 from ledger.settings import Settings
 
 WAIT_SECONDS = 30
+_LIMITS = (
+    "A bundle proves that its events are genuine, in order and unchanged. It does not prove that "
+    "other streams have no further events, or that what was recorded is true."
+)
 
 Bundle = Annotated[
     Path | None, typer.Argument(metavar="[GÓI]", help="Gói chứng cứ; bỏ trống: kiểm tra sổ cái.")
@@ -88,7 +95,9 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
     with recording() if made is None else opened() as ledger:
         if made is None:
             if who is None:
-                raise typer.BadParameter("phải nêu --as NGƯỜI:CƠ_QUAN:VAI_TRÒ, hoặc --made SỐ")
+                raise typer.BadParameter(
+                    phrase("phải nêu --as NGƯỜI:CƠ_QUAN:VAI_TRÒ, hoặc --made SỐ")
+                )
             if out is not None and key is None:  # a repeated command finds its own file
                 expect_free([out], replace=replace)
             request = {"season": season, "unit": unit, "dispute": dispute, "reason": reason}
@@ -98,30 +107,33 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
             )
             put_as = actor(who, ledger)
             made = put(ledger, "evidence-bundle.make", {}, body, by=put_as, command=key).position
-            say(f"đã ghi việc lập gói: sự kiện số {made}")
+            say(tr("đã ghi việc lập gói: sự kiện số {position}", position=made))
         elif (its_season := made_at(ledger, made).facts.season) != season:
-            raise typer.BadParameter(f"gói số {made} thuộc năm {its_season}, không phải {season}")
+            actual = phrase("gói số {made} thuộc năm {season}", made=made, season=its_season)
+            asked = phrase(", không phải {season}", season=season)
+            raise typer.BadParameter(joined("", [actual, asked]))
         file = out or Path(f"goi-chung-cu-{season}-{made}.zip")
         again = pasteable("bundle", season, "--made", str(made))
         try:
             _cut(ledger, made, file, wait, again, replace=replace)
-        except CannotRun as error:
-            _complain(f"{error}. Việc lập gói đã ghi vào sổ, không mất gì; cắt lại bằng: {again}")
-        except OSError as error:
-            _complain(
-                f"hệ điều hành không cho: {in_words(error)}. Việc lập gói đã ghi vào sổ, không mất "
-                f"gì; hãy xem quyền và chỗ trống của đĩa, rồi cắt lại bằng: {again}"
-            )
+        except (CannotRun, OSError) as error:
+            cause, retry = message_of(error), phrase("cắt lại bằng: {again}", again=again)
+            if isinstance(error, OSError):
+                cause = both(f"hệ điều hành không cho: {in_words(error)}", str(error))
+                retry = phrase("hãy xem quyền và chỗ trống của đĩa, rồi {retry}", retry=retry)
+            kept = phrase("Việc lập gói đã ghi vào sổ, không mất gì; {retry}", retry=retry)
+            _complain(joined(". ", [cause, kept]))
 
 
 def _cut(ledger: Ledger, made: int, file: Path, wait: int, again: str, *, replace: bool) -> None:
     """Write a bundle to a file, once a checkpoint covers it."""
-    proof = awaited(ledger, made, wait)
-    if proof.size is None:
-        _complain(f"{proof.says} Gói cắt sau được bằng: {again}")
+    is_proven = awaited(ledger, made, wait).size is not None
+    proof = proof_words(ledger, made)
+    if not is_proven:
+        _complain(phrase("{proof} Gói cắt sau được bằng: {again}", proof=proof, again=again))
     content = bundle(ledger, made)
     write_files({file: content}, replace=replace)
-    say(f"đã ghi {file}: {len(content)} byte. {proof.says}")
+    say(tr("đã ghi {file}: {size} byte. {proof}", file=file, size=len(content), proof=proof))
 
 
 def _complain(says: str) -> NoReturn:
@@ -133,7 +145,7 @@ def policy_command() -> None:
     """In chính sách nhân chứng của nhật ký; người kiểm chứng phải nhận nó bằng đường riêng."""
     written = log_view(Settings()).policy_text()
     if written is None:
-        say("nhật ký minh bạch chưa bắt đầu", err=True)
+        say(tr("nhật ký minh bạch chưa bắt đầu"), err=True)
         raise typer.Exit(1)
     typer.echo(written, nl=False)
 
@@ -151,17 +163,14 @@ def verify_bundle(
 ) -> None:
     """Verify a bundle and exit with its code; only the policy's file determines whom to trust."""
     if policy is None:
-        raise typer.BadParameter(
-            "a bundle needs --policy, taken from outside the bundle"
-            if is_english()
-            else "kiểm chứng gói phải nêu --policy, lấy từ ngoài gói"
-        )
+        raise typer.BadParameter(phrase("kiểm chứng gói phải nêu --policy, lấy từ ngoài gói"))
     kept, proof, roots = (None if one is None else str(one) for one in (pin, consistency, tsa))
     outside = Outside(str(policy), kept, proof, roots)
     found = verified(str(bundle), outside, max_age, int(time.time()))
     report = report_of(found, glossary() if account else None, as_json=json)
-    if is_english() and not json:
-        say("\n".join(bundle_said(found, report)))
-    else:
-        say(report, nl=False)
+    # The report is the standalone verifier's, which has no English.
+    limits = [_LIMITS] * (found.code in {SOUND, ERASED})
+    verdict = prefer_english(verdict_line(found.code))
+    english = "\n".join(["Details, in Vietnamese:", report, *limits, verdict, ""])
+    say(report if json else both(report, english), nl=False)
     raise typer.Exit(found.code)

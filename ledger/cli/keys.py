@@ -10,9 +10,11 @@ import typer
 from ledger.acts.act import ACTIONS
 from ledger.acts.administering.log import recover
 from ledger.acts.submitting import put
-from ledger.cli.console import complain, say
+from ledger.cli.console import complain, say, tr
 from ledger.cli.opening import As, actor, recording
 from ledger.cli.restore_dialogue import AFTER_LOSS, next_command
+from ledger.english.phrases import phrase
+from ledger.kernel.chosen_language import message_of
 from ledger.kernel.values import DocumentRef
 from ledger.log.restored import restored
 from ledger.operations.bootstrap import (
@@ -64,11 +66,11 @@ def new_command(
         refuse_stranger(settings, keyring(settings))
     made = keyring(settings).make(*wanted)
     for file in made:
-        say(f"đã tạo {file}")
+        say(tr("đã tạo {file}", file=file))
     say(
-        "hãy sao lưu các khóa này ra nơi khác, tách khỏi bản sao lưu cơ sở dữ liệu"
+        tr("hãy sao lưu các khóa này ra nơi khác, tách khỏi bản sao lưu cơ sở dữ liệu")
         if made
-        else "không thiếu khóa nào; không có gì thay đổi"
+        else phrase("không thiếu khóa nào; không có gì thay đổi")
     )
 
 
@@ -81,7 +83,7 @@ def show_command() -> None:
         try:
             say(given().vkey)
         except KeyMissing as missing:
-            complain(str(missing))
+            complain(message_of(missing))
 
 
 Grounds = Annotated[str, typer.Option("--reason", help="Vì sao thay.")]
@@ -112,8 +114,12 @@ def replace_command(who: As, reason: Grounds, document: Paper) -> None:
             say(receipt.events[-1].facts.words())
         else:
             say(
-                f"khóa {new.k} đã công bố từ trước và đang ký: lần này không thay khóa nào, chỉ "
-                "đưa khóa đó vào chỗ khóa cũ; muốn thay khóa lần nữa thì sau đó chạy lại lệnh này"
+                tr(
+                    "khóa {key} đã công bố từ trước và đang ký: lần này không thay khóa nào, chỉ "
+                    "đưa khóa đó vào chỗ khóa cũ; muốn thay khóa lần nữa thì sau đó chạy lại lệnh "
+                    "này",
+                    key=new.k,
+                )
             )
     keys.take_over()
     _tell(settings, new)
@@ -135,7 +141,9 @@ def recover_command(who: As, reason: Grounds, document: Paper) -> None:
             refuse_behind(settings, where.service, keys)
         if mark or LOG in lost or lost == {WITNESS}:
             command = next_command(settings, where.owner, AFTER_LOSS)
-            raise CannotRun(f"Chưa ghi gì: sổ này cần cả nhật ký mới. {command}")
+            raise CannotRun(
+                phrase("Chưa ghi gì: sổ này cần cả nhật ký mới. {command}", command=command)
+            )
         with closing(open_ledger(where.owner, None, pool=1)) as ledger:
             by = actor(who, ledger)
         with keys_on_trial(keys):
@@ -151,11 +159,18 @@ def _tell(settings: Settings, new: AppKey) -> None:
     """Print who must be informed of the new key, and how."""
     if APP in keyring(settings).given:
         say(
-            "khóa đang được đặt bằng biến THIDUA_APP_KEY: hãy thay biến đó bằng dòng trong "
-            f"{keyring(settings).folder / NEXT}.key rồi khởi động lại dịch vụ"
+            tr(
+                "khóa đang được đặt bằng biến THIDUA_APP_KEY: hãy thay biến đó bằng dòng trong "
+                "{file}.key rồi khởi động lại dịch vụ",
+                file=keyring(settings).folder / NEXT,
+            )
         )
     say(
-        "hãy sao lưu khóa mới, tách khỏi bản sao lưu cơ sở dữ liệu. Người kiểm chứng thêm dòng này "
-        f"vào chính sách của mình; máy chạy nhật ký riêng thêm khóa đó thành tệp app-{new.k}.vkey "
-        f"trong thư mục khóa:\n# thidua-app {new.vkey}"
+        tr(
+            "hãy sao lưu khóa mới, tách khỏi bản sao lưu cơ sở dữ liệu. Người kiểm chứng thêm dòng "
+            "này vào chính sách của mình; máy chạy nhật ký riêng thêm khóa đó thành tệp "
+            "app-{key}.vkey trong thư mục khóa:",
+            key=new.k,
+        )
     )
+    say(f"# thidua-app {new.vkey}")

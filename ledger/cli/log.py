@@ -17,8 +17,9 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.administering.log import administrators
 from ledger.acts.submitting import put
 from ledger.audit.verification import verify_ledger
-from ledger.cli.console import complain, say
+from ledger.cli.console import complain, say, tr
 from ledger.cli.opening import As, actor, recording
+from ledger.english.phrases import phrase
 from ledger.journal.server.embedded import running_at
 from ledger.kernel.values import DocumentRef, viet_moment
 from ledger.log.advice import TROUBLES
@@ -57,6 +58,11 @@ AsAdmin = Annotated[str | None, typer.Option("--as", help="Người làm: NGƯ�
 Reason = Annotated[str | None, typer.Option("--reason", help="Vì sao.")]
 Paper = Annotated[str | None, typer.Option("--document", help="Theo văn bản nào, như in trên đó.")]
 
+_TELL_WITNESSES = phrase(
+    "Nhân chứng ở nơi khác và người kiểm chứng phải được báo khóa công khai của nhật ký mới, bằng "
+    "đường riêng. Nhân chứng thêm dòng này vào tệp --logs của mình rồi khởi động lại; chưa đủ nhân "
+    "chứng làm việc đó thì chưa có điểm kiểm mới:"
+)
 _YES = {"đúng", "dung"}
 
 log_app = typer.Typer(help="Nhật ký minh bạch.", no_args_is_help=True)
@@ -110,9 +116,9 @@ def succeed_command(
         if who is None:
             made = adopt(settings, where, keys, log)
             say(
-                f"đã lập nhật ký {made}"
+                tr("đã lập nhật ký {log}", log=made)
                 if made
-                else "nhật ký của sổ đã ở đây; không có gì thay đổi"
+                else phrase("nhật ký của sổ đã ở đây; không có gì thay đổi")
             )
         else:
             with closing(open_ledger(where.service, None, pool=1)) as ledger:
@@ -132,18 +138,17 @@ def say_new_key(settings: Settings, *, lost_key: bool = False) -> None:
     """Print the public key of a successor log, and who must be told."""
     if lost_key:
         folder = keyring(settings).folder
-        say(f"Hãy cất riêng các khóa mới trong {folder}, và trao lại chính sách kiểm chứng.")
+        say(
+            tr(
+                "Hãy cất riêng các khóa mới trong {folder}, và trao lại chính sách kiểm chứng.",
+                folder=folder,
+            )
+        )
     if name_of(log_directory(settings)) and (policy := log_view(settings).policy()):
-        say(TELL_WITNESSES.format(policy.logs[-1].text()))
+        say(_TELL_WITNESSES)
+        say(f"log {policy.logs[-1].text()}")
         if settings.witness is not None:
-            say("Riêng nhân chứng đã in lời mời thì tự biết khóa này khi dịch vụ chạy lại.")
-
-
-TELL_WITNESSES = (
-    "Nhân chứng ở nơi khác và người kiểm chứng phải được báo khóa công khai của nhật ký mới, bằng "
-    "đường riêng. Nhân chứng thêm dòng này vào tệp --logs của mình rồi khởi động lại; chưa đủ nhân "
-    "chứng làm việc đó thì chưa có điểm kiểm mới:\nlog {}"
-)
+            say(tr("Riêng nhân chứng đã in lời mời thì tự biết khóa này khi dịch vụ chạy lại."))
 
 
 @log_app.command("clock")

@@ -7,12 +7,12 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.console import UNKNOWN, say
-from ledger.cli.language import is_english
+from ledger.cli.console import UNKNOWN, say, tr
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, extended
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.json_input import shown
-from ledger.kernel.refusals import Invalid, LedgerError
+from ledger.kernel.refusals import Invalid, LedgerError, Sought, Unknown
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.operations.bootstrap.opening import configured
 from ledger.questions import cuts
@@ -40,7 +40,7 @@ Unit = Annotated[str, typer.Argument(metavar="ĐƠN_VỊ", help="Mã đơn vị.
 Cluster = Annotated[str, typer.Argument(metavar="CỤM", help="Mã cụm, khối.")]
 
 
-EMPTY = "sổ còn trống: chưa ghi sự kiện nào"
+_LISTED = 20
 _MOMENTS = (
     "--as-of takes a position such as 125, a day such as 2024-12-20, or a time such as "
     "2024-12-20T08:00:00+07:00, in the years 2000 to 2100"
@@ -52,8 +52,25 @@ def opened() -> Iterator[Ledger]:
     """Yield the configured ledger for reading."""
     with configured(Settings()) as ledger, _citing(ledger):
         if not ledger.journal.head()[0]:
-            say("The ledger is empty." if is_english() else EMPTY, err=True)
-        yield ledger
+            say(tr("sổ còn trống: chưa ghi sự kiện nào"), err=True)
+        try:
+            yield ledger
+        except Unknown as unknown:
+            if unknown.sought:
+                unknown.tell([unknown.errors[0]._replace(says=_with_codes(ledger, unknown.sought))])
+            raise
+
+
+def _with_codes(ledger: Ledger, sought: Sought) -> str:
+    """Return a refusal with the codes that exist, unless the sought one is among them."""
+    known = sorted(s.removeprefix(sought.prefix) for s in ledger.journal.streams(sought.prefix))
+    if not known or sought.code in known:
+        return sought.says
+    codes = ", ".join(known[:_LISTED]) + ", …" * bool(known[_LISTED:])
+    says = extended(sought.says, after=both(f"; mã hiện có: {codes}", f"Known codes: {codes}."))
+    if alike := next((code for code in known if code.casefold() == sought.code.casefold()), None):
+        return extended(says, after=both(f"; có phải là {alike}?", f"Did you mean {alike}?"))
+    return says
 
 
 @contextmanager
@@ -92,7 +109,7 @@ def moment(given: str | None) -> int | datetime | None:
     try:
         return cuts.moment(given)
     except Invalid as invalid:
-        says = _MOMENTS if is_english() else invalid.says
+        says = in_chosen_language(both(invalid.says, _MOMENTS))
         raise typer.BadParameter(f"«{shown(given)}»: {says}") from None
 
 

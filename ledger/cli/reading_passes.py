@@ -5,11 +5,10 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.console import say
+from ledger.cli.console import say, tr
 from ledger.cli.opening import As, actor, day, opened, recording
 from ledger.cli.writing import record_act
 from ledger.kernel.actors import Role
-from ledger.kernel.values import viet_day, viet_moment
 from ledger.office.reading_passes.overview import ListedPass, listed, own_passes, revoke_own
 from ledger.office.reading_passes.secret import issue, issue_acting
 
@@ -53,7 +52,7 @@ def issue_command(
             new = issue_acting(ledger, name, day(until), by=actor(by, ledger), by_operator=True)
         else:
             new = issue(ledger, name, day(until), by=actor(by, ledger))
-    say(f"{new.issued.words()}. Hãy chép ngay, vì khóa không in lại được:")
+    say(tr("{issued}. Hãy chép ngay, vì khóa không in lại được:", issued=new.issued.words()))
     say(new.secret)
 
 
@@ -72,7 +71,7 @@ def list_command(
     for row in rows:
         say(row.model_dump_json() if json else _line(row))
     if not rows and not json:
-        say("chưa cấp khóa nào")
+        say(tr("chưa cấp khóa nào"))
 
 
 @passes.command("revoke")
@@ -87,19 +86,19 @@ def revoke_command(
         who = actor(by, ledger)
         if _is_acting(context) and who.role is not Role.ADMIN:
             revoke_own(ledger, number, who.person)
-            say(f"Đã thu hồi khóa số {number}")
+            say(tr("Đã thu hồi khóa số {number}", number=number))
         else:
             record_act(ledger, "reading-pass.revoke", {}, who, pass_number=number)
 
 
 def _line(row: ListedPass) -> str:
-    end = f"{'dùng đến hết' if row.valid else 'đã hết hạn sau'} ngày {viet_day(row.until)}"
+    end = tr("dùng đến hết ngày {day}" if row.valid else "đã hết hạn sau ngày {day}", day=row.until)
     if row.revoked_at:
-        end = f"đã thu hồi lúc {viet_moment(row.revoked_at)}"
+        end = tr("đã thu hồi lúc {at}", at=row.revoked_at)
     elif row.lapsed:
-        end = "hết hiệu lực vì vai trò hoặc tài khoản đã đổi"
-    used = f"dùng gần nhất lúc {viet_moment(row.last_used)}" if row.last_used else "chưa dùng"
-    left = ["người cấp không còn là quản trị"] if row.valid and row.issuer_left else []
+        end = tr("hết hiệu lực vì vai trò hoặc tài khoản đã đổi")
+    used = tr("dùng gần nhất lúc {at}", at=row.last_used) if row.last_used else tr("chưa dùng")
+    left = [tr("người cấp không còn là quản trị")] if row.valid and row.issuer_left else []
     if who := row.acts_as:
-        left = [f"ghi sổ nhân danh {who.person}:{who.body}:{who.role.value}"]
-    return "\t".join([str(row.number), row.name or "(tên đã xóa)", end, used, *left])
+        left = [tr("ghi sổ nhân danh {actor}", actor=f"{who.person}:{who.body}:{who.role.value}")]
+    return "\t".join([str(row.number), row.name or tr("(tên đã xóa)"), end, used, *left])

@@ -2,18 +2,22 @@
 
 import shlex
 from contextlib import closing, suppress
+from datetime import datetime
 from pathlib import Path
 
 import typer
 
 from ledger import demo
 from ledger.acts.administering.log import administrators
-from ledger.cli.console import say
+from ledger.cli.console import say, tr
 from ledger.cli.first_sign_in import how_to_sign_in
+from ledger.cli.language import is_english
 from ledger.cli.log import say_new_key
 from ledger.cli.pasting import pasteable, program_name
+from ledger.english.phrases import phrase
 from ledger.kernel.actors import Actor
-from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.bilingual import joined
+from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import DocumentRef
 from ledger.office.desk.local_accounts import known_as, local_accounts, person_called
@@ -23,15 +27,16 @@ from ledger.operations.successor_log import succeed
 from ledger.settings import Settings, office_data_directory
 
 AFTER_LOSS = "log succeed --lost-key"
-_REASON = "Phục hồi sổ từ bản sao lưu"
-_NO_PAPER = "Bản sao lưu, không có văn bản riêng"
-_AGREES = {"có": True, "co": True, "c": True, "không": False, "khong": False, "k": False}
+_REASON = phrase("Phục hồi sổ từ bản sao lưu")
+_NO_PAPER = phrase("Bản sao lưu, không có văn bản riêng")
+_AGREES = dict.fromkeys(("có", "co", "c", "yes", "y"), True)
+_AGREES |= dict.fromkeys(("không", "khong", "k", "no", "n"), False)
 
 
 def ask_place(settings: Settings) -> Settings:
     """Return the settings to restore with. If they name no place, `start` would look elsewhere."""
     named = settings.database_url is not None or "data" in settings.model_fields_set
-    if named or not _agrees("Đây là sổ của cơ quan, vẫn mở bằng «thidua start»?"):
+    if named or not _agrees(tr("Đây là sổ của cơ quan, vẫn mở bằng «thidua start»?")):
         return settings
     return settings.model_copy(update={"data": office_data_directory()})
 
@@ -39,8 +44,8 @@ def ask_place(settings: Settings) -> Settings:
 def ask_keys() -> Path | None:
     """Return the folder of the saved keys, quoted or not; None: they are lost."""
     while True:
-        typed = _ask("Thư mục khóa (keys) đã cất riêng nằm ở đâu? (Mất hẳn thì gõ «mất»)")
-        if known_as(typed) in {"mất", "mat"}:
+        typed = _ask(tr("Thư mục khóa (keys) đã cất riêng nằm ở đâu? (Mất hẳn thì gõ «mất»)"))
+        if known_as(typed) in {"mất", "mat", "lost"}:
             return None
         readings = [typed]
         with suppress(ValueError):
@@ -49,23 +54,29 @@ def ask_keys() -> Path | None:
             with suppress(RuntimeError):  # an unknown ~user
                 if (folder := Path(reading).expanduser()).is_dir():
                     return folder
-        say("Không có thư mục đó. Hãy gõ lại, hoặc bấm Ctrl+C để thôi.")
+        say(tr("Không có thư mục đó. Hãy gõ lại, hoặc bấm Ctrl+C để thôi."))
 
 
-def ask_to_go_on(settings: Settings, owner: str, made_at: str, *, lost_key: bool = False) -> None:
+def ask_to_go_on(
+    settings: Settings, owner: str, made_at: datetime, *, lost_key: bool = False
+) -> None:
     """Say what may be lost, and begin the successor log in the name of an administrator."""
     say(
-        f"\nNhững gì ghi sau {made_at} không có trong bản này: phải ghi lại theo văn bản, trước "
-        "hết là các lệnh xóa theo luật.\nSổ chỉ được ghi ở một nơi. Nếu chỉ thử phục hồi, hoặc máy "
-        "cũ còn chạy được (khi đó dùng «thidua backup TỆP --move» ở máy cũ), hãy trả lời «không»."
+        tr(
+            "\nNhững gì ghi sau {at} không có trong bản này: phải ghi lại theo văn bản, trước hết "
+            "là các lệnh xóa theo luật.\nSổ chỉ được ghi ở một nơi. Nếu chỉ thử phục hồi, hoặc máy "
+            "cũ còn chạy được (khi đó dùng «thidua backup TỆP --move» ở máy cũ), hãy trả lời "
+            "«không».",
+            at=made_at,
+        )
     )
     admins, begun = _administrators(owner), None
     try:
-        if not admins or not _agrees("Từ nay ghi tiếp sổ ở máy này?"):
+        if not admins or not _agrees(tr("Từ nay ghi tiếp sổ ở máy này?")):
             return
         by = _ask_who(admins)
-        reason = _ask("Vì sao phải phục hồi?", _REASON)
-        paper = DocumentRef(printed=_ask("Theo văn bản nào?", _NO_PAPER))
+        reason = _ask(tr("Vì sao phải phục hồi?"), as_recorded(_REASON))
+        paper = DocumentRef(printed=_ask(tr("Theo văn bản nào?"), as_recorded(_NO_PAPER)))
         with addresses(settings, there=True) as where:
             keys = keyring(settings)
             begun = succeed(
@@ -73,11 +84,12 @@ def ask_to_go_on(settings: Settings, owner: str, made_at: str, *, lost_key: bool
             )
     finally:
         if begun is None:
-            say("\nSổ đã phục hồi nhưng chưa ghi tiếp được. Chạy lại lệnh vừa rồi để trả lời lại.")
+            again = tr("Chạy lại lệnh vừa rồi để trả lời lại.")
+            say(f"\n{tr('Sổ đã phục hồi nhưng chưa ghi tiếp được.')} {again}")
             say(next_command(settings, owner, AFTER_LOSS if lost_key else "log succeed"))
-    say(f"\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {begun.position}.")
+    say(tr("\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {at}.", at=begun.position))
     say_new_key(settings, lost_key=lost_key)
-    say(f"\nSổ đã ghi tiếp được. {how_to_open(settings, owner)}")
+    say(tr("\nSổ đã ghi tiếp được. {how}", how=how_to_open(settings, owner)))
 
 
 def how_to_open(settings: Settings, owner: str) -> str:
@@ -85,22 +97,22 @@ def how_to_open(settings: Settings, owner: str) -> str:
     with closing(open_ledger(owner, None, pool=1)) as ledger:
         verb = "serve" if demo.seed_state(ledger) in {"BEGUN", "TOLD"} else "start"
         lines = how_to_sign_in(ledger, settings)
-    signing_in = "".join(f"{in_chosen_language(line)}\n" for line in lines)
     if settings.database_url:
-        return f"{signing_in}Hãy mở lại dịch vụ."
-    command = _command(settings, verb)
-    aside = "" if settings.data == office_data_directory() else ", nên phải gõ cả THIDUA_DATA"
-    return f"{signing_in}Sổ nằm trong {settings.data}{aside}. Mở sổ bằng:\n  {command}"
+        return joined("\n", [*lines, phrase("Hãy mở lại dịch vụ.")])
+    is_usual = settings.data == office_data_directory()
+    aside = "" if is_usual else phrase(", nên phải gõ cả THIDUA_DATA")
+    place = phrase("Sổ nằm trong {folder}{aside}. Mở sổ bằng:", folder=settings.data, aside=aside)
+    return joined("\n", [*lines, place, f"  {_command(settings, verb)}"])
 
 
 def next_command(settings: Settings, owner: str, command: str = "log succeed") -> str:
     """Return the command that lets the ledger record again, in full, for each administrator."""
     actors = [f"{login}:{by.body}:ADMIN" for by, login in _administrators(owner).items()]
-    why = "--reason", _REASON, "--document", _NO_PAPER
-    return "Lệnh để ghi tiếp (sửa lý do, văn bản cho đúng):" + "".join(
-        "\n  " + _command(settings, *command.split(), "--as", who, *why)
-        for who in actors or ["NGƯỜI:CƠ_QUAN:ADMIN"]
-    )
+    words = [*["--lang", "en"] * is_english(), *command.split()]
+    why = "--reason", as_recorded(_REASON), "--document", as_recorded(_NO_PAPER)
+    heading = phrase("Lệnh để ghi tiếp (sửa lý do, văn bản cho đúng):")
+    actors = actors or [tr("NGƯỜI:CƠ_QUAN:ADMIN")]
+    return joined("\n  ", [heading, *(_command(settings, *words, "--as", a, *why) for a in actors)])
 
 
 def _administrators(owner: str) -> dict[Actor, str]:
@@ -116,12 +128,12 @@ def _administrators(owner: str) -> dict[Actor, str]:
 
 def _ask_who(admins: dict[Actor, str]) -> Actor:
     while True:
-        say(f"Người quản trị của sổ: {', '.join(dict.fromkeys(admins.values()))}.")
-        typed = known_as(_ask("Tên đăng nhập của bạn?"))
+        say(tr("Người quản trị của sổ: {logins}.", logins=[*dict.fromkeys(admins.values())]))
+        typed = known_as(_ask(tr("Tên đăng nhập của bạn?")))
         for by, login in admins.items():
             if typed == known_as(login):
                 return by
-        say("Đó không phải tên đăng nhập của một người quản trị.")
+        say(tr("Đó không phải tên đăng nhập của một người quản trị."))
 
 
 def _command(settings: Settings, *words: str) -> str:
@@ -134,8 +146,8 @@ def _command(settings: Settings, *words: str) -> str:
 
 
 def _agrees(question: str) -> bool:
-    while (answer := _AGREES.get(known_as(_ask(f"{question} (có/không)")))) is None:
-        say("Hãy gõ «có» hoặc «không».")
+    while (answer := _AGREES.get(known_as(_ask(f"{question} ({tr('có/không')})")))) is None:
+        say(tr("Hãy gõ «có» hoặc «không»."))
     return answer
 
 

@@ -7,11 +7,13 @@ import typer
 
 from ledger.cli.console import say
 from ledger.cli.opening import Json
-from ledger.kernel.values import viet_moment
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.operations.bootstrap import CannotRun, warn
 from ledger.proofs.paper_signatures.reader import pdf_reader
 from ledger.proofs.paper_signatures.trust import items_of_folder, trust_store
-from ledger.proofs.paper_signatures.verdicts import verdict_on
+from ledger.proofs.paper_signatures.verdicts import verdict_lines, verdict_on
 from ledger.settings import Settings
 
 
@@ -33,20 +35,25 @@ def signatures_command(
     Mã thoát 0 khi tệp nào cũng hợp lệ hoặc không có chữ ký số; nếu không thì 1.
     """
     if missing := [str(path) for path in files if not path.is_file()]:
-        raise CannotRun(f"không có tệp {', '.join(missing)}")
+        raise CannotRun(phrase("không có tệp {missing}", missing=", ".join(missing)))
     items, faults = items_of_folder(certificates or Settings().certificates)
     trust, verdicts = trust_store(items), set()
     faults += (
-        f"không dùng mục có dấu vân tay {o.fingerprint}: {o.fault}" for o in items if o.fault
+        phrase("không dùng mục có dấu vân tay {id}: {why}", id=o.fingerprint, why=o.fault)
+        for o in items
+        if o.fault
     )
     faults += (
-        f"chứng thư gốc có dấu vân tay {one.fingerprint} chưa được tin; nếu nơi cấp xác nhận, "
-        "hãy lấy dấu đó làm tên tệp"
+        phrase(
+            "chứng thư gốc có dấu vân tay {fingerprint} chưa được tin; nếu nơi cấp xác nhận, hãy "
+            "lấy dấu đó làm tên tệp",
+            fingerprint=one.fingerprint,
+        )
         for one in items
         if one.kind == "ROOT" and one.fingerprint not in trust.roots and not one.fault
     )
     if not items:
-        faults.append("chưa có chứng thư nào: lệnh này chỉ đọc thư mục của --certificates")
+        faults.append(phrase("chưa có chứng thư nào: lệnh này chỉ đọc thư mục của --certificates"))
     for fault in faults:
         warn(fault)
     with pdf_reader(trust) as read:
@@ -57,13 +64,9 @@ def signatures_command(
             if json:
                 say(answer.model_dump_json())
                 continue
-            signers = [
-                f"{'Người ký' if one.verified else 'Chưa xác minh'}: {one.who}"
-                + (f", lúc {viet_moment(one.signed_at)}" if one.signed_at else "")
-                + (" (tự ghi)" if one.signed_at and not one.timestamped else "")
-                for one in answer.signatures
-            ]
-            say(f"{path}: {answer.says}")
-            for line in filter(None, dict.fromkeys([report.head.line, *signers, *answer.notes])):
-                say(f"  {line}")
+            says, *notes = verdict_lines(file, report)
+            say(joined(": ", [str(path), says]))
+            signers = (signature.line for signature in answer.signatures)
+            for line in filter(None, dict.fromkeys([report.head.line, *signers, *notes])):
+                say(f"  {in_chosen_language(line)}")
     raise typer.Exit(0 if verdicts <= {"VALID", "UNSIGNED"} else 1)

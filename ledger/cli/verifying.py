@@ -2,6 +2,8 @@
 
 import sys
 import time
+from collections import Counter
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Annotated
 
@@ -10,8 +12,8 @@ import typer
 
 from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, TAMPERED, VERDICTS
 from ledger.audit.verification import Request, VerificationResult, verify_ledger
-from ledger.audit.verification.finding import SIGNED
-from ledger.cli.console import complain, say
+from ledger.audit.verification.finding import SIGNED, verdict_line
+from ledger.cli.console import complain, say, tr
 from ledger.cli.evidence import (
     Bundle,
     Consistency,
@@ -22,16 +24,14 @@ from ledger.cli.evidence import (
     WithAccount,
     verify_bundle,
 )
-from ledger.cli.in_english.verdicts import verification_said
-from ledger.cli.language import is_english
 from ledger.cli.output_files import Replace, expect_free, write_files
-from ledger.cli.screen import All, is_brief, show
+from ledger.cli.screen import All, is_brief, say_lines
+from ledger.english.phrases import phrase
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
 from ledger.kernel.bilingual import both, prefer_english
-from ledger.kernel.chosen_language import marked, message_of
+from ledger.kernel.chosen_language import in_chosen_language, marked, message_of
 from ledger.kernel.system_errors import in_words
-from ledger.kernel.values import counted
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import addresses, keyring
 from ledger.operations.bootstrap.verdicts import verify_and_note
@@ -61,11 +61,6 @@ Json = Annotated[
 ]
 EVERY_SECONDS = 0.5
 _EXAMPLES = 2
-_STILL_FAILED = f"Sổ ngừng xuất số liệu cho đến khi qua một lần kiểm chứng toàn bộ; {WHAT_TO_DO}"
-_STILL_FAILED_IN_ENGLISH = (
-    "Feeds and documents are refused until a full verification passes; see "
-    "docs/operator/incidents.md"
-)
 
 
 def register(app: typer.Typer) -> None:
@@ -119,13 +114,11 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
         raise typer.Exit(2) from None
     if not (quick or since or no_signatures):
         note_verdict(settings, found)
-    if is_english() and not json:
-        say("\n".join(verification_said(request, found, whole=not is_brief(whole=whole))))
-    elif is_brief(whole=whole or json) and (found.events or found.code != SOUND):
-        _show(found)
+    if json:
+        for finding in (*found.findings, *found.erased, *found.noted):
+            say(finding.as_json())
     else:
-        _say(found, json=json)
-    if not json:
+        say_lines(_lines(request, found, whole=not is_brief(whole=whole)))
         _say_verdict(settings, found, is_own=not (policy or pin))
     if save and found.code in {SOUND, ERASED}:
         _save_checkpoint(save, found, replace=replace)
@@ -154,13 +147,14 @@ def _say_verdict(settings: Settings, result: VerificationResult, *, is_own: bool
     verdict = VerdictFile(settings.log_home).read()
     is_unsigned = any(f.check == SIGNED and f.code == TAMPERED for f in result.findings)
     if verdict.failures:
-        complain(_STILL_FAILED_IN_ENGLISH if is_english() else _STILL_FAILED)
-    elif is_own and is_unsigned and not verdict.losses:
         complain(
-            "Note: this host may only lack public keys (the files app*.vkey)"
-            if is_english()
-            else "CHÚ Ý: có thể máy này chỉ thiếu khóa công khai (các tệp app*.vkey)"
+            phrase(
+                "Sổ ngừng xuất số liệu cho đến khi qua một lần kiểm chứng toàn bộ; {advice}",
+                advice=WHAT_TO_DO,
+            )
         )
+    elif is_own and is_unsigned and not verdict.losses:
+        complain(tr("CHÚ Ý: có thể máy này chỉ thiếu khóa công khai (các tệp app*.vkey)"))
 
 
 def note_verdict(settings: Settings, result: VerificationResult) -> None:
@@ -169,47 +163,41 @@ def note_verdict(settings: Settings, result: VerificationResult) -> None:
     note_outcome(settings.data, "verification", VERDICTS[result.code], good=good)
 
 
-def _show(result: VerificationResult) -> None:
-    """Print the verdict, then of every check its first findings and a count of the others."""
-    findings = [*result.findings, *result.erased, *result.noted]
-    by_check: dict[str, list[str]] = {}
+def _lines(request: Request, result: VerificationResult, *, whole: bool) -> Iterator[str]:
+    """Yield the findings, how far the checks went, and the verdict, which scripts read last.
+
+    Unless `whole`, each check shows only its first findings, so that it hides no other's.
+    """
+    counts = Counter[str]()
+    findings = (*result.findings, *result.erased, *result.noted)
     for finding in sorted(findings, key=lambda finding: GRAVEST_FIRST.index(finding.code)):
-        # The operator's guide says what to do by the name of the check.
-        row = f"· {finding.where} ({finding.check}): {finding.says}"
-        by_check.setdefault(finding.check, []).append(row)
-    rows, abridged = [], False
-    for alike in by_check.values():
-        rows += alike[:_EXAMPLES]
-        if others := alike[_EXAMPLES:]:
-            rows.append(f"  … và {counted(len(others))} điều cùng loại.")
-            abridged = True
-    verdict = (
-        "Sổ cái đúng: không có sai lệch nào" if result.code == SOUND else VERDICTS[result.code]
-    )
-    faults = f"Có {counted(len(result.findings))} sai lệch." if result.findings else ""
-    show([verdict, faults], rows, [f"· {remark}" for remark in result.remarks], abridged=abridged)
+        counts[finding.check] += 1
+        if whole or counts[finding.check] <= _EXAMPLES:
+            yield f"· {in_chosen_language(marked(finding.line))}"
+    yield from (f"· {in_chosen_language(marked(remark))}" for remark in result.remarks)
+    if not whole and max(counts.values(), default=0) > _EXAMPLES:
+        yield tr("Muốn xem mọi phát hiện thì thêm --all.")
+    for check, count in counts.items():
+        yield tr("Số phát hiện của phép kiểm «{check}»: {count}", check=check, count=count)
+    yield from _extent(request, result)
+    if result.events or result.code != SOUND:
+        yield verdict_line(result.code)
+    else:
+        yield tr("sổ trống: chưa có sự kiện nào được ghi, nên không có gì để kiểm chứng")
 
 
-def _say(found: VerificationResult, *, json: bool) -> None:
-    for finding in [*found.findings, *found.erased]:
-        if json:
-            say(finding.as_json())
-        else:
-            say(finding.line)
-    for finding in found.noted:
-        say(finding.as_json() if json else f"· {finding.where}: {finding.says}")
-    if json:
-        return
-    for remark in found.remarks:
-        say(f"· {remark}")
-    if found.code == SOUND and not found.events:
-        say("sổ trống: chưa có sự kiện nào được ghi, nên không có gì để kiểm chứng")
-    elif found.code == SOUND or not found.findings:
-        say("sổ cái đúng: không có sai lệch nào")
-    if found.findings:
-        say(f"Có {counted(len(found.findings))} sai lệch.")
-    if found.code != SOUND:  # scripts read the last line
-        say(f"KẾT LUẬN {found.code}: {VERDICTS[found.code]}")
+def _extent(request: Request, result: VerificationResult) -> Iterator[str]:
+    yield tr("Số sự kiện trong sổ: {count}", count=result.events)
+    if request.quick:
+        yield tr("Kiểm tra nhanh: chỉ đọc thứ tự, các lệnh, quy định và các sự kiện cuối.")
+    elif result.newest is None:
+        yield tr("Chưa có điểm kiểm đáng tin nào của nhật ký xác nhận các sự kiện này.")
+    elif result.code in {SOUND, ERASED} and not request.is_vouched_for(result.events):
+        yield tr("Chưa có nhân chứng độc lập nào ký các sự kiện mới nhất.")
+    if request.since:
+        yield tr("Chỉ đọc phần sau điểm kiểm của --since.")
+    if not request.signatures:
+        yield tr("Không kiểm tra chữ ký của ứng dụng.")
 
 
 class _Progress:
@@ -226,6 +214,6 @@ class _Progress:
         self._printed = now
         rate = int(done / max(now - self._began, 0.001))
         end = "\n" if done == of else "   "
-        events, second = ("events", "s") if is_english() else ("sự kiện", "giây")
-        sys.stderr.write(f"\r{done}/{of} {events}, {rate}/{second}{end}")
+        progress = tr("{done}/{of} sự kiện, {rate}/giây", done=done, of=of, rate=rate)
+        sys.stderr.write(f"\r{progress}{end}")
         sys.stderr.flush()

@@ -12,6 +12,7 @@ from psycopg import Connection
 from psycopg.rows import tuple_row
 
 from ledger.aggregates.log import key_id
+from ledger.english.phrases import phrase
 from ledger.journal.log_history import log_state
 from ledger.proofs.signing.entry import KEY_AT, KEY_DIGITS
 from ledger.proofs.signing.keys import AppKey, KeyUnusable
@@ -120,12 +121,21 @@ def _unknown(found: Iterable[AppKey], now: NextKey) -> KeyUnknown:
     keys = ", ".join(here)
     if any(k in now.retired for k in here):
         return KeyUnknown(
-            f"khóa ứng dụng {keys} đã được thay bằng khóa {now.k}, mà khóa đó không có ở đây. Chưa "
-            "ghi gì. Hãy đặt khóa mới vào đúng chỗ (app.key trong thư mục khóa); chỉ khi dùng "
-            "THIDUA_APP_KEY mới phải sửa biến đó rồi khởi động lại"
+            phrase(
+                "khóa ứng dụng {keys} đã được thay bằng khóa {current}, mà khóa đó không có ở đây. "
+                "Chưa ghi gì. Hãy đặt khóa mới vào đúng chỗ (app.key trong thư mục khóa); chỉ khi "
+                "dùng THIDUA_APP_KEY mới phải sửa biến đó rồi khởi động lại",
+                keys=keys,
+                current=now.k,
+            )
         )
     return KeyUnknown(
-        f"sổ không biết khóa ứng dụng {keys}: khóa đang ký là {now.k}. Chưa ghi gì. Nếu đây là "
-        "nhầm địa chỉ cơ sở dữ liệu hoặc thư mục khóa thì sửa lại. Nếu muốn thay khóa: đặt lại "
-        "khóa cũ rồi chạy «thidua keys replace»; khóa cũ đã mất thì chạy «thidua keys recover»"
+        phrase(
+            "sổ không biết khóa ứng dụng {keys}: khóa đang ký là {current}. Chưa ghi gì. Nếu đây "
+            "là nhầm địa chỉ cơ sở dữ liệu hoặc thư mục khóa thì sửa lại. Nếu muốn thay khóa: đặt "
+            "lại khóa cũ rồi chạy «thidua keys replace»; khóa cũ đã mất thì chạy «thidua keys "
+            "recover»",
+            keys=keys,
+            current=now.k,
+        )
     )

@@ -18,6 +18,7 @@ from typing import Literal, NamedTuple
 
 from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
+from ledger.english.phrases import phrase
 from ledger.kernel import durable
 from ledger.kernel.bilingual import both, extended
 from ledger.kernel.values import viet_moment
@@ -25,7 +26,7 @@ from ledger.kernel.values import viet_moment
 FILE_NAME = "verdicts.jsonl"
 DELETED = "deleted/"
 """Begins the subject of a stream that has no event left."""
-WHAT_TO_DO = "xem docs/operator/incidents.md, mục «Khi sổ bị sửa»"
+WHAT_TO_DO = phrase("xem docs/operator/incidents.md, mục «Khi sổ bị sửa»")
 
 
 def with_advice(says: str) -> str:

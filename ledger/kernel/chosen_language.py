@@ -27,6 +27,11 @@ def in_chosen_language(message: str) -> str:
     return prefer_english(message) if _IS_ENGLISH.get() else message
 
 
+def as_recorded(name: str) -> str:
+    """Return a name or reason that we supply for the user, as plain text in the chosen language."""
+    return str(in_chosen_language(name))
+
+
 def marked(message: str) -> str:
     """Return a message that, if it has no English, tells an English reader so.
 

@@ -10,7 +10,7 @@ not cover program failures, such as an unavailable database or a violated invari
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from datetime import date
 from decimal import Decimal
-from typing import Any, ClassVar, Literal, NamedTuple, TypedDict, TypeVar, Unpack, cast
+from typing import Any, ClassVar, Literal, NamedTuple, Self, TypedDict, TypeVar, Unpack, cast
 
 from ledger.kernel.bilingual import both, extended
 
@@ -205,6 +205,20 @@ class Unknown(LedgerError):
     """The season, unit, event or page does not exist (404)."""
 
     code = "unknown"
+    sought: "Sought | None" = None
+
+    def among(self, prefix: str, code: str, says: str | None = None) -> Self:
+        """Note which code was not found, so that a command can list those that exist."""
+        self.sought = Sought(prefix, code, says or self.says)
+        return self
+
+
+class Sought(NamedTuple):
+    """A code, the prefix of the streams of its kind, and the refusal without a list of codes."""
+
+    prefix: str
+    code: str
+    says: str
 
 
 class RecordedLater(Unknown):

@@ -18,6 +18,7 @@ from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.journal.server.connecting import expect_primary
 from ledger.journal.verdict import WHAT_TO_DO
+from ledger.kernel.bilingual import both
 from ledger.kernel.system_errors import is_there
 from ledger.log.advice import ALARMS
 from ledger.log.alarm import Alarm, CannotRun
@@ -200,4 +201,11 @@ def _has_last_leaf(connection: Connection[TupleRow], size: int, read: TileReader
 
 
 def _behind(finding: str) -> LedgerBehind:
-    return LedgerBehind(f"Không ghi tiếp được: {finding}. {ALARMS['BEHIND']}")
+    return LedgerBehind(
+        both(
+            f"Không ghi tiếp được: {finding}. {ALARMS['BEHIND']}",
+            "Nothing can be recorded: the ledger lacks events that its log has signed. Restore a "
+            "newer backup. If there is none, stop the service, tell the inspectors and the "
+            "witnesses, and run «thidua log succeed».",
+        )
+    )

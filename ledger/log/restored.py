@@ -10,6 +10,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
 
+from ledger.english.phrases import phrase
 from ledger.kernel import durable
 from ledger.kernel.values import viet_moment
 from ledger.proofs.merkle.reading import HASH_BYTES, base64_of, bytes_of
@@ -32,15 +33,17 @@ class Restored(NamedTuple):
 
     def says(self) -> str:
         """Return why nothing may be recorded, and what to do."""
-        return (
-            f"Không ghi tiếp được: sổ này phục hồi từ bản sao lưu lúc {self.when()}, đến sự kiện "
-            f"số {self.position}, và có thể thiếu những gì được ghi sau đó. Các lệnh xem và "
-            "«thidua verify» chạy được ngay; dịch vụ («thidua serve») chưa mở được. Cần "
-            "làm trước khi mở dịch vụ: (1) mở nhật ký nối tiếp: gõ lại lệnh «thidua restore» và "
-            "trả lời các câu hỏi, hoặc «thidua log succeed --as NGƯỜI:CƠ_QUAN:ADMIN --reason "
-            "LÝ_DO --document VĂN_BẢN» (NGƯỜI là tên đăng nhập); (2) ghi lại theo văn bản mọi "
-            "lệnh xóa theo luật có sau thời điểm đó. Nếu máy cũ còn chạy được thì đừng dùng bản "
-            "này: lập bản chuyển máy bằng «thidua backup TỆP --move» rồi phục hồi bản đó"
+        return phrase(
+            "Không ghi tiếp được: sổ này phục hồi từ bản sao lưu lúc {at}, đến sự kiện số "
+            "{position}, và có thể thiếu những gì được ghi sau đó. Các lệnh xem và «thidua verify» "
+            "chạy được ngay; dịch vụ («thidua serve») chưa mở được. Cần làm trước khi mở dịch vụ: "
+            "(1) mở nhật ký nối tiếp: gõ lại lệnh «thidua restore» và trả lời các câu hỏi, hoặc "
+            "«thidua log succeed --as NGƯỜI:CƠ_QUAN:ADMIN --reason LÝ_DO --document VĂN_BẢN» "
+            "(NGƯỜI là tên đăng nhập); (2) ghi lại theo văn bản mọi lệnh xóa theo luật có sau thời "
+            "điểm đó. Nếu máy cũ còn chạy được thì đừng dùng bản này: lập bản chuyển máy bằng "
+            "«thidua backup TỆP --move» rồi phục hồi bản đó",
+            at=datetime.fromisoformat(self.made_at),
+            position=self.position,
         )
 
 

@@ -22,6 +22,7 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.aggregates.log import Behind, Seen, SuccessorBegun
+from ledger.english.phrases import phrase
 from ledger.journal.event_rows import last_position
 from ledger.kernel import durable
 from ledger.kernel.system_errors import is_there
@@ -185,7 +186,9 @@ def behind_of(
     roots = _roots(connection, {one.size for one in kept if one.size <= head} | {head})
     for one in kept:
         if one.root is not None and one.size <= head and roots[one.size] != one.root:
-            raise _other(f"{one.who} giữ gốc khác của cây {one.size} sự kiện")
+            raise _other(
+                phrase("{who} giữ gốc khác của cây {size} sự kiện", who=one.who, size=one.size)
+            )
     if not ahead and copied_at is None and not keyless:
         return None
     if integrated >= head:
@@ -194,7 +197,11 @@ def behind_of(
         except ProofError:
             same = True  # tiles are missing: `thidua verify` reports that
         if not same:
-            raise _other(f"{head} sự kiện của sổ không phải là {head} sự kiện đầu của nhật ký")
+            raise _other(
+                phrase(
+                    "{head} sự kiện của sổ không phải là {head} sự kiện đầu của nhật ký", head=head
+                )
+            )
     seen = [
         Seen(who=one.who, size=one.size, root=base64_of(one.root or b"") or None, day=_day(one.at))
         for one in sorted(ahead, key=lambda one: (-one.size, one.who))
@@ -210,7 +217,11 @@ def _roots(connection: Connection[TupleRow], sizes: Iterable[int]) -> Mapping[in
             span = (tree.size, min(tree.size + _AT_ONCE, size))
             leaves = connection.execute(_LEAVES, span).fetchall()
             if len(leaves) != span[1] - span[0]:
-                raise _other(f"sổ thiếu mục ký từ số {span[0] + 1} đến {span[1]}")
+                raise _other(
+                    phrase(
+                        "sổ thiếu mục ký từ số {first} đến {last}", first=span[0] + 1, last=span[1]
+                    )
+                )
             tree.append_many(b"".join(bytes(leaf) for (leaf,) in leaves))
         found[size] = tree.root()
     return found
@@ -231,8 +242,11 @@ def _day(at: int | None) -> date | None:
 
 def _other(finding: str) -> OtherLedger:
     return OtherLedger(
-        f"không mở nhật ký mới được: {finding}. Sổ này không phải bản cũ hơn của sổ đã ký mà là "
-        "một sổ khác: đã bị sửa, hoặc đã ghi tiếp sau khi phục hồi. Hãy phục hồi lại đúng bản sao "
-        "lưu, rồi chạy lại lệnh này trước khi ghi bất cứ điều gì; không được thì giữ nguyên hiện "
-        "trạng và báo thanh tra"
+        phrase(
+            "không mở nhật ký mới được: {finding}. Sổ này không phải bản cũ hơn của sổ đã ký mà là "
+            "một sổ khác: đã bị sửa, hoặc đã ghi tiếp sau khi phục hồi. Hãy phục hồi lại đúng bản "
+            "sao lưu, rồi chạy lại lệnh này trước khi ghi bất cứ điều gì; không được thì giữ "
+            "nguyên hiện trạng và báo thanh tra",
+            finding=finding,
+        )
     )

@@ -18,12 +18,15 @@ from psycopg.rows import TupleRow
 
 from ledger.acts.policy import LOG_SUCCEED, Scope, require
 from ledger.aggregates.log import STREAM, Behind, Log
+from ledger.english.phrases import phrase
 from ledger.journal.event_rows import last_position
 from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.known_keys import KeyUnknown
 from ledger.journal.log_history import log_state
 from ledger.kernel import durable
 from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import both, extended, joined
+from ledger.kernel.chosen_language import marked, message_of
 from ledger.kernel.events import Event
 from ledger.kernel.refusals import LedgerError, Refused
 from ledger.kernel.system_errors import is_there
@@ -71,12 +74,12 @@ from ledger.proofs.signing.promises import PromiseReader, Promises
 from ledger.proofs.signing.signatures import verify
 from ledger.settings import Settings
 
-NOT_BEHIND = (
+NOT_BEHIND = phrase(
     "sổ có đủ mọi sự kiện mà người ký, nhân chứng và người đọc đã thấy; nhật ký đang dùng đi tiếp "
     "được, không mở nhật ký mới. Có điểm kiểm lớn hơn còn giữ ở nơi khác thì đưa vào bằng --seen"
 )
 
-LOST_KEY = (
+LOST_KEY = phrase(
     "Sổ phục hồi từ trước khi thay khóa: hãy chép lại khóa cũ (app-….key) vào thư mục khóa; khóa "
     "đó đã mất thì chạy lại kèm --lost-key"
 )
@@ -143,7 +146,11 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
     first = first_log(settings)
     refuse_second_log(settings, where.service)
     if APP in keys.missing() and not lost_key:
-        raise KeyUnusable(f"hãy chép lại khóa vào {keys.folder}; mất hẳn thì thêm --lost-key")
+        raise KeyUnusable(
+            phrase(
+                "hãy chép lại khóa vào {folder}; mất hẳn thì thêm --lost-key", folder=keys.folder
+            )
+        )
     with _held(log_directory(settings)), keys_on_trial(keys), _draft_on_trial(first):
         lost = lost_keys(settings, keys) if lost_key else set()
         replace_lost(keys, lost)
@@ -162,7 +169,9 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
                 using, app, due = journal.app_key(), keys.app().vkey, journal.key_due()
                 has_signed = journal.has_signed(app)
             except KeyUnknown as unknown:
-                raise KeyUnusable(f"{unknown}. {LOST_KEY}") from None
+                raise KeyUnusable(
+                    extended(message_of(unknown), after=joined("", [both(". ", ""), LOST_KEY]))
+                ) from None
 
             def decision(state: Log) -> list[Event]:
                 vkey = key if isinstance(key, str) else key.vkey
@@ -214,9 +223,12 @@ def replace_lost(keys: Keyring, lost: set[str]) -> None:
     """Create keys in place of lost ones. KeyUnusable: no public key verifies the old events."""
     if lost and not keys.known_apps() and LOG in keys.missing():
         raise KeyUnusable(
-            "cần khóa công khai cũ để kiểm chứng những gì đã ghi. Hãy chép phần sau «# thidua-app» "
-            f"trong chính sách đã trao cho người kiểm chứng vào tệp {keys.folder / APP}.vkey rồi "
-            "chạy lại"
+            phrase(
+                "cần khóa công khai cũ để kiểm chứng những gì đã ghi. Hãy chép phần sau «# "
+                "thidua-app» trong chính sách đã trao cho người kiểm chứng vào tệp {file}.vkey rồi "
+                "chạy lại",
+                file=keys.folder / APP,
+            )
         )
     if lost:
         keys.make(*lost)
@@ -279,7 +291,13 @@ def follow(settings: Settings, keys: Keyring, origin: str) -> str:
     first, now = first_log(settings), log_directory(settings)
     key, before = keys.log(), name_of(now)
     if not may_follow(before or key.name, origin):
-        raise CannotRun(f"{origin} không phải tên của nhật ký nối tiếp {before or key.name}")
+        raise CannotRun(
+            phrase(
+                "{origin} không phải tên của nhật ký nối tiếp {before}",
+                origin=origin,
+                before=before or key.name,
+            )
+        )
     new = key.named(origin)
     prepare(first, new, b"", signs=True, witnesses=False)
     take_place(first, origin)
@@ -293,7 +311,12 @@ def _held(directory: Path) -> Iterator[None]:
         with held(directory):
             yield
     except Elsewhere as running:
-        raise CannotRun(f"{running}: hãy dừng dịch vụ và «thidua log run» rồi chạy lại") from None
+        raise CannotRun(
+            phrase(
+                "{running}: hãy dừng dịch vụ và «thidua log run» rồi chạy lại",
+                running=both(str(running), "The log is running"),
+            )
+        ) from None
 
 
 def _key(settings: Settings, keys: Keyring, origin: str, log: str | None) -> SigningKey | str:
@@ -302,11 +325,14 @@ def _key(settings: Settings, keys: Keyring, origin: str, log: str | None) -> Sig
         return keys.log().named(origin)
     if log is None:
         raise CannotRun(
-            "người ký chạy ở máy khác: trước hết chạy ở máy đó «thidua signer --successor "
-            f"{origin}», rồi chạy lại lệnh này kèm --log và khóa công khai được in ra ở đó"
+            phrase(
+                "người ký chạy ở máy khác: trước hết chạy ở máy đó «thidua signer --successor "
+                "{origin}», rồi chạy lại lệnh này kèm --log và khóa công khai được in ra ở đó",
+                origin=origin,
+            )
         )
     if VerifierKey.parse(log, "--log").name != origin:
-        raise CannotRun(f"khóa --log phải mang tên nhật ký mới: {origin}")
+        raise CannotRun(phrase("khóa --log phải mang tên nhật ký mới: {origin}", origin=origin))
     return log
 
 
@@ -319,8 +345,11 @@ def _prepare(
     if policy is None:
         if witness is None or LOG in keys.missing():
             raise CannotRun(
-                f"không có chính sách nhân chứng {policy_file(log_directory(settings))}: hãy khôi "
-                "phục hoặc viết lại tệp đó, rồi chạy lại"
+                phrase(
+                    "không có chính sách nhân chứng {file}: hãy khôi phục hoặc viết lại tệp đó, "
+                    "rồi chạy lại",
+                    file=policy_file(log_directory(settings)),
+                )
             )
         policy = first_policy(keys.known_apps(), keys.log(), witness).encode()
     elif new_witness and (former := Policy.parse(policy).witnesses.get(HERE)):
@@ -365,9 +394,21 @@ def _seen(known: Keepers, keys: Keyring, files: Sequence[Path]) -> Iterator[Keep
             open_note(note, _log_keys(known, keys), verify)
             checkpoint = Checkpoint.parse(note.text)
         except MerkleError as error:
-            raise CannotRun(f"{file}: không phải điểm kiểm của nhật ký này: {error}") from None
+            raise CannotRun(
+                phrase(
+                    "{file}: không phải điểm kiểm của nhật ký này: {error}",
+                    file=file,
+                    error=marked(message_of(error)),
+                )
+            ) from None
         if checkpoint.origin != known.origin:
-            raise CannotRun(f"{file}: là điểm kiểm của nhật ký khác, {checkpoint.origin}")
+            raise CannotRun(
+                phrase(
+                    "{file}: là điểm kiểm của nhật ký khác, {origin}",
+                    file=file,
+                    origin=checkpoint.origin,
+                )
+            )
         yield Keeps(f"điểm kiểm {file.name}", checkpoint.size, checkpoint.root)
 
 

@@ -14,12 +14,14 @@ from typing import Annotated, Any, NamedTuple, get_args
 from pydantic import Field
 
 from ledger.aggregates.award.events import AwardNominated
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import ScoresAgreed, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lowers_points
 from ledger.aggregates.season import Season, SeasonOpened
+from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.events import (
     TOPICS,
     AnyRecorded,
@@ -217,8 +219,21 @@ def season_at(ledger: Ledger, season: str, cut: Cut) -> Season:
 def no_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
     """Build the error for a season that the ledger lacks. Its English names those that exist."""
     codes = ", ".join(sorted(code for code, one in ledger.states(Season).items() if one.starts_on))
-    english = f"There is no season {season}. Seasons in this ledger: {codes or 'none'}."
-    return Unknown(both(f"không có năm thi đua {season}", english), field=field)
+    says = both(f"không có năm thi đua {season}", f"There is no season {season}.")
+    listed = extended(says, after=both("", f"Seasons in this ledger: {codes or 'none'}."))
+    return Unknown(listed, field=field).among(Season.stream_prefix(), season, says)
+
+
+def no_cluster(cluster: str, field: str | None = None) -> Unknown:
+    """Build the error for a cluster that was not found."""
+    says = both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}.")
+    return Unknown(says, field=field).among(Cluster.stream_prefix(), cluster)
+
+
+def no_unit(unit: str, field: str | None = None) -> Unknown:
+    """Build the error for a unit that was not found."""
+    says = both(f"không có đơn vị {unit}", f"There is no unit {unit}.")
+    return Unknown(says, field=field).among(Unit.stream_prefix(), unit)
 
 
 def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
@@ -231,7 +246,8 @@ def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unk
         return no_season(ledger, season, field)
     if not any(isinstance(r.facts, SeasonOpened) for r in standing(entered)):
         says = f"không có năm thi đua {season}: việc mở năm này đã được tuyên bố ghi nhầm"
-        return Unknown(says, field=field)
+        english = f"There is no season {season}: its opening was declared an error."
+        return Unknown(both(says, english), field=field)
     first = entered[0]
     says = (
         f"ở mốc được hỏi, sổ cái chưa biết gì về năm thi đua {season}; năm này được ghi vào sổ lúc "
@@ -245,7 +261,8 @@ def not_found(ledger: Ledger, stream: str, cut: Cut, says: str, subject: str) ->
     events = standing(ledger.journal.history(stream))
     if events and not cut.keeps(events[0]):
         return recorded_later(says, f"The {subject}", events[0])
-    return Unknown(both(says, f"There is no {subject}."))
+    prefix, slash, code = stream.rpartition("/")
+    return Unknown(both(says, f"There is no {subject}.")).among(prefix + slash, code)
 
 
 def recorded_later(

@@ -406,10 +406,13 @@ def test_a_card_that_was_not_there_yet_is_told_apart_from_none(thidua, reviewed)
 
 
 NO_LOG = "· nhật ký minh bạch chưa chạy ở đây: chỉ kiểm tra được sổ\n"
+UNCONFIRMED = "Chưa có điểm kiểm đáng tin nào của nhật ký xác nhận các sự kiện này.\n"
 
 
 def test_verify_and_rebuild_and_migrate(thidua, web):
-    assert thidua(web, "verify")[:2] == (0, f"{NO_LOG}sổ cái đúng: không có sai lệch nào\n")
+    extent = f"{NO_LOG}Số sự kiện trong sổ: {web.head}\n{UNCONFIRMED}"
+    verdict = "KẾT LUẬN 0: sổ cái đúng: không có sai lệch nào\n"
+    assert thidua(web, "verify")[:2] == (0, extent + verdict)
     assert thidua(web, "verify", "--quick", "--json") == (0, "", "")
     status, printed, told = thidua(web, "rebuild")
     assert (status, printed) == (0, f"đã dựng lại đến sự kiện số {web.head}\n")
@@ -437,7 +440,8 @@ def test_verify_tells_what_was_erased_by_law_and_reapply_erases_again(thidua, we
     ended = thidua(web, "act", "erasure.order", "-", *words, given=json.dumps(order))
     assert ended[0] == 0, ended
     says = f"vị trí {web.head + 1}: đã xóa theo luật, theo lệnh ở sự kiện số {web.head + 2}"
-    told = f"erased: {says}\n{NO_LOG}sổ cái đúng: không có sai lệch nào\n"
+    told = f"· erased: {says}\n{NO_LOG}Số phát hiện của phép kiểm «erased»: 1\n"
+    told += f"Số sự kiện trong sổ: {web.head + 2}\n{UNCONFIRMED}"
     verdict = "KẾT LUẬN 5: ĐÚNG, có phần đã xóa theo quyết định được ghi trong sổ\n"
     assert thidua(web, "verify")[:2] == (5, told + verdict)
     assert "đã xóa theo luật, theo lệnh ở" in thidua(web, "history", "2024", "PX03")[1]
@@ -451,7 +455,7 @@ def test_verify_says_that_a_season_adopted_another_text_than_is_shipped(thidua, 
     at = journal.decide(Season, stream, lambda _: other, under=under).position
     status, printed, _ = thidua(SimpleNamespace(stand=stand), "verify", "--quick")
     assert status == 2
-    assert printed.startswith("regulation: season/2024: 2024 áp dụng quy định ha-dong-2024")
+    assert printed.startswith("· regulation: season/2024: 2024 áp dụng quy định ha-dong-2024")
     assert "văn bản kèm chương trình này đã khác" in printed
     journal.decide(Chronicle, stream, lambda c: c.declare_error(at, reason="thử"), under=under)
     assert thidua(SimpleNamespace(stand=stand), "verify")[0] == 0

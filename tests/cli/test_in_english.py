@@ -8,9 +8,10 @@ from types import SimpleNamespace
 import pytest
 
 from ledger.audit.evidence.findings import VERDICTS
-from ledger.cli.in_english import verdicts
+from ledger.audit.verification.finding import verdict_line
 from ledger.cli.language import IN_ENGLISH
 from ledger.cli.wording import Wording
+from ledger.kernel.bilingual import english_of
 from ledger.kernel.events import TOPICS
 from ledger.questions.scoring.explanation import explanation
 from tests.cli.english import vietnamese_in
@@ -134,14 +135,14 @@ def test_a_correction_and_a_voiding_are_told(run, tmp_path):
 
 def test_what_is_unknown_is_named_with_the_known_codes(run):
     for words, says in {
-        "awards 2023": "There is no season with the code «2023». Known codes: 2024.",
-        "history 2024 Sen": "no unit with the code «Sen». Known codes: CUC, DAO, MAI, SEN. Did you mean SEN?",
-        "standings 2024 C2": "no cluster with the code «C2». Known codes: C1.",
-        "dispute 2024 YK": "no disagreement with the code «YK». Known codes: YK-01.",
-        "explain 2024 SEN Z": "The scorecard of SEN has no criterion «Z».",
+        "awards 2023": "There is no season 2023. Known codes: 2024.",
+        "history 2024 Sen": "a unit Sen in the season 2024. Known codes: CUC, DAO, MAI, SEN. Did you mean SEN?",
+        "standings 2024 C2": "no cluster C2. Known codes: C1.",
+        "dispute 2024 YK": "no disagreement YK in the season 2024. Known codes: YK-01.",
+        "explain 2024 SEN Z": "The scorecard of SEN has no criterion Z.",
         "explain 2024 SEN I.1 --as-of 1": "use --valid-on instead",
         "eligibility 2024 SEN --as-of 1": "season 2024 was not in the ledger at the point asked",
-        "awards 2024 --as-of 99999": "--as-of lies in the future",
+        "awards 2024 --as-of 99999": "lies in the future: the ledger ends with event",
     }.items():
         assert says in run(*words.split(), status=1)
     assert "--as-of takes a position" in run("awards", "2024", "--as-of", "soon", status=2)
@@ -160,7 +161,7 @@ def test_a_verification_says_how_far_it_went_and_that_it_failed(
 ):
     def verify(*options):
         status, printed, _ = thidua(spoiled, "--lang", "en", "verify", *options)
-        assert printed.splitlines()[-1] == verdicts.verdict_said(status)
+        assert printed.splitlines()[-1] == english_of(verdict_line(status))
         return status, printed
 
     monkeypatch.setenv("THIDUA_DATA", str(tmp_path))
@@ -185,4 +186,5 @@ def test_a_verification_says_how_far_it_went_and_that_it_failed(
 
 
 def test_every_exit_status_has_a_verdict():
-    assert verdicts.VERDICTS.keys() == VERDICTS.keys()
+    for code in VERDICTS:
+        assert english_of(verdict_line(code)).startswith(f"VERDICT {code}: ")

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from ledger.audit.verification import Discrepancy, VerificationResult
+from ledger.audit.verification import Discrepancy, Request, VerificationResult
 from ledger.cli import screen, verifying
 from ledger.kernel.system_errors import given_back
 
@@ -89,11 +89,14 @@ def test_many_faults_of_one_check_hide_none_of_another(terminal, capsys):
     terminal()
     faults = [Discrepancy("leaf", f"sự kiện {n}", "đã đổi") for n in range(50)]
     signed = f"sổ đã bị lùi\nso\n30\n\n— so {'A' * 92}\n"
-    verifying._show(VerificationResult(50, [*faults, Discrepancy("fork", "điểm kiểm", signed)]))
+    result = VerificationResult(50, [*faults, Discrepancy("fork", "điểm kiểm", signed)])
+    screen.say_lines(verifying._lines(Request(conninfo="", apps=()), result, whole=False))
     printed = capsys.readouterr().out
-    assert printed.startswith("NHẬT KÝ RẼ NHÁNH")
-    assert f"Có 51 sai lệch.\n\n· điểm kiểm (fork): {signed}" in printed
-    assert "và 48 điều cùng loại" in printed
+    assert printed.startswith(f"· fork: điểm kiểm: {signed}")
+    assert printed.count("· leaf: ") == 2
+    assert "thêm --all" in printed
+    assert "«leaf»: 50" in printed
+    assert "\nKẾT LUẬN 4: NHẬT KÝ RẼ NHÁNH" in printed
 
 
 def test_the_faults_of_a_regulation_are_counted_first_and_reach_a_redirection(

@@ -24,7 +24,10 @@ def logged(spoiled, monkeypatch, tmp_path):
 def test_a_nightly_run_goes_on_from_the_checkpoint_the_last_one_saved(thidua, logged, tmp_path):
     saved = tmp_path / "saved"
     status, printed, told = thidua(logged, "verify", "--save", saved)
-    assert (status, printed) == (0, "sổ cái đúng: không có sai lệch nào\n")
+    assert (status, printed) == (
+        0,
+        "Số sự kiện trong sổ: 30\nChưa có nhân chứng độc lập nào ký các sự kiện mới nhất.\nKẾT LUẬN 0: sổ cái đúng: không có sai lệch nào\n",
+    )
     assert "30/30 sự kiện" in told
     assert saved.read_bytes() == logged.view.published().note.bytes()
     logged.record(10)

@@ -27,7 +27,7 @@ SOUND_WITH_ERASURES = 5
 
 def test_it_is_verified_and_answers_as_its_release_did(stored, ledger, thidua, log_round, kept_in):
     status, said, complained = thidua(stored, "verify")
-    assert (status, "không có sai lệch nào" in said) == (SOUND_WITH_ERASURES, True), complained
+    assert (status, "KẾT LUẬN 5: ĐÚNG" in said) == (SOUND_WITH_ERASURES, True), complained
     assert (ledger.journal.head()[0], log_round(stored)) == (HEAD, set())
     assert changed_answers(ledger, kept_in) == []
     assert thidua(stored, "reports", "run")[0] == 0

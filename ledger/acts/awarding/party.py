@@ -34,9 +34,11 @@ from ledger.aggregates.party_rating import (
 )
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Refused
@@ -320,8 +322,9 @@ def _own_organisation(
         field="unit",
     )
     desk.faults.refuse()
-    name = row.organisation_name or f"Tổ chức đảng {desk.ledger.state(Unit, unit).names.last}"
-    code = codes.of(name)
+    usual = phrase("Tổ chức đảng {unit}", unit=desk.ledger.state(Unit, unit).names.last)
+    name = row.organisation_name or as_recorded(usual)
+    code = codes.of(row.organisation_name or usual)
     assumed = None if is_stated else ("from_day",)
     registered(desk, [manager], "managed_by", "body")
     desk.on(PartyOrganisation, code).decide(

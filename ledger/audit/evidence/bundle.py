@@ -22,6 +22,7 @@ from ledger.audit.evidence.assembling import Materials, StoredRow, assembled
 from ledger.audit.evidence.awards import rules_name
 from ledger.audit.evidence.selection import positions_referred_to
 from ledger.audit.evidence.stamps import STAMP
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.journal.signed_events import SealedEvent, erasures, heads, sealed, stream_keys
 from ledger.kernel.events import AnyRecorded, standing
@@ -62,8 +63,10 @@ def ends(ledger: Ledger, streams: Sequence[str]) -> list[StreamHead]:
         last = found[stream]
         if last.leaf is None:
             raise Refused(
-                "sổ cái chưa có mục nhật ký cho các sự kiện này nên chưa lập được gói chứng cứ; "
-                "mở bằng «thidua log begin»"
+                phrase(
+                    "sổ cái chưa có mục nhật ký cho các sự kiện này nên chưa lập được gói chứng "
+                    "cứ; mở bằng «thidua log begin»"
+                )
             )
         stream_ends.append(
             StreamHead(stream=stream, version=last.version, leaf=base64_of(last.leaf))
@@ -75,7 +78,9 @@ def made_at(ledger: Ledger, position: int) -> AnyRecorded:
     """Return the event that recorded a bundle. Unknown: the event there is another one."""
     made = ledger.journal.at(position)
     if not isinstance(made.facts, EvidenceBundleMade):
-        raise Unknown(f"sự kiện số {position} không phải là việc lập gói chứng cứ")
+        raise Unknown(
+            phrase("sự kiện số {position} không phải là việc lập gói chứng cứ", position=position)
+        )
     return made
 
 
@@ -145,7 +150,12 @@ def _about(facts: EvidenceBundleMade) -> dict[str, str]:
 
 def _row(of: SealedEvent) -> StoredRow:
     if of.entry is None:
-        raise Refused(f"sự kiện số {of.position} chưa có mục nhật ký nên chưa chứng minh được")
+        raise Refused(
+            phrase(
+                "sự kiện số {position} chưa có mục nhật ký nên chưa chứng minh được",
+                position=of.position,
+            )
+        )
     return StoredRow(
         of.position, of.stream, of.entry, of.state, of.salt, of.erasable, of.erasable_salt
     )
@@ -166,7 +176,12 @@ def _covering(log: LogView, position: int) -> int:
     for size in sizes[bisect_left(sizes, position) :]:
         if _note(log, size) is not None:
             return size
-    raise Unknown(f"chưa có điểm kiểm nào bao gồm sự kiện số {position}; hãy hỏi lại sau ít giây")
+    raise Unknown(
+        phrase(
+            "chưa có điểm kiểm nào bao gồm sự kiện số {position}; hãy hỏi lại sau ít giây",
+            position=position,
+        )
+    )
 
 
 def _note(log: LogView, size: int) -> Note | None:

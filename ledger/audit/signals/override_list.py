@@ -20,7 +20,6 @@ from ledger.audit.signals.overriding import (
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
@@ -29,6 +28,7 @@ from ledger.questions.answer import (
     EventTold,
     Moment,
     cut_view,
+    no_cluster,
     season_at,
     version_view,
 )
@@ -130,7 +130,7 @@ def ranked_overrides(
     if season:
         season_at(ledger, season, read.cut)
     if cluster and not read.state(Cluster, cluster, undated=True).version:
-        raise Unknown(f"không có cụm, khối {cluster}", field="cluster")
+        raise no_cluster(cluster, "cluster")
     listed = (
         one
         for code in ([season] if season else read.states(Season))

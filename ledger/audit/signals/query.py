@@ -4,11 +4,13 @@ from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
 
+from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.audit.signals.catalogue import signals_in
 from ledger.audit.signals.overriding import override_signals
 from ledger.audit.signals.record import SeasonRecord, season_record
 from ledger.audit.signals.view import SignalView
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import STREAMS, AnyRecorded
@@ -83,7 +85,12 @@ def read_record(ledger: Ledger, read: Reckoning, season: str, cluster: str | Non
         raise unknown_season(ledger, season)
     record = season_record(read, season, read.valid_on or ledger.today())
     if cluster is not None and cluster not in record.clusters:
-        raise Unknown(f"năm thi đua {season} không có cụm, khối {cluster}", field="cluster")
+        raise Unknown(
+            phrase(
+                "năm thi đua {season} không có cụm, khối {cluster}", season=season, cluster=cluster
+            ),
+            field="cluster",
+        ).among(Cluster.stream_prefix(), cluster)
     return record
 
 

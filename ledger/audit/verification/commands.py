@@ -6,9 +6,10 @@ import psycopg
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
-from ledger.audit.verification.finding import Discrepancy
+from ledger.audit.verification.finding import WHOLE_LEDGER, Discrepancy, at_event
 from ledger.audit.verification.marks import Marks, command_mark
 from ledger.audit.verification.streams import CONTENT_ERRORS
+from ledger.english.phrases import phrase
 
 _FETCH = 1_000
 _NO_POSITION = 2**63 - 1
@@ -46,12 +47,12 @@ def check_commands(connection: Connection[TupleRow], marks: Marks) -> Iterator[D
         mark = command_mark(person, name)
         begin = max(first, marks.after + 1)
         if begin > last or not marks.take_events(begin, last, mark):
-            wrong.append((first, f"lệnh {name} của {person}"))
+            wrong.append((first, phrase("lệnh {name} của {person}", name=name, person=person)))
     for _, where in sorted(wrong):
-        yield Discrepancy("commands", where, "không khớp với các sự kiện đã ghi")
+        yield Discrepancy("commands", where, phrase("không khớp với các sự kiện đã ghi"))
     for position in marks.unclaimed():
-        says = "lệnh của sự kiện không có trong sổ lệnh"
-        yield Discrepancy("commands", f"vị trí {position}", says)
+        says = phrase("lệnh của sự kiện không có trong sổ lệnh")
+        yield Discrepancy("commands", at_event(position), says)
 
 
 def check_commands_in_database(connection: Connection[TupleRow]) -> list[Discrepancy]:
@@ -73,9 +74,16 @@ def check_commands_in_database(connection: Connection[TupleRow]) -> list[Discrep
                 " <> c.last - c.first + 1) order by c.first"
             ).fetchall()
     except psycopg.DataError as error:
-        says = f"PostgreSQL không đọc được JSON của một sự kiện: {error.diag.message_primary}"
-        return [Discrepancy("commands", "sổ cái", says)]
+        says = phrase(
+            "PostgreSQL không đọc được JSON của một sự kiện: {error}",
+            error=error.diag.message_primary,
+        )
+        return [Discrepancy("commands", WHOLE_LEDGER, says)]
     return [
-        Discrepancy("commands", f"lệnh {name} của {person}", "không khớp với các sự kiện đã ghi")
+        Discrepancy(
+            "commands",
+            phrase("lệnh {name} của {person}", name=name, person=person),
+            phrase("không khớp với các sự kiện đã ghi"),
+        )
         for person, name in rows
     ]

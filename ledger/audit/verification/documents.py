@@ -8,7 +8,8 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.aggregates.dispute import HearingFileFrozen
-from ledger.audit.verification.finding import Discrepancy
+from ledger.audit.verification.finding import Discrepancy, at_event
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.journal.mapper import decode
 from ledger.journal.signed_events import wrong_ends
@@ -25,26 +26,37 @@ def check_hearing_files(connection: Connection[TupleRow], after: int = 0) -> Ite
     ).fetchall():
         frozen = decode(HearingFileFrozen.topic, state)
         facts: HearingFileFrozen = frozen.facts
-        where = f"{frozen.stream}, vị trí {frozen.position}"
+        where = phrase(
+            "{stream}, vị trí {position}", stream=frozen.stream, position=frozen.position
+        )
         if digest(facts.file) != facts.sha256:
-            yield Discrepancy("hearing files", where, "mã SHA-256 không phải là của hồ sơ đã chốt")
+            yield Discrepancy(
+                "hearing files", where, phrase("mã SHA-256 không phải là của hồ sơ đã chốt")
+            )
         if not frozen.position - 1 == facts.escalated == frozen.causation:
             yield Discrepancy(
-                "hearing files", where, "hồ sơ không gắn với lần báo cáo ngay trước đó"
+                "hearing files", where, phrase("hồ sơ không gắn với lần báo cáo ngay trước đó")
             )
         again = reproduced(frozen.stream, as_frozen(frozen), partial(_JournalAt, connection))
         if again is None or again.sha256 != facts.sha256:
-            says = f"khác với hồ sơ dựng lại từ các sự kiện đến vị trí {facts.escalated - 1}"
+            says = phrase(
+                "khác với hồ sơ dựng lại từ các sự kiện đến vị trí {position}",
+                position=facts.escalated - 1,
+            )
             yield Discrepancy("hearing files", where, says)
 
 
 def check_bundles(connection: Connection[TupleRow], after: int = 0) -> Iterator[Discrepancy]:
     """Find evidence bundles that were recorded with another last event of a stream than it had."""
     for position, stream, recorded, version in wrong_ends(connection, after):
-        says = f"nói chuỗi {stream} kết thúc ở phiên bản {recorded}; khi đó nó ở {version or 0}, "
-        yield Discrepancy(
-            "evidence bundles", f"vị trí {position}", f"{says}hoặc mục ký là mục khác"
+        says = phrase(
+            "nói chuỗi {stream} kết thúc ở phiên bản {recorded}; khi đó nó ở {version}, hoặc mục "
+            "ký là mục khác",
+            stream=stream,
+            recorded=recorded,
+            version=version or 0,
         )
+        yield Discrepancy("evidence bundles", at_event(position), says)
 
 
 class _JournalAt(NamedTuple):

@@ -13,11 +13,13 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.aggregates.log import AppKeyRecovered, SuccessorBegun, key_id
-from ledger.audit.verification.finding import FORK, Discrepancy
+from ledger.audit.verification.finding import FORK, Discrepancy, at_event
 from ledger.audit.verification.kept_checkpoints import KeptCheckpoints, read_earlier_log
 from ledger.audit.verification.marks import Marks
 from ledger.audit.verification.tree import KeptTree
+from ledger.english.phrases import phrase
 from ledger.journal.log_history import log_history, successors
+from ledger.kernel.bilingual import joined
 from ledger.log.succession import common_part, earlier, promise_file_of
 from ledger.log.view import LogView
 from ledger.proofs.merkle.note import Verify
@@ -43,9 +45,14 @@ def recovered_keys(connection: Connection[TupleRow]) -> list[str]:
     """Return a remark on each of the application's keys that its previous key did not sign."""
     with suppress(ValueError, LookupError, RecursionError):
         return [
-            f"khóa {recorded.facts.before} đã mất: từ sự kiện số {recorded.position} khóa "
-            f"{key_id(recorded.facts.app)} ký; chủ cơ sở dữ liệu công bố khóa đó theo "
-            f"{recorded.facts.document.printed}, không có chữ ký của khóa cũ"
+            phrase(
+                "khóa {before} đã mất: từ sự kiện số {position} khóa {new} ký; chủ cơ sở dữ liệu "
+                "công bố khóa đó theo {document}, không có chữ ký của khóa cũ",
+                before=recorded.facts.before,
+                position=recorded.position,
+                new=key_id(recorded.facts.app),
+                document=recorded.facts.document.printed,
+            )
             for recorded in log_history(connection)
             if isinstance(recorded.facts, AppKeyRecovered)
         ]
@@ -98,28 +105,36 @@ def _shared(log: str, begun: Sequence[SuccessorBegun], size: int) -> int:
 
 def _said(event: SuccessorBegun, missing: Sequence[KeptTree]) -> str:
     """Return a remark on a successor log, the lost events, and newly discovered ones."""
-    says = (
-        f"nhật ký {event.origin} nối tiếp nhật ký {event.before} từ sau sự kiện số "
-        f"{event.position}: {event.lacks}"
+    says = phrase(
+        "nhật ký {origin} nối tiếp nhật ký {before} từ sau sự kiện số {position}: {lacks}",
+        origin=event.origin,
+        before=event.before,
+        position=event.position,
+        lacks=event.lacks,
     )
     known = max((one.size for one in event.seen), default=event.position)
     later = [one for one in missing if one.log == event.before and one.size > known]
     if later:
         most = max(later, key=lambda one: one.size)
-        says += (
-            f"; nay {most.who} có {most.size} sự kiện: một bản khác của sổ đã ghi nhiều hơn, hoặc "
-            "vẫn đang ghi tiếp nhật ký cũ"
+        more = phrase(
+            "; nay {who} có {size} sự kiện: một bản khác của sổ đã ghi nhiều hơn, hoặc vẫn đang "
+            "ghi tiếp nhật ký cũ",
+            who=most.who,
+            size=most.size,
         )
+        says = joined("", [says, more])
     return says
 
 
 def _tiles(old: LogView, kept: Sequence[KeptTree]) -> Iterator[Discrepancy]:
     """Find published tiles of an earlier log that differ from the trees that it signed."""
-    for one in {one.size: one for one in kept if one.who.startswith("điểm kiểm")}.values():
+    for one in {one.size: one for one in kept if one.who.startswith(phrase("điểm kiểm"))}.values():
         with suppress(MerkleError):  # missing tiles prove nothing
             if root_from_tiles(one.size, old.tile) != one.root:
-                says = f"mảnh đã công bố không còn là của cây {one.size} sự kiện đã ký"
-                yield Discrepancy("tiles", f"nhật ký {one.log}", says)
+                says = phrase(
+                    "mảnh đã công bố không còn là của cây {size} sự kiện đã ký", size=one.size
+                )
+                yield Discrepancy("tiles", phrase("nhật ký {log}", log=one.log), says)
                 return
 
 
@@ -134,7 +149,7 @@ def check_earlier_promises(
             try:
                 for position, leaf in every_promise(file, file.stat().st_size):
                     if marks.after < position <= part and marks.leaf(position) != leaf:
-                        says = "không phải mục đã hứa"
-                        yield Discrepancy(FORK, f"vị trí {position}", says)
+                        says = phrase("không phải mục đã hứa")
+                        yield Discrepancy(FORK, at_event(position), says)
             except MalformedText as malformed:
-                yield Discrepancy("promises", "sổ hứa", str(malformed))
+                yield Discrepancy("promises", phrase("sổ hứa"), str(malformed))

@@ -12,6 +12,7 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.audit.verification.finding import at_event
+from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.log.announced import with_announced
 from ledger.log.entry_checks import Trust
@@ -84,7 +85,7 @@ def wrong_with(
         yield both("sự kiện không có mục ký", "The event has no signed entry.")
         return
     if leaf_hash(row.entry) != row.leaf:
-        yield "cột leaf không phải là giá trị băm của mục ký"
+        yield phrase("cột leaf không phải là giá trị băm của mục ký")
     try:
         entry = Entry.parse(row.entry, "mục ký")
     except MalformedText as malformed:
@@ -113,16 +114,20 @@ def _unbound(row: SignedRow, entry: Entry) -> Iterator[str]:
             "bản ghi không khớp với cam kết trong mục ký", "The event is not what was signed."
         )
     if row.key is None:
-        yield f"chuỗi {row.stream} không có khóa tên"
+        yield phrase("chuỗi {stream} không có khóa tên", stream=row.stream)
     elif entry.oid != oid_of(row.key, row.stream):
-        yield f"mục ký không phải của chuỗi {row.stream}"
+        yield phrase("mục ký không phải của chuỗi {stream}", stream=row.stream)
     if entry.ov != row.version:
         yield both(
             f"mục ký là phiên bản {entry.ov} của chuỗi, sự kiện là {row.version}",
             f"The entry has version {entry.ov}, the event {row.version}.",
         )
     if entry.at != row.recorded_at:
-        yield f"mục ký ghi lúc {instant(entry.at)}, cột là {instant(row.recorded_at)}"
+        yield phrase(
+            "mục ký ghi lúc {signed}, cột là {stored}",
+            signed=instant(entry.at),
+            stored=instant(row.recorded_at),
+        )
 
 
 def strays(connection: Connection[TupleRow]) -> Iterator[Says]:
@@ -143,4 +148,4 @@ def strays(connection: Connection[TupleRow]) -> Iterator[Says]:
     for (stream,) in connection.execute(
         "select stream from ledger.stream_keys group by 1 having count(*) > 1 order by 1"
     ):
-        yield str(stream), "có hơn một khóa tên"
+        yield str(stream), phrase("có hơn một khóa tên")

@@ -7,6 +7,7 @@ from psycopg.rows import TupleRow
 
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.audit.verification.finding import REMARK, Discrepancy, at_event
+from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 
 
@@ -27,7 +28,7 @@ def check_files(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
         yield Discrepancy(
             "files",
             both(f"tệp {address}", f"file {address}"),
-            f"không còn, mà lệnh {name} của {person} đã gửi",
+            phrase("không còn, mà lệnh {name} của {person} đã gửi", name=name, person=person),
         )
 
 
@@ -52,10 +53,17 @@ def check_named_files(connection: Connection[TupleRow], after: int = 0) -> Itera
     older = {address for _, address in known}
     for position, address in missing:
         if address in older:
-            says = f"dẫn tệp {address} chưa từng được gửi vào sổ; khi đó sổ chưa đòi phải gửi"
+            says = phrase(
+                "dẫn tệp {address} chưa từng được gửi vào sổ; khi đó sổ chưa đòi phải gửi",
+                address=address,
+            )
             yield Discrepancy(REMARK, at_event(position), says)
         else:
-            yield Discrepancy("files", at_event(position), f"dẫn tệp {address} mà sổ không lưu")
+            yield Discrepancy(
+                "files",
+                at_event(position),
+                phrase("dẫn tệp {address} mà sổ không lưu", address=address),
+            )
 
 
 _FILES_KEPT_AFTER = (

@@ -41,6 +41,22 @@ WHOLE_LEDGER = both("sổ cái", "the ledger")
 """The place of a finding that concerns no single event."""
 
 
+_VERDICTS = {
+    codes.SOUND: "VALID: no discrepancy was found",
+    codes.TAMPERED: "TAMPERED WITH: something contradicts the signed log",
+    codes.UNDECIDED: "UNDECIDED: something is missing or cannot be read",
+    codes.UNTRUSTED: "NOT TRUSTED: signatures or witnesses do not satisfy the policy",
+    codes.FORKED: "FORKED OR ROLLED BACK: two signed checkpoints contradict each other",
+    codes.ERASED: "VALID, with parts erased by orders on record",
+}
+
+
+def verdict_line(code: int) -> str:
+    """Return the last line of a ledger's verification, which scripts read."""
+    says = "sổ cái đúng: không có sai lệch nào" if code == codes.SOUND else codes.VERDICTS[code]
+    return both(f"KẾT LUẬN {code}: {says}", f"VERDICT {code}: {_VERDICTS[code]}")
+
+
 def at_event(position: int) -> str:
     """Return the place of a finding at one event."""
     return both(f"vị trí {position}", f"event {position}")

@@ -7,11 +7,13 @@ from typing import Any, Generic, Self, TypeVar
 
 import psycopg
 
+from ledger.english.phrases import phrase
+
 T = TypeVar("T")
 _OF_CONTENT = (ArithmeticError, AttributeError, LookupError, TypeError)
 """What reading spoilt rows raises, as far as every such error can be sent to another process."""
 _FORK = multiprocessing.get_context("fork")
-_GONE = "một tiến trình kiểm tra dừng giữa chừng (bị giết, hoặc hết bộ nhớ); hãy chạy lại"
+_GONE = phrase("một tiến trình kiểm tra dừng giữa chừng (bị giết, hoặc hết bộ nhớ); hãy chạy lại")
 
 
 class Worker(Generic[T]):

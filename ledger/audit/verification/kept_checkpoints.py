@@ -13,9 +13,10 @@ from statistics import median_low
 
 from ledger.audit.evidence.checkpoint_checks import Bound
 from ledger.audit.evidence.times import WRONG, ClockSteps
-from ledger.audit.verification.finding import FORK, GONE, TIMES, TRUST, Discrepancy
+from ledger.audit.verification.finding import FORK, GONE, TIMES, TRUST, Discrepancy, at_event
 from ledger.audit.verification.marks import SOUND, Marks
 from ledger.audit.verification.tree import KeptTree
+from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.kernel.system_errors import is_there
 from ledger.log.beginning import witness_file
@@ -68,11 +69,11 @@ def read_kept_checkpoints(
 ) -> KeptCheckpoints:
     """Return everything that is kept of a log; the policy says whom to trust."""
     known = KeptCheckpoints()
-    published = _note(known, view.public / "checkpoint", "điểm kiểm đã công bố")
+    published = _note(known, view.public / "checkpoint", phrase("điểm kiểm đã công bố"))
     if policy is None:
         if published is not None or view.integrated():
-            says = "không có chính sách nhân chứng, nên không điểm kiểm nào đáng tin"
-            known.findings.append(Discrepancy(TRUST, "nhật ký", says))
+            says = phrase("không có chính sách nhân chứng, nên không điểm kiểm nào đáng tin")
+            known.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))
         else:
             known.remarks.append(
                 both(
@@ -88,9 +89,11 @@ def read_kept_checkpoints(
                 "chưa đối chiếu được: không có tệp này, hoặc ở đây không có nhật ký",
                 "Not compared: there is no such file, or this host has no log.",
             )
-            known.findings.append(Discrepancy(GONE, f"điểm kiểm {pin}", says))
-    pinned = [(f"điểm kiểm {pin}", _note(known, pin, str(pin), GONE)) for pin in pins]
-    for who, note in [("điểm kiểm đã công bố", published), *pinned]:
+            known.findings.append(Discrepancy(GONE, phrase("điểm kiểm {name}", name=pin), says))
+    pinned = [
+        (phrase("điểm kiểm {name}", name=pin), _note(known, pin, str(pin), GONE)) for pin in pins
+    ]
+    for who, note in [(phrase("điểm kiểm đã công bố"), published), *pinned]:
         if note is None or policy is None:
             continue
         try:
@@ -118,8 +121,8 @@ def read_earlier_log(view: LogView, policy: Policy | None, verify: Verify) -> Ke
 
 def _nothing_published(known: KeptCheckpoints, view: LogView) -> None:
     if view.integrated():
-        says = "chưa có điểm kiểm nào được công bố với đủ nhân chứng theo chính sách"
-        known.findings.append(Discrepancy(TRUST, "nhật ký", says))
+        says = phrase("chưa có điểm kiểm nào được công bố với đủ nhân chứng theo chính sách")
+        known.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))
     else:
         known.remarks.append(
             both(
@@ -146,7 +149,7 @@ def _earlier(known: KeptCheckpoints, view: LogView, policy: Policy, verify: Veri
         text = view.checkpoint_text(size)
         if size == newest or text is None:
             continue
-        who = f"điểm kiểm {size}"
+        who = phrase("điểm kiểm {name}", name=size)
         try:
             note = Note.parse(text)
             checkpoint = Checkpoint.parse(note.text)
@@ -168,7 +171,12 @@ def _witnesses(
     feeder = Feeder(policy, None, lambda: 0)
     for log in policy.logs:
         for name, checkpoint in feeder.kept(log.name, published).items():
-            kept = KeptTree(f"nhân chứng {name}", checkpoint.size, checkpoint.root, log=log.name)
+            kept = KeptTree(
+                phrase("nhân chứng {name}", name=name),
+                checkpoint.size,
+                checkpoint.root,
+                log=log.name,
+            )
             known.kept.append(kept)
         file = witness_file(directory)
         if is_there(file):
@@ -179,7 +187,7 @@ def _witnesses(
 
 
 def _witness_here(known: KeptCheckpoints, file: Path, origin: str) -> None:
-    who = "nhân chứng tại chỗ"
+    who = phrase("nhân chứng tại chỗ")
     try:
         with closing(sqlite3.connect(f"file:{file}?mode=ro", uri=True)) as connection:
             for (note,) in connection.execute(
@@ -188,7 +196,11 @@ def _witness_here(known: KeptCheckpoints, file: Path, origin: str) -> None:
                 last = Checkpoint.parse(Note.parse(note or b"").text)
                 known.kept.append(KeptTree(who, last.size, last.root, note.decode(), origin))
     except (sqlite3.Error, MerkleError) as error:
-        known.findings.append(Discrepancy(TRUST, who, f"không đọc được {file}: {error}"))
+        known.findings.append(
+            Discrepancy(
+                TRUST, who, phrase("không đọc được {file}: {error}", file=file, error=error)
+            )
+        )
 
 
 def _signer(known: KeptCheckpoints, file: Path) -> None:
@@ -197,9 +209,15 @@ def _signer(known: KeptCheckpoints, file: Path) -> None:
             state = json.loads(file.read_bytes())
             root = bytes_of(state["root"], str(file), HASH_BYTES)
             log = str(state["origin"])
-            known.kept.append(KeptTree("người ký", int(state["size"]), root, log=log))
+            known.kept.append(KeptTree(phrase("người ký"), int(state["size"]), root, log=log))
         except (ArithmeticError, LookupError, RecursionError, TypeError, ValueError) as error:
-            known.findings.append(Discrepancy(TRUST, "người ký", f"không đọc được {file}: {error}"))
+            known.findings.append(
+                Discrepancy(
+                    TRUST,
+                    phrase("người ký"),
+                    phrase("không đọc được {file}: {error}", file=file, error=error),
+                )
+            )
 
 
 def check_times(
@@ -222,9 +240,13 @@ def check_times(
         for n, at in enumerate(times):
             position = first + n + 1
             if at and not early <= at <= late and not steps.doubts(position):
-                side = "sớm hơn lúc cây trước nó" if at < early else "muộn hơn lúc cây có nó"
-                says = f"mang giờ {side} được đồng ký"
-                yield Discrepancy(TIMES, f"vị trí {position}", says)
+                side = (
+                    phrase("sớm hơn lúc cây trước nó")
+                    if at < early
+                    else phrase("muộn hơn lúc cây có nó")
+                )
+                says = phrase("mang giờ {side} được đồng ký", side=side)
+                yield Discrepancy(TIMES, at_event(position), says)
 
 
 _BEGINNING, _END = -(2**62), 2**62
@@ -242,8 +264,12 @@ def check_promises(marks: Marks, known: int, file: Path, end: int) -> Iterator[D
             if position <= known or (position <= marks.upto and marks.leaf(position) == leaf):
                 continue
             gone = position > marks.upto
-            says = "đã hứa là đã ghi mà không còn trong sổ" if gone else "không phải mục đã hứa"
+            says = (
+                phrase("đã hứa là đã ghi mà không còn trong sổ")
+                if gone
+                else phrase("không phải mục đã hứa")
+            )
             other = gone or marks.state(position) == SOUND
-            yield Discrepancy(FORK if other else "promises", f"vị trí {position}", says)
+            yield Discrepancy(FORK if other else "promises", at_event(position), says)
     except MalformedText as malformed:
-        yield Discrepancy("promises", "sổ hứa", str(malformed))
+        yield Discrepancy("promises", phrase("sổ hứa"), str(malformed))

@@ -9,11 +9,11 @@ from psycopg.rows import TupleRow
 from ledger.aggregates.log import ClockConfirmed
 from ledger.audit.evidence.times import ClockSteps
 from ledger.audit.verification.finding import CLOCK, REMARK, WHOLE_LEDGER, Discrepancy, at_event
+from ledger.english.phrases import phrase
 from ledger.journal.clock import Clocks
 from ledger.journal.log_history import log_history
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import viet_moment
 
 SHOWN = 20
 """How many missing positions are listed."""
@@ -92,7 +92,9 @@ def check_order(
         ([n.start for n in doubtful], [n.stop for n in doubtful], after),
     ):
         yield Discrepancy(
-            "order", at_event(position), f"giờ ghi của {stream} sớm hơn sự kiện trước đó"
+            "order",
+            at_event(position),
+            phrase("giờ ghi của {stream} sớm hơn sự kiện trước đó", stream=stream),
         )
 
 
@@ -102,9 +104,11 @@ def check_clock(connection: Connection[TupleRow], head: int) -> Iterator[Discrep
         for says in step.facts.consequences:
             yield Discrepancy(REMARK, at_event(step.position), f"đã khai: {says}")
     if head and (clocks := Clocks.of(connection)).is_behind:
-        says = (
-            f"sổ đã ghi đến {viet_moment(clocks.last)}, mà bây giờ là {viet_moment(clocks.now)}; "
-            "nếu đồng hồ đang đúng, hãy chạy «thidua log clock»"
+        says = phrase(
+            "sổ đã ghi đến {last}, mà bây giờ là {now}; nếu đồng hồ đang đúng, hãy chạy «thidua "
+            "log clock»",
+            last=clocks.last,
+            now=clocks.now,
         )
         yield Discrepancy(CLOCK, at_event(head), says)
 

@@ -10,6 +10,7 @@ from psycopg.rows import TupleRow
 from ledger.aggregates.account import AccountLinked
 from ledger.aggregates.name_register import NameErased
 from ledger.audit.verification.finding import Discrepancy
+from ledger.english.phrases import phrase
 from ledger.journal.accounts import all_accounts
 
 
@@ -37,15 +38,21 @@ def check_names(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
     for council, person in sorted({*recorded, *stored}, key=str):
         says, key = "", (council, person)
         if key not in stored:
-            says = "sự kiện nói đã có trong kho tên, mà kho không có"
+            says = phrase("sự kiện nói đã có trong kho tên, mà kho không có")
         elif key not in recorded:
-            says = "có trong kho tên mà không có sự kiện nào ghi"
+            says = phrase("có trong kho tên mà không có sự kiện nào ghi")
         elif recorded[key] and not stored[key]:
-            says = "tên đã xóa theo quy định mà vẫn còn trong kho tên"
+            says = phrase("tên đã xóa theo quy định mà vẫn còn trong kho tên")
         elif stored[key] and not recorded[key]:
-            says = "tên không còn trong kho tên mà không có sự kiện xóa"
+            says = phrase("tên không còn trong kho tên mà không có sự kiện xóa")
         if says:
-            yield Discrepancy("names", f"người mang mã {person}, Hội đồng {council}", says)
+            yield Discrepancy(
+                "names",
+                phrase(
+                    "người mang mã {person}, Hội đồng {council}", person=person, council=council
+                ),
+                says,
+            )
 
 
 def check_accounts(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
@@ -64,8 +71,10 @@ def check_accounts(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
             linked = linked | {mark} if topic == AccountLinked.topic else linked - {mark}
     for account in all_accounts(connection):
         if account.mark not in linked:
-            says = (
+            says = phrase(
                 "bảng tài khoản có một dòng mà sổ cái không gắn hoặc đã gỡ; nếu vừa phục hồi bản "
                 "sao lưu thì chạy «thidua erasure reapply»"
             )
-            yield Discrepancy("accounts", f"người mang mã {account.person}", says)
+            yield Discrepancy(
+                "accounts", phrase("người mang mã {person}", person=account.person), says
+            )

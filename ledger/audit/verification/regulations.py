@@ -12,8 +12,8 @@ from psycopg.rows import TupleRow
 from ledger.aggregates.issued_regulation import REGULATIONS, RegulationIssued
 from ledger.aggregates.season import Adopted, Season
 from ledger.audit.verification.finding import REGULATION, UNREADABLE, Discrepancy
+from ledger.english.phrases import phrase
 from ledger.journal.mapper import decode
-from ledger.kernel.values import viet_day
 from ledger.rulebook.regulation import SHIPPED, regulation
 
 
@@ -31,7 +31,9 @@ def check_regulations(connection: Connection[TupleRow]) -> Iterator[Discrepancy]
         try:
             history = [decode(topic, bytes(state)) for _, topic, state in entries]
         except (ValueError, LookupError) as error:
-            yield Discrepancy(UNREADABLE, stream, f"chuỗi không đọc được: {error}")
+            yield Discrepancy(
+                UNREADABLE, stream, phrase("chuỗi không đọc được: {error}", error=error)
+            )
             continue
         if not stream.startswith(REGULATIONS):
             seasons.append(Season.folded(stream, history))
@@ -39,16 +41,23 @@ def check_regulations(connection: Connection[TupleRow]) -> Iterator[Discrepancy]
             digest = sha256(issued.text.encode()).hexdigest()
             digests[stream.removeprefix(REGULATIONS)] = digest
             if digest != issued.digest:
-                says = (
-                    f"«{issued.title}» được ban hành với mã SHA-256 {issued.digest}, "
-                    f"nhưng tệp lưu trong sổ có mã SHA-256 {digest}"
+                says = phrase(
+                    "«{title}» được ban hành với mã SHA-256 {issued}, nhưng tệp lưu trong sổ có mã "
+                    "SHA-256 {digest}",
+                    title=issued.title,
+                    issued=issued.digest,
+                    digest=digest,
                 )
                 yield Discrepancy(REGULATION, stream, says)
     for season in seasons:
         for adopted in season.regulations:
             if says := _difference(adopted, digests):
                 name = season.name or season.code(1)
-                yield Discrepancy(REGULATION, season.stream, f"{name} áp dụng quy định {says}")
+                yield Discrepancy(
+                    REGULATION,
+                    season.stream,
+                    phrase("{season} áp dụng quy định {difference}", season=name, difference=says),
+                )
 
 
 def taken_over(connection: Connection[TupleRow]) -> Iterator[str]:
@@ -63,26 +72,37 @@ def taken_over(connection: Connection[TupleRow]) -> Iterator[str]:
             issued = decode(topic, bytes(state)).facts
             if isinstance(issued, RegulationIssued) and issued.taken_from:
                 digest = sha256(issued.text.encode()).hexdigest()
-                yield f"«{issued.title}» tiếp nhận từ {issued.taken_from}, mã SHA-256 {digest}"
+                yield phrase(
+                    "«{title}» tiếp nhận từ {taken_from}, mã SHA-256 {digest}",
+                    title=issued.title,
+                    taken_from=issued.taken_from,
+                    digest=digest,
+                )
 
 
 def _difference(adopted: Adopted, issued: Mapping[str, str]) -> str:
     """Return how the shipped or issued text differs from the adopted one; empty if it does not."""
-    since = (
-        f"{adopted.regulation} từ ngày {viet_day(adopted.from_day)} với văn bản có mã SHA-256 "
-        f"{adopted.digest}"
+    since = phrase(
+        "{regulation} từ ngày {from_day} với văn bản có mã SHA-256 {digest}",
+        regulation=adopted.regulation,
+        from_day=adopted.from_day,
+        digest=adopted.digest,
     )
     if adopted.regulation in SHIPPED:
-        digest, which = regulation(adopted.regulation).digest, "kèm chương trình này"
+        digest, which = regulation(adopted.regulation).digest, phrase("kèm chương trình này")
     elif adopted.regulation in issued:
-        digest, which = issued[adopted.regulation], "ban hành trong sổ"
+        digest, which = issued[adopted.regulation], phrase("ban hành trong sổ")
     else:
-        return (
-            f"{since}, nhưng chương trình này không kèm quy định đó, và sổ không ghi việc ban hành"
+        return phrase(
+            "{since}, nhưng chương trình này không kèm quy định đó, và sổ không ghi việc ban hành",
+            since=since,
         )
     if digest == adopted.digest:
         return ""
-    return (
-        f"{since}, nhưng văn bản {which} đã khác, mã SHA-256 {digest}; mọi kết quả "
-        "tính bây giờ là theo văn bản đó, không theo văn bản năm thi đua đã áp dụng"
+    return phrase(
+        "{since}, nhưng văn bản {which} đã khác, mã SHA-256 {digest}; mọi kết quả tính bây giờ là "
+        "theo văn bản đó, không theo văn bản năm thi đua đã áp dụng",
+        since=since,
+        which=which,
+        digest=digest,
     )

@@ -14,6 +14,7 @@ from psycopg.rows import TupleRow
 
 from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.audit.verification.finding import ERASED, UNREADABLE, Discrepancy, at_event
+from ledger.english.phrases import phrase
 from ledger.journal.canonical import all_canonical, canonical, no_float, read_canonical
 from ledger.journal.mapper import UPCASTERS, commitment, decode
 from ledger.kernel import patterns as re
@@ -61,7 +62,7 @@ def read_row(
         if not signed and read_canonical(state) is None:
             wrong += _form(state)
         if _NUL in state and _ESCAPED_NUL.search(state):
-            wrong.append("PostgreSQL không đọc được JSON của sự kiện: có ký tự U+0000")
+            wrong.append(phrase("PostgreSQL không đọc được JSON của sự kiện: có ký tự U+0000"))
         recorded = decode(topic, state)
         copied = (
             recorded.position, recorded.stream, recorded.version, _written(recorded, topic, state),
@@ -72,7 +73,9 @@ def read_row(
             wrong += _differing(copied, columns)
     except (ValueError, LookupError, RecursionError) as error:
         if (written := _topic(state)) not in {topic, None}:
-            wrong.append(f"cột topic là {topic}, bản ghi là {written}")
+            wrong.append(
+                phrase("cột topic là {topic}, bản ghi là {written}", topic=topic, written=written)
+            )
         return [
             *_at(position, wrong),
             Discrepancy(
@@ -117,7 +120,7 @@ def _form(state: bytes) -> Iterator[str]:
     if not isinstance(entry, dict):
         raise ValueError("không phải một đối tượng JSON")  # noqa: TRY004 — as any other bytes
     if canonical(entry) != state:
-        yield "bản ghi không ở dạng chuẩn"
+        yield phrase("bản ghi không ở dạng chuẩn")
 
 
 def _topic(state: bytes) -> object:
@@ -135,7 +138,12 @@ def _written(recorded: AnyRecorded, topic: str, state: bytes) -> str:
 def _differing(copied: Columns, columns: Columns) -> Iterator[str]:
     for name, value, column in zip(_NAMES, copied, columns, strict=True):
         if value != column:
-            yield f"cột {name} là {_shown(column)}, bản ghi là {_shown(value)}"
+            yield phrase(
+                "cột {name} là {column}, bản ghi là {record}",
+                name=name,
+                column=_shown(column),
+                record=_shown(value),
+            )
 
 
 def _shown(value: object) -> object:
@@ -153,17 +161,20 @@ def _part(
             )
     elif ordered is not None:
         yield (
-            f"lệnh xóa theo luật ở sự kiện số {ordered} chưa được thi hành, phần phải xóa vẫn còn; "
-            "hãy chạy thidua erasure reapply"
+            phrase(
+                "lệnh xóa theo luật ở sự kiện số {ordered} chưa được thi hành, phần phải xóa vẫn "
+                "còn; hãy chạy thidua erasure reapply",
+                ordered=ordered,
+            )
         )
     elif bound is None:
-        yield "có phần được xóa mà bản ghi không cam kết"
+        yield phrase("có phần được xóa mà bản ghi không cam kết")
     elif commitment(salt, body) != bound:
         yield both(
             "phần được xóa không khớp với cam kết trong bản ghi", "Its text is not what was signed."
         )
     elif not signed and read_canonical(body) is None:
-        yield "phần được xóa không ở dạng chuẩn"
+        yield phrase("phần được xóa không ở dạng chuẩn")
 
 
 _STRICT = json.JSONDecoder(parse_float=no_float)
@@ -194,7 +205,14 @@ def check_kinds(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
     ):
         if (made := _KINDS.get(table, {}).get(column, kind)) != kind:
             yield Discrepancy(
-                UNREADABLE, f"bảng {table}", f"cột {column} là {kind}, không còn là {made}"
+                UNREADABLE,
+                phrase("bảng {table}", table=table),
+                phrase(
+                    "cột {column} là {kind}, không còn là {made}",
+                    column=column,
+                    kind=kind,
+                    made=made,
+                ),
             )
 
 
@@ -209,8 +227,12 @@ def check_columns(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
         " order by notification_id + 0 limit 20",  # + 0: in table order, not through the index
         EVERYTHING,
     ):
-        says = "có cột trống, hoặc có chuỗi, giờ, ngày không có thật"
-        yield Discrepancy(UNREADABLE, f"vị trí {position}, chuỗi {stream}", says)
+        says = phrase("có cột trống, hoặc có chuỗi, giờ, ngày không có thật")
+        yield Discrepancy(
+            UNREADABLE,
+            phrase("vị trí {position}, chuỗi {stream}", position=position, stream=stream),
+            says,
+        )
 
 
 def check_stray_parts(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
@@ -219,11 +241,13 @@ def check_stray_parts(connection: Connection[TupleRow]) -> Iterator[Discrepancy]
         "select position from ledger.erasable x where not exists"
         " (select from ledger.events e where e.notification_id = x.position)"
     ):
-        yield Discrepancy("entries", at_event(position), "có phần được xóa mà không có sự kiện")
+        yield Discrepancy(
+            "entries", at_event(position), phrase("có phần được xóa mà không có sự kiện")
+        )
     for (position,) in connection.execute(
         "select position from ledger.erasable group by 1 having count(*) > 1 order by 1"
     ):
-        yield Discrepancy("entries", at_event(position), "có hơn một phần được xóa")
+        yield Discrepancy("entries", at_event(position), phrase("có hơn một phần được xóa"))
 
 
 def what_is_erased(connection: Connection[TupleRow]) -> list[Discrepancy]:

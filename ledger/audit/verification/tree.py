@@ -11,7 +11,8 @@ from typing import NamedTuple
 
 from ledger.audit.verification.finding import FORK, GONE, WHOLE_LEDGER, Discrepancy, at_event
 from ledger.audit.verification.marks import MISSING, SOUND, Marks
-from ledger.kernel.bilingual import both
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined
 from ledger.log.view import LogView
 from ledger.proofs.merkle.proofs import frontier_from_tiles
 from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError
@@ -148,7 +149,12 @@ def check_tree(
     """
     for one in kept:
         if one.size > marks.upto:
-            says = f"{one.who} có cây {one.size} sự kiện, sổ chỉ còn {marks.upto}: sổ đã bị lùi"
+            says = phrase(
+                "{who} có cây {size} sự kiện, sổ chỉ còn {upto}: sổ đã bị lùi",
+                who=one.who,
+                size=one.size,
+                upto=marks.upto,
+            )
             yield Discrepancy(FORK, WHOLE_LEDGER, _shown(says, one))
     here = [one for one in kept if one.root and marks.after <= one.size <= marks.upto]
     here.sort(key=lambda one: one.size)
@@ -163,7 +169,9 @@ def check_tree(
             differing = [one for one in differing if one.size < compared.first]
     for one in differing:
         sound = all(marks.state(p) == SOUND for p in range(marks.after + 1, one.size + 1))
-        says = f"cây {one.size} sự kiện của sổ có gốc khác với gốc mà {one.who} giữ"
+        says = phrase(
+            "cây {size} sự kiện của sổ có gốc khác với gốc mà {who} giữ", size=one.size, who=one.who
+        )
         yield Discrepancy(FORK if sound else "tree", WHOLE_LEDGER, _shown(says, one))
 
 
@@ -186,9 +194,12 @@ def _roots(
 def _wrong_entries(marks: Marks, compared: "_Compared", trusted: KeptTree) -> Iterator[Discrepancy]:
     """Find the entries that differ from the trusted tree, whose leaves are in the tiles."""
     if compared.other_history:
-        says = (
-            f"từ vị trí {compared.first} sổ là một lịch sử khác với cây {trusted.size} sự kiện của "
-            f"{trusted.who}: sổ đã bị đưa lùi rồi ghi tiếp"
+        says = phrase(
+            "từ vị trí {first} sổ là một lịch sử khác với cây {size} sự kiện của {who}: sổ đã bị "
+            "đưa lùi rồi ghi tiếp",
+            first=compared.first,
+            size=trusted.size,
+            who=trusted.who,
         )
         yield Discrepancy(FORK, WHOLE_LEDGER, _shown(says, trusted))
         return
@@ -203,23 +214,33 @@ def _wrong_entries(marks: Marks, compared: "_Compared", trusted: KeptTree) -> It
             ),
         )
     if compared.many > SHOWN:
-        says = f"và {compared.many - SHOWN} mục nữa không phải là lá của cây đã ký"
-        yield Discrepancy("tree", f"đến vị trí {compared.last}", says)
+        says = phrase(
+            "và {count} mục nữa không phải là lá của cây đã ký", count=compared.many - SHOWN
+        )
+        yield Discrepancy("tree", phrase("đến vị trí {last}", last=compared.last), says)
 
 
 def _shown(says: str, one: KeptTree) -> str:
-    return f"{says}\n{one.note}" if one.note else says
+    return joined("\n", [says, str(one.note)]) if one.note else says
 
 
 def _wrong_tiles(published: Published, compared: "_Compared", root: bytes) -> Iterator[Discrepancy]:
     """Find tiles that differ from the ledger, which has the trusted root."""
-    where = "nhật ký"
+    where = phrase("nhật ký")
     if gone := published.gone:
-        says = f"{len(gone)} mảnh không còn ({gone[0]}…); chạy «thidua log rebuild»"
+        says = phrase(
+            "{count} mảnh không còn ({first}…); chạy «thidua log rebuild»",
+            count=len(gone),
+            first=gone[0],
+        )
         yield Discrepancy(GONE, where, says)
     elif published.root != root or published.spoiled or compared.many:
-        which = published.spoiled[0] if published.spoiled else f"lá {compared.first - 1}"
-        says = f"mảnh đã công bố không còn là của cây đã ký ({which})"
+        which = (
+            published.spoiled[0]
+            if published.spoiled
+            else phrase("lá {index}", index=compared.first - 1)
+        )
+        says = phrase("mảnh đã công bố không còn là của cây đã ký ({which})", which=which)
         yield Discrepancy("tiles", where, says)
 
 

@@ -100,6 +100,7 @@ from ledger.audit.verification.rows import (
 )
 from ledger.audit.verification.streams import CONTENT_ERRORS, EXCUSED, Found, Pass
 from ledger.audit.verification.tree import KeptTree, Published, check_tree
+from ledger.english.phrases import phrase
 from ledger.journal.event_rows import last_position
 from ledger.journal.mapper import decode
 from ledger.journal.server.connecting import connect, only_reads
@@ -168,6 +169,14 @@ class Request:
     processes: int = field(default_factory=lambda: os.cpu_count() or 1)
     """How many worker processes read a long ledger; 0: this process reads it."""
 
+    def is_vouched_for(self, position: int) -> bool:
+        """Tell whether a witness that somebody else runs has signed the events up to a position."""
+        try:
+            witnesses = self.view.state(position).witnesses if self.view else ()
+        except MerkleError:  # the verdict is the verifier's alone
+            return False
+        return not all(witness.here or witness.same_operator for witness in witnesses)
+
 
 @dataclass
 class VerificationResult:
@@ -219,16 +228,18 @@ def _verified_before(request: Request) -> tuple[Frontier | None, list[Discrepanc
     """Return the tree that an earlier verification ended at, or why it cannot be trusted."""
     if request.since is None:
         return Frontier(), []
-    where = "điểm kiểm đã kiểm tra lần trước"
+    where = phrase("điểm kiểm đã kiểm tra lần trước")
     if request.policy is None or request.view is None:
-        return None, [Discrepancy(TRUST, where, "không có chính sách nhân chứng")]
+        return None, [Discrepancy(TRUST, where, phrase("không có chính sách nhân chứng"))]
     try:
         known = request.policy.open(request.since, verify).checkpoint
         begin = frontier_from_tiles(known.size, request.view.tile)
     except MerkleError as error:
         return None, [Discrepancy(TRUST, where, str(error))]
     if begin.root() != known.root:
-        says = f"mảnh đã công bố không dẫn tới gốc của cây {known.size} sự kiện đã kiểm tra"
+        says = phrase(
+            "mảnh đã công bố không dẫn tới gốc của cây {size} sự kiện đã kiểm tra", size=known.size
+        )
         return None, [Discrepancy("tiles", where, says)]
     return begin, []
 
@@ -335,7 +346,7 @@ class _Snapshot:
             findings += self._check_references(found, others)
         except CONTENT_ERRORS as error:  # the findings so far stand
             self.connection.execute("rollback to savepoint checked_events")
-            says = f"điều tựa trên các sự kiện không đọc được: {error!r}"
+            says = phrase("điều tựa trên các sự kiện không đọc được: {error}", error=repr(error))
             findings.append(Discrepancy(UNREADABLE, WHOLE_LEDGER, says))
         return VerificationResult(
             self.head,
@@ -393,7 +404,9 @@ class _Snapshot:
             yield Discrepancy(check, WHOLE_LEDGER, NOT_BEGUN.format(self.without_entry[1]))
         yield from found.findings
         if found.more:
-            yield Discrepancy(SIGNED, WHOLE_LEDGER, f"và {found.more} sai lệch nữa")
+            yield Discrepancy(
+                SIGNED, WHOLE_LEDGER, phrase("và {count} sai lệch nữa", count=found.more)
+            )
         yield from others.strays
 
     def _check_log(self, published: Published | None) -> Iterator[Discrepancy]:

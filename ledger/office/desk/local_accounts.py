@@ -20,6 +20,7 @@ from psycopg.errors import UniqueViolation
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
+from ledger.english.phrases import phrase
 from ledger.journal import code_keys
 from ledger.journal.accounts import IssuerAccount
 from ledger.journal.statements import Write, columns
@@ -189,10 +190,11 @@ def unreachable(address: str) -> str:
         is_here = ip_address(host).is_loopback or ip_address(host).is_unspecified
     if not is_here:
         return ""
-    return (
-        f"Điện thoại và máy khác chưa mở được lời mời, vì sổ đang ở địa chỉ {host}. Hãy nhờ người "
+    return phrase(
+        "Điện thoại và máy khác chưa mở được lời mời, vì sổ đang ở địa chỉ {host}. Hãy nhờ người "
         "cài sổ chạy lại sổ với THIDUA_PUBLIC_URL là địa chỉ mọi người dùng để vào sổ (không qua "
-        "máy chủ trung gian thì thêm HOST=0.0.0.0), rồi mới mời."
+        "máy chủ trung gian thì thêm HOST=0.0.0.0), rồi mới mời.",
+        host=host,
     )
 
 

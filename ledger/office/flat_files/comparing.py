@@ -16,8 +16,10 @@ from ledger.acts.series import ActSeries
 from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.english.faults import in_english
+from ledger.english.phrases import phrase
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.json_input import fault_of
 from ledger.kernel.refusals import Fault, LedgerError, Refused
@@ -42,7 +44,7 @@ _COLUMNS = {
 _OF_THE_ROW_ALONE = {"unknown", "invalid", "out-of-range", "wrong-day"}
 """The codes of faults that mending an earlier row would not remove."""
 _MOST_ACCEPTED = 12
-_LATE = "Ghi lại cho đúng thứ tự, sau văn bản ghi muộn"
+_LATE = phrase("Ghi lại cho đúng thứ tự, sau văn bản ghi muộn")
 
 
 class RowComparison:
@@ -227,7 +229,7 @@ class RowComparison:
         """Void a fact and those that build on it, so that they are recorded again in their turn."""
         if obstacle := self._rewinding.obstacle(fact):
             raise _only_by_act(obstacle.event)
-        self._rewinding.void(fact, self._correcting or _LATE)
+        self._rewinding.void(fact, self._correcting or as_recorded(_LATE))
 
     def _correct(self, row: Row, recorded: RecordedFact) -> None:
         """Record a row in place of its fact. If that is refused, void the fact instead."""
@@ -266,7 +268,9 @@ class RowComparison:
             if is_later and any(self.acts.overlap(row, n[1]) for n in lines_set(event.facts)):
                 raise _only_by_act(event)
         if row.file == ADJUSTMENTS.file:
-            self.entries.add(self.acts.open_review_earlier(row, self._correcting or _LATE))
+            self.entries.add(
+                self.acts.open_review_earlier(row, self._correcting or as_recorded(_LATE))
+            )
 
     def _displaced(self) -> Iterator[Row]:
         """Yield as rows the facts that were only in the way, and that the folder does not list."""

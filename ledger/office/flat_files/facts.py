@@ -26,6 +26,8 @@ from ledger.aggregates.scorecard import (
     ReprimandReversed,
     Scorecard,
 )
+from ledger.english.phrases import phrase
+from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
@@ -182,7 +184,8 @@ class RecordedFact(Fact):
         table = FileTable(next(layout for layout in LAYOUTS if layout.file == file))
         cells = {**self.cells, "from_points": None}
         if self.file == RATINGS.file:  # A first rating keeps no reason, and may become a revision.
-            cells["reason"] = self["reason"] or f"Xếp loại lại theo {self['document']}"
+            rerated = phrase("Xếp loại lại theo {document}", document=self["document"])
+            cells["reason"] = self["reason"] or as_recorded(rerated)
         return Row(self.file, cells, table, FileRow(0, self.cells))
 
     @property

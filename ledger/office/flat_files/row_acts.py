@@ -28,9 +28,11 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet_day
@@ -43,10 +45,10 @@ from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
 
 GENERIC_BODIES = {
-    "DISTRICT": "Cơ quan tổ chức thi đua",
-    "OFFICE": "Văn phòng",
-    "PARTY_COMMITTEE": "Cấp ủy",
-    "CITY": "Cơ quan cấp trên",
+    "DISTRICT": both("Cơ quan tổ chức thi đua", "Organising Authority"),
+    "OFFICE": both("Văn phòng", "Office"),
+    "PARTY_COMMITTEE": both("Cấp ủy", "Party Committee"),
+    "CITY": both("Cơ quan cấp trên", "Superior Authority"),
 }
 """By kind, the name of a body that no file names but that must have decided a row."""
 _Request = tuple[str, dict[str, Any]]
@@ -419,9 +421,15 @@ class RowActs:
             )
             raise Refused(says)
         if not codes:
-            name = GENERIC_BODIES.get(kind.value, kind.viet)
+            name = GENERIC_BODIES.get(kind.value, phrase(kind.viet))
             codes = [NewCodes(self._ledger).of(name)]
-            self._put("body.register", code=codes[0], name=name, kind=kind, from_day=first_day)
+            self._put(
+                "body.register",
+                code=codes[0],
+                name=as_recorded(name),
+                kind=kind,
+                from_day=first_day,
+            )
             if kind is not BodyKind.CITY:
                 self._put("body.bind", body=codes[0], council=council, from_day=first_day)
         return self._bodies.setdefault(kind, codes[0])

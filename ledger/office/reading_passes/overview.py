@@ -8,6 +8,7 @@ from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import ADMIN
 from ledger.acts.scope import Scope
 from ledger.aggregates.reading_pass import STREAM, PassRevoked, ReadingPasses
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Mandate
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import NotAllowed
@@ -50,7 +51,7 @@ def revoke_own(ledger: Ledger, number: int, person: str) -> None:
     """Revoke an acting pass, unless that was done before. NotAllowed: it is not the person's."""
     row = next((row for row in own_passes(ledger, person) if row.number == number), None)
     if row is None or row.acts_as is None:
-        raise NotAllowed(f"anh/chị không có khóa ghi sổ số {number}")
+        raise NotAllowed(phrase("anh/chị không có khóa ghi sổ số {number}", number=number))
     if not row.revoked_at:
         desk = Desk(ledger, Mandate(by=row.acts_as, on=ledger.today()), Scope())
         desk.decide(ReadingPasses, STREAM, lambda passes: passes.revoke(number))

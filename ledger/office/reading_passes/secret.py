@@ -10,10 +10,12 @@ from ledger.acts.administering.reading_passes import NAME_TAKEN, passes_of
 from ledger.acts.scope import Scope
 from ledger.acts.submitting import put
 from ledger.aggregates.reading_pass import STREAM, PassIssued, ReadingPasses
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Mandate
 from ledger.journal.server.replication import UNCONFIRMED
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import Recorded
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.ledger import Ledger
@@ -66,9 +68,15 @@ def issue_acting(
     """
     today, secret = ledger.today(), PREFIX + secrets.token_hex(32)
     if by.role is Role.ADMIN:
-        raise NotAllowed("không cấp khóa ghi sổ cho vai trò quản trị")
+        raise NotAllowed(phrase("không cấp khóa ghi sổ cho vai trò quản trị"))
     if not held_since(ledger, by, today, ledger.journal.head()[0]):
-        raise NotAllowed(f"hôm nay người này không giữ vai trò {by.role.viet} của {by.body}")
+        raise NotAllowed(
+            phrase(
+                "hôm nay người này không giữ vai trò {role} của {body}",
+                role=both(by.role.viet, by.role.value),
+                body=by.body,
+            )
+        )
     known = passes_of(ledger)
     own = [r.facts.name for r in known.valid(today) if r.by == by and not has_lapsed(ledger, r)]
     flags = {"acting": True, "by_operator": by_operator or None, "on_trial": on_trial or None}

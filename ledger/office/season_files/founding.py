@@ -17,10 +17,12 @@ from ledger.acts.policy import LEDGER_INIT, Scope
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council, Level
 from ledger.aggregates.role_binding import AdministratorAppointed, RoleBinding
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.events import Event
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
 from ledger.kernel.values import DocumentRef
@@ -35,6 +37,9 @@ ALREADY = both(
     "grant».",
 )
 
+_COUNCIL_NAME = phrase("Hội đồng Thi đua - Khen thưởng")
+_BODY_NAME = phrase("Thường trực Hội đồng Thi đua - Khen thưởng")
+
 
 def init(  # noqa: PLR0913 — the options of its command
     ledger: Ledger,
@@ -42,8 +47,8 @@ def init(  # noqa: PLR0913 — the options of its command
     person: str,
     body: str,
     council: str = "HDTDKT",
-    council_name: str = "Hội đồng Thi đua - Khen thưởng",
-    body_name: str = "Thường trực Hội đồng Thi đua - Khen thưởng",
+    council_name: str | None = None,
+    body_name: str | None = None,
     level: Level = "DISTRICT",
     from_day: date | None = None,
     is_clerk: bool = False,
@@ -56,7 +61,12 @@ def init(  # noqa: PLR0913 — the options of its command
     `from_day` is the first day for all of them, today if omitted. `kept_from` is the day from which
     the ledger is kept. NotAllowed: this is not the owner's connection. Refused: something is
     recorded already, or `kept_from` is after today. In both cases nothing was recorded.
+
+    A name that carries English, as the default ones do, is recorded in the chosen language. Codes
+    and the command's content come from its Vietnamese, so that a repeat in either is recognised.
     """
+    council_name = _COUNCIL_NAME if council_name is None else council_name
+    body_name = _BODY_NAME if body_name is None else body_name
     if not _is_owner(ledger):
         raise NotAllowed(
             both(
@@ -69,7 +79,7 @@ def init(  # noqa: PLR0913 — the options of its command
         raise Refused(f"tên {says}")
     on = from_day or ledger.today()
     by = Actor(person=person, body=body, role=Role.ADMIN)
-    given = {"council": council, "council_name": council_name, "body_name": body_name}
+    given = {"council": council, "council_name": str(council_name), "body_name": str(body_name)}
     content = canonical(
         {
             "act": LEDGER_INIT.act,
@@ -77,7 +87,7 @@ def init(  # noqa: PLR0913 — the options of its command
             "from_day": from_day.isoformat() if from_day else None,
             "level": level,
             **given,
-            **bodies,
+            **{kind: str(name) for kind, name in bodies.items()},
             **({"is_clerk": True} if is_clerk else {}),
             **({"kept_from": kept_from.isoformat()} if kept_from else {}),
         }
@@ -91,7 +101,7 @@ def init(  # noqa: PLR0913 — the options of its command
         return first
     if ledger.journal.head()[0]:
         raise Refused(ALREADY)
-    plan = founding_plan(by, council, council_name, body_name, level, on)
+    plan = founding_plan(by, council, as_recorded(council_name), as_recorded(body_name), level, on)
     if kept_from:
         keeping = partial(Council.keep_ledger_from, kept_from=kept_from, first_day=ledger.today())
         plan.put(Council, Council.stream_id(council), keeping, on=on)
@@ -144,7 +154,7 @@ def plan_office(
     codes = NewCodes(ledger, (council, by.body))
     for kind, name in bodies.items():
         stream = Body.stream_id(codes.of(name))
-        register = partial(Body.register, name=name, kind=BodyKind(kind), from_day=on)
+        register = partial(Body.register, name=as_recorded(name), kind=BodyKind(kind), from_day=on)
         plan.put(Body, stream, register, on=on)
         if kind != BodyKind.CITY:
             plan.put(Body, stream, partial(Body.bind, council=council, from_day=on), on=on)

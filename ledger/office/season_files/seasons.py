@@ -6,6 +6,7 @@ Checks that need an invalid entry are skipped, and the user is told which.
 from ledger.aggregates.council import Council
 from ledger.aggregates.season import RegulationAdopted, Season, SeasonKind, SeasonOpened
 from ledger.kernel.bilingual import both, extended
+from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.refusals import Refused
 from ledger.office.season_files.check import (
     STAND_IN,
@@ -108,7 +109,9 @@ def _what_waits(check: Check, council_known: bool, regulation_known: bool) -> No
 def _open(check: Check, held: Season) -> None:
     given, stream, plan = check.files.season, held.stream, check.plan
     starts_on, ends_on, council = given["starts_on"], given["ends_on"], check.council or STAND_IN
-    name = given["name"] or f"Năm thi đua {check.season}"
+    name = given["name"] or as_recorded(
+        both(f"Năm thi đua {check.season}", f"Season {check.season}")
+    )
     kind: SeasonKind = given["kind"] or "CALENDAR"
     try:
         plan.put(

@@ -18,6 +18,7 @@ from typing import BinaryIO, NamedTuple, Protocol
 
 from pydantic import BaseModel, ConfigDict, ValidationError
 
+from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.log.alarm import CannotRun
 
@@ -321,8 +322,12 @@ def _known_version(readme: bytes) -> None:
         raise _no_backup()
     if version != str(VERSION):
         raise BackupUnusable(
-            f"bản sao lưu có định dạng {version}, chương trình này đọc được đến định dạng "
-            f"{VERSION}: hãy dùng phiên bản mới hơn. Chưa ghi gì"
+            phrase(
+                "bản sao lưu có định dạng {version}, chương trình này đọc được đến định dạng "
+                "{newest}: hãy dùng phiên bản mới hơn. Chưa ghi gì",
+                version=version,
+                newest=VERSION,
+            )
         )
 
 
@@ -346,4 +351,6 @@ def _spoiled(how: str) -> BackupUnusable:
 
 
 def _changed_meanwhile() -> BackupUnusable:
-    return BackupUnusable("bản sao lưu đổi nội dung trong lúc đọc: đã bỏ, sổ chưa được phục hồi")
+    return BackupUnusable(
+        phrase("bản sao lưu đổi nội dung trong lúc đọc: đã bỏ, sổ chưa được phục hồi")
+    )

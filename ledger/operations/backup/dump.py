@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from itertools import takewhile
 from typing import BinaryIO
 
+from ledger.english.phrases import phrase
 from ledger.log.beginning import APP_LINE
 from ledger.operations.backup.archive import BackupPart, BackupUnusable, Migrated, Summary
 from ledger.operations.backup.tables import SCHEMAS
@@ -32,8 +33,10 @@ def is_dump(file: BinaryIO) -> bool:
     beginning = file.read(len(_BEGINNING))
     if beginning.startswith(_PACKED):
         raise BackupUnusable(
-            "đây là bản pg_dump dạng nén: hãy đổi ra văn bản bằng «pg_restore --file=so.sql TỆP» "
-            "rồi phục hồi tệp so.sql. Chưa ghi gì"
+            phrase(
+                "đây là bản pg_dump dạng nén: hãy đổi ra văn bản bằng «pg_restore --file=so.sql "
+                "TỆP» rồi phục hồi tệp so.sql. Chưa ghi gì"
+            )
         )
     return beginning == _BEGINNING
 
@@ -53,7 +56,7 @@ def read_dump_summary(file: BinaryIO) -> Summary:
         summary = {"rows": count, "bytes": size, "sha256": digest.hexdigest()}
         found.append(part.model_copy(update=summary))
     if not {_MIGRATIONS, _HEAD} <= kept.keys():
-        raise BackupUnusable("bản pg_dump này không có sổ cái thi đua. Chưa ghi gì")
+        raise BackupUnusable(phrase("bản pg_dump này không có sổ cái thi đua. Chưa ghi gì"))
     (head,) = kept[_HEAD]
     migrations = [Migrated.model_validate(row) for row in kept[_MIGRATIONS]]
     return Summary(
@@ -104,7 +107,7 @@ def _tables(file: BinaryIO) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
         elif _COPY_OTHER.fullmatch(line):
             for _ in _rows(file):
                 pass
-    raise BackupUnusable("bản pg_dump bị cắt ngang, không có phần cuối. Chưa ghi gì")
+    raise BackupUnusable(phrase("bản pg_dump bị cắt ngang, không có phần cuối. Chưa ghi gì"))
 
 
 def _rows(file: BinaryIO) -> Iterator[bytes]:

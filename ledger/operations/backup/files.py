@@ -17,6 +17,7 @@ from itertools import chain
 from pathlib import Path, PurePosixPath
 from typing import IO
 
+from ledger.english.phrases import phrase
 from ledger.journal import verdict
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
@@ -60,7 +61,10 @@ def unpack(data: Iterable[bytes], into: Path) -> None:
             path = PurePosixPath(member.name)
             if path.is_absolute() or ".." in path.parts or not (member.isreg() or member.isdir()):
                 raise CannotRun(
-                    f"bản sao lưu có mục lạ {member.name!r}, không do thidua lập. Chưa phục hồi gì"
+                    phrase(
+                        "bản sao lưu có mục lạ {name}, không do thidua lập. Chưa phục hồi gì",
+                        name=repr(member.name),
+                    )
                 )
             if member.isdir():
                 (into / path).mkdir(parents=True, exist_ok=True)
@@ -103,7 +107,7 @@ def _packed(file: Path, name: str) -> Iterator[bytes]:
             while left:
                 read = opened.read(min(left, _READ_BYTES))
                 if not read:
-                    raise OSError(f"{file} bị cắt trong lúc đọc")
+                    raise OSError(phrase("{file} bị cắt trong lúc đọc", file=file))
                 left -= len(read)
                 yield read
             yield bytes(-info.size % _BLOCK)
@@ -130,8 +134,12 @@ def _opened(file: Path) -> IO[bytes]:
         if not is_there(file):
             raise FileNotFoundError(file) from None
         raise CannotRun(
-            f"không chép được {file} ({error}): tệp hỏng, hoặc đĩa cho tệp tạm đã đầy. Chưa sao "
-            "lưu gì; hãy chạy «thidua log status» để biết cách dựng lại tệp đó"
+            phrase(
+                "không chép được {file} ({error}): tệp hỏng, hoặc đĩa cho tệp tạm đã đầy. Chưa sao "
+                "lưu gì; hãy chạy «thidua log status» để biết cách dựng lại tệp đó",
+                file=file,
+                error=error,
+            )
         ) from None
     copy.seek(0)
     return copy

@@ -6,6 +6,7 @@ from typing import Any
 from psycopg import Connection
 from psycopg.sql import SQL, Identifier
 
+from ledger.english.phrases import phrase
 from ledger.journal.server.connecting import connect
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
@@ -24,14 +25,15 @@ def refuse_half_restored(owner: str, data: Path) -> None:
     if is_there(draft_of(data)):
         with connect(owner) as connection:
             if not holds_ledger(connection):
-                raise CannotRun(HALF_RESTORED.format(draft_of(data)))
-
-
-HALF_RESTORED = (
-    "phục hồi chưa xong: «thidua restore» đã dừng giữa chừng, và ở đây chưa có sự kiện nào của sổ. "
-    "Hãy chạy lại «thidua restore TỆP» với cùng bản sao lưu. Chỉ khi muốn bỏ việc phục hồi và bắt "
-    "đầu một sổ mới mới xóa thư mục {}"
-)
+                raise CannotRun(
+                    phrase(
+                        "phục hồi chưa xong: «thidua restore» đã dừng giữa chừng, và ở đây chưa có "
+                        "sự kiện nào của sổ. Hãy chạy lại «thidua restore TỆP» với cùng bản sao "
+                        "lưu. Chỉ khi muốn bỏ việc phục hồi và bắt đầu một sổ mới mới xóa thư mục "
+                        "{folder}",
+                        folder=draft_of(data),
+                    )
+                )
 
 
 def holds_ledger(connection: Connection[Any]) -> bool:

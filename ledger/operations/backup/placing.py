@@ -10,6 +10,7 @@ import shutil
 from contextlib import suppress
 from pathlib import Path
 
+from ledger.english.phrases import phrase
 from ledger.journal import verdict
 from ledger.kernel.durable import make_directory
 from ledger.kernel.system_errors import is_there
@@ -28,12 +29,20 @@ def refuse_older_log(draft: Path, place: LedgerPlace) -> None:
     if not is_there(here):
         return
     if _names(here) and _names(given) and not _names(here) & _names(given):
-        raise CannotRun(_ASIDE.format(here, "là của một sổ khác"))
+        raise _in_the_way(here, phrase("là của một sổ khác"))
     if _size(here) < _size(given):
-        raise CannotRun(_ASIDE.format(here, "cũ hơn bản sao lưu"))
+        raise _in_the_way(here, phrase("cũ hơn bản sao lưu"))
 
 
-_ASIDE = "thư mục {} đã có và {}. Chưa phục hồi gì; hãy chuyển nó ra chỗ khác rồi chạy lại"
+def _in_the_way(folder: Path, why: str) -> CannotRun:
+    return CannotRun(
+        phrase(
+            "thư mục {folder} đã có và {why}. Chưa phục hồi gì; hãy chuyển nó ra chỗ khác rồi chạy "
+            "lại",
+            folder=folder,
+            why=why,
+        )
+    )
 
 
 def place_files(draft: Path, place: LedgerPlace) -> bool:

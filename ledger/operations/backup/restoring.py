@@ -14,6 +14,7 @@ from typing import Any, BinaryIO, NamedTuple
 from psycopg import Connection, DataError, IntegrityError
 from psycopg.sql import SQL, Identifier
 
+from ledger.english.phrases import phrase
 from ledger.journal.erasure import Erased, erase_again
 from ledger.journal.migrations import Migration, migrate, shipped
 from ledger.journal.server.connecting import connect
@@ -104,8 +105,11 @@ def migrations_of(summary: Summary) -> list[Migration]:
     found = [migration for migration in wanted if migration is not None]
     if [m.digest for m in found] != [m.sha256 for m in summary.migrations]:
         raise CannotRun(
-            f"bản sao lưu do phiên bản {summary.program} lập, có cấu trúc mà chương trình này chưa "
-            "biết: hãy dùng phiên bản mới hơn. Chưa ghi gì"
+            phrase(
+                "bản sao lưu do phiên bản {program} lập, có cấu trúc mà chương trình này chưa "
+                "biết: hãy dùng phiên bản mới hơn. Chưa ghi gì",
+                program=summary.program,
+            )
         )
     return found
 
@@ -115,8 +119,10 @@ def refuse_occupied(owner: str) -> None:
     with connect(owner) as connection:
         if holds_ledger(connection):
             raise CannotRun(
-                "cơ sở dữ liệu này đã có một sổ: chỉ phục hồi vào cơ sở dữ liệu trống, không bao "
-                "giờ đè lên sổ đã có. Chưa ghi gì; hãy tạo cơ sở dữ liệu khác rồi chạy lại"
+                phrase(
+                    "cơ sở dữ liệu này đã có một sổ: chỉ phục hồi vào cơ sở dữ liệu trống, không "
+                    "bao giờ đè lên sổ đã có. Chưa ghi gì; hãy tạo cơ sở dữ liệu khác rồi chạy lại"
+                )
             )
 
 
@@ -180,7 +186,9 @@ class _Loading:
         if table.part in self._temporary:  # a dump has sessions and unsent letters too
             return
         if table.part not in self.absent:
-            raise CannotRun(f"bản sao lưu có bảng {table.part} mà cấu trúc của nó không có")
+            raise CannotRun(
+                phrase("bản sao lưu có bảng {part} mà cấu trúc của nó không có", part=table.part)
+            )
         self.absent.remove(table.part)
         name = table.identifier
         self._connection.execute(SQL("delete from {}").format(name))
@@ -218,8 +226,12 @@ class _Loading:
 
 def _damaged(table: str, how: str | None) -> CannotRun:
     return CannotRun(
-        f"bản sao lưu hỏng ở bảng {table}: {how}. Chưa phục hồi gì; hãy chép lại tệp từ nơi lưu, "
-        "hoặc dùng bản khác"
+        phrase(
+            "bản sao lưu hỏng ở bảng {table}: {how}. Chưa phục hồi gì; hãy chép lại tệp từ nơi "
+            "lưu, hoặc dùng bản khác",
+            table=table,
+            how=str(how),
+        )
     )
 
 
@@ -231,11 +243,14 @@ def _clear_empty(owner: str) -> None:
         _await_others_gone(connection)
         connection.execute("lock table ledger.head in access exclusive mode")
         if holds_ledger(connection):
-            raise CannotRun("có người vừa ghi vào sổ này: chưa phục hồi gì")
+            raise CannotRun(phrase("có người vừa ghi vào sổ này: chưa phục hồi gì"))
         if views := [name for (name,) in connection.execute(_VIEWS)]:
             raise CannotRun(
-                f"khung nhìn {', '.join(views)} lấy dữ liệu từ sổ trống trong cơ sở dữ liệu này: "
-                "hãy lưu định nghĩa, xóa khung nhìn đó rồi chạy lại, và lập lại sau khi phục hồi"
+                phrase(
+                    "khung nhìn {views} lấy dữ liệu từ sổ trống trong cơ sở dữ liệu này: hãy lưu "
+                    "định nghĩa, xóa khung nhìn đó rồi chạy lại, và lập lại sau khi phục hồi",
+                    views=", ".join(views),
+                )
             )
         for schema in (*SCHEMAS, "reading"):
             connection.execute(SQL("drop schema if exists {} cascade").format(Identifier(schema)))
@@ -248,8 +263,10 @@ def _await_others_gone(connection: Connection[Any]) -> None:
     while connection.execute(_OTHERS).fetchone() != (0,):
         if time.monotonic() > end:
             raise CannotRun(
-                "chương trình khác đang dùng cơ sở dữ liệu này: hãy dừng dịch vụ, đóng các kết nối "
-                "khác rồi chạy lại. Chưa phục hồi gì"
+                phrase(
+                    "chương trình khác đang dùng cơ sở dữ liệu này: hãy dừng dịch vụ, đóng các kết "
+                    "nối khác rồi chạy lại. Chưa phục hồi gì"
+                )
             )
         time.sleep(0.05)
         connection.execute("select pg_stat_clear_snapshot()")
@@ -271,6 +288,9 @@ def _expect_whole(connection: Connection[Any], backup: Backup) -> Restored:
         summary.root not in {None, base64_of(found)}
     ):
         raise CannotRun(
-            f"bản sao lưu không có đủ {summary.position} sự kiện như nó nói: chưa phục hồi gì"
+            phrase(
+                "bản sao lưu không có đủ {position} sự kiện như nó nói: chưa phục hồi gì",
+                position=summary.position,
+            )
         )
     return Restored(summary.origin or "", summary.position, found, summary.made_at)

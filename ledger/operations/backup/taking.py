@@ -11,6 +11,7 @@ from typing import BinaryIO, NamedTuple
 
 from psycopg import IsolationLevel
 
+from ledger.english.phrases import phrase
 from ledger.journal.event_rows import last_position
 from ledger.journal.server.connecting import connect
 from ledger.kernel.durable import rename_new, sync_directory
@@ -61,12 +62,16 @@ def take(
         connection.execute(SPELLING.format("on"))
         found = tables(connection)
         if not found:
-            raise CannotRun("chưa có sổ nào trong cơ sở dữ liệu này: không có gì để sao lưu")
+            raise CannotRun(
+                phrase("chưa có sổ nào trong cơ sở dữ liệu này: không có gì để sao lưu")
+            )
         position = last_position(connection)
         if not position:
             raise CannotRun(
-                "sổ còn trống, không có gì để sao lưu: xem DATABASE_URL và THIDUA_DATA có phải của "
-                "sổ cần sao lưu không"
+                phrase(
+                    "sổ còn trống, không có gì để sao lưu: xem DATABASE_URL và THIDUA_DATA có phải "
+                    "của sổ cần sao lưu không"
+                )
             )
         made_at = datetime.now(UTC)
         migrations = connection.execute(
@@ -101,7 +106,9 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
     """
     draft = file.with_name(f".{file.name}.new")
     if is_there(file) and not replace:
-        raise CannotRun(f"đã có tệp {file}; chọn tên khác, hoặc thêm --replace để thay nó")
+        raise CannotRun(
+            phrase("đã có tệp {file}; chọn tên khác, hoặc thêm --replace để thay nó", file=file)
+        )
     with suppress(FileNotFoundError):
         if draft.samefile(file):  # a crash left both names: writing the draft would ruin the backup
             draft.unlink()
@@ -110,10 +117,10 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
             try:
                 fcntl.flock(opened, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
-                raise CannotRun(f"một lệnh khác đang ghi {file}") from None
+                raise CannotRun(phrase("một lệnh khác đang ghi {file}", file=file)) from None
             if not is_there(draft) or not os.path.samestat(draft.stat(), os.fstat(opened.fileno())):
                 # Another run has just ended, so the file opened here is its finished backup.
-                raise CannotRun(f"một lệnh khác vừa ghi xong {file}")
+                raise CannotRun(phrase("một lệnh khác vừa ghi xong {file}", file=file))
             try:
                 opened.truncate()
                 yield opened
@@ -129,12 +136,15 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
         sync_directory(file.parent)
     except FileExistsError:
         raise CannotRun(
-            f"đã có tệp {file}; chọn tên khác, hoặc thêm --replace để thay nó"
+            phrase("đã có tệp {file}; chọn tên khác, hoặc thêm --replace để thay nó", file=file)
         ) from None
     except OSError as error:
         if error.errno in NO_ROOM:
             raise CannotRun(
-                f"đĩa chứa {file.parent} đã đầy: không có bản sao lưu nào được giữ lại; hãy giải "
-                "phóng chỗ hoặc ghi ra đĩa khác"
+                phrase(
+                    "đĩa chứa {folder} đã đầy: không có bản sao lưu nào được giữ lại; hãy giải "
+                    "phóng chỗ hoặc ghi ra đĩa khác",
+                    folder=file.parent,
+                )
             ) from None
         raise

@@ -6,6 +6,7 @@ from contextlib import contextmanager, nullcontext, suppress
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
 
+from ledger.english.phrases import phrase
 from ledger.exports.reporting.access import shared_readers
 from ledger.exports.reporting.layout import extend
 from ledger.journal import code_keys
@@ -165,14 +166,22 @@ def prepare_restored(owner: str, settings: Settings) -> str | None:
     """
     if missing := missing_events(settings, owner):
         warn(
-            f"CHÚ Ý: bản sao lưu này thiếu {missing}. Muốn ghi tiếp, hãy phục hồi bản mới hơn vào "
-            "cơ sở dữ liệu trống; nếu không có thì báo thanh tra và các nhân chứng, chạy «thidua "
-            "log succeed», rồi ghi lại theo văn bản các việc đã mất, kể cả lệnh xóa theo luật"
+            phrase(
+                "CHÚ Ý: bản sao lưu này thiếu {missing}. Muốn ghi tiếp, hãy phục hồi bản mới hơn "
+                "vào cơ sở dữ liệu trống; nếu không có thì báo thanh tra và các nhân chứng, chạy "
+                "«thidua log succeed», rồi ghi lại theo văn bản các việc đã mất, kể cả lệnh xóa "
+                "theo luật",
+                missing=missing,
+            )
         )
     if settings.witness is None and (address := appointed_at(log_view(settings))):
         warn(
-            f"CHÚ Ý: sổ vẫn cần nhân chứng của nơi cũ, ở {address}; không gặp được nó thì việc mới "
-            "ghi không được chứng thực. Nếu nơi đó thôi làm chứng: «thidua log release-witness»"
+            phrase(
+                "CHÚ Ý: sổ vẫn cần nhân chứng của nơi cũ, ở {address}; không gặp được nó thì việc "
+                "mới ghi không được chứng thực. Nếu nơi đó thôi làm chứng: «thidua log "
+                "release-witness»",
+                address=address,
+            )
         )
     try:
         try:

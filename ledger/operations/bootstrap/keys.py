@@ -7,6 +7,7 @@ from pathlib import Path
 import psycopg
 from psycopg.sql import SQL
 
+from ledger.english.phrases import phrase
 from ledger.journal.entries import SignedEntries
 from ledger.journal.known_keys import due, refuses_new
 from ledger.journal.server.connecting import connect
@@ -98,24 +99,28 @@ def refuse_stranger(settings: Settings, keys: Keyring) -> None:
             signs = refuses_new(connection, aside)
     except (ServerUnavailable, psycopg.OperationalError) as away:
         if keys.published_apps():
-            raise KeyUnusable(UNASKED.format(keys.folder, away)) from None
+            raise KeyUnusable(
+                phrase(
+                    "chưa tạo khóa ứng dụng: trong {folder} từng có khóa đó, và chưa hỏi được cơ "
+                    "sở dữ liệu xem sổ đã có sự kiện hay chưa ({away}). Hãy cho PostgreSQL chạy "
+                    "rồi chạy lại",
+                    folder=keys.folder,
+                    away=away,
+                )
+            ) from None
         return
     if signs:
-        raise KeyUnusable(STRANGER.format(signs, keys.file(APP)))
-
-
-UNASKED = (
-    "chưa tạo khóa ứng dụng: trong {} từng có khóa đó, và chưa hỏi được cơ sở dữ liệu xem sổ đã có "
-    "sự kiện hay chưa ({}). Hãy cho PostgreSQL chạy rồi chạy lại"
-)
-
-
-STRANGER = (
-    "không tạo khóa ứng dụng mới: sổ đã có sự kiện ký bằng khóa {}, và không nhận khóa nào khác. "
-    "Hãy chép khóa đó từ bản sao lưu vào {}. Không còn bản sao nào: dịch vụ còn chạy thì đừng dừng "
-    "nó, chạy «thidua keys prepare» rồi gửi khóa được in ra qua dịch vụ đó (POST "
-    "/v1/app-key-replacements); dịch vụ đã dừng thì chạy «thidua keys recover»"
-)
+        raise KeyUnusable(
+            phrase(
+                "không tạo khóa ứng dụng mới: sổ đã có sự kiện ký bằng khóa {key}, và không nhận "
+                "khóa nào khác. Hãy chép khóa đó từ bản sao lưu vào {file}. Không còn bản sao nào: "
+                "dịch vụ còn chạy thì đừng dừng nó, chạy «thidua keys prepare» rồi gửi khóa được "
+                "in ra qua dịch vụ đó (POST /v1/app-key-replacements); dịch vụ đã dừng thì chạy "
+                "«thidua keys recover»",
+                key=signs,
+                file=keys.file(APP),
+            )
+        )
 
 
 def refuse_lost(owner: str, keys: Keyring, settings: Settings) -> None:
@@ -127,7 +132,16 @@ def refuse_lost(owner: str, keys: Keyring, settings: Settings) -> None:
     whole = settings.database_url is None or settings.demo
     lost = [which for which in keys.missing() if whole or which == APP]
     if lost and _signed(owner):
-        raise KeyUnusable(LOST.format(", ".join(str(keys.file(which)) for which in lost)))
+        raise KeyUnusable(
+            phrase(
+                "thiếu khóa ký {files}, mà sổ đã có mục ký bằng khóa đó. Mọi điều đã ghi còn "
+                "nguyên và vẫn kiểm chứng được; việc ghi tiếp dừng lại. Hãy chép khóa từ nơi cất "
+                "khóa vào đúng chỗ rồi chạy lại; chương trình không tự tạo khóa khác thay khóa đã "
+                "mất. Mất hẳn thì chạy «thidua keys recover» (xem docs/operator/incidents.md, mục "
+                "«Khóa»)",
+                files=[*map(keys.file, lost)],
+            )
+        )
     keys.app()
     with connect(owner) as connection:
         SignedEntries(keys.app, keyring=keys).know(connection)
@@ -137,14 +151,6 @@ def _signed(owner: str) -> bool:
     with connect(owner) as connection:
         row = connection.execute("select exists (select from ledger.entries)").fetchone()
     return bool(row and row[0])
-
-
-LOST = (
-    "thiếu khóa ký {}, mà sổ đã có mục ký bằng khóa đó. Mọi điều đã ghi còn nguyên và vẫn kiểm "
-    "chứng được; việc ghi tiếp dừng lại. Hãy chép khóa từ nơi cất khóa vào đúng chỗ rồi chạy lại; "
-    "chương trình không tự tạo khóa khác thay khóa đã mất. Mất hẳn thì chạy «thidua keys recover» "
-    "(xem docs/operator/incidents.md, mục «Khóa»)"
-)
 
 
 def signing_app(owner: str, keys: Keyring) -> VerifierKey | None:

@@ -8,6 +8,7 @@ from contextvars import ContextVar
 from functools import partial
 from pathlib import Path
 
+from ledger.english.phrases import phrase
 from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.kernel import durable
@@ -213,7 +214,11 @@ def missing_events(settings: Settings, owner: str) -> str | None:
         first, last = last_position(connection) + 1, max(sizes)
     if first > last:
         return None
-    return f"sự kiện số {first}" if first == last else f"các sự kiện từ số {first} đến số {last}"
+    return (
+        phrase("sự kiện số {position}", position=first)
+        if first == last
+        else phrase("các sự kiện từ số {first} đến số {last}", first=first, last=last)
+    )
 
 
 def refuse_second_log(settings: Settings, service: str) -> None:

@@ -10,6 +10,7 @@ from ledger.audit.evidence.findings import FORKED, TAMPERED
 from ledger.audit.verification import Discrepancy, Request, VerificationResult, verify_ledger
 from ledger.audit.verification.finding import SIGNED, TIMES
 from ledger.audit.verification.verifier import NOT_REBUILT, UNCOMPARED, Report
+from ledger.english.phrases import phrase
 from ledger.journal.checked_reads import CheckedReads, UnknownSigner
 from ledger.journal.damage_scan import all_damage
 from ledger.journal.known_keys import signers
@@ -91,7 +92,7 @@ def verify_unattended(
     try:
         with connect(owner) as connection:
             if unfinished(connection):
-                raise NotVerified("cơ sở dữ liệu chưa được nâng cấp («thidua migrate»)")
+                raise NotVerified(phrase("cơ sở dữ liệu chưa được nâng cấp («thidua migrate»)"))
         request = verification_request(settings, owner)
         return verify_and_note(
             settings, replace(request, processes=0) if in_one_process else request

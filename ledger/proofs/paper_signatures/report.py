@@ -5,6 +5,8 @@ from typing import Literal
 
 from msgspec import Struct
 
+from ledger.kernel.bilingual import both
+
 PaperVerdict = Literal[
     "BROKEN", "CHANGED", "EXPIRED", "UNREADABLE", "UNKNOWN_ISSUER", "VALID", "UNSIGNED"
 ]
@@ -68,7 +70,12 @@ class PaperHead(Struct, frozen=True):
         """Return how a form names the paper; empty without number and day."""
         number = f" số {self.number}{self.separator}{self.symbol}" if self.number else ""
         day = f" ngày {self.day:%d/%m/%Y}" if self.day else ""
-        return f"{self.kind or 'Văn bản'}{number}{day}" if number or day else ""
+        english = [self.number and f"{self.number}{self.separator}{self.symbol}", self.day]
+        says = both(
+            f"{self.kind or 'Văn bản'}{number}{day}",
+            "Document: " + ", ".join(map(str, filter(None, english))),
+        )
+        return says if number or day else ""
 
 
 class PdfReport(Struct, frozen=True):

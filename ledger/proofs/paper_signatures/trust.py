@@ -11,6 +11,7 @@ from asn1crypto import cms, core, crl, keys, pkcs12
 from asn1crypto.x509 import Certificate
 from cryptography import x509
 
+from ledger.english.phrases import phrase
 from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Refused
 from ledger.proofs.paper_signatures.report import TrustStore
@@ -29,8 +30,8 @@ _MALFORMED = (
     ValueError, TypeError, KeyError, AttributeError, RecursionError,
     x509.InvalidVersion, x509.DuplicateExtension, x509.UnsupportedGeneralNameType,
 )  # fmt: skip
-_EMPTY = "không chứa chứng thư hay danh sách thu hồi nào"
-_PRIVATE = "chứa khóa bí mật, không được đưa cho ai"
+_EMPTY = phrase("không chứa chứng thư hay danh sách thu hồi nào")
+_PRIVATE = phrase("chứa khóa bí mật, không được đưa cho ai")
 
 
 class TrustItem(NamedTuple):
@@ -62,11 +63,11 @@ def fault_of(item: Certificate | crl.CertificateList) -> str | None:
     try:
         _ = item.issuer.hashable, isinstance(item, Certificate) and item.subject.hashable
     except _MALFORMED:
-        return "có tên chứa ký tự hỏng"
+        return phrase("có tên chứa ký tự hỏng")
     try:
         _ = isinstance(item, Certificate) and (item.public_key.sha1, item.key_identifier)
     except _MALFORMED:
-        return "có khóa hoặc phần mở rộng sổ không đọc được"
+        return phrase("có khóa hoặc phần mở rộng sổ không đọc được")
     return None
 
 
@@ -95,12 +96,23 @@ def items_in(name: str, file: bytes) -> list[TrustItem]:
         elif not all(one.fault for one in items):
             return items
         else:
-            cause = items[0].fault if items else "là chứng thư của người ký" if parts else _EMPTY
+            cause = (
+                items[0].fault
+                if items
+                else phrase("là chứng thư của người ký")
+                if parts
+                else _EMPTY
+            )
     except _MALFORMED:
         cause = _mistaken_for(file)
     raise Refused(
-        f"«{name}» {cause}; sổ nhận chứng thư và danh sách thu hồi của nơi cấp, "
-        f"trong tệp {', '.join(ENDINGS)}"
+        phrase(
+            "«{name}» {cause}; sổ nhận chứng thư và danh sách thu hồi của nơi cấp, trong tệp "
+            "{endings}",
+            name=name,
+            cause=cause,
+            endings=", ".join(ENDINGS),
+        )
     )
 
 
@@ -142,8 +154,8 @@ def _mistaken_for(file: bytes) -> str:
     with suppress(ValueError):
         kinds = map(_content_type, [file, *map(b64decode, _PEM.findall(file))])
         if any("enveloped" in kind or "encrypted" in kind for kind in kinds):
-            return "đã được mã hóa nên sổ không mở được"
-    return "không phải chứng thư hay danh sách thu hồi, hoặc đã hỏng" if file else _EMPTY
+            return phrase("đã được mã hóa nên sổ không mở được")
+    return phrase("không phải chứng thư hay danh sách thu hồi, hoặc đã hỏng") if file else _EMPTY
 
 
 def items_of_folder(folder: Path | None) -> tuple[list[TrustItem], list[str]]:
@@ -156,7 +168,7 @@ def items_of_folder(folder: Path | None) -> tuple[list[TrustItem], list[str]]:
     try:
         paths = sorted(folder.iterdir()) if folder else []
     except OSError:
-        return [], [f"không mở được thư mục chứng thư {folder}"]
+        return [], [phrase("không mở được thư mục chứng thư {folder}", folder=folder)]
     for path in (path for path in paths if path.suffix.lower() in ENDINGS + _MISTAKEN):
         try:
             items += (
@@ -166,5 +178,5 @@ def items_of_folder(folder: Path | None) -> tuple[list[TrustItem], list[str]]:
         except Refused as refused:
             faults.append(refused.says)
         except OSError:
-            faults.append(f"không mở được «{path.name}»")
+            faults.append(phrase("không mở được «{name}»", name=path.name))
     return items, faults

@@ -6,7 +6,9 @@ from hashlib import sha256
 
 from pydantic import AwareDatetime
 
+from ledger.english.phrases import phrase
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import joined
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.values import VIETNAM, Value, viet_day
 from ledger.proofs.paper_signatures.report import (
@@ -31,10 +33,12 @@ name_codes(PaperVerdict, PAPER_VERDICTS)
 FAULTY = frozenset({"BROKEN", "CHANGED", "EXPIRED"})
 
 _ADVICE = {
-    "UNREADABLE": "Tệp hỏng, có mật khẩu, quá nặng, không phải PDF hoặc ký theo kiểu sổ không đọc "
-    "được. Chưa kiểm tra được chữ ký.",
-    "BROKEN": "Tệp đã bị lưu lại hoặc sửa sau khi ký. Hãy xin bản gốc.",
-    "UNKNOWN_ISSUER": "Tệp còn nguyên như khi ký, nhưng chưa xác minh được người ký.",
+    "UNREADABLE": phrase(
+        "Tệp hỏng, có mật khẩu, quá nặng, không phải PDF hoặc ký theo kiểu sổ không đọc được. Chưa "
+        "kiểm tra được chữ ký."
+    ),
+    "BROKEN": phrase("Tệp đã bị lưu lại hoặc sửa sau khi ký. Hãy xin bản gốc."),
+    "UNKNOWN_ISSUER": phrase("Tệp còn nguyên như khi ký, nhưng chưa xác minh được người ký."),
 }
 _CITIZEN_NUMBER = re.compile(
     r"[\s,(_-]*(?:(?:CCCD|CMND|CMT|MST)\W*)?\d(?:[ .-]?\d){8,}\)?", re.IGNORECASE
@@ -64,7 +68,19 @@ class PaperSignature(Value):
     def who(self) -> str:
         """The signer with their office."""
         office = f" ({self.office})" if self.office and self.office != self.signer else ""
-        return f"{self.signer or 'không rõ người ký'}{office}"
+        return joined("", [self.signer or phrase("không rõ người ký"), office])
+
+    @property
+    def line(self) -> str:
+        """Who signed and when, and whether that is only claimed."""
+        parts = [
+            phrase("Người ký: {who}" if self.verified else "Chưa xác minh: {who}", who=self.who)
+        ]
+        if self.signed_at:
+            parts.append(
+                phrase("lúc {at}" if self.timestamped else "lúc {at} (tự ghi)", at=self.signed_at)
+            )
+        return joined(", ", parts)
 
 
 class FileSignatures(Value):
@@ -102,15 +118,7 @@ def verdict_on(file: bytes, report: PdfReport) -> FileSignatures:
     """Return a report in words, with the names that the file has."""
     pdf, signed = from_header(file), report.signatures
     is_checked = bool(signed) and all(one.revocation_checked for one in signed)
-    says = PAPER_VERDICTS[report.verdict]
-    if report.verdict == "VALID":
-        own_roots = sorted({_root(pdf, s) for s in signed if s.root not in NAMED_ROOTS})
-        says += f" theo {', '.join(own_roots)}" if own_roots else ""
-        if any(one.revoked for one in signed):
-            says += ", nhưng chứng thư nay đã bị thu hồi"
-        elif not is_checked:
-            says += ", chưa kiểm tra thu hồi"
-        says += "; hình chữ ký có thể che nội dung" if report.covered_pages else ""
+    says, *notes = verdict_lines(file, report)
     return FileSignatures(
         sha256=sha256(file).hexdigest(),
         verdict=report.verdict,
@@ -126,52 +134,85 @@ def verdict_on(file: bytes, report: PdfReport) -> FileSignatures:
             for one in signed
         ),
         changed_pages=report.changed_pages,
-        notes=tuple(dict.fromkeys(_notes(pdf, report))),
+        notes=tuple(notes),
         number=report.head.number,
         symbol=report.head.symbol,
         day=report.head.day,
     )  # fmt: skip
 
 
+def verdict_lines(file: bytes, report: PdfReport) -> list[str]:
+    """Return the verdict in words, followed by its notes. Each carries its English."""
+    pdf, signed = from_header(file), report.signatures
+    parts = [phrase(PAPER_VERDICTS[report.verdict])]
+    if report.verdict == "VALID":
+        if own_roots := sorted({_root(pdf, s) for s in signed if s.root not in NAMED_ROOTS}):
+            parts.append(phrase(" theo {roots}", roots=own_roots))
+        if any(one.revoked for one in signed):
+            parts.append(phrase(", nhưng chứng thư nay đã bị thu hồi"))
+        elif not (signed and all(one.revocation_checked for one in signed)):
+            parts.append(phrase(", chưa kiểm tra thu hồi"))
+        if report.covered_pages:
+            parts.append(phrase("; hình chữ ký có thể che nội dung"))
+    return [joined("", parts), *dict.fromkeys(_notes(pdf, report))]
+
+
 def _notes(pdf: bytes, report: PdfReport) -> Iterator[str]:
     if report.verdict in _ADVICE:
         yield _ADVICE[report.verdict]
     if pages := ", ".join(map(str, report.changed_pages)):
-        yield f"Trang {pages} khác với lúc ký. Hãy xin bản gốc để đối chiếu."
+        yield phrase("Trang {pages} khác với lúc ký. Hãy xin bản gốc để đối chiếu.", pages=pages)
     if pages := ", ".join(map(str, report.covered_pages)):
-        yield f"Hình chữ ký chiếm nhiều chỗ ở trang {pages} và có thể che chữ. Hãy mở tệp xem."
+        yield phrase(
+            "Hình chữ ký chiếm nhiều chỗ ở trang {pages} và có thể che chữ. Hãy mở tệp xem.",
+            pages=pages,
+        )
     for one in report.signatures:
         yield from _notes_on(pdf, one)
 
 
 def _notes_on(pdf: bytes, one: SignatureReport) -> Iterator[str]:
     if one.verdict == "EXPIRED":
-        state = "đã bị thu hồi" if one.revoked else "đã hết hạn hoặc chưa có hiệu lực"
+        state = (
+            phrase("đã bị thu hồi") if one.revoked else phrase("đã hết hạn hoặc chưa có hiệu lực")
+        )
         if one.revoked_in_retrospect:
-            state = "đã lộ khóa hoặc mất hiệu lực, theo danh sách thu hồi lập sau đó"
-        yield f"Khi ký, chứng thư của người ký hoặc của nơi cấp {state}."
+            state = phrase("đã lộ khóa hoặc mất hiệu lực, theo danh sách thu hồi lập sau đó")
+        yield phrase("Khi ký, chứng thư của người ký hoặc của nơi cấp {state}.", state=state)
     if missing := _name(pdf, one.missing):
         where = (
-            f" Địa chỉ ghi trong tệp: {_plain(one.missing_address)}" if one.missing_address else ""
+            phrase(" Địa chỉ ghi trong tệp: {address}", address=_plain(one.missing_address))
+            if one.missing_address
+            else ""
         )
-        yield f"Người quản trị chưa thêm hoặc chưa xác nhận chứng thư của «{missing}».{where}"
+        yield phrase(
+            "Người quản trị chưa thêm hoặc chưa xác nhận chứng thư của «{missing}».{where}",
+            missing=missing,
+            where=where,
+        )
     elif one.verdict == "UNKNOWN_ISSUER":
-        yield "Chứng thư này không dẫn về được một chứng thư gốc đã tin, hoặc không dùng để ký."
+        yield phrase(
+            "Chứng thư này không dẫn về được một chứng thư gốc đã tin, hoặc không dùng để ký."
+        )
     if one.root and one.root not in NAMED_ROOTS:
-        yield f"Chứng thư gốc {_root(pdf, one)} do người quản trị xác nhận."
+        yield phrase("Chứng thư gốc {root} do người quản trị xác nhận.", root=_root(pdf, one))
     if one.verdict == "VALID" and one.revoked:
-        yield "Chứng thư nay đã bị thu hồi; không xác minh được chữ ký có trước lúc thu hồi."
+        yield phrase(
+            "Chứng thư nay đã bị thu hồi; không xác minh được chữ ký có trước lúc thu hồi."
+        )
     elif one.root and not one.revocation_checked:
-        yield "Để kiểm tra thu hồi, sổ cần danh sách của nơi cấp và của gốc, lập sau lúc ký."
+        yield phrase(
+            "Để kiểm tra thu hồi, sổ cần danh sách của nơi cấp và của gốc, lập sau lúc ký."
+        )
     if one.verdict in {"VALID", "EXPIRED"} and not one.timestamped:
-        yield "Có chữ ký không kèm dấu thời gian đáng tin: lúc ký là do người ký tự ghi."
+        yield phrase("Có chữ ký không kèm dấu thời gian đáng tin: lúc ký là do người ký tự ghi.")
     if one.digest == "sha1":
-        yield "Có chữ ký dùng SHA-1, một thuật toán cũ mà nhiều cơ quan còn dùng."
+        yield phrase("Có chữ ký dùng SHA-1, một thuật toán cũ mà nhiều cơ quan còn dùng.")
 
 
 def _root(pdf: bytes, one: SignatureReport) -> str:
     name = _CITIZEN_NUMBER.sub("", _plain(one.root_name or "")) or _name(pdf, one.issuer)
-    return f"«{name or 'chứng thư gốc không tên'}»"
+    return f"«{name}»" if name else phrase("«chứng thư gốc không tên»")
 
 
 def _name(pdf: bytes, span: NameSpan | None) -> str | None:

@@ -18,6 +18,7 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import SHORTCOMINGS
 from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.bilingual import both
@@ -251,7 +252,7 @@ def eligibility(
                 f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}",
                 f"Nothing is recorded about a unit {unit} in the season {season}.",
             )
-        )
+        ).among(Unit.stream_prefix(), unit)
     return _judged(ledger, season, unit, known[unit], around)
 
 

@@ -14,10 +14,8 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, Points, Value, viet
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
@@ -29,6 +27,7 @@ from ledger.questions.answer import (
     Moment,
     cut_view,
     event_view,
+    no_cluster,
     unknown_season,
     voiders,
 )
@@ -296,10 +295,7 @@ class SeasonOutcomes:
         if year.ends_on is None:
             raise unknown_season(ledger, season)
         if cluster is not None and not self.read.state(Cluster, cluster, undated=True).version:
-            raise Unknown(
-                both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."),
-                field="cluster",
-            )
+            raise no_cluster(cluster, "cluster")
         every = self.read.streams(Cluster.stream_prefix())
         self.clusters = [cluster] if cluster else [Cluster.part(s, "cluster") for s in every]
         self.on = valid_on or year.ends_on  # as in the standings, which count a coming leaving

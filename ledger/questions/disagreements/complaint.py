@@ -3,6 +3,7 @@
 from datetime import date
 
 from ledger.aggregates.complaint import Complaint, ComplaintMatter
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
@@ -69,7 +70,9 @@ def complaint(
     history = versions.listed()
     state = Complaint.folded(stream, history)
     if state.matter is None:
-        raise Unknown(f"không có khiếu nại {code} trong năm thi đua {season}")
+        says = f"không có khiếu nại {code} trong năm thi đua {season}"
+        unknown = Unknown(both(says, f"There is no complaint {code} in the season {season}."))
+        raise unknown.among(Complaint.stream_prefix(season), code)
     on = ledger.day_asked(as_of, valid_on)
     running: tuple[Clock, ...] = ()
     if state.known_on is not None:

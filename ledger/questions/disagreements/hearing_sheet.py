@@ -277,7 +277,7 @@ def sheet_in(
                 f"không có ý kiến khác nhau {code} trong năm thi đua {season}",
                 f"There is no disagreement {code} in the season {season}.",
             )
-        )
+        ).among(Dispute.stream_prefix(season), code)
     row, cut, valid_on = rows[0], read.cut, read.valid_on
     unit = row.unit or row.raised_by
     of_season = Season.stream_id(season)

@@ -12,6 +12,8 @@ from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
@@ -167,7 +169,7 @@ def history_entries(
                 f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}",
                 f"Nothing is recorded about a unit {unit} in the season {season}.",
             )
-        )
+        ).among(Unit.stream_prefix(), unit)
     figures = {row[0]: row[1:] for row in rows}
     known = {r.position: r for r in read}
     known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}
@@ -317,7 +319,7 @@ def event(
     cut, at = ledger.cut(as_of, valid_on)
     recorded = ledger.journal.at(position)
     if not cut.keeps(recorded):
-        raise Unknown(f"ở mốc được hỏi chưa biết sự kiện số {position}")
+        raise Unknown(phrase("ở mốc được hỏi chưa biết sự kiện số {position}", position=position))
     stream = ledger.journal.history(recorded.stream, cut)
     at_index = next(n for n, r in enumerate(stream) if r.position == position)
     return EventWhole(

@@ -6,9 +6,12 @@ from datetime import datetime
 from time import monotonic, sleep
 
 from ledger.aggregates.log import STREAM, ClockConfirmed, EntriesBegun, SuccessorBegun
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
+from ledger.kernel.chosen_language import marked
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Invalid, Unknown
-from ledger.kernel.values import Value, viet_moment
+from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.log.beginning import HERE
 from ledger.log.view import LogView, ProofState, Proven
@@ -16,14 +19,11 @@ from ledger.proofs.merkle.proof_text import TlogProof
 from ledger.proofs.merkle.reading import MerkleError, base64_of
 
 _POLL_SECONDS = 0.1
-_ALONE = (
+_ALONE = phrase(
     "Nhân chứng này chạy trên chính máy của sổ cái nên không chứng minh được gì đối với người quản "
     "trị máy đó; muốn vậy phải có nhân chứng của cơ quan khác."
 )
-_SAME_OPERATOR = (
-    "{} vận hành cả sổ này, nên chữ ký đó không phải xác nhận độc lập đối với chính nơi vận hành."
-)
-_NAMES = {HERE: "nhân chứng tại chỗ"}
+_NAMES = {HERE: phrase("nhân chứng tại chỗ")}
 
 
 class WitnessTold(Value):
@@ -107,7 +107,7 @@ def _followed(ledger: Ledger) -> str:
 def published_log(ledger: Ledger) -> LogView:
     """Return the log of a ledger. Unknown: it keeps none."""
     if ledger.log is None:
-        raise Unknown("sổ cái này không mở nhật ký minh bạch")
+        raise Unknown(phrase("sổ cái này không mở nhật ký minh bạch"))
     return ledger.log
 
 
@@ -122,7 +122,10 @@ def proof(ledger: Ledger, position: int) -> TlogProof:
     found = log.proof(position)
     if found is None:
         raise Unknown(
-            f"chưa có điểm kiểm nào bao gồm sự kiện số {position}; hãy hỏi lại sau ít giây"
+            phrase(
+                "chưa có điểm kiểm nào bao gồm sự kiện số {position}; hãy hỏi lại sau ít giây",
+                position=position,
+            )
         )
     return found
 
@@ -135,7 +138,9 @@ def consistency(ledger: Ledger, old: int, new: int) -> list[bytes]:
     log = published_log(ledger)
     size = log.size()
     if not 0 <= old <= new <= size:
-        raise Invalid(f"phải có old ≤ new ≤ {size}, cỡ cây đã công bố", field="new")
+        raise Invalid(
+            phrase("phải có old ≤ new ≤ {size}, cỡ cây đã công bố", size=size), field="new"
+        )
     return log.consistency(old, new)
 
 
@@ -176,28 +181,49 @@ def _unread(error: MerkleError) -> str:
 
 
 def _view(ledger: Ledger, state: ProofState) -> ProofTold:
-    since = None if state.state is Proven.RECORDED else _since(ledger, state.position)
-    says = _said(state)
-    if since is not None:
-        says += (
-            f" Sự kiện ghi từ trước khi có mục ký: được chứng thực từ {viet_moment(since)}, không "
-            "sớm hơn."
-        )
-    elif signed := _signed_much_later(ledger, state):
-        says += f" Giờ ghi do sổ tự khai: chỉ được chứng thực từ {viet_moment(signed)}."
-    for step in clock_steps(ledger):
-        if state.position >= (step.facts.first or step.position):
-            says += f" Theo sự kiện số {step.position}: {'; '.join(step.facts.consequences)}."
     return ProofTold(
         position=state.position,
         state=state.state,
-        says=says,
-        since=since,
+        says=_described(ledger, state),
+        since=_proven_since(ledger, state),
         size=state.size or None,
         witnesses=tuple(WitnessTold(**w._asdict()) for w in state.witnesses),
         alone=state.alone if state.witnesses else None,
         stopped=state.alarm,
     )
+
+
+def proof_words(ledger: Ledger, position: int) -> str:
+    """Return `ProofTold.says` with its English, which a model's field drops."""
+    return _described(ledger, _state(ledger, position))
+
+
+def _proven_since(ledger: Ledger, state: ProofState) -> datetime | None:
+    return None if state.state is Proven.RECORDED else _since(ledger, state.position)
+
+
+def _described(ledger: Ledger, state: ProofState) -> str:
+    sentences = _said(state)
+    if since := _proven_since(ledger, state):
+        sentences.append(
+            phrase(
+                "Sự kiện ghi từ trước khi có mục ký: được chứng thực từ {since}, không sớm hơn.",
+                since=since,
+            )
+        )
+    elif signed := _signed_much_later(ledger, state):
+        sentences.append(
+            phrase("Giờ ghi do sổ tự khai: chỉ được chứng thực từ {signed}.", signed=signed)
+        )
+    for step in clock_steps(ledger):
+        if state.position >= (step.facts.first or step.position):
+            doubts = joined("; ", step.facts.consequences)
+            sentences.append(
+                phrase(
+                    "Theo sự kiện số {position}: {doubts}.", position=step.position, doubts=doubts
+                )
+            )
+    return joined(" ", sentences)
 
 
 def _signed_much_later(ledger: Ledger, state: ProofState) -> datetime | None:
@@ -238,28 +264,49 @@ def _log_events(ledger: Ledger) -> tuple[AnyRecorded, ...]:
     return ledger.kept.cached("log", lambda: ledger.journal.histories([STREAM])[STREAM])
 
 
-def _said(state: ProofState) -> str:
+def _said(state: ProofState) -> list[str]:
     if not state.position:
-        return "Chưa có sự kiện nào để chứng thực."
+        return [phrase("Chưa có sự kiện nào để chứng thực.")]
     match state.state:
         case Proven.WITNESSED:
-            signed = "; ".join(
-                f"{w.called or _NAMES.get(w.name, w.name)} lúc {viet_moment(w.at)}"
-                for w in state.witnesses
+            signed = joined(
+                "; ",
+                (
+                    phrase(
+                        "{witness} lúc {at}",
+                        witness=w.called or _NAMES.get(w.name, w.name),
+                        at=w.at,
+                    )
+                    for w in state.witnesses
+                ),
             )
-            by = f"có chữ ký xác nhận của {signed}" if signed else "chưa có nhân chứng nào ký"
-            says = f"Đã nằm trong điểm kiểm {state.size} sự kiện, {by}."
+            by = (
+                phrase("có chữ ký xác nhận của {signed}", signed=signed)
+                if signed
+                else phrase("chưa có nhân chứng nào ký")
+            )
+            says = [phrase("Đã nằm trong điểm kiểm {size} sự kiện, {by}.", size=state.size, by=by)]
             if state.witnesses and state.alone:
-                says = f"{says} {_ALONE}"
-            for witness in state.witnesses:
-                if witness.same_operator:
-                    says = f"{says} {_SAME_OPERATOR.format(witness.called)}"
+                says.append(_ALONE)
+            says += (
+                phrase(
+                    "{witness} vận hành cả sổ này, nên chữ ký đó không phải xác nhận độc lập đối "
+                    "với chính nơi vận hành.",
+                    witness=str(witness.called),
+                )
+                for witness in state.witnesses
+                if witness.same_operator
+            )
         case Proven.INTEGRATED:
-            says = "Đã vào cây của nhật ký minh bạch, chưa có điểm kiểm nào bao gồm được công bố."
+            says = [
+                phrase(
+                    "Đã vào cây của nhật ký minh bạch, chưa có điểm kiểm nào bao gồm được công bố."
+                )
+            ]
         case Proven.RECORDED:
-            says = "Đã ghi vào sổ cái, chưa vào nhật ký minh bạch."
+            says = [phrase("Đã ghi vào sổ cái, chưa vào nhật ký minh bạch.")]
     if state.alarm is not None:
-        says = f"{says} Nhật ký minh bạch đang dừng: {state.alarm}"
+        says.append(phrase("Nhật ký minh bạch đang dừng: {alarm}", alarm=marked(state.alarm)))
     return says
 
 

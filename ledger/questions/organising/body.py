@@ -6,6 +6,7 @@ from datetime import date
 from ledger.aggregates.cluster import Cluster, ClusterDissolved, LeadershipAssigned, MemberAdmitted
 from ledger.aggregates.organisation import Dissolved
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.english.phrases import phrase
 from ledger.kernel.events import AnyRecorded, spellings, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
@@ -88,7 +89,7 @@ def body(ledger: Ledger, code: str) -> BodyView:
     with ledger.reading() as connection:
         named = connection.execute(_NAMED, (code,)).fetchall()
         if not named:
-            raise Unknown(f"sổ cái không có đơn vị, cơ quan mang mã {code}")
+            raise Unknown(phrase("sổ cái không có đơn vị, cơ quan mang mã {code}", code=code))
         worked = [
             RoleBinding.stream_id(person) for (person,) in connection.execute(_WORKED, (code,))
         ]

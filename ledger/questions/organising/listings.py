@@ -6,11 +6,9 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.unit import Unit, UnitKind
 from ledger.journal.journal import Cut
-from ledger.kernel.bilingual import both
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, Value
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, Moment, cut_view, season_at, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, no_cluster, season_at, unknown_season
 
 
 class MembershipListed(Value):
@@ -148,7 +146,7 @@ def criteria_list(
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
     if ledger.state(Cluster, cluster, until=Cut(cut.position)).from_day is None:
-        raise Unknown(both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."))
+        raise no_cluster(cluster)
     sets = tuple(
         CriteriaSetListed(
             group=group, version=issued.version, units=issued.units, criteria=issued.criteria,

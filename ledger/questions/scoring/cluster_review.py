@@ -16,14 +16,14 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.evidence import Evidence, EvidenceProvided
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, SelfScoreSubmitted, head_alone
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
-from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, signed, viet, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.rosters import places
-from ledger.questions.answer import Answer, cut_view, season_at
+from ledger.questions.answer import Answer, cut_view, no_cluster, season_at
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.scoring.charges import charges_of
 from ledger.questions.scoring.reprimands import reprimands
@@ -135,7 +135,7 @@ def cluster_review(
     cut, at = ledger.cut(None)
     year, state = season_at(ledger, season, cut), ledger.state(Cluster, cluster, until=cut)
     if not state.version:
-        raise Unknown(both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."))
+        raise no_cluster(cluster)
     members = [m.unit for m in places(state, year) if m.left_on is None]
     cards = _cards(ledger, season, members, cut)
     table, on_cards = _tables(ledger, season, cluster, cards, cut)
@@ -143,7 +143,13 @@ def cluster_review(
     if criterion == TOTAL_LINE and chosen is None:
         chosen = Criterion(code=TOTAL_LINE, name="Tổng điểm")
     if criterion and chosen is None:
-        raise Unknown(f"bộ tiêu chí của cụm, khối {cluster} không có tiêu chí {criterion}")
+        raise Unknown(
+            phrase(
+                "bộ tiêu chí của cụm, khối {cluster} không có tiêu chí {criterion}",
+                cluster=cluster,
+                criterion=criterion,
+            )
+        )
     rests = defaultdict[str, dict[str, Decimal]](dict)
     for unit, card in cards.items():
         for group in card.groups:

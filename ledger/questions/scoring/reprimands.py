@@ -17,14 +17,12 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event, standing
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.projections.reprimand_citations import citations, cites
 from ledger.projections.rosters import places
-from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, no_cluster, no_unit, unknown_season
 from ledger.questions.scoring.reprimand_states import (
     ReprimandTold,
     accounts_on,
@@ -161,16 +159,11 @@ def _among(
     if cluster is not None:
         state = ledger.state(Cluster, cluster, until=known)
         if state.from_day is None:
-            raise Unknown(
-                both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."),
-                field="cluster",
-            )
+            raise no_cluster(cluster, "cluster")
         among = {p.unit for p in places(state, season, cut.valid_on)}
     if unit is not None:
         if not ledger.journal.histories([Unit.stream_id(unit)], known)[Unit.stream_id(unit)]:
-            raise Unknown(
-                both(f"không có đơn vị {unit}", f"There is no unit {unit}."), field="unit"
-            )
+            raise no_unit(unit, "unit")
         among = {unit} if among is None else among & {unit}
     return among
 

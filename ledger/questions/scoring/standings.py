@@ -20,14 +20,12 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.bilingual import both
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.card_score import NO_SCORE, Scores, unit_scores
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import MemberPlace, places
-from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, no_cluster, unknown_season
 from ledger.questions.awarding.place_views import (
     IN_PER_CENT,
     GradeOfUnit,
@@ -127,7 +125,7 @@ def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster
     if not year.version:
         raise unknown_season(ledger, season)
     if not state.version:
-        raise Unknown(both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}."))
+        raise no_cluster(cluster)
     members, day = places(state, year, valid_on), year.within(valid_on or date.max)
     rules, placing = read.regulations.of(year, day), None
     # Award slots come only from a regulation or a quota document; otherwise skip the verdicts.

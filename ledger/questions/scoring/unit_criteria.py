@@ -3,6 +3,7 @@
 from typing import NamedTuple
 
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.english.phrases import phrase
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutTold, cut_view, season_at
@@ -34,7 +35,13 @@ def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:
     with ledger.reading() as connection:
         found = connection.execute(_LAST_CLUSTER, (season, unit)).fetchone()
     if found is None:
-        raise Unknown(f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}")
+        raise Unknown(
+            phrase(
+                "đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}",
+                unit=unit,
+                season=season,
+            )
+        )
     (cluster,) = found
     sets = [*ledger.states(CriteriaSet, season, cluster, until=cut).values()]
     covering = sorted((s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest].units)

@@ -32,6 +32,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
 )
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.refusals import Refused, Unknown
@@ -280,7 +281,9 @@ def _units(read: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded])
 def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
     dispute = read.state(Dispute, season, code, undated=True)
     if not dispute.version:
-        raise Unknown(f"không có ý kiến khác nhau mang mã {code}")
+        raise Unknown(phrase("không có ý kiến khác nhau mang mã {code}", code=code)).among(
+            Dispute.stream_prefix(season), code
+        )
     return dispute
 
 
@@ -372,7 +375,11 @@ def _withdrawn_costs(read: Reckoning, scenario: Scenario) -> dict[str, dict[str,
 
 
 def _no_criterion(unit: str, criterion: str) -> Unknown:
-    return Unknown(f"phiếu của đơn vị {unit} không có tiêu chí {criterion}")
+    return Unknown(
+        phrase(
+            "phiếu của đơn vị {unit} không có tiêu chí {criterion}", unit=unit, criterion=criterion
+        )
+    )
 
 
 def _event(

@@ -14,6 +14,8 @@ from pydantic import Field
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
@@ -285,7 +287,13 @@ def findings_of_unit(
     if not known:
         if ledger.journal.history(Season.stream_id(season)):  # it may have been recorded later
             season_at(ledger, season, Cut(cut.position))
-        raise Unknown(f"đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}")
+        raise Unknown(
+            phrase(
+                "đơn vị {unit} không thuộc cụm, khối nào trong năm thi đua {season}",
+                unit=unit,
+                season=season,
+            )
+        ).among(Unit.stream_prefix(), unit)
     found = tuple(f for f in findings_in(ledger, read, known) if f.unit == unit)
     last = known[-1]
     return _answer(ledger, at, read, known, last.season, last.on, found, unit=unit)

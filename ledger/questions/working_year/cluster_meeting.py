@@ -15,10 +15,9 @@ from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, ScoresAgree
 from ledger.aggregates.scorecard.stages import before_agreement
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import standing
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, cut_view
+from ledger.questions.answer import Answer, cut_view, no_cluster
 from ledger.questions.awarding.eligibility import Eligibility, eligibilities
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.organising.clauses import rules_at_hand
@@ -101,7 +100,7 @@ def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind
     own = Cluster.stream_id(cluster)
     history = ledger.journal.histories([own], cut)[own]
     if not history:
-        raise Unknown(f"không có cụm, khối {cluster}")
+        raise no_cluster(cluster)
     state = Cluster.folded(own, history)
     meetings = {
         stream: (Meeting.folded(stream, events), events)

@@ -48,6 +48,7 @@ from ledger.kernel.values import VIETNAM
 from ledger.projections.cluster_result import ClusterResult, result_of
 from ledger.projections.rosters import MemberPlace, bearing_on, moved_on, places
 from ledger.projections.versions import mistaken
+from ledger.questions.answer import no_cluster
 from ledger.questions.organising.council_size import CountFault, count_faults
 from ledger.rulebook.deadlines import Due, due_in_season
 from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regulation
@@ -389,7 +390,7 @@ def dossier(
     if not of_season:
         raise Unknown(f"không có năm thi đua {season}")
     if not of_cluster:
-        raise Unknown(f"không có cụm, khối {cluster}")
+        raise no_cluster(cluster)
     year = Season.folded(own[0], of_season)
     state = Cluster.folded(own[1], of_cluster)
     members = places(state, year)

@@ -23,7 +23,6 @@ from ledger.aggregates.year import ClusterYear
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.rosters import places
 from ledger.projections.versions import FactVersions, as_corrected
@@ -33,6 +32,7 @@ from ledger.questions.answer import (
     Moment,
     cut_view,
     event_view,
+    no_cluster,
     unknown_season,
     version_view,
     view_fields,
@@ -147,7 +147,7 @@ def year(
     if not of_season:
         raise unknown_season(ledger, season)
     if not of_cluster:
-        raise Unknown(f"không có cụm, khối {cluster}")
+        raise no_cluster(cluster)
     state = Cluster.folded(streams[1], of_cluster)
     worked = ClusterYear.folded(streams[2], of_year)
     reported = [
