@@ -1,23 +1,39 @@
 """Commands that list events: of a unit, of a cluster's working year, or of the whole ledger."""
 
+from collections.abc import Iterator
+from json import dumps
 from typing import Annotated
 
 import typer
 
-from ledger.cli.console import (
-    end_with_json,
-    say,
-)
-from ledger.cli.event_lines import say_corrections, say_event, say_source, void_mark
-from ledger.cli.in_english.asking import end_in_english, opened_for
+from ledger.aggregates.meeting import MeetingKind
+from ledger.cli.console import say, say_json, tr
 from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
-from ledger.kernel.values import viet_day
-from ledger.office.desk.corrected import corrections_of, corrections_said, replacement
+from ledger.cli.screen import All, say_lines
+from ledger.cli.wording import (
+    Wording,
+    called,
+    day_named,
+    documents_named,
+    line_named,
+    listed,
+    named,
+    points,
+)
+from ledger.kernel.code_names import names_of
 from ledger.questions.inspecting.attribution import with_objections
-from ledger.questions.inspecting.history import PAGE_MAX, event, events, history
-from ledger.questions.organising.clauses import event_clauses
-from ledger.questions.plain_words import as_nominated
-from ledger.questions.working_year.year import LISTS, MeetingTold, year
+from ledger.questions.inspecting.history import (
+    PAGE_MAX,
+    EventPage,
+    EventWhole,
+    History,
+    event,
+    events,
+    history,
+)
+from ledger.questions.inspecting.proof import proof_words
+from ledger.questions.working_year.year import LISTS, YearTold, year
+from ledger.rulebook.total_line import TOTAL_LINE
 
 
 def register(app: typer.Typer) -> None:
@@ -34,43 +50,64 @@ def year_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
+    whole: All = False,
 ) -> None:
     """Năm hoạt động của cụm, khối: đã thông qua, đăng ký, báo cáo, tổ chức những gì."""
     with opened() as ledger:
         answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
         answer = with_objections(ledger, answer)
-    end_with_json(answer, wanted=json)
-    say(f"{answer.name} ({cluster}), năm {season}, đến sự kiện số {answer.as_of.position}")
-    entries = [e for name in dict.fromkeys(LISTS.values()) for e in getattr(answer, name)]
-    for entry in entries:
-        gone = f" [thay bằng sự kiện số {entry.replaced_by}]" if entry.replaced_by else ""
-        say(f"{entry.position:>7}  {viet_day(entry.on)}  {entry.says}{gone}{void_mark(entry)}")
+        if json:
+            say_json(answer)
+        else:
+            say_lines([*year_lines(Wording(ledger, answer, season, whole=whole), answer)])
+
+
+def year_lines(words: Wording, answer: YearTold) -> Iterator[str]:
+    """Yield what a cluster adopted, registered and reported, then each of its meetings."""
+    name = f"{answer.name} ({answer.cluster})"
+    yield from (tr("{name}, năm {season}", name=name, season=answer.season), "")
+    for subject in dict.fromkeys(LISTS.values()):
+        for entry in getattr(answer, subject):
+            yield from words.event(entry)
     for meeting in answer.meetings:
-        _say_meeting(meeting)
-
-
-def _say_meeting(meeting: MeetingTold) -> None:
-    held = f"họp ngày {viet_day(meeting.held_on)}" if meeting.held_on else "chưa họp"
-    say(f"{meeting.meeting}: {meeting.kind_name}, {held}")
-    for entry in (*meeting.events, *meeting.outcomes):
-        say(f"{entry.position:>7}  {viet_day(entry.on)}  {entry.says}")
+        held = tr("họp ngày {day}" if meeting.held_on else "chưa họp", day=meeting.held_on)
+        yield from ("", f"{meeting.meeting}: {named(meeting.kind, names_of(MeetingKind))}, {held}")
+        for entry in (*meeting.events, *meeting.outcomes):
+            yield from words.event(entry)
+    yield from ("", *words.foot())
 
 
 def history_command(
-    season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
+    season: Season,
+    unit: Unit,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    whole: All = False,
 ) -> None:
     """Toàn bộ lịch sử của một đơn vị, từng sự kiện bằng lời."""
-    with opened_for(season, unit=unit) as ledger:
+    with opened() as ledger:
         answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
-        clauses = event_clauses(ledger, answer.entries)
-        mended = corrections_of(ledger, answer.entries)
         answer = with_objections(ledger, answer)
-        end_in_english(ledger, answer, json=json)
-    end_with_json(answer, wanted=json)
+        if json:
+            say_json(answer)
+        else:
+            say_lines([*history_lines(Wording(ledger, answer, season, whole=whole), answer)])
+
+
+def history_lines(words: Wording, answer: History) -> Iterator[str]:
+    """Yield every event about a unit."""
+    yield from (tr("{name}, năm {season}", name=words.name(answer.unit), season=answer.season), "")
     for entry in answer.entries:
-        say_event(entry, clauses)
-        say_corrections(mended.get(entry.position, ()))
-        say_corrections([f"khi xét, {entry.corrected.says}"] if entry.corrected else ())
+        moved = entry.after is not None and entry.before not in {None, entry.after}
+        line = line_named(entry.criterion or TOTAL_LINE)
+        figures = f"{line} {points(entry.before)} → {points(entry.after)}"
+        yield from words.event(entry, figures if moved else "")
+        if entry.corrected:
+            yield "    " + tr(
+                "Khi xét, tổng điểm bị ghi nhầm; đúng là {points}.", points=entry.corrected.points
+            )
+    yield from ("", *words.foot())
 
 
 def events_command(
@@ -79,17 +116,36 @@ def events_command(
         int | None, typer.Option(min=1, max=PAGE_MAX, help="Để trống: 100 sự kiện.")
     ] = None,
     json: Json = False,
+    whole: All = False,
 ) -> None:
     """Các sự kiện của toàn sổ cái, theo thứ tự."""
     with opened() as ledger:
-        answer = events(ledger, after=after, limit=limit or 100)
-        answer = with_objections(ledger, answer)
-    end_with_json(answer, wanted=json)
-    for entry in answer.events:
-        says = f"{as_nominated(entry)}{void_mark(entry)}"
-        say(f"{entry.position:>7}  {viet_day(entry.on)}  {entry.stream}  {says}")
+        answer = with_objections(ledger, events(ledger, after=after, limit=limit or 100))
+        if json:
+            say_json(answer)
+            return
+        say_lines([*_page_lines(Wording(ledger, answer, whole=whole), answer)])
     if answer.next is not None and limit is None:
-        say(f"sổ có {answer.as_of.position} sự kiện; xem tiếp bằng --after {answer.next}", err=True)
+        more = tr(
+            "sổ có {count} sự kiện; xem tiếp bằng --after {next}",
+            count=answer.as_of.position, next=answer.next,
+        )  # fmt: skip
+        say(more, err=True)
+
+
+def _page_lines(words: Wording, answer: EventPage) -> Iterator[str]:
+    """Yield one line for each event; the whole answer has its source below it."""
+    stored = words.ledger.journal.chosen([entry.position for entry in answer.events])
+    facts = {recorded.position: recorded.facts for recorded in stored}
+    for entry in answer.events:
+        details = listed(*words.facts(facts[entry.position]))
+        details = listed(details, documents_named(entry, besides=details))
+        void = entry.voided_by and tr("[vô hiệu theo sự kiện số {event}]", event=entry.voided_by)
+        what = listed(listed(called(entry), details, between=": "), void, between=" ")
+        yield f"{entry.position:>7}  {day_named(entry.on)}  {entry.stream}  {what}"
+        if words.whole:
+            yield from (f"{'':9}{line}" for line in words.source(entry))
+    yield from words.objections()
 
 
 def event_command(
@@ -97,17 +153,23 @@ def event_command(
 ) -> None:
     """Một sự kiện với mọi dữ kiện của nó."""
     with opened() as ledger:
-        answer = event(ledger, position)
-        clauses = event_clauses(ledger, [answer.event])
-        mended = corrections_said(ledger, answer.event)
-        if right := replacement(ledger, answer.event.voided_by):
-            mended.append(f"đã được ghi lại khi sửa sai, ở sự kiện số {right.position}")
-        answer = with_objections(ledger, answer)
-    end_with_json(answer, wanted=json)
-    say(f"Sự kiện số {position}: {as_nominated(answer.event)}{void_mark(answer.event)}")
-    say(f"Chuỗi {answer.event.stream}, phiên bản {answer.event.version}, {answer.event.topic}")
-    say_source(answer.event, clauses)
-    say_corrections(mended)
-    for name, value in answer.facts.items():
-        say(f"    {name}: {value}")
-    say(f"Chứng thực: {answer.proof.says}")
+        answer = with_objections(ledger, event(ledger, position))
+        if json:
+            say_json(answer)
+        else:
+            say_lines([*_event_lines(Wording(ledger, answer, whole=True), answer)])
+
+
+def _event_lines(words: Wording, answer: EventWhole) -> Iterator[str]:
+    """Yield an event in words, then as it is stored, and how far it is proven."""
+    shown = answer.event
+    yield from (*words.event(shown), "")
+    yield tr(
+        "Chuỗi {stream}, phiên bản {version}, {topic}",
+        stream=shown.stream, version=shown.version, topic=shown.topic,
+    )  # fmt: skip
+    for field, value in answer.facts.items():
+        yield f"    {field}: {dumps(value, ensure_ascii=False)}"
+    yield ""
+    yield tr("Chứng thực: {proof}", proof=proof_words(words.ledger, shown.position))
+    yield from words.objections()

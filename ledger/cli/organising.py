@@ -1,20 +1,18 @@
 """Commands that show which unit or body succeeded which, and who led a cluster when."""
 
+from collections.abc import Iterator
 from typing import Annotated
 
 import typer
 
-from ledger.cli.console import end_with_json, say
+from ledger.cli.console import end_with_json, tr
 from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened
-from ledger.kernel.values import viet_day
+from ledger.cli.screen import say_lines
+from ledger.cli.wording import cited, listed, named, recorded_up_to
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.leadership import (
-    ActingTold,
-    ClusterLeadership,
-    Term,
-    leadership,
-)
-from ledger.questions.organising.lineage import Lineage, LineageStep, lineage
+from ledger.questions.organising.leadership import ClusterLeadership, leadership
+from ledger.questions.organising.lineage import Lineage, lineage
 from ledger.rulebook.binding import viet_days
 from ledger.rulebook.leadership import VIET_LEADS
 
@@ -35,34 +33,35 @@ def lineage_command(
     with opened() as ledger:
         answer = lineage(ledger, code, as_of=moment(as_of), valid_on=day(valid_on))
     end_with_json(answer, wanted=json)
-    _say_lineage(answer)
+    say_lines(_lineage_lines(answer))
 
 
-def _say_lineage(answer: Lineage) -> None:
+def _lineage_lines(answer: Lineage) -> Iterator[str]:
     asked = answer.organisations[0]
-    last = f", kết thúc hoạt động sau ngày {viet_day(asked.to_day)}" if asked.to_day else ""
-    say(f"{asked.names[-1].name} ({answer.code}), từ ngày {viet_day(asked.from_day)}{last}")
-    for name in asked.names[1:]:
-        say(f"    mang tên {name.name} từ ngày {viet_day(name.from_day)}")
-    for title, steps in (("Tiền thân", answer.predecessors), ("Kế thừa", answer.successors)):
-        say(f"{title}:" if steps else f"{title}: chưa ghi nhận")
-        for step in steps:
-            _say_step(step)
-    for organisation in answer.organisations:
-        if organisation.open:
-            say(f"Còn để mở ở {organisation.names[-1].name} ({organisation.code}):")
-        for still in organisation.open:
-            say(f"    {still.says}")
-
-
-def _say_step(step: LineageStep) -> None:
-    part = f", phần: {step.part}" if step.part else ""
-    events = ", ".join(map(str, step.positions))
-    say(
-        f"{'    ' * step.distance}{step.predecessor_name} ({step.predecessor}) → "
-        f"{step.successor_name} ({step.successor}){part}, từ ngày {viet_day(step.from_day)}, "
-        f"theo {step.document.printed} (sự kiện {events})"
+    yield listed(
+        f"{asked.names[-1].name} ({answer.code})",
+        tr("từ ngày {day}", day=asked.from_day),
+        asked.to_day and tr("kết thúc hoạt động sau ngày {day}", day=asked.to_day),
+        between=", ",
     )
+    for name in asked.names[1:]:
+        yield "    " + tr("mang tên {name} từ ngày {day}", name=name.name, day=name.from_day)
+    sides = (tr("Tiền thân"), answer.predecessors), (tr("Kế thừa"), answer.successors)
+    for title, steps in sides:
+        yield f"{title}:" if steps else tr("{title}: chưa ghi nhận", title=title)
+        for step in steps:
+            yield "    " * step.distance + listed(
+                f"{step.predecessor_name} ({step.predecessor}) → "
+                f"{step.successor_name} ({step.successor})",
+                step.part and tr("phần: {part}", part=step.part),
+                tr("từ ngày {day}", day=step.from_day),
+                tr("theo {document}", document=step.document.printed) + cited(None, step.positions),
+                between=", ",
+            )
+    for ended in answer.organisations:
+        if ended.open:
+            yield tr("Còn để mở ở {name} ({code}):", name=ended.names[-1].name, code=ended.code)
+        yield from (f"    {in_chosen_language(matter.says)}" for matter in ended.open)
 
 
 def leadership_command(
@@ -76,40 +75,45 @@ def leadership_command(
         answer = leadership(ledger, cluster, as_of=moment(as_of), valid_on=day(valid_on))
         rotates = rules_at_hand(ledger).asks_for("cluster.rotation")
     end_with_json(answer, wanted=json)
-    _say_leadership(answer, rotates=rotates)
+    say_lines(_leadership_lines(answer, rotates=rotates))
 
 
-def _say_leadership(answer: ClusterLeadership, *, rotates: bool) -> None:
-    say(f"{answer.name} ({answer.cluster}), đến sự kiện số {answer.as_of.position}")
+def _leadership_lines(answer: ClusterLeadership, *, rotates: bool) -> Iterator[str]:
+    yield f"{answer.name} ({answer.cluster})"
+    yield ""
     for term in answer.terms:
-        _say_term(term, rotates=rotates)
+        holder = listed(
+            f"{named(term.role, VIET_LEADS)}: {term.name} ({term.unit})",
+            term.season and tr("năm thi đua {season}", season=term.season),
+            in_chosen_language(viet_days(term.from_day, term.to_day)),
+            between=", ",
+        )
+        yield listed(
+            holder + cited(None, [term.assigned]),
+            term.meeting and tr("giới thiệu tại cuộc họp {meeting}", meeting=term.meeting),
+            term.again and rotates and tr("lần thứ hai liên tiếp, không luân phiên"),
+        )
+        if term.ended_early:
+            ending = tr("kết thúc sớm") + cited(None, filter(None, [term.ended]))
+            yield f"    {ending}: {term.reason or tr('lý do đã bị xóa')}"
+        if term.left_on:
+            yield "    " + tr("đơn vị rời cụm, khối sau ngày {day}", day=term.left_on)
     for gap in answer.vacancies:
-        days = viet_days(gap.from_day, gap.to_day)
-        say(f"Khuyết {VIET_LEADS[gap.role]} của năm thi đua {gap.season} {days}")
+        yield tr(
+            "Khuyết {role} của năm thi đua {season} {days}", role=named(gap.role, VIET_LEADS),
+            season=gap.season, days=viet_days(gap.from_day, gap.to_day),
+        )  # fmt: skip
     for acting in answer.delegations:
-        _say_acting(acting)
-
-
-def _say_term(term: Term, *, rotates: bool) -> None:
-    season = f", năm thi đua {term.season}" if term.season else ""
-    again = "; lần thứ hai liên tiếp, không luân phiên" if term.again and rotates else ""
-    meeting = f"; giới thiệu tại cuộc họp {term.meeting}" if term.meeting else ""
-    say(
-        f"{VIET_LEADS[term.role]}: {term.name} ({term.unit}){season}, "
-        f"{viet_days(term.from_day, term.to_day)} (sự kiện {term.assigned}){meeting}{again}"
-    )
-    if term.ended_early:
-        where = f" (sự kiện {term.ended})" if term.ended else ""
-        say(f"    kết thúc sớm{where}: {term.reason or 'lý do đã được xóa theo quy định'}")
-    if term.left_on:
-        say(f"    đơn vị rời cụm, khối sau ngày {viet_day(term.left_on)}")
-
-
-def _say_acting(acting: ActingTold) -> None:
-    only = f", chỉ các việc {', '.join(acting.acts)}" if acting.acts else ""
-    early = ", chấm dứt sớm" if acting.ended_early else ""
-    say(
-        f"Ủy quyền: {acting.head_name} ({acting.head}) cho {acting.deputy_name} ({acting.deputy}) "
-        f"{viet_days(acting.from_day, acting.to_day)}{early}: {acting.scope}{only}, "
-        f"theo {acting.document.printed} (sự kiện {acting.granted})"
-    )
+        delegation = tr(
+            "Ủy quyền: {head} cho {deputy} {days}", head=f"{acting.head_name} ({acting.head})",
+            deputy=f"{acting.deputy_name} ({acting.deputy})",
+            days=viet_days(acting.from_day, acting.to_day),
+        )  # fmt: skip
+        yield listed(
+            listed(delegation, acting.ended_early and tr("kết thúc sớm"), between=", ")
+            + f": {acting.scope}",
+            acting.acts and tr("chỉ các việc {acts}", acts=acting.acts),
+            tr("theo {document}", document=acting.document.printed) + cited(None, [acting.granted]),
+            between=", ",
+        )
+    yield from ("", recorded_up_to(answer))

@@ -5,13 +5,9 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.console import (
-    content_of,
-    end_with_json,
-    exit_on_faults,
-    say,
-)
+from ledger.cli.console import content_of, end_with_json, exit_on_faults, say, tr
 from ledger.cli.opening import AsOf, Cluster, Json, Season, ValidOn, day, moment, opened
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.scoring.comparison import comparison
 from ledger.rulebook.assessments import assess_input
@@ -50,16 +46,17 @@ def compare_criteria_command(  # noqa: PLR0913, PLR0917 — each is an option
             valid_on=day(valid_on),
         )
     end_with_json(answer, wanted=json)
-    say(
-        f"{answer.before.criteria} lần {answer.before.version} → "
-        f"{answer.after.criteria} lần {later}"
+    versions = (
+        tr("{criteria} lần {version}", criteria=origin.criteria, version=origin.version)
+        for origin in (answer.before, answer.after)
     )
+    say(" → ".join(versions))
     for field in answer.fields:
-        say(f"  {field.says}")
+        say(f"  {in_chosen_language(field.says or '')}")
     for row in answer.rows:
-        say(f"  {row.criterion:<12}{row.says}")
+        say(f"  {row.criterion:<12}{in_chosen_language(row.says)}")
     if not answer.rows:
-        say("  không có tiêu chí nào khác")
+        say(f"  {tr('không có tiêu chí nào khác')}")
 
 
 def clause_command(
@@ -75,7 +72,7 @@ def clause_command(
             answer = clause_of(clause, ledger.regulations.by_id(under))
     end_with_json(answer, wanted=json)
     if answer.source:
-        say(f"{answer.status}; nguồn: {answer.source}")
+        say(tr("bản dựng của sổ cái, không phải văn bản; nguồn: {source}", source=answer.source))
     say(f"{answer.id}\n{answer.label} {answer.text}".strip())
 
 

@@ -5,33 +5,48 @@ from datetime import date
 from decimal import Decimal
 from typing import Any
 
+from pydantic.fields import FieldInfo
+
 from ledger.aggregates.award.terms import Authority
-from ledger.aggregates.dispute import Ballot, Motion
+from ledger.aggregates.dispute import Ballot
 from ledger.aggregates.guidance import QuotaTieDecided
+from ledger.aggregates.reprimand import ReprimandDocument
+from ledger.aggregates.scorecard import Addressee
 from ledger.aggregates.season import Season
 from ledger.cli.console import tr
+from ledger.english.phrases import phrase
 from ledger.journal.cut import Cut
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
-from ledger.kernel.events import TOPICS, EnteredInError
+from ledger.kernel.events import STREAMS, TOPICS, AnyRecorded, EnteredInError
+from ledger.kernel.fields import STATED, STREAM, Codes, fields_with, label_of, marks_of
 from ledger.kernel.terms import LAYERS
-from ledger.kernel.values import VIETNAM, Value
+from ledger.kernel.values import VIETNAM, DocumentRef, Value
 from ledger.ledger import Ledger
-from ledger.questions.answer import Answer, EventTold, reason_of
-from ledger.questions.organising.clauses import rules_of_clause
-from ledger.questions.organising.directory import names_in_season
+from ledger.questions.answer import Answer, EventTold, event_view, reason_of
+from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
+from ledger.questions.organising.directory import names_in_season, names_over_time
+from ledger.questions.plain_words import is_clusters_choice, with_titles
 from ledger.rulebook.regulation import PartyLevel
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import out_of_date
 
-_TOLD_FIELDS = ("criterion", "position", "in_favour", "members", "chosen", "referred_to")
-"""Fields of events that are told although they are no points, day or named code."""
-_FLAGS = {
-    "contradicts": "differs from what the rules give",
-    "nil": "nothing to report",
-    "own": "the unit's own party organisation",
-}
-"""Yes-or-no fields whose names do not say enough."""
+_OMITTED = frozenset({
+    "assumed", "by_meeting", "conflict", "implied",
+    "app", "computed", "digest", "file", "log", "mark", "own_names", "pass_sha256", "person",
+    "rescaling", "root", "scale", "secret_sha256", "story", "text", "wording",
+    "CriterionAdjusted.covers", "ReprimandApplied.covers", "ReprimandReversed.covers",
+    "GradeByRules.layer", "GradeByRules.positions", "GradeDecided.grade",
+    "ResultsAggregated.units", "Verdict.layer", "Verdict.positions", "Verdict.regulation",
+    "Verdict.requested",
+})  # fmt: skip
+"""Fields that `Wording.source` tells, and details that only `thidua event` prints."""
+_AWARDS = {"award", "chosen_level", "grade", "level", "merit", "nominated", "proposed"}
+"""Fields with the code of an award or a grade."""
+_PARTLY_NAMED = {"authority": Authority, "entered_by": Role, "scored_by": Role}
+"""Fields with one of these codes, or else with a body's code or a free text."""
 
 
 def points(figure: Decimal | None) -> str:
@@ -70,6 +85,24 @@ def line_named(code: str) -> str:
     return tr("tổng điểm") if code == TOTAL_LINE else code
 
 
+def document_named(document: DocumentRef) -> str:
+    """Return a document as it is printed, with its subject unless that is part of it."""
+    subject = document.subject or ""
+    return document.printed + ("" if subject in document.printed else f" «{subject}»")
+
+
+def documents_named(event: EventTold, besides: str = "") -> str:
+    """Return in one line the documents that an event cites, except those in the text `besides`."""
+    documents = dict.fromkeys(map(document_named, event.documents))
+    return listed(*(document for document in documents if document not in besides))
+
+
+def label(model: type[Value], field: str, *, plural: bool = False) -> str:
+    """Return the label of a field for the middle of a sentence."""
+    text = tr(label_of(model, field)).partition(" (")[0].replace("(s)", "s" * plural)
+    return text if text[1:2].isupper() else text[0].lower() + text[1:]
+
+
 def listed(*parts: object, between: str = "; ") -> str:
     """Return the parts that are not empty, in one line."""
     return between.join(str(part) for part in parts if part)
@@ -83,17 +116,34 @@ def cited(clause: str | None, positions: Iterable[int] = ()) -> str:
     """
     numbers = [*positions]
     events = tr("các sự kiện {numbers}" if numbers[1:] else "sự kiện {numbers}", numbers=numbers)
-    both = listed(numbers and events, clause and tr("mục {clause}", clause=clause))
-    return both and f" ({both})"
+    sources = listed(numbers and events, clause and tr("mục {clause}", clause=clause))
+    return sources and f" ({sources})"
+
+
+def recorded_up_to(answer: Answer) -> str:
+    """Return the line with an answer's point in time."""
+    return tr(
+        "Theo sổ đến sự kiện {event}, chỉ tính việc đến hết ngày {day}." if answer.valid_on
+        else "Theo sổ đến sự kiện {event}.",
+        event=answer.as_of.position, day=answer.valid_on,
+    )  # fmt: skip
 
 
 class Wording:
     """Words an answer with the names and the regulation of its season and its point in time."""
 
-    def __init__(self, ledger: Ledger, answer: Answer, season: str) -> None:
-        """Read the season; the ledger must stay open."""
-        self.ledger, self._answer = ledger, answer
+    def __init__(
+        self, ledger: Ledger, answer: Answer, season: str | None = None, *, whole: bool = False
+    ) -> None:
+        """Read the season, if there is one; the ledger must stay open.
+
+        `whole`: events also get all their facts, the time of recording and the person's code.
+        """
+        self.ledger, self._answer, self.whole = ledger, answer, whole
         self.cut = Cut(answer.as_of.position, answer.valid_on)
+        if season is None:
+            self.rules, self.names = rules_at_hand(ledger), names_over_time(ledger, None, None)
+            return
         self._season = ledger.state(Season, season, until=Cut(self.cut.position))
         self._day = self._season.within(answer.valid_on or date.max)
         self.rules = ledger.regulations.of(self._season, self._day)
@@ -137,41 +187,71 @@ class Wording:
             ended and tr("hết hiệu lực từ {day}", day=ended.since),
         )
 
-    def foot(self) -> Iterator[str]:
-        """Yield the objections to the answer's events, and its point in time."""
+    def objections(self) -> Iterator[str]:
+        """Yield the objections to the answer's events."""
         for objection in self._answer.contested:
             yield tr(
                 "Ngày {day}, {body} không đồng ý với sự kiện {event}: {reason}",
                 day=objection.on, body=self.name(objection.body), event=objection.entry,
                 reason=f"«{objection.reason}»" if objection.reason else tr("lý do đã bị xóa"),
             ) + cited(None, [objection.position])  # fmt: skip
-        dated = self.cut.valid_on
-        yield tr(
-            "Theo sổ đến sự kiện {event}, chỉ tính việc đến hết ngày {day}." if dated
-            else "Theo sổ đến sự kiện {event}.",
-            event=self.cut.position, day=dated,
-        )  # fmt: skip
+
+    def foot(self) -> Iterator[str]:
+        """Yield the objections to the answer's events, and its point in time."""
+        yield from self.objections()
+        yield recorded_up_to(self._answer)
 
     def event(
         self, event: EventTold, figures: str = "", notes: Sequence[str] = ()
     ) -> Iterator[str]:
         """Yield what happened, who did it and why.
 
-        `figures` stand in place of its facts, and `notes` in place of the remark on its author.
+        `figures` stand in place of its facts, unless the `whole` is wanted, and `notes` in place
+        of the remark on its author.
         """
         rules = rules_of_clause(self.ledger, event)
         source = cited(rules.cite(event.clause) if rules else None, [event.position])
         void = tr("VÔ HIỆU: ") if event.voided_by else ""
         what = listed(figures, called(event), between=": ")
         yield f"· {day_named(event.on)}  {void}{what}{source}"
-        if not figures and (facts := self.facts(self.ledger.journal.at(event.position).facts)):
-            yield f"    {listed(*facts)}"
+        if self.whole or not figures:
+            facts = self.facts(self.ledger.journal.at(event.position).facts)
+            if details := listed(self._about(event.stream), *facts):
+                yield f"    {details}"
         yield from (f"    {line}" for line in self.source(event, notes))
+
+    def _about(self, stream: str) -> str:
+        """Return whom or what a stream is about, except for what the whole answer is about."""
+        kind, *codes = stream.split("/")
+        subjects = [
+            self.name(code) if key in {"unit", "cluster", "body", "council"} else code
+            for key, code in zip(STREAMS[kind].stream_key, codes, strict=False)
+            if code != getattr(self._answer, key, None)
+        ]
+        return tr("liên quan: {subjects}", subjects=subjects) if subjects else ""
+
+    def role(self, role: str, body: str, day: date) -> str:
+        """Return the name of a role; head and deputy are called as in the cluster of `body`."""
+        return with_titles(self.ledger, named(role, names_of(Role)), [body], day)
 
     def source(self, event: EventTold, notes: Sequence[str] = ()) -> Iterator[str]:
         """Yield an event's author, reason and documents, and what became of it."""
+        yield from self._authorship(event)
+        if event.implied:
+            yield tr("Sổ tự thêm bước này để ghi bước sau.")
+        yield from notes
+        if event.conflict and not notes and not is_clusters_choice(event):
+            yield tr("Người ghi tự quyết định về đơn vị mình.")
+        if event.reason or event.erased:
+            yield tr("Lý do: {reason}", reason=event.reason or _why_erased(event))
+        if event.documents:
+            yield tr("Văn bản: {documents}", documents=documents_named(event))
+        yield from self._fate(event)
+
+    def _authorship(self, event: EventTold) -> Iterator[str]:
         author, behalf = event.author, event.on_behalf_of
-        who = f"{named(author.role, names_of(Role))} ({self.names.on(author.body, event.on)})"
+        who = self.role(author.role, author.body, event.on)
+        who += f" ({self.names.on(author.body, event.on)})"
         if behalf and author.body == event.by.body and author.role == event.by.role:
             body = named(behalf, bodies) if behalf in (bodies := names_of(Authority)) else None
             who += tr(", thay mặt {body}", body=body or self.names.on(behalf, event.on))
@@ -182,18 +262,14 @@ class Wording:
         if event.by_meeting:
             who = tr("cuộc họp, chủ trì là {author}", author=who)
         yield tr("Do: {author}", author=who)
-        if event.implied:
-            yield tr("Sổ tự thêm bước này để ghi bước sau.")
-        yield from notes
-        if event.conflict and not notes:
-            yield tr("Người ghi tự quyết định về đơn vị mình.")
-        if event.reason or event.erased:
-            yield tr("Lý do: {reason}", reason=event.reason or _why_erased(event))
-        if event.documents:
+        if self.whole:
             yield tr(
-                "Văn bản: {documents}", documents=listed(*(d.printed for d in event.documents))
-            )
-        yield from self._fate(event)
+                "Ghi lúc {time}, người ghi: {person} ({role}, {body})",
+                time=event.first_recorded_at, person=event.by.person, body=event.by.body,
+                role=self.role(event.by.role, event.by.body, event.on),
+            )  # fmt: skip
+        if (origin := event.correlation or "").startswith("pass/"):
+            yield tr("Chương trình ghi, bằng khóa ghi sổ số {number}.", number=origin.split("/")[1])
 
     def _fate(self, event: EventTold) -> Iterator[str]:
         journal = self.ledger.journal
@@ -209,19 +285,20 @@ class Wording:
             first = journal.at(copy.act_from or copy.position).facts
             why = isinstance(first, EnteredInError) and reason_of(first)
             replaced = copy.corrects.replaced if copy.corrects else ()
-            now = self.facts(copy.facts)
-            was = [
-                f for at in replaced[-1:] for f in self.facts(journal.at(at).facts) if f not in now
-            ]
+            now = self._entry(copy)
+            was = [fact for at in replaced[-1:] for fact in self._entry(journal.at(at))]
+            was = [fact for fact in was if fact not in now]
+            moment = revision.recorded_at.astimezone(VIETNAM)
             revised = tr(
                 "Đã tính lại ngày {day}, do {body}" if revision.is_late
                 else "Đã sửa ngày {day}, do {body}",
-                day=revision.recorded_at.astimezone(VIETNAM).date(),
+                day=moment.date(),
                 body=self.name(revision.by.body),
             )  # fmt: skip
             yield listed(
                 revised + cited(None, [revision.position]),
-                was and tr("trước đó ghi {facts}", facts=[f.removeprefix("after: ") for f in was]),
+                self.whole and f"{moment:%H:%M:%S}, {revision.by.person}",
+                was and tr("trước đó ghi {facts}", facts=was),
                 why and tr("lý do: {reason}", reason=why),
             )
         if event.voided_by:
@@ -230,42 +307,123 @@ class Wording:
                 else "Vô hiệu theo sự kiện {event}.",
                 event=event.voided_by, other=event.replaced_by,
             )  # fmt: skip
-        for one in self._answer.contested:
-            if event.position in one.events:
-                yield tr("Có ý kiến không đồng ý ở sự kiện {event}.", event=one.position)
+        elif event.replaced_by:
+            yield tr("Đã thay bằng sự kiện {event}.", event=event.replaced_by)
+        for objection in self._answer.contested:
+            if event.position in objection.events:
+                yield tr("Có ý kiến không đồng ý ở sự kiện {event}.", event=objection.position)
 
-    def facts(self, facts: Value) -> list[str]:
-        """Return the figures, days and codes of an event, by the names of their fields."""
-        told = [f"order: {', '.join(facts.units)}"] if isinstance(facts, QuotaTieDecided) else []
-        for field, info in type(facts).model_fields.items():
-            value, label, names = getattr(facts, field), named(field), names_of(info.annotation)
-            if value is None or value == () or (value is False and info.default is False):
+    def _entry(self, recorded: AnyRecorded) -> list[str]:
+        """Return everything in an event that a correction can change."""
+        event = event_view(recorded)
+        parts = (
+            self._about(event.stream), *self.facts(recorded.facts), day_named(event.on),
+            event.reason and f"«{event.reason}»", *map(document_named, event.documents),
+        )  # fmt: skip
+        return [
+            piece
+            for part in parts
+            if part
+            for piece in ([part] if ": " in part else part.split(" → "))
+        ]
+
+    def facts(self, facts: Value, awards: Mapping[str, str] | None = None) -> list[str]:
+        """Return what an event, or a part of one, records: each value after its label.
+
+        `awards` are the names that the event gives to awards and their grantors, for its parts.
+        """
+        model, values = type(facts), dict(facts)
+        if wording := values.get("wording"):
+            awards = {own.code: own.name for own in (*wording.awards, *wording.bodies)}
+        assumed = values.get("assumed") or ()
+        lines = []
+        for field, info in model.model_fields.items():
+            value = values[field]
+            repeats_award = field == "merit" and value == values["award"]
+            if field in assumed or repeats_award or not self._is_shown(model, field, value):
                 continue
-            if isinstance(value, Ballot):
-                told.append(f"{value.votes_for} of {value.members} members in favour")
-            elif isinstance(value, Motion):
-                told.append(f"motion: {', '.join(self.facts(value))}")
-            elif isinstance(value, bool):
-                told.append(f"{_FLAGS.get(field, label)}: {'yes' if value else 'no'}")
-            elif names:
-                codes = value if isinstance(value, tuple) else (value,)
-                told.append(f"{label}: {', '.join(named(str(code), names) for code in codes)}")
-            elif field in {"level", "grade"}:
-                told.append(f"{label}: {self.rung(value)}")
-            elif isinstance(value, tuple):
-                moves = (one for one in value if hasattr(one, "after") and one.before != one.after)
-                told += (
-                    f"{line_named(m.criterion)}: {points(m.before)} → {points(m.after)}"
-                    for m in moves
+            parts = value if isinstance(value, tuple) else (value,)
+            texts = [self._value(field, info, part, awards or {}) for part in parts]
+            name = label(model, field, plural=len(parts) > 1 or field == "members")
+            if isinstance(parts[0], Ballot | ReprimandDocument) or hasattr(parts[0], "after"):
+                lines += filter(None, texts)
+            elif field == "after" and values.get("before") is not None:
+                lines[-1] = f"{lines[-1].partition(': ')[2]} → {texts[0]}"
+            elif field in {"criteria", "lines", "streams"} and isinstance(value, tuple):
+                lines.append(tr("số mục: {count}", count=len(value)))
+            elif field == "units" and isinstance(facts, QuotaTieDecided):
+                lines.append(tr("thứ tự: {units}", units=texts))
+            else:
+                name = tr("điểm") if field == "after" and isinstance(value, Decimal) else name
+                between = "/" if field in {"quorum_of", "short_of"} else ", "
+                lines.append(f"{name}: {between.join(texts)}")
+        unstated = [
+            label(model, field) if field in values else named(field, _unstated_names(model))
+            for field in assumed
+        ]
+        return lines + [tr("văn bản không ghi: {fields}", fields=unstated)] * bool(unstated)
+
+    def _is_shown(self, model: type[Value], field: str, value: object) -> bool:
+        info = model.model_fields[field]
+        is_empty = value in (None, (), "") or (isinstance(value, int) and value == info.default)
+        if is_empty or field in fields_with(model, STATED)[:1]:
+            return False
+        if isinstance(value, DocumentRef):  # `source` names it; these say what it does to another
+            return field != "document" and getattr(model, "topic", "").startswith("paper.")
+        if field == "documents":
+            return isinstance(value, tuple) and isinstance(value[0], ReprimandDocument)
+        is_known = field == "matter" and hasattr(self._answer, "matter")
+        return not is_known and _OMITTED.isdisjoint({field, f"{model.__name__}.{field}"})
+
+    def _value(self, field: str, info: FieldInfo, value: object, awards: Mapping[str, str]) -> str:  # noqa: C901, PLR0911, PLR0912 — one case for each type
+        match value:
+            case bool():
+                return tr("có" if value else "không")
+            case Ballot(votes_for=votes, members=members):
+                others = self.facts(value)[2:] if self.whole else ()
+                share = tr("{votes} trên {members} thành viên đồng ý", votes=votes, members=members)
+                return listed(share, *others)
+            case DocumentRef():
+                return document_named(value)
+            case Addressee():
+                return value.code
+            case ReprimandDocument():
+                return (
+                    f"{document_named(value.document)} ({listed(*self.facts(value), between=', ')})"
                 )
-            elif isinstance(value, Decimal | date) or field in _TOLD_FIELDS:
-                told.append(f"{label}: {line_named(value) if field == 'criterion' else value}")
-        return told
+            case Value() if {"criterion", "before", "after"} <= (row := dict(value)).keys():
+                change = f"{points(row['before'])} → {points(row['after'])}"
+                return f"{line_named(row['criterion'])}: {change}" * (row["before"] != row["after"])
+            case Value():
+                return f"({listed(*self.facts(value, awards), between=', ')})"
+            case str() if names := names_of(info.annotation):
+                return named(value, names)
+            case str() if field in {*_AWARDS, "authority"} and value in awards:
+                return awards[value]
+            case str() if field in _AWARDS:
+                return self.rung(value)
+            case str() if value in (names := names_of(_PARTLY_NAMED.get(field))):
+                return named(value, names)
+            case str() if codes := next(marks_of(info, Codes), None):
+                code, _, part = value.partition("/")
+                name = in_chosen_language(both(codes.named(code), named(code)))
+                return listed(name, part, between=" ")
+            case str():
+                return (
+                    value.rpartition("/")[2]
+                    if STREAM in marks_of(info, object)
+                    else line_named(value)
+                )
+        return tr("{value}", value=value)
 
 
 def called(event: EventTold) -> str:
     """Return the name of an event's kind."""
     return _in_a_sentence(TOPICS[event.topic].viet_name)
+
+
+def _unstated_names(model: type[Value]) -> Mapping[str, str]:
+    return {"on": phrase("ngày của việc"), **getattr(model, "unstated_as", {})}
 
 
 def _why_erased(event: EventTold) -> str:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from typing import Generic, TypeVar
 
+from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.values import viet_day
@@ -168,8 +169,9 @@ def viet_days(from_day: date, to_day: date | None) -> str:
     >>> viet_days(date(2024, 1, 15), date(2025, 1, 14)), viet_days(date(2024, 1, 15), None)
     ('từ ngày 15/01/2024 đến hết ngày 14/01/2025', 'từ ngày 15/01/2024')
     """
-    until = "" if to_day is None else f" đến hết ngày {viet_day(to_day)}"
-    return f"từ ngày {viet_day(from_day)}{until}"
+    if to_day is None:
+        return phrase("từ ngày {day}", day=from_day)
+    return phrase("từ ngày {first} đến hết ngày {last}", first=from_day, last=to_day)
 
 
 def years_later(day: date, years: int) -> date:

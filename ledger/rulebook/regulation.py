@@ -18,6 +18,7 @@ from typing import Annotated, Any, Literal, Self, get_args
 
 from pydantic import ConfigDict, Field, TypeAdapter, WithJsonSchema, model_validator
 
+from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Unknown
@@ -655,7 +656,8 @@ class Regulation(Value):
             return self._clauses[clause]
         except KeyError:
             which = f"quy định {self.id}" if self.is_shipped else self.known_as
-            raise Unknown(f"{which} không có điều khoản «{clause[:40]}»") from None
+            english = f"The regulation {self.id} has no clause «{clause[:40]}»."
+            raise Unknown(both(f"{which} không có điều khoản «{clause[:40]}»", english)) from None
 
     def parameters(self) -> Iterator[tuple[str, Parameter]]:
         """Yield every table of parameters with its name in the file, lists entry by entry."""

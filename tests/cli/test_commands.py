@@ -538,9 +538,15 @@ def test_an_act_corrects_an_entry_and_it_is_told_as_one_step(thidua, review):
     cut = ON_THE_DAY | {"points": "8", "on_behalf_of": "PX01", "source": {"printed": "Biên bản 3"}}
     wrong = int(thidua(review, *adjust, given=json.dumps(cut))[1].split()[0])
     right = cut | {"points": "8.5", "corrects": {"position": wrong, "reason": "gõ nhầm"}}
-    for words in (adjust, ("history", 2024, "PX03"), ("explain", 2024, "PX03")):
+    for words in (adjust, ("explain", 2024, "PX03")):
         status, said, complaint = thidua(review, *words, given=json.dumps(right))
         assert not complaint
         for part in said.split("\nTóm tắt\n"):
             assert (status, part.count("đã sửa: 8 thành 8,5"), "vô hiệu" in part) == (0, 1, False)
         assert (f"bỏ cả lần ghi của sự kiện số {wrong + 1}" in said) == (words is adjust)
+    status, printed, complaint = thidua(review, "history", 2024, "PX03")
+    (correction,) = (line for line in printed.splitlines() if "Đã sửa ngày" in line)
+    assert (status, complaint, "vô hiệu" in printed.lower()) == (0, "", False)
+    assert "trước đó ghi 8,00" in correction
+    assert correction.endswith("lý do: gõ nhầm")
+    assert "→ 8,50: điều chỉnh điểm" in printed

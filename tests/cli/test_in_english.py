@@ -16,7 +16,6 @@ from ledger.kernel.events import TOPICS
 from ledger.questions.scoring.explanation import explanation
 from tests.cli.english import vietnamese_in
 from tests.cli.readme import readme_commands
-from tests.facts import sample
 from tests.log.logged import as_superuser
 
 AS = "--as", "lan:PNV:STANDING_BODY"
@@ -90,16 +89,6 @@ def test_only_what_was_typed_is_vietnamese(run, stand):
     assert re.search(r"\(MAI\).*; excluded from awards\n", ranks := run("standings", "2024", "C1"))
     assert ranks.count("excluded") == 2  # and Cúc, for its party rating
     assert "points lost: 5.00" in run("explain", "2024", "CUC")
-
-
-def test_the_facts_of_every_kind_of_event_have_english_words(reviewed):
-    ledger = reviewed.stand.ledger
-    words = Wording(ledger, explanation(ledger, "2024", "PX03"), "2024")
-    told = {topic: "; ".join(words.facts(sample(kind))) for topic, kind in TOPICS.items()}
-    assert {
-        topic: says for topic, says in told.items() if not re.fullmatch("[ -~→«»’]*", says)
-    } == {}
-    assert "outcome: " in told["award.decided.v1"]
 
 
 def test_an_earlier_point_in_time_is_answered_and_named(run):

@@ -63,3 +63,15 @@ def test_leadership_says_terms_days_without_a_leader_and_delegations(thidua, spl
     assert "giải thể" in printed
     assert "Khuyết cụm, khối trưởng của năm thi đua 2024 từ ngày 01/12/2024" in printed
     assert "họp trừ bị, chỉ các việc meeting.hold" in printed
+
+
+@pytest.mark.parametrize(
+    ("command", "facts"),
+    [
+        ("lineage PX03", ["ceased to exist after 2024-06-30", "part: khu A", "still a member of"]),
+        ("leadership C1", ["ended early", "No head unit for season 2024 from 2024-12-01 to"]),
+    ],
+)
+def test_lineage_and_leadership_answer_in_english(thidua, split, command, facts):
+    status, printed, _ = thidua(split, "--lang", "en", *command.split())
+    assert (status, [fact for fact in facts if fact not in printed]) == (0, [])

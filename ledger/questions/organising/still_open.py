@@ -9,6 +9,8 @@ from datetime import date
 from operator import attrgetter
 from typing import Literal, TypeVar
 
+from pydantic import SkipValidation
+
 from ledger.aggregates.body import Body
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
@@ -17,6 +19,7 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.kernel.events import State
 from ledger.kernel.values import Value
@@ -37,7 +40,7 @@ class StillOpen(Value):
 
     kind: OpenKind
     stream: str
-    says: str
+    says: SkipValidation[str]
     from_day: date | None = None
     to_day: date | None = None
 
@@ -54,14 +57,21 @@ def standing_open(
         yield from _open_to_councils(body, ended)
     for council in _states(ledger, Council, Council.stream_prefix(), cut):
         for b in _beyond(council.bodies, ended, str):
-            says = f"còn làm Thường trực {council.name} {b.days()}"
+            says = phrase(
+                "còn làm Thường trực {council} {days}", council=council.name, days=b.days()
+            )
             yield b.what, _open("COUNCIL", council.stream, says, b)
     for organisation in _states(ledger, PartyOrganisation, PartyOrganisation.stream_prefix(), cut):
         yield from _open_in_party(organisation, ended)
     for person in _states(ledger, RoleBinding, RoleBinding.stream_prefix(), cut):
         for held in _beyond(person.bindings, ended, lambda held: held.body):
-            role = held.what.role.viet
-            says = f"người {person.code(1)} còn giữ vai trò {role} {held.days()}"
+            role = phrase(held.what.role.viet)
+            says = phrase(
+                "người {person} còn giữ vai trò {role} {days}",
+                person=person.code(1),
+                role=role,
+                days=held.days(),
+            )
             yield held.what.body, _open("ROLE", person.stream, says, held)
     yield from _open_cards(ledger, ended, cut)
 
@@ -72,7 +82,9 @@ def _open_to_councils(
     if isinstance(body, Body):
         own = body.code(1)
         for served in _beyond(body.councils, ended, lambda _: own):
-            says = f"còn phục vụ Hội đồng {served.what} {served.days()}"
+            says = phrase(
+                "còn phục vụ Hội đồng {council} {days}", council=served.what, days=served.days()
+            )
             yield own, _open("COUNCIL", body.stream, says, served)
 
 
@@ -80,10 +92,14 @@ def _open_in_party(
     organisation: PartyOrganisation, ended: Mapping[str, date]
 ) -> Iterator[tuple[str, StillOpen]]:
     for b in _beyond(organisation.coverages, ended, str):
-        says = f"còn do tổ chức đảng {organisation.name} bao gồm {b.days()}"
+        says = phrase(
+            "còn do tổ chức đảng {name} bao gồm {days}", name=organisation.name, days=b.days()
+        )
         yield b.what, _open("COVERAGE", organisation.stream, says, b)
     if organisation.managed_by in ended:
-        says = f"tổ chức đảng {organisation.name} còn ghi do cơ quan này quản lý, xếp loại"
+        says = phrase(
+            "tổ chức đảng {name} còn ghi do cơ quan này quản lý, xếp loại", name=organisation.name
+        )
         still = StillOpen(kind="COVERAGE", stream=organisation.stream, says=says)
         yield organisation.managed_by, still
 
@@ -101,7 +117,10 @@ def _open_cards(
     for stream, history in ledger.journal.histories(cards, cut).items():
         card = Scorecard.folded(stream, history)
         if history and card.stage is not CardStage.CLOSED:
-            says = f"phiếu chấm điểm năm {card.code(1)} chưa đóng, chưa chuyển cho bên kế thừa"
+            says = phrase(
+                "phiếu chấm điểm năm {season} chưa đóng, chưa chuyển cho bên kế thừa",
+                season=card.code(1),
+            )
             yield card.code(2), StillOpen(kind="SCORECARD", stream=stream, says=says)
 
 
@@ -110,16 +129,23 @@ def _open_in_cluster(
 ) -> Iterator[tuple[str, StillOpen]]:
     name = cluster.names.last
     for member in _beyond(cluster.memberships, ended, str):
-        says = f"còn là thành viên của {name} {member.days()}"
+        says = phrase("còn là thành viên của {cluster} {days}", cluster=name, days=member.days())
         yield member.what, _open("MEMBERSHIP", cluster.stream, says, member)
     for term in _beyond(cluster.leadership.terms, ended, lambda leader: leader.unit):
         unit, role, season = term.what
-        of = f", năm thi đua {season}," if season else ""
-        says = f"còn nhiệm kỳ {VIET_LEADS[role]} của {name}{of} {term.days()}"
+        says = phrase(
+            "còn nhiệm kỳ {role} của {cluster}, năm thi đua {season}, {days}" if season
+            else "còn nhiệm kỳ {role} của {cluster} {days}",
+            role=phrase(VIET_LEADS[role]), cluster=name, season=season, days=term.days(),
+        )  # fmt: skip
         yield unit, _open("LEADERSHIP", cluster.stream, says, term)
     for side in ("head", "deputy"):
         for granted in _beyond(cluster.delegations.rows, ended, attrgetter(side)):
-            says = f"còn ủy quyền ghi tại sự kiện số {granted.what.position} {granted.days()}"
+            says = phrase(
+                "còn ủy quyền ghi tại sự kiện số {event} {days}",
+                event=granted.what.position,
+                days=granted.days(),
+            )
             yield getattr(granted.what, side), _open("DELEGATION", cluster.stream, says, granted)
 
 

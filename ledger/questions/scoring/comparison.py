@@ -9,6 +9,8 @@ from collections.abc import Iterator
 from datetime import date
 from typing import Any, Literal
 
+from pydantic import SkipValidation
+
 from ledger.aggregates.criteria import (
     VIET_REWARDED,
     VIET_TREATMENT,
@@ -17,9 +19,11 @@ from ledger.aggregates.criteria import (
     Criterion,
     Origin,
 )
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import Value, viet
+from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view
 from ledger.rulebook.notation import notation
@@ -29,21 +33,21 @@ LAST_VERSION = 100_000
 """More than the number of times that any set is issued."""
 
 FIELDS = {
-    "name": "tên",
-    "max": "điểm tối đa",
-    "type": "loại",
-    "scored_by": "người chấm",
-    "rule": "cách tính",
-    "parent": "mục",
-    "cap": "nhóm tính tối đa",
-    "rewards": "đối chiếu với",
+    "name": phrase("tên"),
+    "max": phrase("điểm tối đa"),
+    "type": phrase("loại"),
+    "scored_by": phrase("người chấm"),
+    "rule": phrase("cách tính"),
+    "parent": phrase("mục"),
+    "cap": phrase("nhóm tính tối đa"),
+    "rewards": phrase("đối chiếu với"),
 }
 
 OF_SET = {
-    "units": "đơn vị áp dụng",
-    "bonus_inside": "điểm thưởng",
-    "not_applicable": "tiêu chí không áp dụng",
-    "scale": "thang điểm",
+    "units": phrase("đơn vị áp dụng"),
+    "bonus_inside": phrase("điểm thưởng"),
+    "not_applicable": phrase("tiêu chí không áp dụng"),
+    "scale": phrase("thang điểm"),
 }
 """What is said of a version as a whole."""
 
@@ -54,7 +58,7 @@ class FieldCompared(Value):
     field: str
     before: Any = None
     after: Any = None
-    says: str | None = None
+    says: SkipValidation[str | None] = None
 
 
 class CriterionCompared(Value):
@@ -64,7 +68,7 @@ class CriterionCompared(Value):
     name: str
     kinds: tuple[Literal["ADDED", "REMOVED", "CHANGED", "MOVED"], ...]
     fields: tuple[FieldCompared, ...] = ()
-    says: str
+    says: SkipValidation[str]
 
 
 class Comparison(Answer):
@@ -103,7 +107,13 @@ def comparison(
             if isinstance(r.facts, CriteriaSetIssued) and r.facts.version == version
         ]
         if not issued:
-            raise Unknown(f"chưa ban hành bộ tiêu chí {stream} lần {version}")
+            raise Unknown(
+                phrase(
+                    "chưa ban hành bộ tiêu chí {stream} lần {version}",
+                    stream=stream,
+                    version=version,
+                )
+            )
         found.append(issued[-1])
     rows = tuple(_compared(found[0].criteria, found[1].criteria))
     fields = tuple(_of_sets(*found))
@@ -124,18 +134,20 @@ def _of_sets(was: CriteriaSetIssued, now: CriteriaSetIssued) -> Iterator[FieldCo
     for name, viet_name in OF_SET.items():
         before, after = (of[name] for of in versions)
         if before != after:
-            says = f"{viet_name}: {_said_of_set(was, name)} → {_said_of_set(now, name)}"
+            says = joined(
+                ": ", [viet_name, joined(" → ", [_said_of_set(was, name), _said_of_set(now, name)])]
+            )
             yield FieldCompared(field=name, before=before, after=after, says=says)
 
 
 def _said_of_set(of: CriteriaSetIssued, name: str) -> str:
     if name == "units":
-        return ", ".join(of.units) or "mọi đơn vị"
+        return ", ".join(of.units) or phrase("mọi đơn vị")
     if name == "scale":
         return (of.scale or SHIPPED_SCALE).says
     if name == "bonus_inside":
-        return "trong thang điểm" if of.bonus_inside else "ngoài thang điểm"
-    return VIET_TREATMENT[of.not_applicable] if of.not_applicable else "không miễn"
+        return phrase("trong thang điểm" if of.bonus_inside else "ngoài thang điểm")
+    return phrase(VIET_TREATMENT[of.not_applicable] if of.not_applicable else "không miễn")
 
 
 def _compared(
@@ -147,11 +159,18 @@ def _compared(
     rows = []
     for code, criterion in now.items():
         if code not in was:
-            rows.append(_row(criterion, ("ADDED",), (), f"thêm: {_in_words(criterion)}"))
+            rows.append(
+                _row(
+                    criterion,
+                    ("ADDED",),
+                    (),
+                    phrase("thêm: {criterion}", criterion=_in_words(criterion)),
+                )
+            )
         elif row := _differing(was[code], criterion, displaced=code in moved):
             rows.append(row)
     rows += [
-        _row(criterion, ("REMOVED",), (), f"bỏ: {_in_words(criterion)}")
+        _row(criterion, ("REMOVED",), (), phrase("bỏ: {criterion}", criterion=_in_words(criterion)))
         for code, criterion in was.items()
         if code not in now
     ]
@@ -171,10 +190,12 @@ def _differing(was: Criterion, now: Criterion, *, displaced: bool) -> CriterionC
         kinds.append("MOVED")
     if not kinds:
         return None
-    says = [f"{FIELDS[name]} {_said(was, name)} → {_said(now, name)}" for name in differing]
+    says = [
+        joined(" ", [FIELDS[name], _said(was, name), "→", _said(now, name)]) for name in differing
+    ]
     if displaced:
-        says.append("chuyển thứ tự")
-    return _row(now, tuple(kinds), fields, "; ".join(says))
+        says.append(phrase("chuyển thứ tự"))
+    return _row(now, tuple(kinds), fields, joined("; ", says))
 
 
 def _displaced(before: list[str], after: list[str]) -> set[str]:
@@ -202,8 +223,11 @@ def _row(
 
 
 def _in_words(criterion: Criterion) -> str:
-    kind = f", loại {criterion.type}" if criterion.type else ""
-    return f"{criterion.name}, tối đa {viet(criterion.max)} điểm{kind}"
+    return phrase(
+        "{name}, tối đa {most} điểm, loại {type}" if criterion.type
+        else "{name}, tối đa {most} điểm",
+        name=criterion.name, most=criterion.max, type=criterion.type,
+    )  # fmt: skip
 
 
 def _plain(criterion: Criterion, name: str) -> object:
@@ -214,9 +238,9 @@ def _plain(criterion: Criterion, name: str) -> object:
 def _said(criterion: Criterion, name: str) -> str:
     value = getattr(criterion, name)
     if name in {"max", "cap"}:
-        return viet(value)
+        return phrase("{figure}", figure=value)
     if name == "rewards":
-        value = VIET_REWARDED.get(value)
+        return phrase("«{fact}»", fact=phrase(VIET_REWARDED[value])) if value else "—"
     if name == "rule":
         return f"«{notation(value)}»" if value else "—"
     return f"«{value}»" if value else "—"
