@@ -1,20 +1,18 @@
 """The command that lists award candidates, their progress, and what breaks the rules."""
 
+from collections import Counter
+from collections.abc import Iterator
+
 import typer
 
-from ledger.aggregates.award.procedure import FILE_STATES
-from ledger.cli.console import say, say_json
-from ledger.cli.in_english.asking import end_in_english, opened_for
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment
-from ledger.cli.screen import All
-from ledger.cli.standings import say_regulation
-from ledger.kernel.values import viet, viet_day
-from ledger.questions.awarding.award_register import (
-    AwardTold,
-    QuotaTold,
-    award_register,
-)
-from ledger.questions.awarding.award_words import AWARDS
+from ledger.cli.console import say_json, tr
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.score_wording import award_lines, award_status, tie_text
+from ledger.cli.screen import All, say_lines
+from ledger.cli.wording import Wording, listed, named
+from ledger.questions.awarding.award_faults import TASK_TITLES, open_ends
+from ledger.questions.awarding.award_register import AwardRegister, QuotaTold, award_register
+from ledger.questions.awarding.loose_ends import loose_ends
 
 
 def register(app: typer.Typer) -> None:
@@ -31,60 +29,62 @@ def awards_command(
     whole: All = False,
 ) -> None:
     """Sổ khen thưởng của năm: số lượng, từng đơn vị được đề nghị gì, đến đâu, trái quy định gì."""
-    with opened_for(season) as ledger:
+    with opened() as ledger:
         answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
-        end_in_english(ledger, answer, json=json, whole=whole)
-        rules = ledger.regulations.by_id(answer.regulation)
         if json:
             say_json(answer)
             return
-        from ledger.cli import briefs  # noqa: PLC0415 — slow to load
+        say_lines(register_lines(Wording(ledger, answer, season), answer, whole=whole))
 
-        short = briefs.short_awards(ledger, answer, moment(as_of))
-    short.end_on_a_terminal(whole=whole)
-    say(f"Sổ khen thưởng năm {season}, đến sự kiện số {answer.as_of.position}")
-    say_regulation(rules, answer.regulation_status)
-    if answer.guidance:
-        last = answer.guidance.dossier_deadline
-        by = f"; hồ sơ gửi chậm nhất {viet_day(last)}" if last else ""
-        say(f"Hướng dẫn hằng năm: {answer.guidance.document.printed}{by}")
+
+def register_lines(words: Wording, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
+    """Yield a count of the awards, then quotas and awards: all, or those that need a look."""
+    at, awards = answer.as_of.position, answer.awards
+    ends = open_ends(
+        awards, loose_ends(words.ledger, answer.season, as_of=at, valid_on=answer.valid_on)
+    )
+    yield tr(
+        "Khen thưởng năm {season}: {count} trường hợp, chưa đúng quy định: {faulty}",
+        season=answer.season, count=len(awards), faulty=sum(bool(award.faults) for award in awards),
+    )  # fmt: skip
+    yield words.regulation()
+    for level in words.rules.in_order(award.level for award in awards):
+        counts = Counter(award_status(award) for award in awards if award.level == level)
+        statuses = (f"{count} {status}" for status, count in counts.most_common())
+        yield f"{words.rung(level)}: {', '.join(statuses)}"
+    if whole and (guidance := answer.guidance):
+        yield listed(
+            tr("Hướng dẫn hằng năm: {document}", document=guidance.document.printed),
+            guidance.dossier_deadline
+            and tr("hồ sơ gửi chậm nhất {day}", day=guidance.dossier_deadline),
+        )
+    yield ""
     for quota in answer.structure:
-        say(_quota(quota))
-    for award in answer.awards:
-        say(_award(award))
-        for found in award.faults:
-            where = ", ".join(map(str, found.positions)) or "—"
-            say(f"    {found.says} ({rules.cited(found.clause)}; sự kiện {where})")
-        for says in award.remarks:
-            say(f"    {says}")
-    short.say()
+        if whole or quota.over or quota.tie == "OPEN":
+            yield f"· {quota.cluster}, {_quota(words, quota)}"
+    for award in awards:
+        tasks = dict.fromkeys(end.code for end in ends[award.unit, award.level])
+        if whole or award.faults or award.review_flagged or tasks:
+            first, *others = award_lines(words, award)
+            yield from (f"· {award.unit}, {first}", *others)
+            for code in tasks:
+                yield "    " + tr("Việc chưa xong: {task}", task=named(code, TASK_TITLES))
+    yield ""
+    if not whole:
+        yield tr("Xem mọi chỉ tiêu và trường hợp: thêm --all.")
+    yield from words.foot()
 
 
-def _name(row: QuotaTold | AwardTold) -> str:
-    return row.level_name or AWARDS[row.level]
-
-
-def _quota(quota: QuotaTold) -> str:
-    room = "không nêu số lượng" if quota.quota is None else f"số lượng {quota.quota}"
-    over = f", vượt {quota.over}" if quota.over else ""
-    tied = f"; {quota.tie_says}: {', '.join(quota.order or quota.tied)}" if quota.tied else ""
-    return (
-        f"{quota.cluster:<9} {_name(quota):<21} {room}: suy tôn {quota.nominated}, "
-        f"đề nghị {quota.proposed}, đã tặng {quota.granted}{over}{tied}"
+def _quota(words: Wording, quota: QuotaTold) -> str:
+    room = tr(
+        "không nêu số lượng" if quota.quota is None else "số lượng {count}", count=quota.quota
     )
-
-
-def _award(award: AwardTold) -> str:
-    flagged = "; cần xem xét lại" if award.review_flagged else ""
-    late = ", muộn" if award.file_late else ""
-    file = f"; hồ sơ {FILE_STATES[award.file]}{late}" if award.file else ""
-    then = ""
-    if award.points_moved and award.points_then_on:
-        since = f" từ ngày {viet_day(award.points_on)}" if award.points_on else ""
-        since = "" if award.only_corrected else since
-        went_by = award.corrected.says if award.corrected else viet(award.points_then)
-        then = f"{since} (khi xét ngày {viet_day(award.points_then_on)}: {went_by})"
-    return (
-        f"{award.unit:<9} {_name(award):<21} {award.status_name}, "
-        f"{viet(award.points)} điểm{then}{file}{flagged}"
-    )
+    return listed(
+        f"{words.rung(quota.level)}: {room}",
+        tr(
+            "suy tôn {nominated}, đề nghị {proposed}, đã tặng {granted}",
+            nominated=quota.nominated, proposed=quota.proposed, granted=quota.granted,
+        ),
+        quota.over and tr("vượt {count}", count=quota.over),
+        tie_text(quota),
+    )  # fmt: skip

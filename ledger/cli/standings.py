@@ -1,37 +1,58 @@
 """Commands that show a unit's scorecard, its cluster's standings and what it may be awarded."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from decimal import Decimal
 
 import typer
 
-from ledger.cli.console import (
-    end_with_json,
-    say,
-)
-from ledger.cli.event_lines import layer_said
-from ledger.cli.in_english.asking import end_in_english, opened_for
+from ledger.cli.console import say_json, tr
 from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
-from ledger.journal.cut import Cut
-from ledger.kernel.values import viet, viet_day
+from ledger.cli.score_wording import (
+    BARS,
+    conflict_line,
+    due_lines,
+    grade_lines,
+    grade_text,
+    ground_lines,
+    headline_named,
+    open_review,
+    provisional_mark,
+    scale_lines,
+    stated_figure,
+    tie_text,
+    total_line,
+    verdict_line,
+)
+from ledger.cli.screen import say_lines
+from ledger.cli.wording import (
+    Wording,
+    cited,
+    document_named,
+    line_named,
+    listed,
+    named,
+    party_rating_said,
+)
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.refusals import Unknown
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.projections.rosters import has_left
-from ledger.questions.awarding.award_words import RATINGS
+from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import (
-    EligibilityFinding,
+    Eligibility,
     Lowered,
     VerdictTold,
     eligibility,
     is_unverified,
-    verdict_words,
 )
-from ledger.questions.awarding.place_views import UNVERIFIED, PlacesOfAward
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.awarding.party_basis import PartyBases
+from ledger.questions.awarding.place_views import PlacesOfAward
+from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.reprimands import unapplied_reprimands
 from ledger.questions.scoring.scorecard import LayerPoints, ScorecardTold, scorecard
-from ledger.questions.scoring.standings import Standing, standings
-from ledger.rulebook.eligibility import effects_under
-from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.steps import layers_under, stages_under, with_last_layer
+from ledger.questions.scoring.standings import Standing, Standings, standings
+from ledger.rulebook.steps import layers_under, stages_under
 
 
 def register(app: typer.Typer) -> None:
@@ -47,46 +68,50 @@ def scorecard_command(
     """Phiếu chấm điểm của một đơn vị, theo từng lớp điểm."""
     with opened() as ledger:
         answer = scorecard(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
-        cut_by = ledger.regulations.by_id(answer.scale.regulation if answer.scale else None)
-        rules = rules_at_hand(ledger, season, answer.valid_on)
-    end_with_json(answer, wanted=json)
-    stage = stages_under(rules)[answer.stage]
-    say(f"Phiếu {unit}, năm {season}: {stage}, đến sự kiện số {answer.as_of.position}")
-    _say_card(answer, rules, cut_by)
+        if json:
+            say_json(answer)
+            return
+        say_lines(_scorecard_lines(Wording(ledger, answer, season), answer))
 
 
-def _say_card(answer: ScorecardTold, rules: Regulation, cut_by: Regulation) -> None:
-    """Print a card's lines and totals, in the layers that its regulation has."""
-    reviewed = any(line.review not in {None, line.own} for line in answer.lines)
-    layers = with_last_layer(layers_under(rules.scoring, reviewed=reviewed), rules)
-    layers |= {"REVIEW": "Cụm"} if rules.scoring.review else {}
-    widths = {layer: max(len(name) + 2, 10) for layer, name in layers.items()}
+def _scorecard_lines(words: Wording, card: ScorecardTold) -> Iterator[str]:
+    """Yield a card's criteria and totals, in the layers that its regulation has."""
+    rules, scoring = words.rules, words.rules.scoring
+    yield total_line(words, card.season, card.unit, named(card.stage, stages_under(rules)))
+    titles = {
+        "SELF": tr("Tự chấm" if scoring.self else "Điểm ban đầu"),
+        "REVIEW": tr("Cụm" if scoring.review else "Thường trực chấm"),
+        "AGREED": tr("Thống nhất"),
+        "COUNCIL": tr("Hội đồng" if rules.is_shipped else "Điểm sau cùng"),
+    }
+    reviewed = any(line.review not in {None, line.own} for line in card.lines)
+    widths = {n: max(len(titles[n]) + 2, 10) for n in layers_under(scoring, reviewed=reviewed)}
 
-    def figures(of: LayerPoints) -> str:
-        return "".join(f"{viet(getattr(of, LAYER_FIELDS[n])):>{widths[n]}}" for n in layers)
+    def row(label: str, layers: LayerPoints) -> str:
+        figures = (f"{_cell(getattr(layers, LAYER_FIELDS[n])):>{widths[n]}}" for n in widths)
+        return f"{label:<22}{''.join(figures)}"
 
-    say(f"{'Tiêu chí':<12}{'Tối đa':>10}" + "".join(f"{layers[n]:>{widths[n]}}" for n in layers))
-    for line in answer.lines:
-        if line.heading:
-            say(f"{line.criterion:<12}{viet(line.max):>10}  {line.name}")
-            continue
-        begins = "" if line.rest_of else f"{line.criterion:<12}{viet(line.max):>10}"
-        say(f"{begins:<22}{figures(line)}{f'  {line.name}' if line.rest_of else ''}")
-    say(f"{'Tổng':<22}{figures(answer.totals)}")
-    if answer.sums and answer.reach and answer.card_scale:
-        say(f"{'Trước quy đổi':<22}{figures(answer.sums)}")
-        scale = viet(answer.card_scale.total).removesuffix(",00").replace(".", "")
-        say(f"Tổng được quy đổi về thang {scale} từ {viet(answer.reach)} điểm áp dụng cho đơn vị")
-    if answer.parts and answer.card_scale:
-        say(f"Thang {answer.card_scale.says}. {answer.parts.says}")
-    if answer.uncut and answer.scale:
-        say(f"{'Chưa giới hạn':<22}{figures(answer.uncut)}")
-        say(f"{answer.scale.says} ({cut_by.cited(answer.scale.clause)})")
-    if answer.lacking:
-        say(f"Còn thiếu điểm: {', '.join(answer.lacking)}")
-    for line in answer.lines:
-        if line.due is not None:
-            say(f"Tiêu chí {line.criterion} tính lại là {viet(line.due)}, chờ Hội đồng quyết định")
+    heading = tr("Tiêu chí").ljust(12) + tr("Tối đa").rjust(10)
+    yield heading + "".join(titles[layer].rjust(width) for layer, width in widths.items())
+    for line in card.lines:
+        label = f"{line_named(line.criterion):<12}{_cell(line.max):>10}"
+        if line.rest_of:
+            yield f"{row('', line)}  {stated_figure(line.rest_of)}"
+        else:
+            yield f"{label}  {line.name}" if line.heading else row(label, line)
+    yield row(tr("Tổng"), card.totals)
+    if card.sums and card.reach:
+        yield row(tr("Trước quy đổi"), card.sums)
+    if card.uncut:
+        yield row(tr("Chưa giới hạn"), card.uncut)
+    yield from scale_lines(words, card)
+    if card.lacking:
+        yield tr("Còn thiếu điểm: {criteria}", criteria=card.lacking)
+    yield from (*due_lines(card), "", *words.foot())
+
+
+def _cell(figure: Decimal | None) -> str:
+    return tr("{figure}", figure=figure)
 
 
 def standings_command(
@@ -97,113 +122,183 @@ def standings_command(
     json: Json = False,
 ) -> None:
     """Xếp hạng các đơn vị của một cụm, khối."""
-    with opened_for(season, cluster=cluster) as ledger:
+    with opened() as ledger:
         answer = standings(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
-        end_in_english(ledger, answer, json=json)
-        rules = ledger.regulations.by_id(answer.regulation)
-    end_with_json(answer, wanted=json)
-    say(f"{answer.name} ({cluster}), năm {season}, đến sự kiện số {answer.as_of.position}")
-    say_regulation(rules, answer.regulation_status)
-    for row in answer.rows:
-        say(_standing(row, rules))
-    _say_places(answer.places)
-    if answer.compared:
-        say(answer.compared)
+        if json:
+            say_json(answer)
+            return
+        say_lines(_standings_lines(Wording(ledger, answer, season), answer))
+
+
+def _standings_lines(words: Wording, answer: Standings) -> Iterator[str]:
+    ledger, season, at, on = words.ledger, answer.season, words.cut.position, words.cut.valid_on
+    yield tr("{name} ({code}), năm {season}", name=answer.name, code=answer.cluster, season=season)
+    yield from (words.regulation(), "")
+    awards = award_register(ledger, season, as_of=at, valid_on=on).awards
+    flagged = [(award.unit, award.level) for award in awards if award.review_flagged]
+    bars = {
+        row.unit: _bar(words, eligibility(ledger, season, row.unit, as_of=at, valid_on=on))
+        for row in answer.rows
+        if row.rank
+    }
+    yield from ranking_lines(words, answer.rows, answer.places, bars, flagged)
     if answer.scale:
-        say(f"{answer.scale.says} ({rules.cited(answer.scale.clause)})")
+        yield tr(
+            "Xếp hạng theo tổng đã giới hạn{clause}." if words.rules.scale.ranked == "CAPPED"
+            else "Xếp hạng theo tổng trước khi giới hạn{clause}.",
+            clause=cited(answer.scale.clause, rules=words.rules),
+        )  # fmt: skip
+    yield from words.foot()
 
 
-def _standing(row: Standing, rules: Regulation) -> str:
-    rank = str(row.rank) if row.rank else "–"
-    layer = layer_said(row.layer, rules) if row.layer else "chưa có điểm"
-    left = f", rời ngày {viet_day(row.left_on)}" if row.left_on else ""
-    lacking = f", tạm tính, còn thiếu {row.lacking} tiêu chí" if row.lacking else ""
-    uncut = f" (cộng được {viet(row.uncut)})" if row.uncut is not None else ""
-    percent = "" if row.percent is None else f" ({viet(row.percent)} % của {viet(row.out_of)})"
-    figure = f"{viet(row.figure):>10}{uncut}{percent}"
-    grade = f"; xếp loại: {row.grade.says}" if row.grade else ""
-    granted = f"; đã tặng {', '.join(map(rules.award_label, row.granted))}" if row.granted else ""
-    return f"{rank:>4}  {row.unit:<14}{figure}  {layer}{lacking}{left}{grade}{granted}  {row.name}"
+def ranking_lines(
+    words: Wording,
+    rows: Sequence[Standing],
+    places: Sequence[PlacesOfAward],
+    bars: Mapping[str, str] | None = None,
+    flagged: Sequence[tuple[str, str]] = (),
+) -> Iterator[str]:
+    """Yield a cluster's units by rank, then to whom the rules give each award.
 
-
-def _say_places(places: Sequence[PlacesOfAward]) -> None:
+    `bars` says by unit what keeps it from awards. `flagged` has the unit and level of each award
+    that is flagged for review.
+    """
+    for row in rows:
+        granted = [
+            words.rung(level) + tr(" (cần xem xét lại)") * ((row.unit, level) in flagged)
+            for level in row.granted
+        ]
+        yield f"{row.rank or '–':>4}  " + listed(
+            f"{row.name} ({row.unit}): {words.total(row.figure, row.layer)}",
+            row.uncut is not None and tr("trước khi giới hạn {points}", points=row.uncut),
+            row.percent is not None
+            and tr("xếp theo {percent} % của {points}", percent=row.percent, points=row.out_of),
+            row.stage == "REVIEW" and tr("việc rà soát chưa xong"),
+            row.lacking and tr("tạm tính, còn thiếu {count} tiêu chí", count=row.lacking),
+            row.left_on and tr("rời ngày {day}", day=row.left_on),
+            row.grade and tr("xếp loại: {grade}", grade=grade_text(words, row.grade)),
+            bars and bars.get(row.unit),
+            granted and tr("đã tặng: {awards}", awards=granted),
+        )
+    yield ""
+    is_open = any(row.place and row.place.provisional for row in rows)
     for award in places:
-        say(f"{award.name}: {award.says}")
+        nobody = tr("chưa có đơn vị nào" if is_open or award.tie == "OPEN" else "không đơn vị nào")
+        number = "" if award.number is None else tr(", số suất: {count}", count=award.number)
+        yield listed(
+            words.rung(award.level) + number,
+            tr("theo quy định: {units}", units=award.inside or nobody)
+            + provisional_mark(is_provisional=is_open),
+            award.unasked and tr("số suất không có đơn vị được xét: {count}", count=award.unasked),
+            tie_text(award),
+        )
 
 
-def eligibility_command(  # noqa: C901 — one branch for each part of the answer
+def _bar(words: Wording, case: Eligibility) -> str:
+    """Return that a unit is excluded, deferred or lowered, whatever its rank; else nothing."""
+    if case.lowered:
+        return _lowering(words, case.lowered)
+    headlines = {verdict.headline for verdict in case.verdicts} - {"NOT_ELIGIBLE"}
+    return (
+        headline_named(words, headlines.pop()) if len(headlines) == 1 and headlines < BARS else ""
+    )
+
+
+def _lowering(words: Wording, lowered: Lowered) -> str:
+    nominated, award = words.rung(lowered.nominated), words.rung(lowered.award)
+    return tr("được suy tôn {nominated}, hạ còn {award}", nominated=nominated, award=award)
+
+
+def eligibility_command(
     season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
 ) -> None:
     """Đơn vị có thể được đề nghị khen thưởng gì, vì những căn cứ nào."""
-    with opened_for(season, unit=unit) as ledger:
+    with opened() as ledger:
         answer = eligibility(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
-        end_in_english(ledger, answer, json=json)
-        rules = ledger.regulations.by_id(answer.regulation)
-        earlier = ledger.regulations.by_id((answer.under_previous or answer).regulation)
-        settled = not json and is_unverified(ledger, answer)
-        read = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
-        left = not json and has_left(read, season, unit)
-        at, on = answer.as_of.position, answer.valid_on
-        unapplied = unapplied_reprimands(ledger, season, unit, as_of=at, valid_on=on)
-    end_with_json(answer, wanted=json)
-    rating = RATINGS[answer.party_rating] if answer.party_rating else "—"
-    rated = f", xếp loại tổ chức đảng: {rating}" if rules.party_levels else ""
-    unverified = f" ({UNVERIFIED})" if settled else ""
-    say(f"{unit}, năm {season}: {viet(answer.points)} điểm{unverified}{rated}")
-    if left:
-        say("Đơn vị đã rời cụm, khối nên không được xếp hạng, bình xét")
+        if json:
+            say_json(answer)
+            return
+        words = Wording(ledger, answer, season)
+        say_lines([*_eligibility_lines(words, answer), *words.foot()])
+
+
+def _eligibility_lines(words: Wording, case: Eligibility) -> Iterator[str]:
+    """Yield what the verdicts on a unit rest on, then the verdicts."""
+    ledger, season, unit = words.ledger, case.season, case.unit
+    at, on = words.cut.position, words.cut.valid_on
+    total = "" if case.points is None else words.total(case.points, case.layer)
+    yield total_line(words, season, unit, total)
+    if case.points is None or case.lacking:
+        with suppress(Unknown):  # it has no scorecard
+            yield from open_review(words, explanation(ledger, season, unit, as_of=at, valid_on=on))
+    if has_left(ledger.reckoning(words.cut), season, unit):
+        yield tr("Đơn vị đã rời cụm, khối nên không được xếp hạng, bình xét.")
         return
-    if answer.party_basis:
-        say(f"    {answer.party_basis}")
-    for reprimand in unapplied:
-        say(f"Văn bản phê bình chưa tính vào điểm: {reprimand.document.printed}")
-    say_regulation(rules, answer.regulation_status)
-    if answer.grade:
-        say(f"Xếp loại: {answer.grade.says}")
-        _say_findings(answer.grade_findings, rules)
-    if answer.place:
-        say(f"{answer.place.says}{' (tạm tính)' if answer.place.provisional else ''}")
-    if answer.lowered:
-        say(f"{answer.lowered.says} ({rules.cited(answer.lowered.clause)})")
-    for verdict in answer.verdicts:
-        _say_verdict(verdict, rules, answer.lowered, settled=settled)
-    for asked in answer.confirmations:
-        state = {None: "chưa xác nhận", True: "có", False: "không"}[asked.applies]
-        say(f"Thuộc trường hợp «{asked.name}» ({rules.cited(asked.clause)}): {state}")
-    if before := answer.under_previous:
-        say(before.says + (f"; xếp loại: {before.grade.says}" if before.grade else ""))
-        for verdict in before.verdicts:
-            _say_verdict(verdict, earlier, settled=settled)
-    for conflict in answer.conflicts:
-        say(f"Căn cứ cần đối chiếu: {conflict.says}")
+    if settled := is_unverified(ledger, case):
+        yield tr("Điểm này chưa ghi nhận thẩm định.")
+    if words.rules.party_levels:
+        yield party_rating_said(case.party_rating)
+    if case.party_basis:
+        yield "    " + in_chosen_language(
+            PartyBases(ledger, season, words.cut).of(unit, words.rules)
+        )
+    for paper in unapplied_reprimands(ledger, season, unit, as_of=at, valid_on=on):
+        yield tr(
+            "Văn bản phê bình chưa tính vào điểm: {paper}", paper=document_named(paper.document)
+        )
+    yield from (words.regulation(), "", *grade_lines(words, case))
+    yield from _verdict_lines(words, case, settled=settled)
+    for referral in case.referred:
+        yield tr(
+            "Ở {dispute}, Hội đồng đề nghị {body} xem lại sự kiện {event}; hiện vẫn tính.",
+            dispute=referral.dispute, body=words.name(referral.body), event=referral.position,
+        )  # fmt: skip
+    yield from (*map(conflict_line, case.conflicts), "")
 
 
-def say_regulation(regulation: str | Regulation, status: str) -> None:
-    """Print the regulation under which a result was computed, and whether it is only a draft."""
-    say(f"Theo {_named(regulation)} ({status})")
+def _verdict_lines(words: Wording, case: Eligibility, *, settled: bool) -> Iterator[str]:
+    if words.rules.awards and (place := case.place):
+        yield (
+            tr(
+                "Đứng thứ {rank}, được xét: {awards}"
+                if place.rank
+                else "Theo thứ hạng, được xét: {awards}",
+                rank=place.rank,
+                awards=[*map(words.rung, place.awards)] or tr("không có khen thưởng"),
+            )
+            + tr(", còn chờ phân định") * place.tied
+            + provisional_mark(is_provisional=place.provisional)
+        )
+    if case.lowered:
+        yield tr(
+            "Đơn vị {lowering}.",
+            lowering=_lowering(words, case.lowered) + cited(case.lowered.clause, rules=words.rules),
+        )
+    for verdict in case.verdicts:
+        yield verdict_line(words, verdict, case.lowered, settled=settled)
+        yield from ground_lines(words, verdict.findings, _missed_threshold(words, case, verdict))
+    for condition in case.confirmations:
+        states = {None: tr("chưa được xác nhận"), True: tr("có"), False: tr("không")}
+        yield tr(
+            "Thuộc trường hợp «{name}»{source}: {state}",
+            name=condition.name, state=states[condition.applies],
+            source=cited(condition.clause, condition.positions, words.rules),
+        )  # fmt: skip
+    if before := case.under_previous:
+        yield tr(
+            "Trước ngày {day}, theo quy định {regulation} thì:",
+            day=before.since,
+            regulation=before.regulation,
+        )
+        if before.grade:
+            yield "    " + tr("Xếp loại: {grade}", grade=grade_text(words, before.grade))
+        yield from (f"    {verdict_line(words, was, settled=settled)}" for was in before.verdicts)
 
 
-def _named(rules: str | Regulation) -> str:
-    """Return a shipped regulation by its id, which commands take; an issued one by its title."""
-    if isinstance(rules, str):
-        return f"quy định {rules}"
-    return f"quy định {rules.id}" if rules.is_shipped else rules.known_as
-
-
-def _say_verdict(
-    verdict: VerdictTold, rules: Regulation, lowered: Lowered | None = None, *, settled: bool
-) -> None:
-    provisional = " (tạm tính)" if verdict.provisional and not settled else ""
-    say(f"{rules.award_label(verdict.requested)}: {verdict_words(verdict, lowered)}{provisional}")
-    _say_findings(verdict.findings, rules)
-
-
-def _say_findings(findings: Sequence[EligibilityFinding], rules: Regulation) -> None:
-    for found in findings:
-        where = ", ".join(map(str, found.positions)) or "—"
-        source = f"{rules.cited(found.clause)}; sự kiện {where}"
-        say(f"    {effects_under(rules)[found.effect].capitalize()}: {found.says} ({source})")
-        if found.double_effect:
-            cost = ", ".join(map(str, found.double_effect))
-            reading = " (R-20)" if rules.is_shipped else ""
-            say(f"             cùng sự việc đã bị trừ điểm tại sự kiện số {cost}{reading}")
+def _missed_threshold(words: Wording, case: Eligibility, verdict: VerdictTold) -> Decimal | None:
+    """Return the award's threshold if the unit is below it, and it is in the card's own points."""
+    rule = words.rules.award(verdict.requested)
+    if not rule or rule.threshold_percent or case.out_of not in {None, words.rules.scale.total}:
+        return None
+    mark = rule.threshold
+    return mark if mark is not None and case.points is not None and case.points < mark else None

@@ -29,7 +29,7 @@ from ledger.questions.answer import Answer, EventTold, event_view, reason_of
 from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.organising.directory import names_in_season, names_over_time
 from ledger.questions.plain_words import is_clusters_choice, with_titles
-from ledger.rulebook.regulation import PartyLevel
+from ledger.rulebook.regulation import PartyLevel, Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import out_of_date
 
@@ -108,15 +108,23 @@ def listed(*parts: object, between: str = "; ") -> str:
     return between.join(str(part) for part in parts if part)
 
 
-def cited(clause: str | None, positions: Iterable[int] = ()) -> str:
+def cited(
+    clause: str | None, positions: Iterable[int] = (), rules: Regulation | None = None
+) -> str:
     """Return a clause and events in brackets, after a space.
+
+    With `rules`, the clause is looked up there, and called as an office's own regulation calls it.
 
     >>> cited("B.II.2", [7, 9]), cited(None)
     (' (các sự kiện 7, 9; mục B.II.2)', '')
     """
     numbers = [*positions]
     events = tr("các sự kiện {numbers}" if numbers[1:] else "sự kiện {numbers}", numbers=numbers)
-    sources = listed(numbers and events, clause and tr("mục {clause}", clause=clause))
+    clause = rules.cite(clause) if rules else clause
+    name = clause and tr("mục {clause}", clause=clause)
+    if clause and rules and not rules.is_shipped:
+        name = in_chosen_language(both(rules.cited(clause), f"clause {clause}"))
+    sources = listed(numbers and events, name)
     return sources and f" ({sources})"
 
 
@@ -210,7 +218,7 @@ class Wording:
         of the remark on its author.
         """
         rules = rules_of_clause(self.ledger, event)
-        source = cited(rules.cite(event.clause) if rules else None, [event.position])
+        source = cited(event.clause if rules else None, [event.position], rules)
         void = tr("VÔ HIỆU: ") if event.voided_by else ""
         what = listed(figures, called(event), between=": ")
         yield f"· {day_named(event.on)}  {void}{what}{source}"

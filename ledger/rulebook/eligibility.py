@@ -21,6 +21,7 @@ from decimal import ROUND_CEILING, ROUND_FLOOR, Decimal
 from functools import reduce
 from typing import Any, Literal, NamedTuple
 
+from ledger.english.phrases import phrase
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
@@ -52,7 +53,7 @@ HEADLINES: dict[str, str] = {
     "ELIGIBLE": "đủ điều kiện",
 }
 name_codes(Headline, HEADLINES)
-ANY_HEADLINES = HEADLINES | {"DOWNGRADED": "hạ mức"}
+ANY_HEADLINES = HEADLINES | {"DOWNGRADED": phrase("hạ mức")}
 """The labels for an office's own regulation, which may downgrade by several levels."""
 
 Effect = Literal["EXCLUDES", "UNMET", "DEFERS", "PENDING", "LOWERS", "EXCEPTED", "HINT"]
@@ -67,7 +68,7 @@ EFFECTS: dict[str, str] = {
     "HINT": "lưu ý",
 }
 name_codes(Effect, EFFECTS)
-ANY_EFFECTS = EFFECTS | {"LOWERS": "hạ mức"}
+ANY_EFFECTS = EFFECTS | {"LOWERS": phrase("hạ mức")}
 
 Ground = Literal[
     "SCORE",

@@ -77,4 +77,4 @@ def test_a_unit_that_left_its_cluster_is_eligible_nowhere(office, at_desk, thidu
     for page in (f"units/{A}/eligibility", f"units/{A}/scorecard", "clusters/C1/standings"):
         assert not visit.read(f"/seasons/2024/{page}").main.all(class_="eligible"), page
     printed = thidua(office, "eligibility", "2024", A)[1]
-    assert ("đã rời cụm, khối" in printed, "Đủ điều kiện" in printed) == (True, False)
+    assert ("đã rời cụm, khối" in printed, "đủ điều kiện" in printed) == (True, False)

@@ -295,8 +295,8 @@ def test_the_letter_and_explain_name_the_correction_of_a_rival_s_self_score(offi
     ledger, year = one_flag(office), TypedYear(office).verified()
     year.mend("rival", lines=lines(I_1="379"))
     claim = f"Nếu không có việc này – điểm: 939,50; {WINS_FLAG}"
-    [says] = (says for _, says in causes_in_letters(ledger)[A] if re.match(claim, says))
+    assert sum(bool(re.match(claim, says)) for _, says in causes_in_letters(ledger)[A]) == 1
     explained = " ".join(thidua(office, "explain", "2024", A)[1].split())
-    assert f"{B}: Sửa tổng điểm tự chấm từ 927,50 thành 946,50 điểm" in explained
-    assert says in explained
+    assert f"{B}, 946,50 điểm, được xét" in explained
+    assert re.search(rf"mức cao hơn, với 939,50 điểm.*{B}.*Lần ghi nhầm có: .*927,50", explained)
     claims_hold(office)

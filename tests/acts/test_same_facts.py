@@ -25,14 +25,14 @@ FLAG = {"level": "CITY_FLAG"}
 
 @pytest.fixture
 def ask(thidua, office):  # noqa: F811
-    """Return what runs a command in English, then in Vietnamese without its long form."""
+    """Return what runs a command in English, then in Vietnamese."""
 
     def ask(command, *words):
         said = [thidua(office, "--lang", lang, command, "2024", *words) for lang in ("en", "vi")]
         assert [status for status, _, _ in said] == [0, 0], said
-        return said[0][1], said[1][1].rpartition("\nTóm tắt\n")[2]
+        return said[0][1], said[1][1]
 
-    ask.office, ask.long = office, lambda *words: thidua(office, *words)[1]
+    ask.office = office
     return ask
 
 
@@ -54,10 +54,8 @@ def test_an_adjustment_after_the_councils_decision_is_marked_as_not_counting(ask
         english, vietnamese = ask("explain", *asked)
         mark = f"This does not count: the council had set the points in event {decided}."
         assert re.search(rf"390.00 → 350.00.*\n.*\n    {mark}", english), english
-        assert re.search(rf"390,00 → 350,00.*không được tính, .* {decided}\n", vietnamese)
+        assert re.search(rf"390,00 → 350,00.*\n.*\n.*không được tính, .* {decided}\.\n", vietnamese)
         assert (english.count("not count"), vietnamese.count("không được tính")) == (1, 1)
-    long = ask.long("explain", "2024", A, "I.1")
-    assert re.search(rf"350,00  .*\[không được tính, theo sự kiện số {decided}\]", long)
 
     ask.office.put("event.declare-error", STANDING, position=decided, reason="x")
     steps = explanation(ask.office.stand.ledger, "2024", A, "I.1").lines[0].steps
@@ -119,11 +117,14 @@ def test_a_unit_under_review_has_its_self_score_and_the_review_is_open(ask):
     ask.office.put("scorecard.submit", member(A), lines=own, **ask.office.of(A))
     ask.office.put("scorecard.open-review", HEAD, **ask.office.of(A))
     english, vietnamese = ask("explain", A)
-    assert "Đang rà soát; điểm ban đầu 890,00; còn 1 tiêu chí chưa chấm" in vietnamese
+    assert "Việc rà soát chưa xong; ban đầu 890,00 điểm (tự chấm)" in vietnamese
+    assert "còn 1 tiêu chí chưa chấm" in vietnamese
     for said in english, ask("eligibility", A)[0]:
         assert "The review is open; it began with 890.00 points (self-scored)" in said
         assert "no points" not in said
-    assert "890.00 points (self-scored); the review is open" in ask("standings", "C1")[0]
+    assert re.search(
+        r"890.00 points .*; the review is open; provisional", ask("standings", "C1")[0]
+    )
 
 
 def nominate(office, *units):
@@ -149,9 +150,9 @@ def test_a_tie_is_given_in_the_order_that_the_council_decided(ask):
     assert "by the rules: nobody yet" in ask("standings", "C1")[0]
     order = {"units": [B, A], "document": PAPER, "reason": "x"}
     ask.office.put("guidance.decide-tie", COUNCIL, **order, **FLAG, **CLUSTER)
-    for asked in ("standings", "C1"), ("awards",), ("explain", A):
+    for asked in ("standings", "C1"), ("awards", "--all"), ("explain", A):
         assert f"order decided by the council: {B}, {A}" in ask(*asked)[0], asked
-    assert f"đã quyết định thứ tự: {B}, {A}" in ask.long("awards", "2024")
+    assert f"đã quyết định thứ tự: {B}, {A}" in ask("awards", "--all")[1]
     assert f"{B}, 947.50 points, in line for: City emulation flag" in ask("explain", A)[0]
 
 
@@ -161,4 +162,4 @@ def test_a_missing_ballot_is_named_as_the_councils_when_the_cluster_has_voted(as
     votes = {"level": "GOV_FLAG", "document": PAPER, "results": [{"unit": A, "in_favour": 7}]}
     ask.office.put("cluster.record-ballot", HEAD, meeting="TK", **votes, **CLUSTER)
     ask.office.put("award.propose", COUNCIL, document=PAPER, **of)
-    assert "no ballot of the council is recorded" in ask("awards")[0]
+    assert "no ballot of the council is recorded" in ask("awards", "--all")[0]

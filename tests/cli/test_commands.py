@@ -87,13 +87,13 @@ def test_a_cut_is_taken_as_the_route_takes_it(thidua, review, command, cut):
 def test_an_explanation_says_who_when_on_which_paper_and_under_which_clause(thidua, review):
     review.done(review.post(f"{CARD}/adjustments", ADJUSTED, HEAD))
     position = review.ledger.journal.head()[0]
-    _, printed, _ = thidua(review, "explain", "2024", "PX03", "I.1")
-    assert "390,00 →     385,00  Điều chỉnh tiêu chí I.1" in printed
-    source = next(line for line in printed.splitlines() if f"số {position}," in line)
-    assert "ngày 20/12/2024, ghi lúc " in source
-    assert "Cụm trưởng, Khối trưởng PX01 (p-truong), B.II.2" in source
-    assert "lý do: thiếu minh chứng" in printed
-    assert "văn bản: Biên bản số 5/BB-CTĐ" in printed
+    _, printed, _ = thidua(review, "explain", "2024", "PX03", "I.1", "--all")
+    step = f"· 20/12/2024  390,00 → 385,00: điều chỉnh điểm (sự kiện {position}; mục B.II.2)"
+    source = printed.partition(step)[2]
+    assert "Ghi lúc " in source
+    assert "người ghi: p-truong (Cụm trưởng, PX01)" in source
+    assert "Lý do: thiếu minh chứng" in source
+    assert "Văn bản: Biên bản số 5/BB-CTĐ" in source
 
 
 def test_the_list_of_events_marks_the_void_ones(thidua, review):
@@ -312,7 +312,8 @@ def test_what_if_prints_the_body_of_its_route_and_records_nothing(thidua, review
 
 
 def test_answers_say_under_which_regulation_they_are_and_whether_it_is_of_a_paper(thidua, reviewed):
-    for command in ("eligibility 2024 PX03", "calendar 2024 C1", "findings 2024"):
+    assert "Quy định: ha-dong-2024\n" in thidua(reviewed, "eligibility", "2024", "PX03")[1]
+    for command in ("calendar 2024 C1", "findings 2024"):
         _, printed, _ = thidua(reviewed, *command.split())
         assert "Theo quy định ha-dong-2024 (theo văn bản)" in printed
     other = json.dumps({"season": "2024", "regulation": "sau-2025-07", "units": ["PX03"]})

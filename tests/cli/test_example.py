@@ -102,10 +102,10 @@ def test_the_example_has_no_serious_finding_one_overturned_cut_and_no_assumed_da
     page = TestClient(app, cookies=cookies).get("/seasons/2024/matters?valid_on=2024-12-31").text
     assert "Chưa ghi nhận trong sổ" in page
     assert "1 việc cần xem" in page
-    assert "Đã tặng 3 trên 3" in run("awards", "2024")
+    assert run("awards", "2024", "--all").count(": đã tặng; ") == 3
     assert not debts(stand.ledger.reckoning(), "2024", stand.ledger.today())
-    assert "vì cán bộ, công chức, viên chức của đơn vị bị khởi tố" in run("explain", "2024", "MAI")
-    assert "45/UBND-VP: đã áp dụng, trừ 5 điểm" in run("explain", "2024", "CUC")
+    assert "Cán bộ, công chức, viên chức của đơn vị bị khởi tố" in run("explain", "2024", "MAI")
+    assert re.search("45/UBND-VP.*: đã áp dụng; điểm bị trừ: 5,00", run("explain", "2024", "CUC"))
     events = [stand.ledger.journal.at(n + 1) for n in range(head(stand))]
     # No paper says since when a party organisation exists.
     assert {(e.topic, *e.facts.assumed) for e in events if getattr(e.facts, "assumed", None)} == {

@@ -113,7 +113,7 @@ def test_a_correction_and_a_voiding_are_told(run, tmp_path):
         assert re.search(r"Corrected on .*432\.50.*; reason: Gõ nhầm điểm", run(*words))
     assert "Recorded again" not in run("explain", "2024", "SEN", "I.2")
     assert f"again in place of event {decided['position']}," in run("explain", "2024", "SEN", "I.1")
-    assert "that was mistyped for 949.50" in run("awards", "2024")
+    assert "that was mistyped for 949.50" in run("awards", "2024", "--all")
     notice = json.loads(run("dispute", "2024", "YK-01", "--json"))["rounds"][0]["events"][-1]
     where = "--in", f"position={notice['position']}"
     run("act", "event.declare-error", "-", *where, *AS, given='{"reason": "Nhầm"}')

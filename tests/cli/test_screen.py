@@ -33,10 +33,10 @@ def terminal(monkeypatch):
         ("outcomes 2024", "so với lúc"),
         ("findings 2024", "phát hiện"),
         ("findings 2024 --unit PX03", "phát hiện"),
-        ("awards 2024", "Chưa có đơn vị nào được suy tôn"),
+        ("awards 2024", "0 trường hợp"),
     ],
 )
-def test_a_terminal_gets_one_screen_and_a_pipe_ends_with_all_of_it(
+def test_a_terminal_gets_one_screen_with_the_rows_of_a_pipe(
     thidua, reviewed, terminal, monkeypatch, command, conclusion
 ):
     words = [*command.split(), "--valid-on", "2024-12-31"]
@@ -45,14 +45,11 @@ def test_a_terminal_gets_one_screen_and_a_pipe_ends_with_all_of_it(
     status, printed, _ = thidua(reviewed, *words)
     lines = printed.splitlines()
     assert status == 0
-    assert printed != piped[1]
     assert conclusion in lines[0]
     assert len(lines) < 24
     assert max(map(len, lines)) <= 80
-    assert thidua(reviewed, *words, "--all") == piped
     monkeypatch.setenv("LINES", "10000")
-    every_row = thidua(reviewed, *words)[1].removesuffix("Xem đầy đủ: thêm --all\n")
-    assert piped[1].partition("\nTóm tắt\n")[2].split() == every_row.split()
+    assert thidua(reviewed, *words)[1].split() == piped[1].split()
     assert thidua(reviewed, *words, "--json")[1].startswith("{")
 
 

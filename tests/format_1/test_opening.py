@@ -24,7 +24,7 @@ def test_a_paper_whose_file_was_never_kept_is_named_and_no_fault(thidua):
 
 
 def test_it_answers_as_it_did(thidua):
-    sums = thidua("scorecard", "2024", "PA")[1].splitlines()[-1]
+    sums = thidua("scorecard", "2024", "PA")[1].partition("\n\n")[0].splitlines()[-1]
     assert sums.split() == ["Tổng", "947,50", "935,50", "935,50", "938,50"]
     status, said, _ = thidua("event", HEAD, "--json")
     assert status == 0

@@ -166,4 +166,4 @@ def test_the_terminal_shows_only_the_layers_that_exist(stand, thidua):  # noqa: 
     ward.put("scorecard.enter", HEAD, lines=points("58", "39"), **ward.of(A))
     heading = thidua(ward, "scorecard", SEASON, A)[1].splitlines()[1]
     assert heading.split() == ["Tiêu", "chí", "Tối", "đa", "Cụm", "Điểm", "sau", "cùng"]
-    assert "97,00  Cụm, khối chấm" in thidua(ward, "standings", SEASON, "C1")[1]
+    assert "97,00 điểm (cụm, khối chấm)" in thidua(ward, "standings", SEASON, "C1")[1]

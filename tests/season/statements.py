@@ -5,7 +5,8 @@ from decimal import Decimal
 
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import movements
-from ledger.cli.score_brief import short_explanation
+from ledger.cli.explaining import explanation_lines
+from ledger.cli.wording import Wording
 from ledger.exports.documents.result_statement import steps_table
 from ledger.kernel.refusals import Refused
 from ledger.projections.cluster_result import cluster_result
@@ -45,11 +46,12 @@ def postings_agree(season, unit, walk):
     for name, expected in (("amount", amounts[1:]), ("running", totals)):
         assert [figure(b.text) for b in page.all("b", class_=name)] == expected, ("page", unit)
 
-    rules = ledger.regulations.by_id(unit_result(ledger, season, unit).regulation)
-    said = short_explanation(ledger, card, None, {}, rules, of_criterion=False).rows
-    words = [row.splitlines()[0].split() for row in said]
-    assert [figure(line[0]) for line in words] == amounts, ("command", unit)
-    assert [figure(line[-1]) for line in words] == totals, ("command", unit)
+    said = "\n".join(explanation_lines(Wording(ledger, card, season), card, None))
+    changes = said.split("\n\n")[1]
+    sizes = re.findall(r"^· \S+  ([+−]?[\d.]+,\d\d)", changes, re.MULTILINE)
+    running = re.findall(r"^· .*, tổng thành (\S+): ", changes, re.MULTILINE)
+    assert [*map(figure, sizes)] == amounts, ("command", unit)
+    assert [*map(figure, running)] == [row.total for row in rows if row.kind != "FIRST"], unit
 
     printed = amounts[:1]
     for _, text, total in (row for row in paper_rows(ledger, season, unit) if row[2]):

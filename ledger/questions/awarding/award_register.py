@@ -28,7 +28,9 @@ from ledger.aggregates.award.wording import Wording, recorded_names
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.bilingual import joined
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, Points, Value, viet_day
@@ -437,14 +439,21 @@ def award_remarks(
     rules, rule = result.rules, result.rules.award(level)
     if not rule or award.status(level) not in {"PROPOSED", "GRANTED"}:
         return
+    names = {a.code: phrase(a.name) if rules.is_shipped else a.name for a in rules.awards}
     if result.quotas and not (level in result.numbered or rule.beside):
-        yield f"{rule.name} nằm ngoài hướng dẫn hằng năm: văn bản đó không nêu số lượng mức này"
+        yield phrase(
+            "{award} nằm ngoài hướng dẫn hằng năm: văn bản đó không nêu số lượng mức này",
+            award=names[level],
+        )
     if placing and placing.awards[level].rounded_away:
-        yield f"{rule.name}: {ROUNDED_AWAY}"
+        yield joined(": ", [names[level], ROUNDED_AWAY])
     higher = rules.award(award.judged_from(level) or level) or rule
     is_confirmed = higher.code in {level, award.nominated_for, *result.numbered}
     if not (is_confirmed or rule.lowered_only):
-        yield f"Tính là đã hạ mức từ {higher.name}; sổ chưa có văn bản xác nhận suất đó"
+        yield phrase(
+            "Tính là đã hạ mức từ {award}; sổ chưa có văn bản xác nhận suất đó",
+            award=names[higher.code],
+        )
 
 
 def register_row(

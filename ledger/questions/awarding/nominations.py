@@ -16,6 +16,7 @@ from ledger.aggregates.award import (
     Level,
     NominationEnded,
 )
+from ledger.english.phrases import phrase
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.cluster_result import ClusterResult, MemberResult
 from ledger.questions.awarding.award_grounds import AwardGrounds
@@ -25,11 +26,11 @@ from ledger.rulebook.regulation import Regulation
 
 Ending = Literal["OTHER_AWARD", "UNMET", "OUTSIDE", "PASSED_OVER", "REPLACED"]
 ENDINGS: Mapping[Ending, str] = {
-    "OTHER_AWARD": "đơn vị đã được xét mức khác",
-    "UNMET": "đơn vị nay không đủ điều kiện",
-    "OUTSIDE": "đơn vị nay ở ngoài số được xét theo thứ hạng",
-    "PASSED_OVER": "chỉ tiêu đã dành cho đơn vị khác",
-    "REPLACED": "sau đó cụm, khối đã suy tôn đơn vị xếp trên",
+    "OTHER_AWARD": phrase("đơn vị đã được xét mức khác"),
+    "UNMET": phrase("đơn vị nay không đủ điều kiện"),
+    "OUTSIDE": phrase("đơn vị nay ở ngoài số được xét theo thứ hạng"),
+    "PASSED_OVER": phrase("chỉ tiêu đã dành cho đơn vị khác"),
+    "REPLACED": phrase("sau đó cụm, khối đã suy tôn đơn vị xếp trên"),
 }
 Dropped = Mapping[tuple[str, Level], str]
 """By unit and award, why a nomination has ended, in Vietnamese."""

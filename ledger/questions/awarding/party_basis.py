@@ -6,12 +6,14 @@ from functools import cached_property
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import both, joined
 from ledger.ledger import Ledger
 from ledger.rulebook.eligibility import PARTY_CONDITION
 from ledger.rulebook.regulation import Regulation, regulation
 
-ACCEPTED = (
+ACCEPTED = phrase(
     "cần có kết quả xếp loại tổ chức đảng của đơn vị; hoặc văn bản của cấp ủy có thẩm quyền "
     "xác nhận tổ chức đảng khác bao gồm đơn vị, hay xếp loại của tổ chức đó áp dụng cho "
     "đơn vị; hoặc quyết định của Hội đồng thay điều kiện này"
@@ -32,18 +34,29 @@ class PartyBases:
         clause = rules.cite(PARTY_CONDITION)
         accepted = ACCEPTED
         if clause:
-            accepted += f" ({clause if rules.is_shipped else rules.cited(clause)})"
+            cited = both(clause if rules.is_shipped else rules.cited(clause), clause)
+            accepted = phrase("{accepted} ({clause})", accepted=ACCEPTED, clause=cited)
         first, last = year.starts_on, year.ends_on
         covering = [
-            f"{organisation.name} bao gồm đơn vị {b.days()}"
+            phrase(
+                "{organisation} bao gồm đơn vị {days}",
+                organisation=organisation.name,
+                days=both(b.days(), f"from {b.from_day}" + f" to {b.to_day}" * bool(b.to_day)),
+            )
             for organisation in organisations
             for b in organisation.coverages
             if b.what == unit and (first is None or b.overlaps(first, last))
         ]
         if not covering:
-            return f"Chưa ghi nhận tổ chức đảng nào bao gồm đơn vị trong năm; {accepted}"
-        named = "; ".join(covering)
-        return f"Chưa có xếp loại nào tính cho đơn vị trong năm: {named}; {accepted}"
+            return phrase(
+                "Chưa ghi nhận tổ chức đảng nào bao gồm đơn vị trong năm; {accepted}",
+                accepted=accepted,
+            )
+        return phrase(
+            "Chưa có xếp loại nào tính cho đơn vị trong năm: {covering}; {accepted}",
+            covering=joined("; ", covering),
+            accepted=accepted,
+        )
 
     @cached_property
     def _known(self) -> tuple[Season, list[PartyOrganisation]]:

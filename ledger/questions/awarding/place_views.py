@@ -7,6 +7,7 @@ from typing import Annotated
 
 from pydantic import Field
 
+from ledger.english.phrases import phrase
 from ledger.kernel.topics import clause_about
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import GradeVerdict, UnitGrounds
@@ -15,7 +16,9 @@ from ledger.rulebook.quota import TIES
 from ledger.rulebook.regulation import AwardRule, Regulation
 
 IN_PER_CENT = "Các phiếu có thang điểm khác nhau nên so theo phần trăm thang điểm của từng phiếu"
-ROUNDED_AWAY = "tỷ lệ tính riêng trong cụm, khối chưa đủ một suất; sổ không xác nhận được suất này"
+ROUNDED_AWAY = phrase(
+    "tỷ lệ tính riêng trong cụm, khối chưa đủ một suất; sổ không xác nhận được suất này"
+)
 UNVERIFIED = "chưa ghi nhận thẩm định"
 """All that is said of points without a verification, once awards were granted on them."""
 

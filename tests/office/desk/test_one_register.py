@@ -4,7 +4,8 @@ from contextlib import closing
 from datetime import date
 from typing import get_args
 
-from ledger.cli.briefs import short_awards
+from ledger.cli.awards import register_lines
+from ledger.cli.wording import Wording
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
@@ -58,7 +59,8 @@ def test_readers_agree_on_an_award_whose_rating_is_changed_after_it(office, at_d
         register = award_register(ledger, "2024")
         (award,), (row,) = register.awards, feed(ledger, "awards", after=seen[-1]).rows
         seen.append(ledger.journal.head()[0])
-        codes, short = [one.code for one in award.faults], short_awards(ledger, register, None)
+        codes = [fault.code for fault in award.faults]
+        lines = [*register_lines(Wording(ledger, register, "2024"), register, whole=False)]
         with closing(ReportKeeper(ledger, stand.service, log=None, owner=stand.owner)) as keeper:
             keeper.catch_up()
         copied = ask(stand.owner, "select breaks_rules, review_flagged from reports.awards")
@@ -66,9 +68,11 @@ def test_readers_agree_on_an_award_whose_rating_is_changed_after_it(office, at_d
         assert copied == [(bool(codes), award.review_flagged)]
         assert row["faults"] == ("; ".join(codes) or None)
         page = reader.read(f"{SEASON}/awards").main
-        assert page.one("h1").text == short.head[0]
-        assert ("chưa đúng quy định" in short.head[0]) == bool(codes)
-        assert ("còn việc chưa xong" in short.head[0]) == award.review_flagged
+        heading = page.one("h1").text
+        assert lines[0].endswith(f"chưa đúng quy định: {int(bool(codes))}")
+        assert ("chưa đúng quy định" in heading) == bool(codes)
+        assert ("còn việc chưa xong" in heading) == award.review_flagged
+        assert any("Việc chưa xong" in line for line in lines) == award.review_flagged
         assert all(FAULT_TITLES[code] in page.text for code in codes)
         card = reader.read(f"{SEASON}/units/{A}/scorecard").main.text
         assert ("Cần xem xét lại (" in card) == award.review_flagged

@@ -348,7 +348,9 @@ def test_every_place_names_the_difference_in_words_and_adds_up(stand, office, at
     ):  # fmt: skip
         status, texts[line], complaint = thidua(SimpleNamespace(stand=stand), *line.split())
         assert not status, complaint
-        naming += [line] if "explain" in line or "scorecard" in line else []
+        if line.startswith("--lang en explain"):
+            assert "not itemised" in texts[line]
+        naming += [line] if line.startswith(("explain", "scorecard")) else []
     assert {at: codes for at, text in texts.items() if (codes := CODES.findall(text))} == {}
     assert [at for at in naming if "chưa chia theo tiêu chí" not in texts[at].lower()] == []
     assert "giữ nguyên 27" in texts[f"{GAO}/scorecard"]
