@@ -1,17 +1,17 @@
 """The command that shows a complaint and its legal deadlines."""
 
+from collections.abc import Iterator
 from typing import Annotated
 
 import typer
 
-from ledger.cli.console import end_with_json, say
-from ledger.cli.event_lines import say_corrections, say_event
+from ledger.cli.console import say_json, tr
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
-from ledger.kernel.values import viet_day
-from ledger.office.desk.corrected import corrections_of
-from ledger.questions.disagreements.complaint import complaint
+from ledger.cli.screen import All, say_lines
+from ledger.cli.wording import Wording, cited
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.questions.disagreements.complaint import ComplaintTold, complaint
 from ledger.questions.inspecting.attribution import with_objections
-from ledger.questions.organising.clauses import event_clauses
 
 
 def register(app: typer.Typer) -> None:
@@ -25,22 +25,35 @@ def complaint_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
+    whole: All = False,
 ) -> None:
     """Một khiếu nại về khen thưởng: các việc đã làm và từng thời hạn của Luật Khiếu nại."""
     with opened() as ledger:
         answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
-        clauses = event_clauses(ledger, answer.events)
-        mended = corrections_of(ledger, answer.events)
         answer = with_objections(ledger, answer)
-    end_with_json(answer, wanted=json)
-    say(f"{answer.complaint}: {answer.says}: {answer.stage_name}")
-    say(f"Thời hạn tính đến hết ngày {viet_day(answer.counted_on)}")
-    for clock in answer.clocks:
-        say(f"    {clock.says}")
-    for finding in answer.findings:
-        say(f"    lưu ý: {finding}")
+        if json:
+            say_json(answer)
+        else:
+            say_lines(_complaint_lines(Wording(ledger, answer, season, whole=whole), answer))
+
+
+def _complaint_lines(words: Wording, answer: ComplaintTold) -> Iterator[str]:
+    """Yield a complaint's stage and matter, its deadlines, what is lacking, and its events."""
+    matter = answer.matter
+    yield f"{answer.complaint}: {tr(answer.stage_name)}"
+    yield tr(
+        "{complainant} khiếu nại quyết định khen thưởng về {unit}",
+        complainant=words.name(matter.complainant) if matter.complainant else tr("Một cá nhân"),
+        unit=words.name(matter.unit),
+    ) + cited(None, [matter.against])
+    yield ""
+    yield tr("Thời hạn tính đến hết ngày {day}:", day=answer.counted_on)
+    yield from (f"· {in_chosen_language(clock.says)}" for clock in answer.clocks)
+    yield from (tr("Lưu ý: {finding}", finding=finding) for finding in answer.findings)
     for debt in answer.owed:
-        say(f"    chưa xong: {debt.says}: {debt.waits}")
+        yield words.names.within(tr("Chưa xong: {debt}: {waits}", debt=debt.says, waits=debt.waits))
+    yield ""
     for event in answer.events:
-        say_event(event, clauses)
-        say_corrections(mended.get(event.position, ()))
+        yield from words.event(event)
+    yield ""
+    yield from words.foot()

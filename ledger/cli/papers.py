@@ -1,18 +1,32 @@
 """Commands on reprimands: each document's status, and its effect if it also lowered an award."""
 
+from collections.abc import Iterator
 from enum import StrEnum
 from typing import Annotated
 
 import typer
 
-from ledger.cli.console import end_with_json, say
+from ledger.aggregates.reprimand import ReprimandKind
+from ledger.cli.console import say_json, tr
 from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
-from ledger.kernel.values import viet, viet_day
+from ledger.cli.screen import say_lines
+from ledger.cli.wording import (
+    Wording,
+    cited,
+    day_named,
+    document_named,
+    line_named,
+    listed,
+    named,
+    points,
+)
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.code_names import names_of
 from ledger.projections.reprimand_account import DEDUCTED_BY
-from ledger.questions.scoring.double_effect import double_effect
-from ledger.questions.scoring.reprimand_states import STATES, TURNS, ReprimandTold
+from ledger.questions.scoring.double_effect import DoubleEffect, double_effect
+from ledger.questions.scoring.reprimand_states import STATES, TURNS, PlaceTold, ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
-from ledger.rulebook.unitemised import code_shown
+from ledger.rulebook.unitemised import group_of_rest
 
 
 class ShortcomingChoice(StrEnum):
@@ -46,37 +60,71 @@ def reprimands_command(
             as_of=moment(as_of),
             valid_on=day(valid_on),
         )
-    end_with_json(answer, wanted=json)
-    say(f"Văn bản phê bình, nhắc nhở năm {season}, đến sự kiện số {answer.as_of.position}")
-    for paper in answer.papers:
-        _say_paper(paper, season)
+        if json:
+            say_json(answer)
+            return
+        words = Wording(ledger, answer, season)
+        title = tr(
+            "Văn bản phê bình, nhắc nhở năm {season}, tính theo từng đơn vị: {count}",
+            season=season,
+            count=len(answer.papers),
+        )
+        papers = (line for paper in answer.papers for line in _paper_lines(words, paper, season))
+        say_lines([title, "", *papers, "", *words.foot()])
 
 
-def _say_paper(paper: ReprimandTold, season: str) -> None:
-    issued = viet_day(paper.document.date) if paper.document.date else "—"
-    turn = f"; {TURNS[paper.turn]} xử lý" if paper.turn else ""
-    say(f"{issued}  {paper.unit:<14}{paper.document.printed}: {STATES[paper.state]}{turn}")
-    away = f", thuộc năm {paper.belongs_to or 'chưa mở'}" if paper.belongs_to != season else ""
-    say(f"             đợt {paper.season}/{paper.batch}, mã {paper.code}{away}")
+def _paper_lines(words: Wording, paper: ReprimandTold, season: str) -> Iterator[str]:
+    """Yield a reprimand's state for one unit, and its details below that."""
+    issued = day_named(paper.document.date) if paper.document.date else "—"
+    yield f"· {issued}  {words.name(paper.unit)} ({paper.unit}), " + listed(
+        f"{document_named(paper.document)}: {named(paper.state, STATES)}",
+        paper.turn and tr("{body} xử lý", body=named(paper.turn, TURNS)),
+    )
+    yield from (f"    {detail}" for detail in _details(paper, season))
+
+
+def _details(paper: ReprimandTold, season: str) -> Iterator[str]:
+    yield listed(
+        named(paper.kind, names_of(ReprimandKind)),
+        _place(paper, season) + cited(None, [paper.forwarded]),
+        paper.belongs_to != season
+        and tr(
+            "thuộc năm {season}" if paper.belongs_to else "thuộc năm chưa mở",
+            season=paper.belongs_to,
+        ),
+    )
     if paper.duplicate_of:
-        first = paper.duplicate_of
-        say(f"             trùng với mã {first.code}, đợt {first.season}/{first.batch}")
+        yield tr("trùng với {place}", place=_place(paper.duplicate_of, season))
     if paper.lines:
-        say(f"             {paper.cost}")
+        yield in_chosen_language(paper.cost)
     if applied := paper.application:
+        author = listed(
+            named(applied.by, DEDUCTED_BY), applied.by_note and tr("theo ghi chú"), between=", "
+        )
         for line in applied.lines:
             # A self-score sets a criterion's first points, so none were recorded before it.
-            was = "tự chấm" if applied.by == "UNIT" else f"{viet(line.before)} →"
-            moved = f"{was} {viet(line.after)}"
-            by = DEDUCTED_BY[applied.by] + ", theo ghi chú" * applied.by_note
-            code = code_shown(line.criterion) or "tổng điểm"
-            say(f"             {code}: {moved} (số {applied.position}, {by})")
+            before = "" if applied.by == "UNIT" else f"{points(line.before)} → "
+            code = line_named(group_of_rest(line.criterion) or line.criterion)
+            yield f"{code}: {before}{points(line.after)}; {author}{cited(None, [applied.position])}"
     for again in paper.repeated:
-        back = f", đã trả lại tại số {again.given_back}" if again.given_back else ""
-        say(f"             trừ điểm thêm lần nữa tại số {again.position}{back}")
+        yield listed(
+            tr("trừ điểm thêm lần nữa") + cited(None, [again.position]),
+            again.given_back and tr("đã trả lại điểm") + cited(None, [again.given_back]),
+        )
     if paper.withdrawal:
-        answered = f", đã xử lý điểm tại số {paper.answer}" if paper.answer else ""
-        say(f"             thu hồi tại số {paper.withdrawal}{answered}")
+        yield listed(
+            tr("văn bản đã thu hồi") + cited(None, [paper.withdrawal]),
+            paper.answer and tr("đã xử lý điểm") + cited(None, [paper.answer]),
+        )
+
+
+def _place(place: PlaceTold, season: str) -> str:
+    """Return the codes of a batch and a paper as acts take them."""
+    return tr(
+        "đợt {batch}, mã {code}" if place.season == season
+        else "đợt {batch} của năm {season}, mã {code}",
+        batch=place.batch, season=place.season, code=place.code,
+    )  # fmt: skip
 
 
 def double_effect_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the command
@@ -105,13 +153,24 @@ def double_effect_command(  # noqa: PLR0913, PLR0917 — each is a parameter of 
             as_of=moment(as_of),
             valid_on=day(valid_on),
         )
-        name = ledger.regulations.by_id(answer.before.regulation).award_label
-    end_with_json(answer, wanted=json)
-    say(f"{answer.says}.")
-    for position in answer.applications:
-        say(f"    trừ điểm tại sự kiện số {position}")
-    for position in answer.findings:
-        say(f"    đã có kết luận dẫn văn bản này tại sự kiện số {position}")
-    for was, would in zip(answer.before.verdicts, answer.after.verdicts, strict=True):
-        moved = " → ".join(name(v.award) if v.award else "không xét" for v in (was, would))
-        say(f"    đề nghị {name(was.requested)}: {moved}")
+        if json:
+            say_json(answer)
+        else:
+            say_lines(_double_effect_lines(Wording(ledger, answer, season), answer))
+
+
+def _double_effect_lines(words: Wording, answer: DoubleEffect) -> Iterator[str]:
+    """Yield what a finding would add, the reprimand, and each award without and with it."""
+    yield f"{in_chosen_language(answer.says)}."
+    yield from _paper_lines(words, answer.paper, answer.season)
+    if answer.findings:
+        yield tr("Đã có kết luận dẫn văn bản này") + cited(None, answer.findings)
+    yield ""
+    for now, supposed in zip(answer.before.verdicts, answer.after.verdicts, strict=True):
+        yield tr(
+            "Nếu đề nghị {award}, được xét: {before} → {after}",
+            award=words.rung(now.requested),
+            before=words.rung(now.award),
+            after=words.rung(supposed.award),
+        )
+    yield from words.foot()

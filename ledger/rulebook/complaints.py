@@ -13,6 +13,8 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Literal, NamedTuple
 
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes
 from ledger.rulebook.working_days import after_working_days, certain, next_working_day
 
@@ -53,21 +55,22 @@ SETTLE_DAYS: dict[tuple[Instance, bool], int] = {
     ("SECOND", True): 60,
 }
 """By instance, and whether the matter is complex."""
-LAW = "Luật Khiếu nại 2011"
+LAW = phrase("Luật Khiếu nại 2011")
 COMPLEXITY_DEFINED_FROM = date(2026, 7, 1)
 """From this day NĐ 155/2026/NĐ-CP says what a complex matter is, and wants it in the file."""
 
-_ACCEPT_ARTICLE: dict[Instance, str] = {"FIRST": "Đ.27", "SECOND": "Đ.36"}
-_SETTLE_ARTICLE: dict[Instance, str] = {"FIRST": "Đ.28", "SECOND": "Đ.37"}
+_ACCEPT_ARTICLE: dict[Instance, int] = {"FIRST": 27, "SECOND": 36}
+_SETTLE_ARTICLE: dict[Instance, int] = {"FIRST": 28, "SECOND": 37}
 
 SHORTFALLS: dict[Shortfall, str] = {
-    "NOT_ACCEPTED": f"có quyết định giải quyết mà chưa thụ lý ({LAW} Đ.27, Đ.36)",
-    "NO_DIALOGUE": (
+    "NOT_ACCEPTED": phrase("có quyết định giải quyết mà chưa thụ lý ({law} Đ.27, Đ.36)", law=LAW),
+    "NO_DIALOGUE": phrase(
         "chưa ghi biên bản đối thoại, phải có khi ý kiến người khiếu nại và kết quả xác minh còn "
-        f"khác nhau ({LAW} Đ.30)"
+        "khác nhau ({law} Đ.30)",
+        law=LAW,
     ),
-    "SAME_SETTLER": "khiếu nại lần hai do chính nơi đã giải quyết lần đầu giải quyết",
-    "ORDINARY_AFTER_ALL": (
+    "SAME_SETTLER": phrase("khiếu nại lần hai do chính nơi đã giải quyết lần đầu giải quyết"),
+    "ORDINARY_AFTER_ALL": phrase(
         "ghi vụ việc phức tạp sau khi đã hết hạn giải quyết thông thường nên hạn không dài thêm"
     ),
 }
@@ -125,14 +128,22 @@ class Clock(NamedTuple):
     certain: bool
 
     def words(self) -> str:
-        """Return the clock in plain Vietnamese."""
-        unit = "ngày làm việc" if self.working else "ngày"
-        late = f" {self.days_late} ngày" if self.days_late else ""
-        moved = ", lùi sang ngày làm việc tiếp theo" if self.due != self.ends else ""
-        schedule = "" if self.certain else "; chưa có lịch nghỉ chính thức để đối chiếu"
-        return (
-            f"{CLOCKS[self.kind]} {INSTANCES[self.instance]}: {self.counted} {unit} ({self.law}), "
-            f"hạn {self.due:%d/%m/%Y}{moved}: {STATES[self.state]}{late}{schedule}"
+        """Return the clock in plain words."""
+        return phrase(
+            "{clock} {instance}: {length} ({law}), hạn {due}{moved}: {state}{late}{schedule}",
+            clock=phrase(CLOCKS[self.kind]),
+            instance=phrase(INSTANCES[self.instance]),
+            length=phrase(
+                "{days} ngày làm việc" if self.working else "{days} ngày", days=self.counted
+            ),
+            law=self.law,
+            due=self.due,
+            moved=phrase(", lùi sang ngày làm việc tiếp theo") if self.due != self.ends else "",
+            state=phrase(STATES[self.state]),
+            late=both(f" {self.days_late} ngày", f" (days late: {self.days_late})")
+            if self.days_late
+            else "",
+            schedule="" if self.certain else phrase("; chưa có lịch nghỉ chính thức để đối chiếu"),
         )
 
 
@@ -146,23 +157,24 @@ def clocks(
     end = None if withdrawn_on is None or withdrawn_on > on else withdrawn_on
     found = []
     for course in courses:
-        for kind, law, starts, counted, done in _running(known_on, course):
+        for kind, article, starts, counted, done in _running(known_on, course):
+            law = phrase("{law} Đ.{article}", law=LAW, article=article)
             working = kind == "SEND"
             last = after_working_days(starts, counted) if working else starts + _days(counted)
             due = next_working_day(last)
             state, late = _state(due, done if done and done <= on else None, on, end)
             found.append(
                 Clock(
-                    kind, course.instance, f"{LAW} {law}", starts, counted, working, last, due,
+                    kind, course.instance, law, starts, counted, working, last, due,
                     done if done and done <= on else None, state, late, certain(starts, due),
                 )
             )  # fmt: skip
     return tuple(clock for clock in found if clock.starts <= on)
 
 
-def _running(known_on: date, c: Course) -> Iterator[tuple[ClockKind, str, date, int, date | None]]:
+def _running(known_on: date, c: Course) -> Iterator[tuple[ClockKind, int, date, int, date | None]]:
     if c.instance == "FIRST":
-        yield "COMPLAIN", "Đ.9", known_on, COMPLAIN_DAYS, c.received_on
+        yield "COMPLAIN", 9, known_on, COMPLAIN_DAYS, c.received_on
     answered = c.accepted_on or c.refused_on
     if answered is not None or c.decided_on is None:
         yield "ACCEPT", _ACCEPT_ARTICLE[c.instance], c.received_on, ACCEPT_DAYS, answered
@@ -170,7 +182,7 @@ def _running(known_on: date, c: Course) -> Iterator[tuple[ClockKind, str, date, 
         days = SETTLE_DAYS[c.instance, c.complex]
         yield "SETTLE", _SETTLE_ARTICLE[c.instance], c.accepted_on, days, c.decided_on
     if c.decided_on is not None and c.instance == "FIRST":
-        yield "SEND", "Đ.32", c.decided_on, SEND_WORKING_DAYS, c.sent_on
+        yield "SEND", 32, c.decided_on, SEND_WORKING_DAYS, c.sent_on
 
 
 def _state(

@@ -6,6 +6,7 @@ count, not persons. Delegates of the council and invited guests (A.II.3.N-2) are
 
 from typing import NamedTuple
 
+from ledger.english.phrases import phrase
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.rulebook.regulation import Regulation, regulation
@@ -77,4 +78,4 @@ def too_few(share: tuple[int, int] | None) -> str:
     'không đủ 3/4 thành viên'
     """
     part, whole = share or share_needed(regulation())
-    return f"không đủ {part}/{whole} thành viên"
+    return phrase("không đủ {part}/{whole} thành viên", part=part, whole=whole)

@@ -201,5 +201,5 @@ def test_the_maximum_of_a_criterion_is_not_shown_as_points_before_a_self_score(n
     [line] = told(named)[0].application.lines
     assert (line.before, line.after) == (None, 120)
     said = thidua(named, "reprimands", "2024")[1]
-    assert "I.2: tự chấm 120,00 (số" in said
+    assert "I.2: 120,00; đơn vị tự chấm, theo ghi chú (sự kiện" in said
     assert "125" not in said

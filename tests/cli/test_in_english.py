@@ -96,7 +96,7 @@ def test_an_earlier_point_in_time_is_answered_and_named(run):
     assert ": 465.00 points" in earlier
     assert earlier.endswith(", counting only what happened by 2024-12-17.\n")
     (raised, *_) = json.loads(run("dispute", "2024", "YK-01", "--json"))["rounds"][0]["events"]
-    open_ = run("dispute", "2024", "YK-01", "--as-of", raised["position"])
+    open_ = run("dispute", "2024", "YK-01", "--all", "--as-of", raised["position"])
     assert "465.00 now" in open_
     assert "outcome" not in open_
     assert open_.endswith(f"As recorded up to event {raised['position']}.\n")
@@ -117,7 +117,7 @@ def test_a_correction_and_a_voiding_are_told(run, tmp_path):
     notice = json.loads(run("dispute", "2024", "YK-01", "--json"))["rounds"][0]["events"][-1]
     where = "--in", f"position={notice['position']}"
     run("act", "event.declare-error", "-", *where, *AS, given='{"reason": "Nhầm"}')
-    for words in ("dispute", "2024", "YK-01"), ("history", "2024", "SEN"):
+    for words in ("dispute", "2024", "YK-01", "--all"), ("history", "2024", "SEN"):
         assert re.search(rf"VOID: .*\(event {notice['position']}\b", said := run(*words))
         assert "Declared an error by event" in said
 

@@ -34,6 +34,7 @@ from ledger.aggregates.dispute.terms import (
     Opinion,
     Outcome,
 )
+from ledger.english.phrases import phrase
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes, names_of
@@ -71,14 +72,14 @@ Flaw = BallotFlaw | Literal["NO_BALLOT", "NOT_AS_VOTED", "PARTY_NOT_TOLD"]
 """Procedural flaws of a council decision. They do not invalidate the decision."""
 
 FLAWS: dict[Flaw, str] = {
-    "NO_BALLOT": "quyết định không ghi kết quả biểu quyết của Hội đồng",
-    "NOT_AS_VOTED": "quyết định khác với kết quả biểu quyết của Hội đồng",
-    "PARTY_NOT_TOLD": "còn đơn vị trong cuộc chưa được thông báo quyết định",
-    "NO_MEETING": "không gắn với phiên họp Hội đồng đã tổ chức",
-    "NO_QUORUM": "phiên họp không đủ số thành viên",
-    "NOT_ALL_MEMBERS": "chưa đủ ý kiến của tất cả thành viên",
-    "NOT_A_MEMBER": "có phiếu của người không phải thành viên",
-    "OWN_UNIT": "có thành viên thuộc đơn vị trong cuộc biểu quyết",
+    "NO_BALLOT": phrase("quyết định không ghi kết quả biểu quyết của Hội đồng"),
+    "NOT_AS_VOTED": phrase("quyết định khác với kết quả biểu quyết của Hội đồng"),
+    "PARTY_NOT_TOLD": phrase("còn đơn vị trong cuộc chưa được thông báo quyết định"),
+    "NO_MEETING": phrase("không gắn với phiên họp Hội đồng đã tổ chức"),
+    "NO_QUORUM": phrase("phiên họp không đủ số thành viên"),
+    "NOT_ALL_MEMBERS": phrase("chưa đủ ý kiến của tất cả thành viên"),
+    "NOT_A_MEMBER": phrase("có phiếu của người không phải thành viên"),
+    "OWN_UNIT": phrase("có thành viên thuộc đơn vị trong cuộc biểu quyết"),
 }
 name_codes(BallotFlaw, {flaw: FLAWS[flaw] for flaw in get_args(BallotFlaw)})
 
@@ -464,10 +465,10 @@ class CouncilBallotRecorded(
 
 
 def flaw_words(flaw: Flaw, ballot: CouncilBallotRecorded | None) -> str:
-    """Describe a procedural flaw in Vietnamese, naming the ballot's quorum if it was missed."""
+    """Describe a procedural flaw, naming the ballot's quorum if it was missed."""
     if flaw != "NO_QUORUM" or ballot is None:
         return FLAWS[flaw]
-    return f"phiên họp {too_few(ballot.quorum_of)}"
+    return phrase("phiên họp {too_few}", too_few=too_few(ballot.quorum_of))
 
 
 class CouncilSession(NamedTuple):
@@ -599,13 +600,13 @@ def _counted(votes: Sequence[Vote], members: int) -> Ballot:
 
 
 def figures_in_words(line: LineHeard | CardHeard) -> str:
-    """Describe the points of a criterion or scorecard in each scoring layer, in Vietnamese.
+    """Describe the points of a criterion or scorecard in each scoring layer.
 
     >>> from decimal import Decimal
     >>> figures_in_words(LineHeard(criterion="I.1", max=Decimal(40), own=Decimal("39.5")))
     'tự chấm 39,50; cụm, khối —; thống nhất —; Hội đồng —'
     """
-    return (
-        f"tự chấm {viet(line.own)}; cụm, khối {viet(line.review)}; "
-        f"thống nhất {viet(line.agreed)}; Hội đồng {viet(line.council)}"
-    )
+    return phrase(
+        "tự chấm {own}; cụm, khối {review}; thống nhất {agreed}; Hội đồng {council}",
+        own=line.own, review=line.review, agreed=line.agreed, council=line.council,
+    )  # fmt: skip

@@ -2,8 +2,11 @@
 
 from datetime import date
 
+from pydantic import SkipValidation
+
 from ledger.aggregates.complaint import Complaint, ComplaintMatter
-from ledger.kernel.bilingual import both
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
@@ -34,7 +37,7 @@ class ClockTold(Value):
     state: str
     days_late: int
     certain: bool
-    says: str
+    says: SkipValidation[str]
 
 
 class ComplaintTold(Answer):
@@ -52,7 +55,7 @@ class ComplaintTold(Answer):
     instance: str
     counted_on: date
     clocks: tuple[ClockTold, ...]
-    findings: tuple[str, ...]
+    findings: SkipValidation[tuple[str, ...]]
     events: tuple[EventTold, ...]
     owed: tuple[Debt, ...] = ()
 
@@ -78,7 +81,10 @@ def complaint(
     if state.known_on is not None:
         running = clocks(state.known_on, state.courses, on=on, withdrawn_on=state.withdrawn_on)
     late = [clock.words() for clock in running if clock.days_late]
-    lacking = [f"{INSTANCES[n]}: {SHORTFALLS[what]}" for n, what in shortfalls(state.courses)]
+    lacking = [
+        joined(": ", [phrase(INSTANCES[n]), SHORTFALLS[what]])
+        for n, what in shortfalls(state.courses)
+    ]
     owed = debts_around(ledger.reckoning(cut), season, on, state.matter.unit)
     return ComplaintTold(
         as_of=cut_view(at),

@@ -10,6 +10,8 @@ from datetime import date
 from functools import partial
 from typing import NamedTuple
 
+from pydantic import SkipValidation
+
 from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.dispute import (
     CouncilBallotRecorded,
@@ -27,7 +29,9 @@ from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import LOCKED
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import joined
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import AsOf, Ledger
@@ -52,17 +56,17 @@ from ledger.questions.working_year.findings import READING
 from ledger.rulebook.quorum import too_few
 from ledger.rulebook.unitemised import group_of_rest, rest_name
 
-NOT_REPORTED = "Ý kiến chưa được báo cáo Hội đồng nên chưa có hồ sơ giải quyết."
-NOT_FROZEN = (
+NOT_REPORTED = phrase("Ý kiến chưa được báo cáo Hội đồng nên chưa có hồ sơ giải quyết.")
+NOT_FROZEN = phrase(
     "Ý kiến được báo cáo khi sổ cái chưa chốt hồ sơ giải quyết: hồ sơ dưới đây được dựng lại từ "
     "các sự kiện đã ghi trước khi báo cáo, không có mã kiểm để đối chiếu."
 )
-REPRODUCED = "Hồ sơ dựng lại từ sổ cái trùng với hồ sơ đã chốt."
-OTHER_READING = (
+REPRODUCED = phrase("Hồ sơ dựng lại từ sổ cái trùng với hồ sơ đã chốt.")
+OTHER_READING = phrase(
     " Các phát hiện về trình tự trong hồ sơ do một phiên bản khác của chương trình lập nên không "
     "được tính lại; mã kiểm SHA-256 bảo đảm chúng vẫn như khi chốt."
 )
-NOT_REPRODUCED = "CẢNH BÁO: hồ sơ dựng lại từ sổ cái KHÁC với hồ sơ đã chốt."
+NOT_REPRODUCED = phrase("CẢNH BÁO: hồ sơ dựng lại từ sổ cái KHÁC với hồ sơ đã chốt.")
 
 
 class RoundTold(Value):
@@ -76,7 +80,7 @@ class RoundTold(Value):
     ballot: CouncilBallotRecorded | None = None
     told: tuple[str, ...] = ()
     """Who was notified of the decision."""
-    flaws: tuple[str, ...] = ()
+    flaws: SkipValidation[tuple[str, ...]] = ()
     """Descriptions of the flaws of the ballot and the decision, which both remain in effect."""
 
 
@@ -98,7 +102,7 @@ class DisputeTold(Answer):
     stage: str
     stage_name: str
     rounds: tuple[RoundTold, ...]
-    declined: str | None = None
+    declined: SkipValidation[str | None] = None
 
     @property
     def decision(self) -> EventTold | None:
@@ -117,7 +121,7 @@ class HearingFileTold(Answer):
     season: str
     dispute: str
     round: int
-    says: str
+    says: SkipValidation[str]
     frozen: EventTold | None = None
     escalated: EventTold | None = None
     file: HearingFile | None = None
@@ -203,7 +207,7 @@ def _without_quorum(ledger: Ledger, state: Dispute) -> tuple[str, ...]:
     if state.decision is None or (session := state.decision.meeting) is None:
         return ()
     (held,) = ledger.states_of(Meeting, [session])
-    return () if held.quorate else (f"phiên họp {too_few(held.quorum_of)}",)
+    return () if held.quorate else (phrase("phiên họp {too_few}", too_few=too_few(held.quorum_of)),)
 
 
 def hearing_file(
@@ -247,7 +251,7 @@ def hearing_file(
     says = NOT_FROZEN if frozen is None else REPRODUCED if same else NOT_REPRODUCED
     part = file.procedure if file else None
     if same and part is not None and part.reading != READING:
-        says += OTHER_READING
+        says = joined("", [says, OTHER_READING])
     answer_so_far = _answer(at, valid_on, season, code, which, says)
     return answer_so_far.model_copy(
         update={

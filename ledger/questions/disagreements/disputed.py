@@ -23,8 +23,10 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Layer, Scorecard
 from ledger.aggregates.scorecard.movements import is_set_after, movements
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
@@ -170,11 +172,14 @@ def declined_referral(read: Reckoning, dispute: Dispute) -> str | None:
         kept = [r for r in read.chosen([one.forwarded for one in papers]) if r.whose == body]
     if not kept:
         return None
-    what = _KEPT_FACTS.get(kept[0].topic.partition(".")[0], "việc đã ghi")
-    return f"nhưng {body} đã trả lời và giữ nguyên {what}"
+    what = _KEPT_FACTS.get(kept[0].topic.partition(".")[0], phrase("việc đã ghi"))
+    return phrase("nhưng {body} đã trả lời và giữ nguyên {what}", body=body, what=what)
 
 
-_KEPT_FACTS = {"party-rating": "xếp loại", "reprimand": "văn bản phê bình, nhắc nhở"}
+_KEPT_FACTS = {
+    "party-rating": both("xếp loại", "party rating"),
+    "reprimand": phrase("văn bản phê bình, nhắc nhở"),
+}
 
 
 class KeptLine(NamedTuple):

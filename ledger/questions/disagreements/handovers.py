@@ -11,6 +11,8 @@ from dataclasses import dataclass
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.award.terms import body_name
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
 from ledger.questions.disagreements.remedies import DisputeRemedy
 from ledger.questions.supposing.shifts import Allotment, Shift
 from ledger.rulebook.placing import Placing
@@ -34,6 +36,11 @@ class FollowUp:
 
     body: str
     asks: str
+
+    @property
+    def says(self) -> str:
+        """The request as a sentence."""
+        return phrase("Đề nghị {body} {asks}", body=phrase(self.body), asks=self.asks)
 
 
 def handovers(moved: Sequence[Shift], after: Placing, rules: Regulation) -> Iterator[Handover]:
@@ -87,21 +94,30 @@ def follow_ups(
     asked: list[tuple[str, str]] = []
     reviewed: list[tuple[str, str]] = []
     for unit, level in dict.fromkeys((*displaced, *ended)):
-        status, what = awards[unit].status(level), f"{rules.award_name(level)} cho {unit}"
+        status, name = awards[unit].status(level), phrase(rules.award_name(level))
         if status == "GRANTED":
-            asked.append((_grantor(awards[unit], level, rules), f"xem xét lại việc đã tặng {what}"))
+            asks = phrase("xem xét lại việc đã tặng {award} cho {unit}", award=name, unit=unit)
+            asked.append((_grantor(awards[unit], level, rules), asks))
         elif status == "PROPOSED":
-            asked.append((clerk, f"trình Hội đồng xem xét lại việc đã đề nghị {what}"))
+            asks = phrase(
+                "trình Hội đồng xem xét lại việc đã đề nghị {award} cho {unit}",
+                award=name,
+                unit=unit,
+            )
+            asked.append((clerk, asks))
         else:
             continue
         reviewed.append((unit, level))
-    if tied := [rules.award_name(one.level) for one in moved if one.tied]:
-        asked.append((clerk, f"trình Hội đồng xếp thứ tự các đơn vị ngang nhau ở suất {tied[0]}"))
+    if tied := [phrase(rules.award_name(one.level)) for one in moved if one.tied]:
+        asks = phrase(
+            "trình Hội đồng xếp thứ tự các đơn vị ngang nhau ở suất {award}", award=tied[0]
+        )
+        asked.append((clerk, asks))
     if any(award.nominated for award in awards.values()):
         anew = _nominations(moved, displaced, reviewed, awards, rules, ordered=ordered)
         asked += ((remedy.head.code or clerk, says) for says in anew)
     return tuple(
-        FollowUp(body=body, asks="; ".join(says for of, says in asked if of == body))
+        FollowUp(body=body, asks=joined("; ", (says for of, says in asked if of == body)))
         for body in dict(asked)
     )
 
@@ -115,7 +131,7 @@ def _nominations(
     *,
     ordered: Container[str],
 ) -> Iterator[str]:
-    """Yield in Vietnamese which awards the cluster nominates again, and what that waits for.
+    """Yield which awards the cluster nominates again, and what that waits for.
 
     `displaced` are the units and awards whose nomination, proposal or grant lost its slot.
     `reviewed` are those of them that another body must review before the slot is free.
@@ -131,14 +147,18 @@ def _nominations(
             is_stale or has_fallen or (waiting and (losers or is_free or one.level in ordered))
         ):
             continue
-        condition = "theo kết quả trên"
+        condition = phrase("theo kết quả trên")
         if one.tied:
-            condition = "sau khi Hội đồng xếp thứ tự"
+            condition = phrase("sau khi Hội đồng xếp thứ tự")
         elif any(level == one.level or unit in waiting for unit, level in reviewed):
-            condition = "sau khi có kết quả xem xét lại"
-        by_condition.setdefault(condition, []).append(rules.award_name(one.level))
+            condition = phrase("sau khi có kết quả xem xét lại")
+        by_condition.setdefault(condition, []).append(phrase(rules.award_name(one.level)))
     for condition, names in by_condition.items():
-        yield f"tổ chức suy tôn {'lại' if displaced else 'bổ sung'} {', '.join(names)} {condition}"
+        yield phrase(
+            "tổ chức suy tôn lại {awards} {condition}" if displaced
+            else "tổ chức suy tôn bổ sung {awards} {condition}",
+            awards=names, condition=condition,
+        )  # fmt: skip
 
 
 def _grantor(award: Award, level: str, rules: Regulation) -> str:

@@ -18,7 +18,6 @@ from itertools import takewhile
 from typing import Any, ClassVar, NamedTuple
 
 from ledger.aggregates.award import Award
-from ledger.aggregates.award.terms import STEPS
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
 from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, DisputeMatter, Effect, Outcome
@@ -29,9 +28,11 @@ from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CouncilScoreDetermined, Scorecard
 from ledger.aggregates.scorecard.stages import OPEN_FOR_HEAD
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Act
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.values import DocumentRef
 from ledger.projections.cluster_result import ClusterResult, cluster_result, result_around
@@ -111,7 +112,7 @@ class DisputeRemedy:
         return []
 
     def declares(self, ruling: Ruling) -> Iterator[str]:
-        """Yield in Vietnamese what a ruling settles that no part records."""
+        """Yield what a ruling settles that no part records."""
         del ruling
         return iter(())
 
@@ -121,9 +122,9 @@ class DisputeRemedy:
         return None
 
     def request(self, ruling: Ruling) -> str:
-        """Return in Vietnamese what that body is asked to do."""
+        """Return what that body is asked to do."""
         del ruling
-        return "thực hiện kết luận của Hội đồng"
+        return phrase("thực hiện kết luận của Hội đồng")
 
     def reprimands(self, ruling: Ruling) -> list[DocumentRef]:
         """Return the reprimands that a ruling asks to have looked at again."""
@@ -325,7 +326,8 @@ class PointsRemedy(DisputeRemedy):
     def request(self, ruling: Ruling) -> str:
         """Ask it to look at the reprimand again."""
         named = ", ".join(f"«{paper.printed}»" for paper in self.reprimands(ruling))
-        return f"xem xét lại {named or 'văn bản phê bình, nhắc nhở'} đã làm căn cứ trừ điểm"
+        papers = named or both("văn bản phê bình, nhắc nhở", "the reprimand")
+        return phrase("xem xét lại {papers} đã làm căn cứ trừ điểm", papers=papers)
 
     def reprimands(self, ruling: Ruling) -> list[DocumentRef]:
         """Return those that the decision left without cost, also after they are withdrawn."""
@@ -388,7 +390,10 @@ class CriterionRemedy(AnsweredRemedy):
     def request(self, ruling: Ruling) -> str:
         """Ask the head to score anew."""
         del ruling
-        return f"rà soát lại điểm tiêu chí {self.matter.criterion} theo kết luận của Hội đồng"
+        return phrase(
+            "rà soát lại điểm tiêu chí {criterion} theo kết luận của Hội đồng",
+            criterion=self.matter.criterion,
+        )
 
     def ways(self, body: OwedTold) -> Iterator[OwedAct]:
         """Yield new criteria, and an adjustment while the card is open."""
@@ -504,7 +509,7 @@ class ReferralRemedy(DisputeRemedy):
     def request(self, ruling: Ruling) -> str:
         """Ask it to look at the fact again."""
         del ruling
-        return f"xem xét lại {self._called} đối với {self.unit}"
+        return phrase("xem xét lại {fact} đối với {unit}", fact=self._called, unit=self.unit)
 
     def reprimands(self, ruling: Ruling) -> list[DocumentRef]:
         """Return the disputed ones."""
@@ -553,7 +558,9 @@ class ReferralRemedy(DisputeRemedy):
     @property
     def _called(self) -> str:
         own = (f"«{paper.document.printed}»" for paper in self._papers)
-        return ", ".join(own) or f"việc {self.fact.facts.viet_name}"
+        return ", ".join(own) or phrase(
+            "việc {event_name}", event_name=phrase(self.fact.facts.viet_name)
+        )
 
     @property
     def _is_clerks(self) -> bool:
@@ -604,7 +611,11 @@ class RivalRemedy(ReferralRemedy):
     def declares(self, ruling: Ruling) -> Iterator[str]:
         """Yield that the fact stands."""
         if ruling.outcome == "ACCEPTED":
-            yield f"Giữ nguyên {self._called} đối với {self.unit}, làm căn cứ khi xét khen thưởng"
+            yield phrase(
+                "Giữ nguyên {fact} đối với {unit}, làm căn cứ khi xét khen thưởng",
+                fact=self._called,
+                unit=self.unit,
+            )
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return who granted the award; else the standing body, if anything is left to do."""
@@ -617,8 +628,13 @@ class RivalRemedy(ReferralRemedy):
         """Ask it to look at the award again."""
         if not (step := self._contested(ruling)):
             return DisputeRemedy.request(self, ruling)
-        done = STEPS.get(self._award.status(level := step.facts.level), "đề nghị")
-        return f"xem xét lại việc đã {done} {self.leaders.rules.award_name(level)} cho {self.unit}"
+        status = self._award.status(level := step.facts.level)
+        return phrase(
+            "xem xét lại việc đã tặng {award} cho {unit}" if status == "GRANTED"
+            else "xem xét lại việc đã suy tôn {award} cho {unit}" if status == "NOMINATED"
+            else "xem xét lại việc đã đề nghị {award} cho {unit}",
+            award=phrase(self.leaders.rules.award_name(level)), unit=self.unit,
+        )  # fmt: skip
 
     def awaited(self) -> OwedTold | None:
         """Return that body, until it answers or the award ends."""
@@ -707,7 +723,8 @@ class NominationRemedy(ChoiceRemedy):
     def declares(self, ruling: Ruling) -> Iterator[str]:
         """Yield the award that the unit gets instead."""
         if ruling.level:
-            yield f"Chuyển {self.unit} sang xét {self.leaders.rules.award_name(ruling.level)}"
+            award = phrase(self.leaders.rules.award_name(ruling.level))
+            yield phrase("Chuyển {unit} sang xét {award}", unit=self.unit, award=award)
 
     def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the head, if there is somebody to nominate."""
@@ -718,8 +735,11 @@ class NominationRemedy(ChoiceRemedy):
     def request(self, ruling: Ruling) -> str:
         """Ask the head to nominate."""
         name = self.leaders.rules.award_name
-        asked = [f"{name(level)} đối với {unit}" for unit, level in self._asked(ruling)]
-        return f"suy tôn {', '.join(asked)}" if asked else super().request(ruling)
+        asked = [
+            phrase("{award} đối với {unit}", award=phrase(name(level)), unit=unit)
+            for unit, level in self._asked(ruling)
+        ]
+        return phrase("suy tôn {nominees}", nominees=asked) if asked else super().request(ruling)
 
     def awaited(self) -> OwedTold | None:
         """Return the head, until the units are nominated."""

@@ -16,11 +16,11 @@ from ledger.aggregates.dispute import Dispute, DisputeMatter, Effect
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Act, Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import LedgerError
-from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import ClusterResult, histories_of
 from ledger.projections.history import units_of
@@ -75,7 +75,9 @@ class RulingView:
     @property
     def orders(self) -> tuple[str, ...]:
         """What it does and asks, in sentences."""
-        return *self.does, *([f"Đề nghị {self.referred_to} {self.asks}"] if self.asks else ())
+        if not (self.referred_to and self.asks):
+            return self.does
+        return *self.does, FollowUp(body=self.referred_to, asks=self.asks).says
 
 
 def remedy_in(
@@ -210,11 +212,19 @@ def _operative(remedy: DisputeRemedy, part: Event, units: Sequence[str]) -> str 
     match part:
         case ShortcomingWithdrawn() if remedy.fact:
             paper = remedy.fact.facts.document.printed
-            return f"Rút kết luận về hạn chế, khuyết điểm của {units[0]} nêu tại {paper}"
+            return phrase(
+                "Rút kết luận về hạn chế, khuyết điểm của {unit} nêu tại {paper}",
+                unit=units[0], paper=paper,
+            )  # fmt: skip
         case NominationEnded(level=level):
-            return f"Thôi suy tôn {part.said.award(level)} đối với {units[0]}"
+            award = phrase(part.said.award(level))
+            return phrase("Thôi suy tôn {award} đối với {unit}", award=award, unit=units[0])
         case LeadershipEnded(unit=unit, role=role, to_day=day):
-            return f"{unit} thôi làm {VIET_LEADS[role]} sau ngày {viet_day(day)}"
+            lead = phrase(VIET_LEADS[role])
+            return phrase("{unit} thôi làm {role} sau ngày {day}", unit=unit, role=lead, day=day)
         case LeadershipAssigned(unit=unit, role=role, season=season, from_day=day):
-            return f"Phân công {unit} làm {VIET_LEADS[role]} năm {season}, từ ngày {viet_day(day)}"
+            return phrase(
+                "Phân công {unit} làm {role} năm {season}, từ ngày {day}",
+                unit=unit, role=phrase(VIET_LEADS[role]), season=season, day=day,
+            )  # fmt: skip
     return None

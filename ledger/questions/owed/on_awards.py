@@ -9,8 +9,10 @@ from ledger.aggregates.award.terms import STEPS
 from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.complaint import Complaint, ComplaintDecided
 from ledger.aggregates.scorecard.stages import TAKES
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import joined
 from ledger.kernel.events import AnyRecorded, successors
 from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.questions.disagreements.leaders import Leaders
@@ -58,8 +60,12 @@ def overruled_by(complaint: Complaint, award: Award) -> Overruled | None:
         return None
     if is_amended and any(isinstance(e, AwardReviewClosed) and e.complaint == code for e in since):
         return None
-    says = f"phải {'sửa đổi' if is_amended else 'hủy'} theo kết quả giải quyết khiếu nại"
-    says += ", đang bị khiếu nại lần hai" if complaint.is_undecided else ""
+    says = phrase(
+        "phải sửa đổi theo kết quả giải quyết khiếu nại" if is_amended
+        else "phải hủy theo kết quả giải quyết khiếu nại"
+    )  # fmt: skip
+    if complaint.is_undecided:
+        says = joined(", ", [says, phrase("đang bị khiếu nại lần hai")])
     paper = ruled.document.printed
     return Overruled(code, against, level, ruling.position, is_grant, is_amended, says, paper)
 
@@ -86,13 +92,16 @@ def award_debts(leaders: Leaders, award: Award) -> Iterator[Debt]:
         cited = {"document.printed": one.paper, "reason": "Theo kết quả giải quyết khiếu nại"}
         cancel = OwedAct("award.cancel", asked | stead | cited)
         ways = [cancel if one.is_grant else OwedAct("award.decide", asked | stead)]
-        step = "hủy quyết định tặng" if one.is_grant else "quyết định lại"
+        step = phrase("hủy quyết định tặng" if one.is_grant else "quyết định lại")
         if one.may_stay:
             ways.append(OwedAct("award.close-review", asked | {"complaint": one.complaint}))
-            step = "hủy để quyết định lại, hoặc ghi là đã sửa đổi mà vẫn giữ mức khen"
+            step = phrase("hủy để quyết định lại, hoặc ghi là đã sửa đổi mà vẫn giữ mức khen")
+        says = phrase(
+            "quyết định tặng {award} {must}" if one.is_grant else "quyết định về {award} {must}",
+            award=phrase(name), must=one.says,
+        )  # fmt: skip
         yield Debt(
-            code="COMPLAINT_UPHELD", unit=unit, level=one.level, complaint=one.complaint,
-            says=f"quyết định {'tặng' if one.is_grant else 'về'} {name} {one.says}",
+            code="COMPLAINT_UPHELD", unit=unit, level=one.level, complaint=one.complaint, says=says,
             fact=one.decision.position, cause=one.ruling, debtor=grantor, step=step, ways=(*ways,),
         )  # fmt: skip
     for level in filter(award.is_flagged, award.decisions):

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal
 
+from ledger.english.phrases import phrase
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import name_codes
 
@@ -79,4 +80,5 @@ class Debt:
     @property
     def waits(self) -> str:
         """For whom it waits, and for what."""
-        return f"chờ {self.debtor.code or self.debtor.role_name} {self.step}"
+        debtor = self.debtor.code or phrase(self.debtor.role_name)
+        return phrase("chờ {debtor} {step}", debtor=debtor, step=self.step)

@@ -8,10 +8,14 @@ finding and the unit's eligibility show it permanently.
 from datetime import date
 from typing import Literal
 
+from pydantic import SkipValidation
+
 from ledger.aggregates.conduct import SHORTCOMINGS
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import Points, viet
+from ledger.kernel.values import Points
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment
 from ledger.questions.scoring.reprimand_states import ReprimandTold
@@ -39,7 +43,7 @@ class DoubleEffect(Answer):
     findings: tuple[int, ...] = ()
     before: Case
     after: Case
-    says: str
+    says: SkipValidation[str]
 
 
 def double_effect(  # noqa: PLR0913 — each is a parameter of the question
@@ -62,7 +66,10 @@ def double_effect(  # noqa: PLR0913 — each is a parameter of the question
     asked = (batch_season or season, batch, document)
     paper = next((p for p in listed.papers if (p.season, p.batch, p.code) == asked), None)
     if paper is None:
-        raise Unknown(f"đợt {batch} không có văn bản mang mã {document} nêu đơn vị {unit}")
+        raise Unknown(both(
+            f"đợt {batch} không có văn bản mang mã {document} nêu đơn vị {unit}",
+            f"The batch {batch} has no paper with the code {document} that names the unit {unit}.",
+        ))  # fmt: skip
     supposed = what_if(
         ledger,
         Scenario(
@@ -101,16 +108,27 @@ def _says(
     after: Case,
 ) -> str:
     """Return the double effect in one sentence."""
-    kind = SHORTCOMINGS[shortcoming]
-    printed, lost = paper.document.printed, paper.points_most
-    doubt = "" if paper.points_least == lost else f"từ {viet(paper.points_least)} đến "
-    cost = printed + (f" đã trừ {doubt}{viet(lost)} điểm của đơn vị" if lost else " chưa trừ điểm")
+    least, lost = paper.points_least, paper.points_most
+    cost = phrase(
+        "{paper} chưa trừ điểm" if not lost
+        else "{paper} đã trừ {most} điểm của đơn vị" if least == lost
+        else "{paper} đã trừ từ {least} đến {most} điểm của đơn vị",
+        paper=paper.document.printed, least=least, most=lost,
+    )  # fmt: skip
     moved = [
         was.requested
         for was, would in zip(before.verdicts, after.verdicts, strict=True)
         if was.award != would.award
     ]
-    far = "một mức" if after.regulation in SHIPPED else "mức"
-    lowers = f"hạ thêm {far} khen thưởng" if lost else f"hạ {far} khen thưởng"
-    then = lowers if moved else "không hạ thêm mức nào so với hiện nay"
-    return f"{cost}; kết luận {kind} sẽ {then}"
+    far = (
+        phrase("một mức khen thưởng")
+        if after.regulation in SHIPPED
+        else both("mức khen thưởng", "the award")
+    )
+    lowers = phrase("hạ thêm {award}" if lost else "hạ {award}", award=far)
+    return phrase(
+        "{cost}; kết luận {shortcoming} sẽ {effect}",
+        cost=cost,
+        shortcoming=phrase(SHORTCOMINGS[shortcoming]),
+        effect=lowers if moved else phrase("không hạ thêm mức nào so với hiện nay"),
+    )

@@ -46,6 +46,7 @@ from tests.acts.conftest import (
 from tests.audit.evidence.published import Log
 from tests.audit.evidence.standalone import verified_alone
 from tests.cli.conftest import thidua  # noqa: F401
+from tests.cli.english import vietnamese_in
 from tests.conftest import standing
 from tests.office.desk.debtors import Debtors
 from tests.office.desk.matters import (
@@ -405,11 +406,11 @@ def test_an_order_that_puts_the_rival_first_is_not_said_to_differ_from_all_sides
 @pytest.mark.parametrize(
     ("language", "answer", "step"),
     [
-        ("vi", "YK-01: Hội đồng chấp nhận một phần ý kiến; điểm từ 380,00 thành", "Vòng 1"),
+        ("vi", "Hội đồng chấp nhận một phần ý kiến; điểm từ 380,00 thành", "Vòng 1"),
         ("en", "The council accepted the claim in part; 380.00 points became 384.00.", "Round 1"),
     ],
 )
-def test_the_command_begins_with_the_ending_and_a_terminal_gets_only_what_changed(
+def test_the_command_begins_with_the_ending_and_only_all_adds_the_rounds(
     office, thidua, monkeypatch, language, answer, step  # noqa: F811
 ):  # fmt: skip
     report(office, CASES["SCORE"])
@@ -419,11 +420,22 @@ def test_the_command_begins_with_the_ending_and_a_terminal_gets_only_what_change
     monkeypatch.setenv("COLUMNS", "200")
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
     brief = thidua(office, *words)[1]
-    for first, second, *_ in (piped.splitlines(), brief.splitlines()):
+    whole = thidua(office, *words, "--all")[1]
+    for first, second, *_ in (piped.splitlines(), brief.splitlines(), whole.splitlines()):
         assert first.startswith(answer)
         assert (B in second, C in second) == (True, True)
-    assert (step in piped, step in brief, A in brief) == (True, False, False)
-    assert thidua(office, *words, "--all")[1] == piped
+    assert (step in whole, step in brief, A in brief) == (True, False, False)
+    assert brief.split() == piped.split()
+
+
+@each_kind
+def test_the_command_tells_what_a_decision_does_and_asks_in_english(office, thidua, kind):  # noqa: F811
+    report(office, CASES[kind])
+    uphold(office, CASES[kind])
+    status, printed, _ = thidua(office, "--lang", "en", "dispute", "2024", "YK-01", "--all")
+    assert status == 0
+    assert "Flaw of procedure, which voids nothing: the decision records no ballot" in printed
+    assert vietnamese_in(printed, office.stand.ledger) == []
 
 
 # Each kind's own rules
