@@ -7,6 +7,7 @@ Decisions made outside the ledger are recorded even if they break the rules (R-2
 from collections.abc import Collection, Iterable
 from typing import Literal, NamedTuple, get_args
 
+from ledger.english.phrases import phrase
 from ledger.kernel.topics import ClauseAbout, clause_about
 from ledger.rulebook.regulation import AwardRule, Regulation, Step, regulation
 
@@ -39,12 +40,12 @@ ContradictionCode = Literal[
 ]
 
 STEP_NAMES: dict[str, str] = {
-    "NOT_NOMINATED": "suy tôn",
-    "NO_FILE": "hồ sơ",
-    "NO_STANDARDS": "thẩm định tiêu chuẩn",
-    "NOT_PUBLISHED": "công khai",
-    "NO_BALLOT": "Hội đồng bỏ phiếu",
-    "NOT_PROPOSED": "trình khen",
+    "NOT_NOMINATED": phrase("suy tôn"),
+    "NO_FILE": phrase("hồ sơ"),
+    "NO_STANDARDS": phrase("thẩm định tiêu chuẩn"),
+    "NOT_PUBLISHED": phrase("công khai"),
+    "NO_BALLOT": phrase("Hội đồng bỏ phiếu"),
+    "NOT_PROPOSED": phrase("trình khen"),
 }
 """The steps that an office may take without entering them, by the code of their absence."""
 
@@ -88,7 +89,7 @@ class AwardCase(NamedTuple):
 
 
 class Contradiction(NamedTuple):
-    """What does not fit, under which clause; `says` is Vietnamese."""
+    """What does not fit, under which clause; `says` carries its English."""
 
     code: ContradictionCode
     clause: str | None
@@ -99,13 +100,13 @@ class Contradiction(NamedTuple):
 
 
 def not_recorded(codes: Collection[str], steps: dict[str, str] = STEP_NAMES) -> str:
-    """Return in Vietnamese that the ledger lacks some steps.
+    """Return the sentence that the ledger lacks some steps.
 
     >>> not_recorded({"NOT_PROPOSED", "NOT_NOMINATED"})
     'Chưa ghi nhận trong sổ: suy tôn, trình khen'
     """
-    names = (name for code, name in steps.items() if code in codes)
-    return f"Chưa ghi nhận trong sổ: {', '.join(names)}"
+    names = [name for code, name in steps.items() if code in codes]
+    return phrase("Chưa ghi nhận trong sổ: {steps}", steps=names)
 
 
 def steps_asked(rules: Regulation, level: str) -> tuple[Step, ...]:
@@ -120,13 +121,15 @@ def steps_asked(rules: Regulation, level: str) -> tuple[Step, ...]:
 
 
 def void_grounds(positions: Iterable[int]) -> str:
-    """Return in Vietnamese that grounds of a verdict are void; empty when there are none.
+    """Return the clause that grounds of a verdict are void; empty when there are none.
 
     >>> void_grounds([12])
     '; căn cứ ở sự kiện số 12 đã được tuyên bố ghi nhầm, nay không còn'
     """
-    numbers = ", ".join(map(str, sorted(set(positions))))
-    said = f"; căn cứ ở sự kiện số {numbers} đã được tuyên bố ghi nhầm, nay không còn"
+    numbers = sorted(set(positions))
+    said = phrase(
+        "; căn cứ ở sự kiện số {numbers} đã được tuyên bố ghi nhầm, nay không còn", numbers=numbers
+    )
     return said if numbers else ""
 
 
@@ -143,10 +146,10 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
     rules = rules or regulation()
     award, found = rules.award(case.level), []
     if award is None and not case.granted and (case.nominated or case.proposed):
-        says = "Quy định đang áp dụng không còn mức khen thưởng này"
+        says = phrase("Quy định đang áp dụng không còn mức khen thưởng này")
         found.append(Contradiction("NOT_IN_REGULATION", CONDITION, says))
     if case.against_rules:
-        says = f"Kết quả xét điều kiện chưa cho mức này{void_grounds(case.void)}"
+        says = phrase("Kết quả xét điều kiện chưa cho mức này{void}", void=void_grounds(case.void))
         found.append(Contradiction("AGAINST_RULES", CONDITION, says, case.against_rules))
     if case.proposed or case.granted:
         if award:
@@ -154,13 +157,13 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
             found += _needed(case, award, rules)
         found += _file(case)
     elif case.file_late:
-        found.append(Contradiction("FILE_LATE", DOSSIER, "Hồ sơ gửi muộn so với hướng dẫn"))
+        found.append(Contradiction("FILE_LATE", DOSSIER, phrase("Hồ sơ gửi muộn so với hướng dẫn")))
     states_share = award and award.cluster_ballot_percent and not rules.is_shipped
     if states_share and case.nominated and case.cluster_ballot_met is False:
-        says = "Được suy tôn khi cụm, khối bỏ phiếu không đủ số phiếu đồng ý"
+        says = phrase("Được suy tôn khi cụm, khối bỏ phiếu không đủ số phiếu đồng ý")
         found.append(Contradiction("CLUSTER_BALLOT_UNMET", NOMINATION, says))
     if case.over and (case.nominated or case.proposed or case.granted):
-        says = f"Cụm, khối vượt {case.over} đơn vị so với số lượng được giao"
+        says = phrase("Cụm, khối vượt {count} đơn vị so với số lượng được giao", count=case.over)
         found.append(Contradiction("OVER_QUOTA", STRUCTURE, says))
     if award and case.outside and (case.nominated or case.proposed or case.granted):
         found.append(Contradiction("OUTSIDE_PLACES", award.clause, case.outside))
@@ -182,11 +185,11 @@ def _standards(case: AwardCase, award: AwardRule, rules: Regulation) -> list[Con
     """Find that the standards of the law are not recorded as met (B.III.1.1)."""
     if "STANDARDS" not in award.before or case.standards_met:
         return []
-    law = "Luật và Nghị định" if rules.is_shipped else "quy định"
+    law = phrase("Luật và Nghị định" if rules.is_shipped else "quy định")
     if case.standards_met is None:
-        says = f"Chưa ghi nhận việc thẩm định tiêu chuẩn theo {law}"
+        says = phrase("Chưa ghi nhận việc thẩm định tiêu chuẩn theo {law}", law=law)
         return [Contradiction("NO_STANDARDS", STANDARD, says)]
-    says = f"Thẩm định thấy không đạt tiêu chuẩn theo {law}"
+    says = phrase("Thẩm định thấy không đạt tiêu chuẩn theo {law}", law=law)
     return [Contradiction("STANDARDS_UNMET", STANDARD, says)]
 
 
@@ -194,10 +197,11 @@ def _ballot(case: AwardCase, award: AwardRule) -> list[Contradiction]:
     """Find that a ballot is lacking, or gave too few votes (B.III.1.1)."""
     law = f" ({award.ballot_law})" if award.ballot_law else ""
     if case.ballot_met is False:
-        says = f"Hội đồng bỏ phiếu không đủ số phiếu đồng ý{law}"
+        says = phrase("Hội đồng bỏ phiếu không đủ số phiếu đồng ý{law}", law=law)
         return [Contradiction("BALLOT_UNMET", STANDARD, says)]
     if case.ballot_met is None and "BALLOT" in award.before:
-        return [Contradiction("NO_BALLOT", STANDARD, f"Chưa ghi nhận Hội đồng bỏ phiếu{law}")]
+        says = phrase("Chưa ghi nhận Hội đồng bỏ phiếu{law}", law=law)
+        return [Contradiction("NO_BALLOT", STANDARD, says)]
     return []
 
 
@@ -206,17 +210,17 @@ def _way(case: AwardCase, award: AwardRule) -> list[Contradiction]:
     found = []
     if "PUBLISHED" in award.before and not case.published:
         law = f" ({award.publication_law})" if award.publication_law else ""
-        says = f"Chưa ghi nhận việc công khai đơn vị được đề nghị{law}"
+        says = phrase("Chưa ghi nhận việc công khai đơn vị được đề nghị{law}", law=law)
         found.append(Contradiction("NOT_PUBLISHED", STANDARD, says))
     if "NOMINATED" in award.before and not (case.nominated or case.lowered or case.was_nominated):
-        says = "Cụm, khối không suy tôn mức này"
+        says = phrase("Cụm, khối không suy tôn mức này")
         if "NOT_NOMINATED" in case.unrecorded:
-            says = "Chưa ghi nhận việc cụm, khối suy tôn"
+            says = phrase("Chưa ghi nhận việc cụm, khối suy tôn")
         found.append(Contradiction("NOT_NOMINATED", NOMINATION, says))
     if "PROPOSED" in award.before and case.granted and not (case.proposed or case.proposed_higher):
-        says = "Được tặng mà không có đề nghị đang có giá trị cho mức này"
+        says = phrase("Được tặng mà không có đề nghị đang có giá trị cho mức này")
         if "NOT_PROPOSED" in case.unrecorded:
-            says = "Chưa ghi nhận việc trình khen"
+            says = phrase("Chưa ghi nhận việc trình khen")
         found.append(Contradiction("NOT_PROPOSED", PROPOSAL, says))
     return found
 
@@ -227,8 +231,11 @@ def _needed(case: AwardCase, award: AwardRule, rules: Regulation) -> list[Contra
     lacking = [rules.award_name(c) for c in award.needs if rules.award(c) and c not in held]
     if not lacking:
         return []
-    step = "tặng" if case.granted else "đề nghị"
-    says = f"Đơn vị chưa được {step} {', '.join(lacking)} trong cùng năm"
+    says = phrase(
+        "Đơn vị chưa được tặng {titles} trong cùng năm" if case.granted
+        else "Đơn vị chưa được đề nghị {titles} trong cùng năm",
+        titles=[*map(phrase, lacking)] if rules.is_shipped else lacking,
+    )  # fmt: skip
     return [Contradiction("NEEDS_TITLE", CONDITION, says)]
 
 
@@ -236,13 +243,17 @@ def _file(case: AwardCase) -> list[Contradiction]:
     """Find that a file is missing, incomplete, returned or late (B.III.3)."""
     found = []
     if case.file is None and case.asks_for_file:
-        verb = "ghi nhận" if "NO_FILE" in case.unrecorded else "nhận"
-        says = f"Chưa {verb} hồ sơ theo hướng dẫn hằng năm"
+        says = phrase(
+            "Chưa ghi nhận hồ sơ theo hướng dẫn hằng năm" if "NO_FILE" in case.unrecorded
+            else "Chưa nhận hồ sơ theo hướng dẫn hằng năm"
+        )  # fmt: skip
         found.append(Contradiction("NO_FILE", DOSSIER, says))
     if case.file == "INCOMPLETE":
-        found.append(Contradiction("FILE_INCOMPLETE", DOSSIER, "Hồ sơ chưa đủ theo hướng dẫn"))
+        found.append(
+            Contradiction("FILE_INCOMPLETE", DOSSIER, phrase("Hồ sơ chưa đủ theo hướng dẫn"))
+        )
     if case.file == "RETURNED":
-        found.append(Contradiction("FILE_RETURNED", DOSSIER, "Hồ sơ đã bị trả lại"))
+        found.append(Contradiction("FILE_RETURNED", DOSSIER, phrase("Hồ sơ đã bị trả lại")))
     if case.file_late:
-        found.append(Contradiction("FILE_LATE", DOSSIER, "Hồ sơ gửi muộn so với hướng dẫn"))
+        found.append(Contradiction("FILE_LATE", DOSSIER, phrase("Hồ sơ gửi muộn so với hướng dẫn")))
     return found

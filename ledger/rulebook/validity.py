@@ -12,6 +12,7 @@ from functools import cache
 from importlib.resources import files
 from typing import NamedTuple
 
+from ledger.kernel.bilingual import both
 from ledger.kernel.values import Text, Value, fold_marks, viet_day
 from ledger.rulebook.regulation import SHIPPED, Regulation, regulation
 
@@ -43,11 +44,14 @@ class OutOfDate(NamedTuple):
     instead: str | None
 
     def words(self) -> str:
-        """Return in Vietnamese what is out of date, since when, and what is in force now."""
+        """Return what is out of date, since when, and what is in force now."""
         why = f" vì {self.because}" if self.because else ""
-        return (
+        successor = f"the ledger has {self.instead}" if self.instead else "the ledger has none"
+        return both(
             f"Quy định {self.regulation} không còn áp dụng từ ngày {viet_day(self.since)}{why}; "
-            f"{replacement(self.instead)}"
+            f"{replacement(self.instead)}",
+            f"Regulation {self.regulation} has not been in force since {self.since}; "
+            f"{successor} to follow it",
         )
 
 

@@ -6,7 +6,8 @@ from datetime import date, timedelta
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.cli.briefs import short_findings
+from ledger.cli.wording import Wording
+from ledger.cli.yearly import findings_layout
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import VIETNAM
 from ledger.questions.working_year.calendar import (
@@ -139,7 +140,8 @@ def test_the_terminal_tells_unrecorded_steps_once_for_a_cluster(office):
         for code in ("NOT_PROPOSED", "NOT_NOMINATED")
         for unit in UNITS
     ]
-    short = short_findings(ledger, answer.model_copy(update={"findings": steps}), None, None)
+    answer = answer.model_copy(update={"findings": steps})
+    short = findings_layout(Wording(ledger, answer, "2024"), answer, whole=False)
     assert not short.rows
     assert " ".join(short.foot).count("Chưa ghi nhận trong sổ: suy tôn, trình khen") == 1
     assert short.head[0] == "Không có phát hiện nào, ngoài những việc chưa ghi"

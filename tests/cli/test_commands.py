@@ -315,7 +315,7 @@ def test_answers_say_under_which_regulation_they_are_and_whether_it_is_of_a_pape
     assert "Quy định: ha-dong-2024\n" in thidua(reviewed, "eligibility", "2024", "PX03")[1]
     for command in ("calendar 2024 C1", "findings 2024"):
         _, printed, _ = thidua(reviewed, *command.split())
-        assert "Theo quy định ha-dong-2024 (theo văn bản)" in printed
+        assert "Quy định: ha-dong-2024\n" in printed
     other = json.dumps({"season": "2024", "regulation": "sau-2025-07", "units": ["PX03"]})
     _, printed, _ = thidua(reviewed, "what-if", "-", given=other)
     assert (

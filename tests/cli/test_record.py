@@ -259,12 +259,12 @@ def test_what_was_due_before_the_ledger_is_counted_and_not_overdue(loaded, stand
     browser.client.cookies.set("thidua-session", sessions.begin(stand.ledger, "lan"))
     year = "/seasons/2024"
     counting = [browser.read(year + p).main.text for p in ("/duties", "/clusters/C1/calendar")]
-    counting.append(run("findings", "2024"))
+    counting.append(run("findings", "2024", "--all"))
     for text in counting:
         assert "33 việc có hạn trước khi dùng sổ: chưa ghi, không rõ đã làm" in text
     others = [browser.read(p).main.text for p in ("/", year, f"/desk/PNV:STANDING_BODY{year}/work")]
     for text in (*counting, *others, run("calendar", "2024", "C1")):
-        assert not re.findall(r"(?i)quá hạn \d|\d việc quá hạn|đang chậm|chỉ họp", text)
+        assert not re.findall(r"(?i:quá hạn \d|đang chậm|chỉ họp)|\d việc quá hạn", text)
 
 
 def test_a_ledger_is_not_kept_from_a_day_to_come(thidua, stand):

@@ -21,7 +21,7 @@ HA_DONG = regulation()
 COMMANDS = (
     f"scorecard 2026 {A}", f"explain 2026 {A}", f"history 2026 {A}", "eligibility 2026 DV2",
     "eligibility 2026 DV3", "eligibility 2026 DV4", "standings 2026 K1", "awards 2026",
-    "calendar 2026 K1", "calendar 2026 K1 --ics", "findings 2026", "year 2026 K1",
+    "calendar 2026 K1", "calendar 2026 K1 --ics", "findings 2026 --all", "year 2026 K1",
     "dispute 2026 YK1", "hearing-file 2026 YK1", "complaint 2026 KN1", "events --limit 500",
     "event 30",
 )  # fmt: skip

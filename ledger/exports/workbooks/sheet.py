@@ -63,7 +63,7 @@ class Tab(NamedTuple):
                     book.write(page, last, n, cell)
             texts = zip(self.columns, row, strict=True)
             set_height(
-                page, last, [Wrapped(t, c.width, c.bold) for c, t in texts if type(t) is str]
+                page, last, [Wrapped(t, c.width, c.bold) for c, t in texts if isinstance(t, str)]
             )
         page.freeze_panes(head + 1, self.kept)
         page.autofilter(head, 0, last, len(self.columns) - 1)

@@ -20,9 +20,10 @@ from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.bilingual import both, joined, prefer_english
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.values import viet_day
 from ledger.projections.cluster_result import OF_A_UNIT
 from ledger.projections.eligibility import (
     NOTHING_KNOWN,
@@ -39,6 +40,7 @@ from ledger.projections.projection import in_memory, kind_of
 from ledger.questions.answer import documents_of
 from ledger.questions.inspecting.papers import noted_in
 from ledger.questions.plain_words import plainly
+from ledger.questions.quotations import event_quoted
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.regulation import PARTY_LEVELS
 
@@ -47,17 +49,20 @@ ConflictCode = Literal[
 ]
 _Read = Callable[[], Reckoning]
 _VOID = "event.declare-error"
-_CERTIFY = "Hãy ghi «Xác nhận xếp loại áp dụng cho đơn vị khác»", "party-rating.certify-coverage"
-_TAKE_BACK = "Hãy sửa hoặc bỏ việc ghi nhầm ở «Sửa sai»", _VOID
+_CERTIFY = (
+    phrase("Hãy ghi «Xác nhận xếp loại áp dụng cho đơn vị khác»"),
+    "party-rating.certify-coverage",
+)
+_TAKE_BACK = phrase("Hãy sửa hoặc bỏ việc ghi nhầm ở «Sửa sai»"), _VOID
 _SET_LINE = (
-    "Hãy ghi lại điểm đúng của tiêu chí, kể cả khi giữ nguyên",
+    phrase("Hãy ghi lại điểm đúng của tiêu chí, kể cả khi giữ nguyên"),
     "scorecard.adjust",
     "scorecard.determine",
 )
-_RATE_ANEW = "Hãy bỏ xếp loại đó ở «Sửa sai», rồi ghi lại cho những đơn vị còn lại", _VOID
-_CANCEL = "Hãy ghi «Hủy xếp loại tổ chức đảng» theo văn bản thu hồi", "party-rating.cancel"
-_WITHDRAW = "Hãy dùng «Ghi nhận thu hồi văn bản phê bình, nhắc nhở»", "reprimand.withdraw"
-_STATE_ANEW = "Hãy bỏ việc đó ở «Sửa sai», hoặc sửa theo văn bản còn hiệu lực", _VOID
+_RATE_ANEW = phrase("Hãy bỏ xếp loại đó ở «Sửa sai», rồi ghi lại cho những đơn vị còn lại"), _VOID
+_CANCEL = phrase("Hãy ghi «Hủy xếp loại tổ chức đảng» theo văn bản thu hồi"), "party-rating.cancel"
+_WITHDRAW = phrase("Hãy dùng «Ghi nhận thu hồi văn bản phê bình, nhắc nhở»"), "reprimand.withdraw"
+_STATE_ANEW = phrase("Hãy bỏ việc đó ở «Sửa sai», hoặc sửa theo văn bản còn hiệu lực"), _VOID
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -153,14 +158,16 @@ def _rows(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> dict[s
 
 def quoted(recorded: AnyRecorded) -> str:
     """Return an event's sentence with its number."""
-    return f"«{plainly(recorded.facts.words())}» (sự kiện số {recorded.position})"
+    event = event_quoted(recorded.facts)
+    words = both(plainly(event), prefer_english(event))
+    return phrase("«{words}» (sự kiện số {event})", words=words, event=recorded.position)
 
 
 def _conflict(
     code: ConflictCode, says: str, way: tuple[str, ...], *events: AnyRecorded
 ) -> GroundConflict:
     return GroundConflict(
-        code=code, says=f"{says}. {way[0]}", ended_by=way[1:],
+        code=code, says=joined(". ", [says, way[0]]), ended_by=way[1:],
         positions=(*dict.fromkeys(r.position for r in events),),
         arose_on=max(min(r.on, r.recorded_at.date()) for r in events),
     )  # fmt: skip
@@ -176,11 +183,15 @@ def _valid(read: Reckoning, *streams: str) -> list[AnyRecorded]:
 def out_of_order(inversion: Inversion) -> GroundConflict:
     """Return an inversion in words."""
     older, later, (day, its_day) = inversion.older, inversion.later[-1], inversion.days
-    says = (
-        f"Việc ngày {viet_day(day)} được ghi sau, nên sổ tính theo {quoted(older)}, dù đã có việc "
-        f"ngày {viet_day(its_day)}: {quoted(later)}"
+    says = phrase(
+        "Việc ngày {day} được ghi sau, nên sổ tính theo {older}, dù đã có việc ngày {later_day}: "
+        "{later}",
+        day=day, older=quoted(older), later_day=its_day, later=quoted(later),
+    )  # fmt: skip
+    way = (
+        phrase("Hãy bỏ hoặc sửa việc cũ ở «Sửa sai», hoặc ghi lại việc mới với ngày hôm nay"),
+        _VOID,
     )
-    way = "Hãy bỏ hoặc sửa việc cũ ở «Sửa sai», hoặc ghi lại việc mới với ngày hôm nay", _VOID
     return _conflict(
         "OUT_OF_ORDER", says, _SET_LINE if inversion.thing[0] == "line" else way, older, later
     )
@@ -195,11 +206,15 @@ def on_other_criteria(read: Reckoning, card: Sequence[AnyRecorded]) -> Iterator[
     own = next((r for r in issues if r.facts.version == sent.facts.criteria_version), None)
     due = [r for r in issues if r.dated and (r.on < sent.on or (r is own and r.on == sent.on))]
     if own and own.dated and due and due[-1].facts.criteria != own.facts.criteria:
-        says = (
-            f"{units_of(sent)[0]} chấm ngày {viet_day(sent.on)} theo bộ tiêu chí ngày "
-            f"{viet_day(own.on)}, nhưng khi đó áp dụng bộ tiêu chí ngày {viet_day(due[-1].on)}"
+        says = phrase(
+            "{unit} chấm ngày {day} theo bộ tiêu chí ngày {used}, nhưng khi đó áp dụng bộ tiêu chí "
+            "ngày {due}",
+            unit=units_of(sent)[0], day=sent.on, used=own.on, due=due[-1].on,
+        )  # fmt: skip
+        way = (
+            phrase("Hãy sửa ngày ghi nhầm ở «Sửa sai», hoặc bỏ rồi ghi lại theo thứ tự ngày"),
+            _VOID,
         )
-        way = "Hãy sửa ngày ghi nhầm ở «Sửa sai», hoặc bỏ rồi ghi lại theo thứ tự ngày", _VOID
         yield _conflict("OUT_OF_ORDER", says, way, sent, own, due[-1])
 
 
@@ -214,8 +229,14 @@ def _in_stream(read: Reckoning, stream: str, unit: str) -> Iterator[GroundConfli
         state = PartyRating.folded(stream, valid)
         if state.rating and unit in state.dropped:
             certificate, rating = read.chosen([state.certified[unit], state.rating.positions[0]])
-            says = f"{quoted(rating)} không nêu {unit}, dù trước đó đã có {quoted(certificate)}"
-            way = f"{_CERTIFY[0]} lần nữa, hoặc bỏ xác nhận cũ ở «Sửa sai»", _CERTIFY[1], _VOID
+            says = phrase(
+                "{rating} không nêu {unit}, dù trước đó đã có {certificate}",
+                rating=quoted(rating), unit=unit, certificate=quoted(certificate),
+            )  # fmt: skip
+            again = phrase(
+                "{certify} lần nữa, hoặc bỏ xác nhận cũ ở «Sửa sai»", certify=_CERTIFY[0]
+            )
+            way = again, _CERTIFY[1], _VOID
             yield _conflict("RATING_CONFLICT", says, way, certificate, rating)
 
 
@@ -257,11 +278,13 @@ def _uncovered(
     """Return that a rating counts for a unit which was not in its organisation on its day."""
     states = [read.state(PartyOrganisation, code) for code in others]
     home = next((one.name for one in states if unit in one.units(rating.as_of)), None)
-    says = (
-        f"Xếp loại «{PARTY_LEVELS[rating.level]}» của {_name(read, rating.organisation)} đang tính "
-        f"cho {unit}, nhưng ngày {viet_day(rating.as_of)} đơn vị "
-        f"{f'thuộc {home}' if home else 'không thuộc tổ chức đảng này'}"
-    )
+    says = phrase(
+        "Xếp loại «{rating}» của {organisation} đang tính cho {unit}, nhưng ngày {day} đơn vị "
+        "{home}",
+        rating=phrase(PARTY_LEVELS[rating.level]), organisation=_name(read, rating.organisation),
+        unit=unit, day=rating.as_of,
+        home=phrase("thuộc {home}" if home else "không thuộc tổ chức đảng này", home=home),
+    )  # fmt: skip
     moves = (r for one in states for r in one.past if unit in r.facts.concerns())
     way = _TAKE_BACK if rating.certificate else _RATE_ANEW
     return _conflict("RATING_CONFLICT", says, way, _entry(read, rating), *moves)
@@ -269,9 +292,19 @@ def _uncovered(
 
 def _two_ratings(read: Reckoning, unit: str, ratings: Sequence[RatingFact]) -> GroundConflict:
     ranked = sorted(ratings, key=RatingFact.precedence, reverse=True)
-    named = (f"«{PARTY_LEVELS[one.level]}» của {_name(read, one.organisation)}" for one in ranked)
-    says = f"{unit} có xếp loại khác nhau: sổ tính {', không tính '.join(named)}"
-    way = "Hãy bỏ xếp loại hoặc xác nhận không đúng ở «Sửa sai»", _VOID
+    counted, *others = (
+        phrase(
+            "«{rating}» của {organisation}",
+            rating=phrase(PARTY_LEVELS[one.level]),
+            organisation=_name(read, one.organisation),
+        )
+        for one in ranked
+    )
+    says = phrase(
+        "{unit} có xếp loại khác nhau: sổ tính {counted}, {others}", unit=unit, counted=counted,
+        others=[phrase("không tính {rating}", rating=rating) for rating in others],
+    )  # fmt: skip
+    way = phrase("Hãy bỏ xếp loại hoặc xác nhận không đúng ở «Sửa sai»"), _VOID
     entries = (_entry(read, one) for one in sorted(ranked, key=lambda one: not one.certificate))
     latest = read.chosen([one.positions[-1] for one in ranked])
     return _conflict("RATING_CONFLICT", says, way, *entries, *latest)
@@ -286,10 +319,12 @@ def _left_out(
     home, [rated] = read.state(PartyOrganisation, organisation), read.chosen(rating.positions[:1])
     then = PartyOrganisation.folded(home.stream, [r for r in home.past if r.order < rated.order])
     if unit in home.units(rating.as_of) and unit not in then.units(rating.as_of):
-        says = (
-            f"Ngày {viet_day(rating.as_of)} {unit} thuộc {home.name}, nhưng xếp loại "
-            f"«{PARTY_LEVELS[rating.level]}» của tổ chức này chưa tính cho đơn vị"
-        )
+        says = phrase(
+            "Ngày {day} {unit} thuộc {home}, nhưng xếp loại «{rating}» của tổ chức này chưa tính "
+            "cho đơn vị",
+            day=rating.as_of, unit=unit, home=str(home.name),
+            rating=phrase(PARTY_LEVELS[rating.level]),
+        )  # fmt: skip
         moves = (r for r in home.past if unit in r.facts.concerns())
         yield _conflict("RATING_CONFLICT", says, _CERTIFY, rated, *moves)
 
@@ -313,7 +348,11 @@ def _of_other_years(
             outside[one.rating.positions[0]] = one.rating.as_of
     for position, day in sorted(outside.items()):
         [event] = read().chosen([position])
-        says = f"Sổ đang tính một việc ngoài năm thi đua, của ngày {viet_day(day)}: {quoted(event)}"
+        says = phrase(
+            "Sổ đang tính một việc ngoài năm thi đua, của ngày {day}: {event}",
+            day=day,
+            event=quoted(event),
+        )
         yield _conflict("OTHER_YEAR", says, _TAKE_BACK, event)
 
 
@@ -329,19 +368,18 @@ def _left_open(read: Reckoning, stream: str, season: str) -> Iterator[GroundConf
         if not any(
             r.topic == opened.topic and r.facts.opened_on == day for r in _valid(read, *since)
         ):
-            says = f"{years[season].name} chưa tính việc còn mở của {years[of].name}: "
-            way = (
+            says = phrase(
+                "{season} chưa tính việc còn mở của {earlier}: {event}",
+                season=years[season].name, earlier=years[of].name, event=quoted(opened),
+            )  # fmt: skip
+            way = phrase(
                 "Hãy ghi kết luận, khắc phục ở năm đó, hoặc ghi việc này vào năm đang xét "
-                f"với ngày bắt đầu {viet_day(day)}"
+                "với ngày bắt đầu {day}",
+                day=day,
             )
             act = "conduct.open-inspection" if Conduct.owns(stream) else "matter.open"
-            yield _conflict(
-                "OPEN_FROM_EARLIER_YEAR",
-                says + quoted(opened),
-                (way, act),
-                opened,
-                years[season].past[0],
-            )
+            events = opened, years[season].past[0]
+            yield _conflict("OPEN_FROM_EARLIER_YEAR", says, (way, act), *events)
 
 
 # Recalled documents
@@ -364,12 +402,18 @@ def _on_recalled(
             cuts = [event for name, event in citing[noted] if name == "line"]
             citing[noted] = [one for one in citing[noted] if one[0] != "line"]
             if not batch.withdrawal(code, unit):
-                says = f"{noted.words()}, nhưng vẫn còn trong danh sách phê bình, nhắc nhở {unit}"
+                says = phrase(
+                    "{fate}, nhưng vẫn còn trong danh sách phê bình, nhắc nhở {unit}",
+                    fate=_fate(noted),
+                    unit=unit,
+                )
                 events = batch.past[0], *cuts, *read.chosen([noted.position])
                 found.append(_conflict("RECALLED_GROUND", says, _WITHDRAW, *events))
     for noted, grounds in citing.items():
         for name, event in grounds:
-            says = f"{noted.words()}, nhưng sổ vẫn tính {quoted(event)}"
+            says = phrase(
+                "{fate}, nhưng sổ vẫn tính {event}", fate=_fate(noted), event=quoted(event)
+            )
             is_rating = type(event.facts) is PartyRatingRecorded and noted.fate == "RECALLED"
             way = _CANCEL if is_rating else _STATE_ANEW
             events = event, *read.chosen([noted.position])
@@ -377,6 +421,11 @@ def _on_recalled(
                 _conflict("RECALLED_GROUND", says, _SET_LINE if name == "line" else way, *events)
             )
     return (*found,)
+
+
+def _fate(noted: Noted) -> str:
+    fate = f"{noted.document.printed} was {noted.fate.lower()} by {noted.by.printed}"
+    return both(noted.words(), fate)
 
 
 @reckoned

@@ -15,12 +15,14 @@ from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.kernel.events import STREAMS, standing
 from ledger.projections.cluster_result import ClusterResult, Histories, result_of
 from ledger.projections.inversions import days_of, happened_after
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import places
 from ledger.questions.awarding.nominations import dropped_in
+from ledger.questions.quotations import award_named
 from ledger.rulebook.regulation import DEFAULT, Regulation
 
 
@@ -83,7 +85,7 @@ def _lowering_in(result: ClusterResult, unit: str, level: Level) -> Lowering | N
 def lost_place(
     award: Award, level: Level, rules: Regulation, home: Callable[[], ClusterResult]
 ) -> str | None:
-    """Return in Vietnamese that a unit was lowered from a place that the quota does not give it.
+    """Return the sentence that a unit was lowered from a place that its quota does not give it.
 
     Its cluster's nomination for the higher award is enough, if the nominees fit into the quota.
     """
@@ -108,7 +110,10 @@ def lost_place(
     ]
     if _lowering_in(result, unit, level) or (unit in nominees and len(nominees) <= number):
         return None
-    return f"Tính là hạ mức từ {rules.award_name(higher)}, mà theo thứ hạng đơn vị không có suất đó"
+    return phrase(
+        "Tính là hạ mức từ {award}, mà theo thứ hạng đơn vị không có suất đó",
+        award=award_named(rules.award_name(higher)),
+    )
 
 
 def lowered_once(

@@ -8,6 +8,7 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, english_of
 from ledger.kernel.topics import clause_about
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import GradeVerdict, UnitGrounds
@@ -167,7 +168,8 @@ def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) ->
     if not grounds.admits(code):
         alone = UnitGrounds(grounds.facts._replace(beyond=()), rules).admits(code)
         beyond = [f.says for f in grounds.verdict(code).findings if f.fact == "beyond"]
-        return beyond[0] if alone and beyond else None
+        english = "The unit is outside the quota for the grade that this award needs"
+        return both(beyond[0], english_of(beyond[0]) or english) if alone and beyond else None
     down_to = [a for a in rules.awards[: rules.rank[code] + 1] if not a.beside]
     for higher in [award] if award.beside else down_to:
         places = placing.awards[higher.code]
@@ -178,7 +180,11 @@ def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) ->
     if not award.by_place or places.on_request or places.rounded_away:
         return None
     whose = "; ".join(_about_award(placing, award))
-    return f"Đơn vị đứng thứ {placing.ranks[unit]}, ngoài số được xét theo thứ hạng: {whose}"
+    return both(
+        f"Đơn vị đứng thứ {placing.ranks[unit]}, ngoài số được xét theo thứ hạng: {whose}",
+        f"The unit ranks {placing.ranks[unit]}, outside the slots that go by rank; "
+        f"in them: {', '.join(places.inside) or 'no unit'}",
+    )
 
 
 def why_outside(placing: Placing, unit: str, code: str) -> str:

@@ -7,11 +7,13 @@ from typing import Literal, NamedTuple
 
 from psycopg.errors import UndefinedTable
 
+from ledger.english.phrases import phrase
 from ledger.journal.journal import PAGE, Cut
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import joined
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
-from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day
+from ledger.kernel.values import DocumentRef, printed_day, printed_number
 from ledger.ledger import Ledger
 from ledger.projections.events import cluster_of
 from ledger.projections.papers import every_paper
@@ -164,7 +166,7 @@ def papers_with_files(events: Iterable[AnyRecorded]) -> list[DocumentRef]:
 
 
 def mistyped(document: DocumentRef, number: str | None, day: date | None) -> str:
-    """Return in Vietnamese how a document's number and day differ from those in its file."""
+    """Return how a document's number and day differ from those in its file."""
     typed = document.number or printed_number(document.printed).get("number", "")
     typed, dated = (
         re.split("[/-]", typed)[0].strip(),
@@ -172,7 +174,7 @@ def mistyped(document: DocumentRef, number: str | None, day: date | None) -> str
     )
     differences = []
     if number and typed and typed.lower().lstrip("0") != number.lower().lstrip("0"):
-        differences.append(f"ghi số {typed}, tệp là số {number}")
+        differences.append(phrase("ghi số {typed}, tệp là số {number}", typed=typed, number=number))
     if day and dated and dated != day:
-        differences.append(f"ghi ngày {viet_day(dated)}, tệp đề ngày {viet_day(day)}")
-    return "; ".join(differences)
+        differences.append(phrase("ghi ngày {typed}, tệp đề ngày {day}", typed=dated, day=day))
+    return joined("; ", differences)

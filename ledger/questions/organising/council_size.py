@@ -14,6 +14,7 @@ from ledger.aggregates.award import Award, AwardBallotRecorded
 from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssued, Dispute
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import viet_day
@@ -110,17 +111,22 @@ def _faults(read: Reckoning, season: str, own: Sequence[HeadCount]) -> Iterator[
         if entered is count and count.is_roll and not r.facts.appointment:
             entered = _entered((), carried, first, at.on)
         if entered and entered.members != count.members:
-            says = (
-                f"Hội đồng có {entered.members} thành viên theo "
-                f"{'điểm danh' if entered.is_roll else 'lần bỏ phiếu'} ngày "
-                f"{viet_day(entered.on)}, nhưng lần này ghi {count.members}"
-            )
+            says = phrase(
+                "Hội đồng có {members} thành viên theo điểm danh ngày {day}, nhưng lần này ghi "
+                "{stated}" if entered.is_roll
+                else "Hội đồng có {members} thành viên theo lần bỏ phiếu ngày {day}, nhưng lần này "
+                "ghi {stated}",
+                members=entered.members, day=entered.on, stated=count.members,
+            )  # fmt: skip
             yield CountFault(f"{of}_OTHER_SIZE", clause, says, (r.position, entered.event.position))
         for one in (count, at):
             if one.present is None:
                 continue
             if share := share_missed(one.present, one.members, rules, council=True):
-                says = f"Hội đồng có mặt {one.present} trên {one.members}, {too_few(share)}"
+                says = phrase(
+                    "Hội đồng có mặt {present} trên {members}, {too_few}",
+                    present=one.present, members=one.members, too_few=too_few(share),
+                )  # fmt: skip
                 yield CountFault(f"{of}_NO_QUORUM", clause, says, (r.position,))
                 break
 

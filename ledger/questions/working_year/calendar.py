@@ -21,10 +21,10 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import counted
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.owed.terms import OwedTold
+from ledger.questions.quotations import days_in_english, in_figures
 from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
 from ledger.questions.working_year.duties.duty import DAY_NOT_KNOWN, NOT_KNOWN
@@ -174,7 +174,10 @@ def borne_out(found: Iterable[DutyFinding]) -> list[DutyFinding]:
 
 def unrecorded_duties_said(count: int) -> str:
     """Return the sentence on so many duties from before the ledger; empty if there are none."""
-    return f"{counted(count)} việc có hạn trước khi dùng sổ: {NOT_KNOWN}" if count else ""
+    says = phrase(
+        "{count} việc có hạn trước khi dùng sổ: {state}", count=in_figures(count), state=NOT_KNOWN
+    )
+    return says if count else ""
 
 
 def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyTold]], unit: str | None = None) -> int:
@@ -458,9 +461,12 @@ def _answer(  # noqa: PLR0913 — the parts of the answer
 
 
 def _finding_view(finding: Finding, cluster: str) -> DutyFinding:
+    says = finding.says
+    if finding.detail:
+        says = phrase("{says}{detail}", says=says, detail=finding.detail)
     return DutyFinding(
         finding=finding.code, clause=finding.clause, rule=finding.rule,
-        says=finding.says + finding.detail, detail=finding.detail,
+        says=says, detail=finding.detail,
         before_ledger=finding.before_ledger, as_unknown=finding.as_unknown,
         cluster=cluster, unit=finding.unit, positions=finding.positions,
         arose_on=finding.arose_on, cured_on=finding.cured_on, cured_by=finding.cured_by,
@@ -474,6 +480,11 @@ def _owed_by(role: Role, code: str | None, name: str) -> OwedTold:
     return OwedTold(role=role.value, role_name=name, code=code)
 
 
+@lru_cache(maxsize=4_096)
+def _state_name(template: str, days: int) -> str:
+    return phrase(template, days=days_in_english(days))
+
+
 def _duty_view(duty: Duty, rules: Regulation) -> DutyTold:
     due, said = duty.due, DAY_NOT_KNOWN if duty.day_assumed else VIET_STATE[duty.state]
     return DutyTold(
@@ -481,7 +492,7 @@ def _duty_view(duty: Duty, rules: Regulation) -> DutyTold:
         owed_by=_owed_by(duty.owed.role, duty.owed.code, duty.owed.role.called(rules.names)),
         unit=duty.unit, due=due.last if due else None, boundary=due.boundary if due else None,
         opens=due.opens if due else None, state=duty.state,
-        state_name=said.format(days=counted(duty.days)),
+        state_name=_state_name(said, duty.days),
         days=duty.days, done_on=duty.done_on, done_by=duty.done_by, rests_on=duty.rests_on,
         reminded_by=duty.reminded_by, special=due.special if due else None, note=duty.note,
         before_ledger=duty.before_ledger, day_assumed=duty.day_assumed,

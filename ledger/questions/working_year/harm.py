@@ -2,7 +2,8 @@
 
 from collections.abc import Iterable, Sequence
 
-from ledger.kernel.values import counted
+from ledger.english.phrases import phrase
+from ledger.questions.quotations import in_figures
 from ledger.questions.working_year.calendar import DutyFinding
 from ledger.questions.working_year.finding_kinds import KINDS, TITLES, FindingKind, kind_by_code
 
@@ -30,10 +31,13 @@ def serious(findings: Iterable[DutyFinding]) -> list[DutyFinding]:
 def findings_said(findings: Sequence[DutyFinding]) -> str:
     """Return how many findings are left to mend, as a heading."""
     if harmful := len(serious(findings)):
-        return f"{counted(harmful)} phát hiện về khen thưởng, điểm số chưa được khắc phục"
+        return phrase(
+            "{count} phát hiện về khen thưởng, điểm số chưa được khắc phục",
+            count=in_figures(harmful),
+        )
     if left := sum(finding.cured_on is None for finding in findings):
-        return f"{counted(left)} phát hiện chưa khắc phục"
-    return "Mọi phát hiện đã được khắc phục" if findings else "Không có phát hiện nào"
+        return phrase("{count} phát hiện chưa khắc phục", count=in_figures(left))
+    return phrase("Mọi phát hiện đã được khắc phục" if findings else "Không có phát hiện nào")
 
 
 def topic_of(finding: DutyFinding) -> str:

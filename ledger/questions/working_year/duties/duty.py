@@ -6,9 +6,9 @@ from datetime import date
 from typing import Any, Literal
 
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
+from ledger.english.phrases import phrase
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import viet_day
 from ledger.questions.working_year.dossier import Dossier
 from ledger.rulebook.deadlines import Due, timeliness
 
@@ -25,20 +25,20 @@ done. SPECIAL: done by the later day that special cases have. BEFORE_LEDGER: the
 the council began to keep the ledger, and nothing is recorded of it.
 """
 VIET_STATE: dict[State, str] = {
-    "NOT_YET_DUE": "chưa đến hạn",
-    "IN_TIME": "đã làm, đúng hạn",
-    "ON_BOUNDARY_DAY": "đã làm đúng vào ngày mốc",
-    "TOO_EARLY": "đã làm, sớm {days} ngày",
-    "LATE": "đã làm, muộn {days} ngày",
-    "SPECIAL": "đã làm, muộn {days} ngày, còn trong hạn của trường hợp đặc biệt",
-    "AFTER_CUTOFF": "đã có, sau mốc tính thông tin {days} ngày",
-    "MISSING": "quá hạn {days} ngày, chưa làm",
-    "BEFORE_LEDGER": "trước khi dùng sổ",
-    "OPEN": "chưa làm, không quy định thời hạn",
-    "DONE": "đã làm, không quy định thời hạn",
+    "NOT_YET_DUE": phrase("chưa đến hạn"),
+    "IN_TIME": phrase("đã làm, đúng hạn"),
+    "ON_BOUNDARY_DAY": phrase("đã làm đúng vào ngày mốc"),
+    "TOO_EARLY": phrase("đã làm, sớm {days} ngày"),
+    "LATE": phrase("đã làm, muộn {days} ngày"),
+    "SPECIAL": phrase("đã làm, muộn {days} ngày, còn trong hạn của trường hợp đặc biệt"),
+    "AFTER_CUTOFF": phrase("đã có, sau mốc tính thông tin {days} ngày"),
+    "MISSING": phrase("quá hạn {days} ngày, chưa làm"),
+    "BEFORE_LEDGER": phrase("trước khi dùng sổ"),
+    "OPEN": phrase("chưa làm, không quy định thời hạn"),
+    "DONE": phrase("đã làm, không quy định thời hạn"),
 }
-NOT_KNOWN = "chưa ghi, không rõ đã làm"
-DAY_NOT_KNOWN = "đã làm, văn bản không ghi ngày"
+NOT_KNOWN = phrase("chưa ghi, không rõ đã làm")
+DAY_NOT_KNOWN = phrase("đã làm, văn bản không ghi ngày")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -99,11 +99,11 @@ class Duty:
 
     @property
     def note(self) -> str | None:
-        """Return in Vietnamese what else there is to know of the due day."""
+        """Return what else there is to know of the due day."""
         if self.due and self.due.special:
-            return f"trường hợp đặc biệt: đến hết ngày {viet_day(self.due.special)}"
+            return phrase("trường hợp đặc biệt: đến hết ngày {day}", day=self.due.special)
         if self.due and not self.due.certain:
-            return "tính theo ngày làm việc khi chưa có lịch nghỉ chính thức"
+            return phrase("tính theo ngày làm việc khi chưa có lịch nghỉ chính thức")
         return None
 
 

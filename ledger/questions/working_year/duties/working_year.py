@@ -42,10 +42,13 @@ from ledger.aggregates.year import (
     ReportSubmitted,
 )
 from ledger.aggregates.year.terms import VIET_PERIOD, Period
+from ledger.english.phrases import phrase
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event, Recorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
+from ledger.questions.quotations import capitalised
 from ledger.questions.working_year.dossier import Dossier, Sitting
 from ledger.questions.working_year.duties.duty import (
     Duty,
@@ -77,6 +80,15 @@ CONFERENCES: dict[DutyCode, MeetingKind] = {
 ADOPTED: tuple[Adoptable, ...] = ("REGULATION", "PLAN", "PROGRAMME")
 """What a cluster adopts; the pledge is signed by each member."""
 _ONE_DAY = timedelta(days=1)
+_SHIPPED_NAMES = (
+    phrase("Đăng ký mô hình, chuyên đề thi đua"),
+    phrase("Hội nghị ký giao ước thi đua"),
+    phrase("Hội nghị sơ kết 6 tháng đầu năm"),
+    phrase("Hội nghị tổng kết, bình xét thi đua"),
+    phrase("Họp trừ bị thống nhất kết quả chấm điểm"),
+    phrase("Chuyển văn bản phê bình, nhắc nhở hằng tháng"),
+)
+"""What the shipped regulations call their deadlines, so that the catalogue has these names."""
 
 
 def duties(of: Dossier) -> tuple[Duty, ...]:
@@ -137,10 +149,15 @@ def _standing(of: Dossier) -> Owed:
     return Owed(role=Role.STANDING_BODY, code=of.season.council)
 
 
+def _translated(name: str) -> str:
+    """Return a deadline's name, with its English unless an office has worded it itself."""
+    return phrase(name) if name in _SHIPPED_NAMES else name
+
+
 def _named(of: Dossier, code: DutyCode, name: str, topic: str) -> tuple[str, str | None]:
     """Return a duty's name and clause, those of its deadline if it has one; no clause: no duty."""
     deadline = of.deadline(code)
-    return (deadline.name, deadline.clause) if deadline else (name, of.asked(topic))
+    return (_translated(deadline.name), deadline.clause) if deadline else (name, of.asked(topic))
 
 
 # The parts of the year
@@ -167,7 +184,8 @@ def leadership(of: Dossier) -> Iterator[Duty]:
             and r.facts.from_day <= of.ends_on and r.facts.to_day >= of.starts_on
         ]  # fmt: skip
         done = done_by(terms, lambda e: max(e.from_day, first))
-        yield duty(of, f"LEADERSHIP_{role}", f"Phân công {name}", clause, owed, when, done)
+        title = phrase("Phân công {role}", role=phrase(name))
+        yield duty(of, f"LEADERSHIP_{role}", title, clause, owed, when, done)
 
 
 def conferences(of: Dossier) -> Iterator[Duty]:
@@ -177,7 +195,7 @@ def conferences(of: Dossier) -> Iterator[Duty]:
     """
     for code, kind in CONFERENCES.items():
         when = of.due(code)
-        name, clause = _named(of, code, kind.viet.capitalize(), f"meeting.{code.lower()}")
+        name, clause = _named(of, code, capitalised(phrase(kind.viet)), f"meeting.{code.lower()}")
         sitting = of.sitting(kind)
         if when is None and sitting is None and (of.deadline(code) or clause is None):
             continue  # the season has no such day, and nobody speaks of the conference
@@ -206,9 +224,11 @@ def _concurrence(
     clause = of.asked("meeting.concurrence")
     when = Due(clause, last, last) if last else None
     agreed = [r for r in sitting.agreed if r.facts.on_day == day] if sitting else []
+    name = phrase(
+        "Thống nhất với Hội đồng nội dung, thời gian {meeting}", meeting=phrase(kind.viet)
+    )
     yield duty(
-        of, f"CONCURRENCE_{kind.value}", f"Thống nhất với Hội đồng nội dung, thời gian {kind.viet}",
-        clause, _head(of, day), when, done_by(agreed),
+        of, f"CONCURRENCE_{kind.value}", name, clause, _head(of, day), when, done_by(agreed),
         rests_on=sitting.word.position if sitting and sitting.word else None,
     )  # fmt: skip
 
@@ -217,11 +237,13 @@ def criteria(of: Dossier) -> Iterator[Duty]:
     """The criteria, issued by the Head and reported (B.I); the guidance sets no day."""
     owed = _head(of, None)
     issued = list(of.of(CriteriaSetIssued, "criteria"))
-    name, clause = _named(of, "CRITERIA", "Ban hành bộ tiêu chí", "criteria.scale")
+    name, clause = _named(of, "CRITERIA", phrase("Ban hành bộ tiêu chí"), "criteria.scale")
     if clause:
         yield duty(of, "CRITERIA", name, clause, owed, of.due("CRITERIA"), done_by(issued))
     clause = of.asked("criteria.report")
     office = of.rules.name_of("DISTRICT")
+    office = phrase(office) if of.rules.is_shipped else office
+    name = phrase("Báo cáo bộ tiêu chí với {office} và Hội đồng", office=office)
     for version in issued if clause and of.rules.scoring.review else ():
         group = version.stream.split("/")[3]
         reports = [
@@ -232,7 +254,7 @@ def criteria(of: Dossier) -> Iterator[Duty]:
             done_by(r for r in reports if to in r.facts.to) for to in ("DISTRICT", "COUNCIL")
         )
         yield duty(
-            of, "CRITERIA_REPORT", f"Báo cáo bộ tiêu chí với {office} và Hội đồng", clause, owed,
+            of, "CRITERIA_REPORT", name, clause, owed,
             None, done, part=f"{group}-{version.facts.version}", rests_on=version.position,
         )  # fmt: skip
 
@@ -256,8 +278,13 @@ def reprimands(of: Dossier) -> Iterator[Duty]:
         sent = [r for r in batches if r.facts.month == of_month]
         sent = [r for r in sent if not r.facts.is_day_assumed] or sent
         sent = [r for r in sent if timeliness(r.facts.sent_on, when).timing == "IN_TIME"] or sent
+        name = phrase(
+            "{duty}: tháng {month}",
+            duty=_translated(of.rules.windows[0].name),
+            month=both(f"{month:%m/%Y}", of_month),
+        )
         owed = duty(
-            of, "REPRIMANDS", f"{of.rules.windows[0].name}: tháng {month:%m/%Y}", when.clause,
+            of, "REPRIMANDS", name, when.clause,
             Owed(role=Role.OFFICE), when, done_by(sent, lambda e: e.sent_on), part=of_month,
         )  # fmt: skip
         is_untimed = owed.state in {"TOO_EARLY", "LATE"} and all(
@@ -285,7 +312,7 @@ def party_ratings(of: Dossier) -> Iterator[Duty]:
             by_unit[unit].append(rating)
     for unit in of.members_on(when.last if when else of.ends_on):
         yield duty(
-            of, "PARTY_RATING", "Cung cấp xếp loại tổ chức đảng", clause,
+            of, "PARTY_RATING", phrase("Cung cấp xếp loại tổ chức đảng"), clause,
             Owed(role=rater), when,
             done_by(by_unit[unit]), cutoff=True, unit=unit,
         )  # fmt: skip
@@ -301,8 +328,9 @@ def papers(of: Dossier) -> Iterator[Duty]:
     clause = at_signing or of.asked("year.programme")
     for kind in ADOPTED if clause else ():
         of_kind = [r for r in adopted if r.facts.kind == kind]
+        name = phrase("Thông qua {document}", document=phrase(VIET_ADOPTED[kind]))
         yield duty(
-            of, f"ADOPT_{kind}", f"Thông qua {VIET_ADOPTED[kind]}", clause, owed,
+            of, f"ADOPT_{kind}", name, clause, owed,
             when if at_signing and kind != "PROGRAMME" else None,
             done_by(of_kind, lambda e: e.adopted_on),
         )  # fmt: skip
@@ -311,7 +339,7 @@ def papers(of: Dossier) -> Iterator[Duty]:
     for unit in of.members_on(first) if clause else ():
         signed = [r for r in pledges if unit in r.facts.signers]
         yield duty(
-            of, "PLEDGE", "Ký giao ước thi đua", clause,
+            of, "PLEDGE", phrase("Ký giao ước thi đua"), clause,
             Owed(role=Role.MEMBER, code=unit), when, done_by(signed, lambda e: e.adopted_on),
             unit=unit,
         )  # fmt: skip
@@ -322,17 +350,19 @@ def models(of: Dossier) -> Iterator[Duty]:
 
     The shipped regulations have them registered with both the council and the Head.
     """
-    name, clause = _named(of, "MODELS", "Đăng ký mô hình, chuyên đề thi đua", "model.register")
+    name, clause = _named(
+        of, "MODELS", phrase("Đăng ký mô hình, chuyên đề thi đua"), "model.register"
+    )
     when = of.due("MODELS")
     if clause is None or (when is None and of.deadline("MODELS")):
         return  # a season without that day asks for none
     known = list(of.of(ModelRegistered, "year"))
     for unit in of.members_on(when.last if when else of.ends_on):
         own = [r for r in known if r.facts.unit == unit]
-        both = [[r for r in own if to in r.facts.sent_to] for to in ("COUNCIL", "HEAD")]
+        to_each = [[r for r in own if to in r.facts.sent_to] for to in ("COUNCIL", "HEAD")]
         done = done_by_all(
             done_by(sent, lambda e: e.registered_on)
-            for sent in (both if of.rules.is_shipped else [own])
+            for sent in (to_each if of.rules.is_shipped else [own])
         )
         yield duty(
             of, "MODELS", name, clause, Owed(role=Role.MEMBER, code=unit), when, done, unit=unit,
@@ -347,7 +377,8 @@ def periodic_reports(of: Dossier) -> Iterator[Duty]:
     """
     for period, code in _REPORTS.items():
         sent = [r for r in of.of(ReportSubmitted, "year") if r.facts.period == period]
-        name, clause = _named(of, code, f"Báo cáo định kỳ {VIET_PERIOD[period]}", "year.report")
+        name = phrase("Báo cáo định kỳ {period}", period=phrase(VIET_PERIOD[period]))
+        name, clause = _named(of, code, name, "year.report")
         if when := of.due(code):
             for unit in of.members_on(when.last):
                 own = (r for r in sent if r.facts.unit == unit and not r.facts.of_cluster)
@@ -368,7 +399,7 @@ def self_scores(of: Dossier) -> Iterator[Duty]:
 
     A unit that left before the season's end is listed if it sent one while it was a member.
     """
-    name, _ = _named(of, "SELF_SCORE", "Gửi điểm tự chấm", "score.self")
+    name, _ = _named(of, "SELF_SCORE", phrase("Gửi điểm tự chấm"), "score.self")
     clause, when, rests_on = of.self_score_clause, of.due("SELF_SCORE"), None
     own = [r for r in of.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
     if when is None and own and own[-1].facts.self_score_due and of.rules.scoring.self:
@@ -407,7 +438,7 @@ def results(of: Dossier) -> Iterator[Duty]:
     council = {unit: [r for r in notices[unit] if _to_council(r)] for unit in members}
     if clause := of.notice_clause:
         lead = None if of.rules.is_shipped else of.rules.lead("NOTICE")  # theirs names two duties
-        name = lead.name if lead else "Thông báo kết quả rà soát tới đơn vị thành viên"
+        name = lead.name if lead else phrase("Thông báo kết quả rà soát tới đơn vị thành viên")
         for unit in members:
             done = done_by(
                 r for r in notices[unit]
@@ -416,8 +447,8 @@ def results(of: Dossier) -> Iterator[Duty]:
             yield duty(of, "NOTICE", name, clause, owed, notice, done, unit=unit, **counted)
     if of.rules.scoring.review and (clause := of.asked("score.report")):
         yield duty(
-            of, "NOTICE_COUNCIL", "Báo cáo kết quả rà soát với Hội đồng", clause, owed, notice,
-            done_by_all(done_by(council[unit]) for unit in members),
+            of, "NOTICE_COUNCIL", phrase("Báo cáo kết quả rà soát với Hội đồng"), clause, owed,
+            notice, done_by_all(done_by(council[unit]) for unit in members),
             begun=any(council[unit] for unit in members), **counted,
         )  # fmt: skip
     if not (has_meeting(of.rules, "PREPARATORY") and (clause := of.agreement_clause)):
@@ -425,8 +456,9 @@ def results(of: Dossier) -> Iterator[Duty]:
     if of.skipped_preparatory:  # a finding; neither it nor its report can be made up for
         return
     lead = of.rules.lead("PREPARATORY")
+    name = _translated(lead.name) if lead else phrase("Họp thống nhất điểm")
     yield duty(
-        of, "PREPARATORY", lead.name if lead else "Họp thống nhất điểm", clause, owed, preparatory,
+        of, "PREPARATORY", name, clause, owed, preparatory,
         _held(of.sitting(MeetingKind.PREPARATORY)),
         begun=_met(of.sitting(MeetingKind.PREPARATORY)), **counted,
     )  # fmt: skip
@@ -444,9 +476,10 @@ def results(of: Dossier) -> Iterator[Duty]:
         by_report = done_by((r for r in sent if unit in r.facts.units), lambda e: e.sent_on)
         known = [d for d in (done_by(notices_since), by_report) if d]
         reports.append(min(known, key=lambda d: d.on, default=None))
+    name = phrase("Báo cáo Thường trực Hội đồng kết quả đã thống nhất, trước hội nghị")
     yield duty(
-        of, "AGREED_REPORT", "Báo cáo Thường trực Hội đồng kết quả đã thống nhất, trước hội nghị",
-        clause, owed, Due(clause, day - _ONE_DAY, day - _ONE_DAY) if day else None,
+        of, "AGREED_REPORT", name, clause, owed,
+        Due(clause, day - _ONE_DAY, day - _ONE_DAY) if day else None,
         done_by_all(reports), begun=any(reports), **counted,
     )  # fmt: skip
 
@@ -465,8 +498,9 @@ def next_year(of: Dossier) -> Iterator[Duty]:
             and of.starts_on <= r.on and conference is not None
             and r.facts.meeting in {None, conference.stream}
         ]  # fmt: skip
+        title = phrase("Giới thiệu {role} năm sau tại hội nghị tổng kết", role=phrase(name))
         yield duty(
-            of, f"NEXT_{role}", f"Giới thiệu {name} năm sau tại hội nghị tổng kết", clause,
+            of, f"NEXT_{role}", title, clause,
             _head(of, day), Due(clause, day, day) if day else None, done_by(introduced),
             rests_on=conference.word.position if conference and conference.word else None,
             at_latest=of.unnamed_until is not None,
@@ -475,7 +509,7 @@ def next_year(of: Dossier) -> Iterator[Duty]:
 
 def verification(of: Dossier) -> Iterator[Duty]:
     """The council's own look at each card (B.II.3)."""
-    name, clause = _named(of, "REVIEW", "Tổng hợp, thẩm định điểm", "score.council")
+    name, clause = _named(of, "REVIEW", phrase("Tổng hợp, thẩm định điểm"), "score.council")
     when = of.due("REVIEW")
     for unit in of.members_on(of.ends_on) if clause else ():
         if unit in of.without_card:

@@ -20,6 +20,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.meeting import AttendanceDetailed, ContentRecorded, MeetingHeld
 from ledger.aggregates.scorecard import ChangesConfirmed, ScoresAgreed
+from ledger.english.phrases import phrase
 from ledger.kernel.events import Event
 from ledger.projections.events import cluster_of
 from ledger.questions.working_year.dossier import Dossier
@@ -33,7 +34,7 @@ DISPUTE_ENDS = (
 
 
 class LackingStep(NamedTuple):
-    """What a kind of finding misses, in Vietnamese, and whether a cluster has any record of it."""
+    """What a kind of finding misses, and whether a cluster has any record of it."""
 
     name: str
     is_recorded: Callable[[Dossier], bool]
@@ -76,17 +77,21 @@ def _has_next_cluster(of: Dossier) -> bool:
 
 
 LACKING: Mapping[str, LackingStep] = {
-    "WITHOUT_DEPUTY": LackingStep("cấp phó cùng rà soát", _has_deputy),
-    "NOT_AGREED": LackingStep("thống nhất điểm", _any("scorecard", ScoresAgreed)),
-    "NOT_ESCALATED": LackingStep("báo cáo ý kiến khác nhau", _any("dispute", *DISPUTE_ENDS)),
-    "DECISION_NOT_TOLD": LackingStep(
-        "thông báo quyết định của Hội đồng", _any("dispute", CouncilDecisionNotified)
+    "WITHOUT_DEPUTY": LackingStep(phrase("cấp phó cùng rà soát"), _has_deputy),
+    "NOT_AGREED": LackingStep(phrase("thống nhất điểm"), _any("scorecard", ScoresAgreed)),
+    "NOT_ESCALATED": LackingStep(
+        phrase("báo cáo ý kiến khác nhau"), _any("dispute", *DISPUTE_ENDS)
     ),
-    "FLAWED_DECISION": LackingStep("phiên họp Hội đồng biểu quyết ý kiến", _has_council_vote),
-    "FEW_SESSIONS": LackingStep("các hội nghị", _any("meeting", MeetingHeld)),
-    "NOT_TREATED": LackingStep("nội dung hội nghị", _any("meeting", ContentRecorded)),
-    "NO_OBSERVER": LackingStep("đại diện Hội đồng dự họp", _has_observer),
-    "WITHOUT_CLUSTER": LackingStep("cụm, khối mới của các đơn vị", _has_next_cluster),
+    "DECISION_NOT_TOLD": LackingStep(
+        phrase("thông báo quyết định của Hội đồng"), _any("dispute", CouncilDecisionNotified)
+    ),
+    "FLAWED_DECISION": LackingStep(
+        phrase("phiên họp Hội đồng biểu quyết ý kiến"), _has_council_vote
+    ),
+    "FEW_SESSIONS": LackingStep(phrase("các hội nghị"), _any("meeting", MeetingHeld)),
+    "NOT_TREATED": LackingStep(phrase("nội dung hội nghị"), _any("meeting", ContentRecorded)),
+    "NO_OBSERVER": LackingStep(phrase("đại diện Hội đồng dự họp"), _has_observer),
+    "WITHOUT_CLUSTER": LackingStep(phrase("cụm, khối mới của các đơn vị"), _has_next_cluster),
 }
 """By the code of the finding. Steps towards awards are judged in `awarding/recorded_steps.py`."""
 LACKING_NAMES = {code: step.name for code, step in LACKING.items()} | STEP_NAMES

@@ -21,15 +21,17 @@ from ledger.aggregates.award.award import needs_review
 from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.guidance import Guidance, QuotaTieDecided
 from ledger.aggregates.scorecard import Scorecard
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined, prefer_english
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_grounds import AwardGrounds, case_without, facts_after, relied
 from ledger.questions.awarding.award_register import case_of_award
 from ledger.questions.awarding.lowering import lost_place, lowered_once
 from ledger.questions.awarding.nominations import Dropped, dropped_in, was_nominated
 from ledger.questions.awarding.place_views import outside_places
 from ledger.questions.awarding.recorded_steps import steps_in, unrecorded
+from ledger.questions.quotations import award_named, event_quoted, verdict_quoted
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
 from ledger.rulebook.awarding import AwardCase, Contradiction, contradictions, void_grounds
@@ -37,7 +39,11 @@ from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
 
 _TOLD_APART = frozenset({"AGAINST_RULES", "OVER_QUOTA"})
 """What has findings of its own."""
-_STAGES = {"GRANTED": "được tặng", "PROPOSED": "được đề nghị", "NOMINATED": "được suy tôn"}
+_STAGES = {
+    "GRANTED": phrase("được tặng"),
+    "PROPOSED": phrase("được đề nghị"),
+    "NOMINATED": phrase("được suy tôn"),
+}
 """The steps that take a place, the furthest first."""
 _Gap = tuple[AnyRecorded, AwardCase, str]
 """The event with which a contradiction arose, the award's case then, and the code."""
@@ -56,7 +62,7 @@ def awards(of: Dossier) -> Iterator[Finding]:
             yield Finding(
                 code="AGAINST_RULES",
                 clause=clause_of(recorded, of.rules) or clause_about("award.conditions"),
-                rule="R-26", says=recorded.facts.words() + void,
+                rule="R-26", says=phrase("{step}{void}", step=_against_rules(recorded), void=void),
                 unit=Award.part(recorded.stream, "unit"),
                 positions=(recorded.position, *recorded.facts.verdict.positions),
                 arose_on=recorded.on, **cured(_cancelled(of, recorded)),
@@ -68,10 +74,26 @@ def awards(of: Dossier) -> Iterator[Finding]:
         yield Finding(
             code="MOVED_AFTER_AWARD",
             clause=clause_of(flagged, of.rules) or clause_about("award.decide"),
-            rule="R-27", says=flagged.facts.words(), unit=Award.part(flagged.stream, "unit"),
+            rule="R-27", says=_to_review(flagged.facts), unit=Award.part(flagged.stream, "unit"),
             positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
             arose_on=flagged.on, **cured(cures),
         )  # fmt: skip
+
+
+def _against_rules(step: AnyRecorded) -> str:
+    verdict = prefer_english(verdict_quoted(step.facts.verdict, step.facts.said))
+    quoted = event_quoted(step.facts)
+    return both(quoted, f"{prefer_english(quoted)}, against the verdict of that day: {verdict}")
+
+
+def _to_review(flag: AwardReviewFlagged) -> str:
+    award = prefer_english(award_named(flag.said.award(flag.level)))
+    then, now = (prefer_english(verdict_quoted(v, flag.said)) for v in (flag.before, flag.after))
+    return both(
+        flag.words(),
+        f"{award}, granted in event {flag.decided}, was flagged for review because of event "
+        f"{flag.because_of}. When granted: {then}. After that event: {now}",
+    )
 
 
 def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
@@ -101,10 +123,11 @@ def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
         if e.model_copy(update=judged).against_rules or of.void & grounds:
             yield one
         elif type(e) is AwardDecided:
-            says = (
-                f"{one.unit}, {e.said.award(e.level)}: khi tặng ngày {viet_day(step.on)} "
-                f"{then.words(e.said)}; theo việc xảy ra sau đó thì {e.verdict.words(e.said)}"
-            )
+            says = phrase(
+                "{unit}, {award}: khi tặng ngày {day} {then}; theo việc xảy ra sau đó thì {now}",
+                unit=one.unit, award=award_named(e.said.award(e.level)), day=step.on,
+                then=verdict_quoted(then, e.said), now=verdict_quoted(e.verdict, e.said),
+            )  # fmt: skip
             yield replace(one, code="MOVED_AFTER_AWARD", rule=one.rule and "R-27", says=says)
 
 
@@ -140,9 +163,12 @@ def unflagged(of: Dossier) -> Iterator[Finding]:
                 continue
             yield Finding(
                 code="MOVED_AFTER_AWARD", clause=clause_about("award.decide"), rule="R-27",
-                says=f"{unit}, {grant.facts.said.award(level)}: được tặng khi có "
-                f"{viet(grounds.then.points)} điểm, nay là {viet(now.points)} điểm; "
-                "chưa đánh dấu xem xét lại",
+                says=phrase(
+                    "{unit}, {award}: được tặng khi có {then} điểm, nay là {now} điểm; "
+                    "chưa đánh dấu xem xét lại",
+                    unit=unit, award=award_named(grant.facts.said.award(level)),
+                    then=grounds.then.points, now=now.points,
+                ),
                 unit=unit, positions=(grant.position, cause.position),
                 arose_on=max(grant.on, cause.on), **cured(cancelled),
             )  # fmt: skip
@@ -243,8 +269,11 @@ def _excess(of: Dossier, states: Mapping[str, Award], level: Level, quota: int) 
         decided = {states[unit].decisions[level].position for unit in units if stage == "GRANTED"}
         grants = (r.facts for r in of.of(AwardDecided, "award") if r.position in decided)
         papers = "; ".join(dict.fromkeys(grant.document.printed for grant in grants))
-        says = f": số suất là {quota}, nhưng {len(units)} đơn vị {verb} là {', '.join(units)}"
-        return f"{says} ({papers})" if papers else says
+        return phrase(
+            ": số suất là {quota}, nhưng {count} đơn vị {stage} là {units}{papers}",
+            quota=quota, count=len(units), stage=verb, units=units,
+            papers=papers and f" ({papers})",
+        )  # fmt: skip
     return ""
 
 
@@ -275,12 +304,14 @@ def unequal_ties(of: Dossier) -> Iterator[Finding]:
         if len({figures.get(unit) for unit in cards}) < 2:  # noqa: PLR2004 — alike means one total
             continue
         later = [r for r in decided[n:] if r.facts.level == recorded.facts.level]
-        award = recorded.facts.said.award(recorded.facts.level)
-        named = "; ".join(f"{unit} {viet(points)}" for unit, points in totals.items())
+        award = award_named(recorded.facts.said.award(recorded.facts.level))
+        units = [phrase("{unit} {points}", unit=unit, points=totals[unit]) for unit in totals]
         yield Finding(
             code="UNEQUAL_TIE", clause=clause_about("award.quota"), rule="R-25",
-            says=f"Hội đồng quyết định thứ tự xét {award} giữa các đơn vị "
-            f"không ngang điểm: {named}",
+            says=phrase(
+                "Hội đồng quyết định thứ tự xét {award} giữa các đơn vị không ngang điểm: {units}",
+                award=award, units=joined("; ", units),
+            ),
             positions=(recorded.position,), arose_on=recorded.on, **cured(later),
         )  # fmt: skip
 
@@ -310,9 +341,11 @@ def _finding(
     since: AnyRecorded,
     by: AnyRecorded | None,
 ) -> Finding:
+    says = phrase(
+        "{unit}, {award}: {says}", unit=unit, award=award_named(award), says=contradiction.says
+    )
     return Finding(
-        code=contradiction.code, clause=contradiction.clause, rule="R-26",
-        says=f"{unit}, {award}: {contradiction.says}", unit=unit,
+        code=contradiction.code, clause=contradiction.clause, rule="R-26", says=says, unit=unit,
         positions=tuple(dict.fromkeys((since.position, *contradiction.positions))),
         only_unrecorded=not contradiction.serious,
         arose_on=since.on, **cured([by] if by else []),
@@ -326,7 +359,10 @@ def _over(
     award = of.rules.awards[of.rules.rank[level]]
     return Finding(
         code="OVER_QUOTA", clause=clause_about("award.quota") if guided else award.clause,
-        says=f"Cụm, khối có nhiều hơn {quota} đơn vị cho {of.rules.award_name(level)} "
-        f"theo {'hướng dẫn hằng năm' if guided else 'quy định'}",
+        says=phrase(
+            "Cụm, khối có nhiều hơn {quota} đơn vị cho {award} theo hướng dẫn hằng năm" if guided
+            else "Cụm, khối có nhiều hơn {quota} đơn vị cho {award} theo quy định",
+            quota=quota, award=award_named(of.rules.award_name(level)),
+        ),
         rule="R-25", positions=(since.position,), arose_on=since.on, **cured([by] if by else []),
     )  # fmt: skip

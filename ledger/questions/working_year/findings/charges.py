@@ -22,11 +22,14 @@ from ledger.aggregates.scorecard import (
     ScoreVerified,
 )
 from ledger.aggregates.scorecard.movements import is_early
+from ledger.english.phrases import phrase
 from ledger.kernel.actors import Role
-from ledger.kernel.values import Points, counted, viet, viet_day
+from ledger.kernel.bilingual import joined
+from ledger.kernel.values import Points
 from ledger.projections.criteria import line_of
 from ledger.projections.reprimand_account import LineCost, accounts
 from ledger.projections.reprimand_citations import ScoreGround
+from ledger.questions.quotations import days_in_english
 from ledger.questions.scoring.reprimand_states import (
     ApplicationTold,
     ReprimandTold,
@@ -83,7 +86,7 @@ class ChargedCard:
     `proposed` is their sum, without what the council returned, and `room` what may still be taken,
     both within the scale's `limit` on deductions.
     `to_apply` is what the card lacks, apart from reprimands that are yet to be applied.
-    `differs` says in Vietnamese how the card departs from the tariffs, since the day `since`.
+    `differs` says how the card departs from the tariffs, since the day `since`.
     `undecided` are the charges that would apply if a leader of unknown post is a chief or a deputy.
     """
 
@@ -106,7 +109,10 @@ def off_tariff(of: Dossier) -> Iterator[Finding]:
         if card.differs and card.since:
             yield Finding(
                 code="OFF_TARIFF", clause=card.charges[0].clause, rule="",
-                says=f"Điểm trừ của {card.unit} khác mức quy định: {card.differs}", unit=card.unit,
+                unit=card.unit,
+                says=phrase(
+                    "Điểm trừ của {unit} khác mức quy định: {how}", unit=card.unit, how=card.differs
+                ),
                 positions=tuple(sorted({at for one in card.charges for at in one.positions})),
                 arose_on=card.since,
             )  # fmt: skip
@@ -163,7 +169,10 @@ def _disciplines(
             recorded = events[one.positions[0]]
             document = recorded.facts.document
             charge = Charge(
-                says=f"Kỷ luật {DISCIPLINES[one.form]}, theo {document.printed}",
+                says=phrase(
+                    "Kỷ luật {form}, theo {document}",
+                    form=phrase(DISCIPLINES[one.form]), document=document.printed,
+                ),
                 points=abs(tariff.points), clause=tariff.clause, on=recorded.on,
                 positions=(recorded.position,),
             )  # fmt: skip
@@ -187,9 +196,12 @@ def _late_reports(of: Dossier) -> Iterator[tuple[str, Charge]]:
         late = duty.code in REPORTS and duty.state in {"LATE", "MISSING"}
         tariff = for_late_report(of.rules, duty.days) if late else None
         if tariff and duty.unit and duty.owed.role is Role.MEMBER:
-            how = "gửi muộn" if duty.done_on else "chưa gửi, quá hạn"
             yield duty.unit, Charge(
-                says=f"{duty.name} (hạn {viet_day(duty.last)}): {how} {counted(duty.days)} ngày",
+                says=phrase(
+                    "{duty} (hạn {due}): gửi muộn {days} ngày" if duty.done_on
+                    else "{duty} (hạn {due}): chưa gửi, quá hạn {days} ngày",
+                    duty=duty.name, due=duty.last, days=days_in_english(duty.days),
+                ),
                 points=abs(tariff.points), clause=tariff.clause, positions=duty.done_by,
                 on=duty.last + timedelta(days=tariff.from_days or 1),
             )  # fmt: skip
@@ -220,19 +232,25 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
         is_short = least + spare < one.due and room != _NOTHING
         if one.application and (least > one.points or is_short):
             most = sum((line.most for line in one.lines), _NOTHING)
-            taken = viet(least) if least == most else f"từ {viet(least)} đến {viet(most)}"
-            says = f"{one.says} đã trừ {taken} điểm, mức là {viet(one.points)} điểm"
+            says = phrase(
+                "{charge} đã trừ {least} điểm, mức là {tariff} điểm" if least == most
+                else "{charge} đã trừ từ {least} đến {most} điểm, mức là {tariff} điểm",
+                charge=one.says, least=least, most=most, tariff=one.points,
+            )  # fmt: skip
             differences.append((days.get(one.application.position, of.on), says))
     if to_apply and not differences and card.stage in _PAST_REVIEW:
         ends = (r for r in card.past if isinstance(r.facts, _ENDS_REVIEW))
         ended = min(r.on for r in ends if not is_early(r.facts))
-        named = "; ".join(f"{one.says}: {viet(one.due)}" for one in due if one.due)
-        says = f"đã trừ {viet(deducted)} điểm, mức là {viet(in_all(due))} điểm ({named})"
+        owed = [phrase("{what}: {points}", what=one.says, points=one.due) for one in due if one.due]
+        says = phrase(
+            "đã trừ {deducted} điểm, mức là {tariff} điểm ({charges})",
+            deducted=deducted, tariff=in_all(due), charges=joined("; ", owed),
+        )  # fmt: skip
         differences.append((max(ended, *(one.on for one in due)), says))
     return ChargedCard(
         unit=unit, regulation=of.rules.id, charges=tuple(charges), proposed=in_all(charges),
         deducted=deducted, to_apply=to_apply, limit=limit, room=room,
-        differs="; ".join(says for _, says in differences) or None,
+        differs=joined("; ", (says for _, says in differences)) or None,
         since=min((day for day, _ in differences), default=None),
     )  # fmt: skip
 

@@ -2,10 +2,15 @@
 
 from collections.abc import Iterator
 
+from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import Body
 from ledger.aggregates.complaint import Complaint, ComplaintDecided
 from ledger.aggregates.council import Council
+from ledger.english import english
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning
+from ledger.kernel.bilingual import both
+from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.questions.organising.season_streams import streams_of
@@ -17,13 +22,16 @@ _ABOVE["COMMUNE"] = _ABOVE["DISTRICT"]  # a commune grants its own awards in tha
 
 
 def beyond_authority(read: Reckoning | Ledger, by: str, award: AnyRecorded) -> str | None:
-    """Return in Vietnamese that the award is a higher body's than the decider; None if not."""
+    """Return the sentence that the award is a higher body's than the decider; None if not."""
     level = read.state(Body, by).kind or read.state(Council, by).level
     if award.facts.authority not in _ABOVE.get(level or "", ()):
         return None
-    return (
-        f"Quyết định bị khiếu nại là của {award.facts.said.body(award.facts.authority)}, "
-        "nhưng nơi giải quyết khiếu nại là cấp dưới"
+    body = award.facts.said.body(award.facts.authority)
+    return phrase(
+        "Quyết định bị khiếu nại là của {body}, nhưng nơi giải quyết khiếu nại là cấp dưới",
+        body=body
+        if award.facts.wording
+        else both(body, english(names_of(Authority)[award.facts.authority])),
     )
 
 

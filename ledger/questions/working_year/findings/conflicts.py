@@ -7,6 +7,7 @@ from datetime import date
 from ledger.aggregates.award import Award
 from ledger.aggregates.grade import UnitGrade
 from ledger.aggregates.scorecard import Scorecard
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import standing
 from ledger.projections.events import cluster_of
@@ -39,7 +40,7 @@ def conflicting_grounds(read: Reckoning, of: Dossier) -> Iterator[Finding]:
         yield from (finding(one, unit, {}) for one in on_other_criteria(read, card))
     for unit, one in _outside_clusters(read, of.code, of.on):
         conflict = out_of_order(one)
-        conflict = replace(conflict, says=f"{unit}: {conflict.says}")
+        conflict = replace(conflict, says=phrase("{unit}: {says}", unit=unit, says=conflict.says))
         yield finding(conflict, None, cured(filter(None, [one.ended_by])))
     for valid in of.streams.values():
         # Of two events that share several lines, one that is still open is told.

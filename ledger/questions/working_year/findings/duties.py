@@ -8,8 +8,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import timedelta
 
+from ledger.english.phrases import phrase
 from ledger.kernel.events import EnteredInError
-from ledger.kernel.values import counted, viet_day
+from ledger.questions.quotations import days_in_english
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import Duty, duties
 from ledger.questions.working_year.duties.duty import NOT_KNOWN
@@ -28,18 +29,25 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
         arose = duty.done_on if early and duty.done_on else duty.due.boundary + _ONE_DAY
         if duty.done_on == duty.due.boundary:
             arose = duty.due.boundary
-        unknown = f"{_about(duty)}, hạn đến hết ngày {viet_day(duty.due.last)}: {NOT_KNOWN}"
+        facts = {"about": _about(duty), "last": duty.due.last}
+        says = phrase(
+            _MISSED[duty.state],
+            days=days_in_english(duty.days),
+            opens=duty.due.opens or "",
+            **facts,
+        )
+        if note := duty.note:
+            says = phrase("{says}; {note}", says=says, note=note)
+        unknown = ""
+        if duty.before_ledger:
+            unknown = phrase("{about}, hạn đến hết ngày {last}: {state}", state=NOT_KNOWN, **facts)
         yield Finding(
             code=f"{duty.state}_{duty.code}", clause=duty.clause,
-            rule=_RULES.get(duty.code, "R-06"),
-            says=_MISSED[duty.state].format(
-                about=_about(duty), days=counted(duty.days), last=viet_day(duty.due.last),
-                opens=viet_day(duty.due.opens) if duty.due.opens else "",
-            ) + (f"; {note}" if (note := duty.note) else ""),
+            rule=_RULES.get(duty.code, "R-06"), says=says,
             unit=duty.unit, positions=(*(p for p in (duty.rests_on,) if p), *duty.done_by),
             arose_on=arose, cured_on=duty.done_on if mended else None,
             cured_by=duty.done_by if mended else (), before_ledger=duty.before_ledger,
-            as_unknown=unknown if duty.before_ledger else "",
+            as_unknown=unknown,
         )  # fmt: skip
 
 
@@ -61,23 +69,28 @@ def voided_before_ledger(of: Dossier, known: Iterable[Duty]) -> Iterator[Finding
         if duty and duty.due and met.done_on and void:
             yield Finding(
                 code=f"VOIDED_{duty.code}", clause=duty.clause, rule=_RULES.get(duty.code, "R-06"),
-                says=f"Đã bỏ vì ghi nhầm, chưa ghi lại: {_about(duty)}, từng ghi là làm ngày "
-                f"{viet_day(met.done_on)}, hạn đến hết ngày {viet_day(duty.last)}",
+                says=phrase(
+                    "Đã bỏ vì ghi nhầm, chưa ghi lại: {about}, từng ghi là làm ngày {day}, "
+                    "hạn đến hết ngày {last}",
+                    about=_about(duty), day=met.done_on, last=duty.last,
+                ),
                 unit=duty.unit, positions=tuple(sorted(void)),
                 arose_on=duty.due.boundary + _ONE_DAY,
             )  # fmt: skip
 
 
 def _about(duty: Duty) -> str:
-    return f"{duty.name} ({duty.unit})" if duty.unit else duty.name
+    return phrase("{duty} ({unit})", duty=duty.name, unit=duty.unit) if duty.unit else duty.name
 
 
 _MISSED = {
-    "MISSING": "Quá hạn {days} ngày: {about}, hạn đến hết ngày {last}",
-    "LATE": "Muộn {days} ngày: {about}, hạn đến hết ngày {last}",
-    "SPECIAL": "Chỉ đúng hạn nếu là trường hợp đặc biệt: {about}, hạn đến hết ngày {last}",
-    "ON_BOUNDARY_DAY": "Đúng vào ngày mốc: {about}, phải xong trước ngày này (đến hết ngày {last})",
-    "TOO_EARLY": "Sớm {days} ngày: {about}, thời gian quy định bắt đầu từ ngày {opens}",
+    "MISSING": phrase("Quá hạn {days} ngày: {about}, hạn đến hết ngày {last}"),
+    "LATE": phrase("Muộn {days} ngày: {about}, hạn đến hết ngày {last}"),
+    "SPECIAL": phrase("Chỉ đúng hạn nếu là trường hợp đặc biệt: {about}, hạn đến hết ngày {last}"),
+    "ON_BOUNDARY_DAY": phrase(
+        "Đúng vào ngày mốc: {about}, phải xong trước ngày này (đến hết ngày {last})"
+    ),
+    "TOO_EARLY": phrase("Sớm {days} ngày: {about}, thời gian quy định bắt đầu từ ngày {opens}"),
 }
 _RULES = {
     "NOTICE": "R-13", "NOTICE_COUNCIL": "R-13", "PREPARATORY": "R-14", "AGREED_REPORT": "R-14",

@@ -18,6 +18,7 @@ class Finding:
     it rests on; a finding about what is missing may have none. `arose_on` is an effective date.
     `cured_on` and `cured_by` tell when and by what it was mended; None while it stands. `clause` is
     None where the regulation is silent, and only the shipped regulations have rule cards.
+    `says` is Vietnamese, and carries its English (`ledger.english.phrases`).
     """
 
     code: str

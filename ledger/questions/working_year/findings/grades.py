@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from operator import attrgetter
 
 from ledger.aggregates.grade import GradeDecided
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
@@ -24,10 +25,22 @@ def grades(of: Dossier) -> Iterator[Finding]:
             cures += [r for r in later if not _are_too_many(of, recorded, decided, r)]
         yield Finding(
             code="GRADE_AGAINST_RULES", clause=clause_of(recorded, of.rules), rule="",
-            says=recorded.facts.words(), unit=recorded.stream.split("/")[2],
+            says=_against_rules(recorded.facts), unit=recorded.stream.split("/")[2],
             positions=(recorded.position, *recorded.facts.by_rules.positions),
             arose_on=recorded.on, **cured(cures),
         )  # fmt: skip
+
+
+def _against_rules(decision: GradeDecided) -> str:
+    due = decision.by_rules
+    points = "" if due.points is None else f" for {due.points:.2f} points"
+    gives = f"{'at most ' * due.pending}«{due.name}»" if due.name else "no grade"
+    if decision.grade == due.grade:
+        gives += ", but not to so many tied units"
+    return both(
+        decision.words(),
+        f"Graded «{decision.name}» by {decision.document.printed};{points} the rules give {gives}",
+    )
 
 
 def _are_too_many(

@@ -9,12 +9,14 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 
 from ledger.aggregates.scorecard import Layer, Scorecard, ScoresAgreed, ScoreVerified
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, english_of
 from ledger.kernel.events import STREAMS, TOPICS, AnyRecorded, Event, State, standing, viet_stream
 from ledger.kernel.refusals import LedgerError
-from ledger.kernel.values import viet
 from ledger.projections.events import cluster_of
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
+from ledger.questions.quotations import event_quoted
 from ledger.questions.supposing.causes import gives, needs, rested_on
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding
@@ -39,8 +41,12 @@ def impossible_streams(of: Dossier) -> Iterator[Finding]:
                 if unit or (not units and cluster_of(step) in {None, of.cluster.code(1)}):
                     yield Finding(
                         code="IMPOSSIBLE_STREAM", clause=None, rule="", unit=unit,
-                        says=f"Sau khi bỏ hoặc khôi phục việc khác trong {viet_stream(stream)}, "
-                        f"«{step.facts.words()}» không còn đúng: {why}",
+                        says=phrase(
+                            "Sau khi bỏ hoặc khôi phục việc khác trong {stream}, «{event}» "
+                            "không còn đúng: {why}",
+                            stream=both(viet_stream(stream), stream),
+                            event=event_quoted(step.facts), why=why,
+                        ),
                         positions=(step.position,), arose_on=step.on,
                     )  # fmt: skip
                 break
@@ -49,13 +55,13 @@ def impossible_streams(of: Dossier) -> Iterator[Finding]:
 def _refusal(step: AnyRecorded, then: History, now: History, rules: Regulation) -> str:
     """Return why an aggregate would refuse a step only now, or lock a card at another total."""
     if step.corrects and any(r.position in step.corrects.replaced for r in now):
-        return "lần ghi nhầm mà việc này thay thế đã có hiệu lực trở lại"
+        return phrase("lần ghi nhầm mà việc này thay thế đã có hiệu lực trở lại")
     kind = STREAMS[kind_of(step.stream)]
     was, decided = (_decided(kind.folded(step.stream, past), step, rules) for past in (then, now))
     if isinstance(decided, LedgerError) and isinstance(was, Event):
-        return decided.says
+        return both(decided.says, english_of(decided.says) or "the ledger would now refuse it")
     if isinstance(decided, ScoresAgreed | ScoreVerified) and decided.total != step.facts.total:
-        return f"cộng lại được {viet(decided.total)} điểm"
+        return phrase("cộng lại được {total} điểm", total=decided.total)
     return ""
 
 
@@ -99,5 +105,8 @@ def _groundless(step: AnyRecorded, then: History, valid: History) -> str:
     loose = [("event", getattr(step.facts, name)) for name in step.facts.as_known]
     for key, why in (*needs(step, given), *rested_on(step, is_needed=True, in_scenarios=False)):
         if key in lost and key not in loose:
-            return f"{why.format(given[key])}, mà sự kiện đó là ghi nhầm"
+            return both(
+                f"{why.format(given[key])}, mà sự kiện đó là ghi nhầm",
+                f"it depends on event {given[key]}, which was entered in error",
+            )
     return ""

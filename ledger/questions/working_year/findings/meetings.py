@@ -11,14 +11,18 @@ from ledger.aggregates.meeting import (
     Meeting,
     MeetingHeld,
 )
+from ledger.english import english
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import viet_day
+from ledger.questions.quotations import capitalised, event_quoted
 from ledger.questions.working_year.dossier import Dossier, Sitting
 from ledger.questions.working_year.findings.finding import Finding, cured
 from ledger.rulebook.sessions import (
     CONTENTS,
     PARTICIPATION,
+    VIET_PART,
     names_delegates,
     observer_clause,
     untreated,
@@ -39,8 +43,11 @@ def quorum(of: Dossier) -> Iterator[Finding]:
         yield Finding(
             code="NO_QUORUM", clause=of.rules.quorum.clause if of.rules.quorum else None,
             rule="R-05",
-            says=f"{_name(sitting, held)} có {held.facts.present_count} trên "
-            f"{held.facts.members_count} thành viên, không đủ {part}/{whole}",
+            says=phrase(
+                "{meeting} có {present} trên {members} thành viên, không đủ {part}/{whole}",
+                meeting=_name(sitting, held), present=held.facts.present_count,
+                members=held.facts.members_count, part=part, whole=whole,
+            ),
             positions=(held.position,), arose_on=held.facts.held_on,
             **cured(later, lambda r: r.facts.held_on),
         )  # fmt: skip
@@ -60,7 +67,10 @@ def against_concurrence(of: Dossier) -> Iterator[Finding]:
             continue
         yield Finding(
             code="AGAINST_CONCURRENCE", clause=clause_about("meeting.concurrence"), rule="R-07",
-            says=f"{_name(sitting, held)} họp khi Hội đồng chưa thống nhất nội dung, thời gian",
+            says=phrase(
+                "{meeting} họp khi Hội đồng chưa thống nhất nội dung, thời gian",
+                meeting=_name(sitting, held),
+            ),
             positions=(last.position, held.position), arose_on=held.facts.held_on,
             **cured(agreed),
         )  # fmt: skip
@@ -79,9 +89,10 @@ def stayed_away(of: Dossier) -> Iterator[Finding]:
         for unit in held.facts.members:
             if unit in {*held.facts.present, *held.facts.absent_in_writing}:
                 continue
+            meeting = _name(sitting, held, low=True)
             yield Finding(
-                code="ABSENT", clause=PARTICIPATION, rule="R-05",
-                says=f"{unit} vắng {_name(sitting, held, low=True)}", unit=unit,
+                code="ABSENT", clause=PARTICIPATION, rule="R-05", unit=unit,
+                says=phrase("{unit} vắng {meeting}", unit=unit, meeting=meeting),
                 positions=(held.position,), arose_on=held.facts.held_on,
                 **cured(r for r in why if r.facts.unit == unit),
             )  # fmt: skip
@@ -98,16 +109,21 @@ def composition(of: Dossier) -> Iterator[Finding]:
         asked = names_delegates(sitting.kind.value, of.rules) or of.asked("meeting.attendance")
         for unit, (delegates, recorded) in last.items() if asked else ():
             if delegates.came and (delegates.lacking or delegates.right is False):
+                lacking = ", ".join(english(VIET_PART[part]) for part in delegates.lacking)
+                wrong = f"{unit} sent the wrong delegates{lacking and f' (missing: {lacking})'}"
                 yield Finding(
                     code="WRONG_COMPOSITION", clause=recorded.facts.happens_under(), rule="R-05",
-                    says=f"{_name(sitting, held)}: {delegates.words()}", unit=unit,
-                    positions=(recorded.position,), arose_on=held.facts.held_on,
+                    says=joined(": ", [_name(sitting, held), both(delegates.words(), wrong)]),
+                    unit=unit, positions=(recorded.position,), arose_on=held.facts.held_on,
                 )  # fmt: skip
         clause = observer_clause(sitting.kind.value, of.rules)
         if detailed and clause and not any(r.facts.council_observer for r in detailed):
             yield Finding(
                 code="NO_OBSERVER", clause=clause, rule="R-06",
-                says=f"{_name(sitting, held)} không ghi thành viên Hội đồng theo dõi cụm, khối dự",
+                says=phrase(
+                    "{meeting} không ghi thành viên Hội đồng theo dõi cụm, khối dự",
+                    meeting=_name(sitting, held),
+                ),
                 positions=tuple(r.position for r in detailed), arose_on=held.facts.held_on,
             )  # fmt: skip
 
@@ -124,8 +140,10 @@ def contents(of: Dossier) -> Iterator[Finding]:
             continue
         yield Finding(
             code="NOT_TREATED", clause=CONTENTS[kind], rule="R-06",
-            says=f"{_name(sitting, held)} chưa ghi nhận nội dung: "
-            f"{'; '.join(VIET_ITEM[item] for item in left)}",
+            says=phrase(
+                "{meeting} chưa ghi nhận nội dung: {items}", meeting=_name(sitting, held),
+                items=joined("; ", (phrase(VIET_ITEM[item]) for item in left)),
+            ),
             positions=(held.position, *(r.position for r in records)), arose_on=held.facts.held_on,
         )  # fmt: skip
 
@@ -141,8 +159,11 @@ def without_session(of: Dossier) -> Iterator[Finding]:
             continue
         yield Finding(
             code="NO_SESSION", clause=clause_about("cluster.quorum"), rule="R-05",
-            says=f"Cuộc họp {meeting.split('/')[2]} không còn được ghi nhận là đã họp, nhưng còn "
-            f"kết quả của nó: {recorded.facts.words()}",
+            says=phrase(
+                "Cuộc họp {meeting} không còn được ghi nhận là đã họp, nhưng còn kết quả của nó: "
+                "{event}",
+                meeting=meeting.split("/")[2], event=event_quoted(recorded.facts),
+            ),
             unit=codes[1] if kind in {"scorecard", "award"} else None,
             positions=(recorded.position,), arose_on=recorded.on,
         )  # fmt: skip
@@ -157,5 +178,5 @@ def _held(of: Dossier) -> Iterator[tuple[Sitting, AnyRecorded]]:
 
 
 def _name(sitting: Sitting, held: AnyRecorded, *, low: bool = False) -> str:
-    name = sitting.kind.viet if low else sitting.kind.viet.capitalize()
-    return f"{name} ngày {viet_day(held.facts.held_on)}"
+    name = phrase("{meeting} ngày {day}", meeting=phrase(sitting.kind.viet), day=held.facts.held_on)
+    return name if low else capitalised(name)

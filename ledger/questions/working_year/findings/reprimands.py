@@ -11,9 +11,11 @@ from itertools import pairwise
 
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied, Scorecard
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import VIETNAM, viet, viet_day
+from ledger.kernel.values import VIETNAM
 from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.scoring.reprimand_states import TURNS, ReprimandTold, reprimand_states
 from ledger.questions.working_year.dossier import Dossier
@@ -83,9 +85,13 @@ def resized(of: Dossier) -> Iterator[Finding]:
             )
             yield Finding(
                 code="REPRIMAND_RESIZED", clause=clause_about("reprimand.batch"), rule="R-28",
-                says=f"{e.document.printed} được ghi là trừ {viet(typed.size)} điểm của {unit}, "
-                f"nhưng sau khi sửa một việc trước đó thì trừ {viet(e.size)} điểm. Hãy «Sửa sai» "
-                f"lần áp dụng này (sự kiện số {r.position}) và ghi số điểm trừ đúng",
+                says=phrase(
+                    "{document} được ghi là trừ {typed} điểm của {unit}, nhưng sau khi sửa một "
+                    "việc trước đó thì trừ {size} điểm. Hãy «Sửa sai» lần áp dụng này (sự kiện số "
+                    "{event}) và ghi số điểm trừ đúng",
+                    document=e.document.printed, typed=typed.size, unit=unit, size=e.size,
+                    event=r.position,
+                ),
                 unit=unit, positions=(r.position,),
                 arose_on=min(copy.recorded_at.astimezone(VIETNAM).date(), of.on), **cured(mending),
             )  # fmt: skip
@@ -93,11 +99,13 @@ def resized(of: Dossier) -> Iterator[Finding]:
 
 def _twice(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[Finding]:
     for again in paper.repeated:
-        earlier = viet_day(_day(known, again.earlier))
         yield Finding(
             code="REPRIMAND_TWICE", clause=clause_about("reprimand.batch"), rule="R-28",
-            says=f"{paper.unit} bị trừ điểm thêm lần nữa theo {paper.document.printed}; văn bản "
-            f"này đã trừ điểm ngày {earlier}",
+            says=phrase(
+                "{unit} bị trừ điểm thêm lần nữa theo {document}; văn bản này đã trừ điểm ngày "
+                "{day}",
+                unit=paper.unit, document=paper.document.printed, day=_day(known, again.earlier),
+            ),
             unit=paper.unit, positions=(again.earlier, again.position),
             arose_on=_day(known, again.position),
             **cured([known[again.given_back]] if again.given_back else []),
@@ -108,23 +116,36 @@ def _unapplied(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator[
     applied = known.get(paper.application.position) if paper.application else None
     if applied is not None and not (paper.notified or paper.idle or paper.unpaid):
         return
-    says, since = f"chưa được áp dụng vào điểm{_turn(paper)}", None
+    says, since = phrase("chưa được áp dụng vào điểm{turn}", turn=_turn(paper)), None
     if paper.idle and applied:
         since = known.get(paper.ended or 0, applied)
-        says = "đã áp dụng mà không trừ điểm nào, không nêu lý do; hãy sửa lần áp dụng đó"
+        says = phrase("đã áp dụng mà không trừ điểm nào, không nêu lý do; hãy sửa lần áp dụng đó")
         if paper.ended:
-            says = f"hết bị trừ điểm sau khi một việc bị bỏ; hãy xem lại sự kiện số {paper.ended}"
+            says = phrase(
+                "hết bị trừ điểm sau khi một việc bị bỏ; hãy xem lại sự kiện số {event}",
+                event=paper.ended,
+            )
     elif paper.unpaid and applied:
         since = applied
-        says = (
-            f"còn {viet(paper.unpaid)} điểm chưa trừ vì khi đó tiêu chí hết mức; hãy áp dụng tiếp"
+        says = phrase(
+            "còn {points} điểm chưa trừ vì khi đó tiêu chí hết mức; hãy áp dụng tiếp",
+            points=paper.unpaid,
         )
     elif paper.ended and not applied:
         since = known.get(paper.ended)
-        says = f"hết bị trừ điểm do một lần nâng điểm không dẫn văn bản này{_turn(paper)}"
+        says = phrase(
+            "hết bị trừ điểm do một lần nâng điểm không dẫn văn bản này{turn}", turn=_turn(paper)
+        )
+    says = phrase(
+        "{document} nêu {unit} {says}", document=paper.document.printed, unit=paper.unit, says=says
+    )
+    doubt = paper.doubt and both(
+        paper.doubt,
+        f"; the unit deducted {paper.self_deducted:.2f} points itself, perhaps for this document",
+    )
     yield Finding(
         code="UNAPPLIED_REPRIMAND", clause=clause_about("reprimand.batch"), rule="R-28",
-        says=f"{paper.document.printed} nêu {paper.unit} {says}", detail=paper.doubt,
+        says=says, detail=doubt,
         unit=paper.unit, positions=(paper.forwarded, *([since.position] if since else ())),
         arose_on=since.on if since else paper.sent_on or _day(known, paper.forwarded),
         **cured([applied] if applied and not since else []),
@@ -139,15 +160,20 @@ def _unanswered(paper: ReprimandTold, known: dict[int, AnyRecorded]) -> Iterator
         return
     yield Finding(
         code="WITHDRAWAL_UNANSWERED", clause=clause_about("reprimand.batch"), rule="R-28",
-        says=f"{paper.document.printed} đã thu hồi mà điểm của {paper.unit} chưa được trả lại"
-        f"{_turn(paper)}",
+        says=phrase(
+            "{document} đã thu hồi mà điểm của {unit} chưa được trả lại{turn}",
+            document=paper.document.printed, unit=paper.unit, turn=_turn(paper),
+        ),
         unit=paper.unit, positions=(paper.forwarded, withdrawal), arose_on=arose,
         **cured([answer] if answer else []),
     )  # fmt: skip
 
 
 def _turn(paper: ReprimandTold) -> str:
-    return f"; đến lượt {TURNS[paper.turn]}" if paper.turn else ""
+    if not paper.turn:
+        return ""
+    whose = "council" if paper.turn == "COUNCIL" else "head unit"
+    return both(f"; đến lượt {TURNS[paper.turn]}", f"; it is the {whose}'s turn")
 
 
 def _day(known: dict[int, AnyRecorded], position: int) -> date:

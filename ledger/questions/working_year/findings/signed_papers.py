@@ -9,7 +9,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.unit import Unit
+from ledger.english import english
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
+from ledger.kernel.bilingual import both, joined
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.proofs.paper_signatures.verdicts import FAULTY, PAPER_VERDICTS
@@ -44,9 +47,9 @@ def of_signed_papers(
             for unit in own if one.event.on <= of.on else ():
                 citing[code, says, unit].append(one.event)
         for (code, says, unit), events in citing.items():
+            cites = phrase("Việc của {unit} dẫn {document}", unit=unit, document=says)
             yield of, Finding(
-                code=code, clause=None, rule="", unit=unit,
-                says=f"Việc của {unit} dẫn {says}" if unit else says,
+                code=code, clause=None, rule="", unit=unit, says=cites if unit else says,
                 positions=tuple(sorted({event.position for event in events})),
                 arose_on=min(event.on for event in events),
             )  # fmt: skip
@@ -66,7 +69,10 @@ def streams_outside_seasons(
 def _faults(cited: CitedPdf) -> Iterator[tuple[str, str]]:
     verdict, head, named = cited.report.verdict, cited.report.head, f"«{cited.document.printed}»"
     if verdict in FAULTY:
-        says = PAPER_VERDICTS[verdict].lower()
-        yield f"PAPER_{verdict}", f"{named}: {says} (xét theo chứng thư sổ có hôm nay)"
+        fault = both(PAPER_VERDICTS[verdict].lower(), english(PAPER_VERDICTS[verdict]).lower())
+        says = phrase(
+            "{document}: {fault} (xét theo chứng thư sổ có hôm nay)", document=named, fault=fault
+        )
+        yield f"PAPER_{verdict}", says
     if differences := mistyped(cited.document, head.number, head.day):
-        yield "PAPER_MISTYPED", f"{named}: {differences}"
+        yield "PAPER_MISTYPED", joined(": ", [named, differences])

@@ -48,12 +48,15 @@ from ledger.aggregates.scorecard.movements import keeps_stated
 from ledger.aggregates.season import RegulationAdopted
 from ledger.aggregates.unit import UnitDissolved
 from ledger.aggregates.year import DocumentAdopted
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import VIETNAM, viet, viet_day
+from ledger.kernel.values import VIETNAM
 from ledger.projections.versions import FactVersions, is_forestalled
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.in_force import out_of_date_in
+from ledger.questions.quotations import award_named, event_quoted
 from ledger.questions.scoring.notified import corrected_after
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import CONFERENCES, Duty, duties
@@ -79,7 +82,7 @@ from ledger.questions.working_year.findings.meetings import (
     without_session,
 )
 from ledger.questions.working_year.findings.reprimands import reprimands, resized
-from ledger.rulebook.binding import viet_days, years_later
+from ledger.rulebook.binding import years_later
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.steps import has_meeting
@@ -138,16 +141,17 @@ def miscounted(of: Dossier) -> Iterator[Finding]:
     faulty = {fault.positions[0] for fault in of.count_faults}
     for fault in (fault for fault in of.count_faults if fault.positions[0] in counts):
         r, on, *_ = counts[fault.positions[0]]
-        unit, what = None, f"Phiên họp ngày {viet_day(on)}"
+        unit, what = None, phrase("Phiên họp ngày {day}", day=on)
         if Award.owns(r.stream):
             unit = Award.part(r.stream, "unit")
-            what = f"{unit}, {r.facts.said.award(r.facts.level)}"
+            what = joined(", ", [unit, award_named(r.facts.said.award(r.facts.level))])
         elif Dispute.owns(r.stream):
-            unit, what = r.facts.matter.raised_by, f"Biểu quyết về {r.facts.matter.words()}"
+            unit, code = r.facts.matter.raised_by, r.stream.split("/")[2]
+            what = both(f"Biểu quyết về {r.facts.matter.words()}", f"Vote on disagreement {code}")
         later = (n for n in of.streams[r.stream] if n.subject == r.subject and n.order > r.order)
         yield Finding(
-            **fault._replace(says=f"{what}: {fault.says}")._asdict(), unit=unit, arose_on=on,
-            rule="R-05" if of.rules.is_shipped else "",
+            **fault._replace(says=joined(": ", [what, fault.says]))._asdict(), unit=unit,
+            arose_on=on, rule="R-05" if of.rules.is_shipped else "",
             **cured(n for n in later if n.position in counts.keys() - faulty),
         )  # fmt: skip
 
@@ -167,8 +171,10 @@ def own_unit(of: Dossier) -> Iterator[Finding]:
             by = recorded.author
             yield Finding(
                 code="OWN_UNIT", clause=clause_of(recorded, of.rules) or clause, rule="R-12",
-                says=f"{by.body} ({by.role.viet}) quyết định việc của chính "
-                f"mình: {recorded.facts.words()}",
+                says=phrase(
+                    "{unit} ({role}) quyết định việc của chính mình: {event}",
+                    unit=by.body, role=phrase(by.role.viet), event=event_quoted(recorded.facts),
+                ),
                 unit=by.body, positions=(recorded.position,), arose_on=recorded.on,
             )  # fmt: skip
 
@@ -196,8 +202,11 @@ def without_deputy(of: Dossier) -> Iterator[Finding]:
             continue
         yield Finding(
             code="WITHOUT_DEPUTY", clause=clause_about("score.review"), rule="R-03",
-            says=f"Cụm, khối trưởng điều chỉnh {len(alone)} lần phiếu của {unit.unit} mà không ghi "
-            "có cụm, khối phó cùng rà soát",
+            says=phrase(
+                "Cụm, khối trưởng điều chỉnh {count} lần phiếu của {unit} mà không ghi có cụm, "
+                "khối phó cùng rà soát",
+                count=len(alone), unit=unit.unit,
+            ),
             unit=unit.unit, positions=tuple(r.position for r in alone),
             arose_on=min(r.on for r in alone), **cured(joined_by),
         )  # fmt: skip
@@ -223,7 +232,7 @@ def moved_after_notice(of: Dossier) -> Iterator[Finding]:
         agreed = [r for r in of.of(ScoresAgreed, stream) if r.position > after[-1].position]
         yield Finding(
             code="MOVED_AFTER_NOTICE", clause=of.notice_clause, rule="R-13",
-            says=f"Điểm của {unit.unit} thay đổi sau khi đã thông báo kết quả",
+            says=phrase("Điểm của {unit} thay đổi sau khi đã thông báo kết quả", unit=unit.unit),
             unit=unit.unit, positions=tuple(r.position for r in after), arose_on=after[0].on,
             **cured([*anew, *agreed]),
         )  # fmt: skip
@@ -241,8 +250,11 @@ def corrected_notices(of: Dossier) -> Iterator[Finding]:
             anew: list[AnyRecorded] = [*notices, *of.of(ScoresAgreed, stream)]
             yield Finding(
                 code="MOVED_AFTER_NOTICE", clause=of.notice_clause, rule="R-13", unit=unit.unit,
-                says=f"Điểm của {unit.unit} được sửa sau khi đã thông báo kết quả: đã thông báo "
-                f"{viet(told)}, sửa thành {viet(notice.facts.total)} điểm",
+                says=phrase(
+                    "Điểm của {unit} được sửa sau khi đã thông báo kết quả: đã thông báo {told}, "
+                    "sửa thành {total} điểm",
+                    unit=unit.unit, told=told, total=notice.facts.total,
+                ),
                 positions=(*(r.position for r in changes), notice.position),
                 arose_on=min(changes[0].recorded_at.astimezone(VIETNAM).date(), of.on),
                 **cured(r for r in anew if r.stands_at > changes[-1].position),
@@ -257,8 +269,9 @@ def missing_cards(of: Dossier) -> Iterator[Finding]:
         sent = [r for r in of.of(SelfScoreSubmitted, recorded.stream) if not r.facts.unsent]
         yield Finding(
             code="NO_SELF_SCORE", clause=of.self_score_clause, rule="R-11",
-            says=f"{unit} không gửi điểm tự chấm", unit=unit, positions=(recorded.position,),
-            arose_on=recorded.on, **cured(r for r in sent if r.order > recorded.order),
+            says=phrase("{unit} không gửi điểm tự chấm", unit=unit),
+            unit=unit, positions=(recorded.position,), arose_on=recorded.on,
+            **cured(r for r in sent if r.order > recorded.order),
         )  # fmt: skip
 
 
@@ -277,8 +290,10 @@ def not_agreed(of: Dossier) -> Iterator[Finding]:
             continue
         yield Finding(
             code="NOT_AGREED", clause=of.agreement_clause, rule="R-14",
-            says=f"Hội nghị tổng kết họp ngày {viet_day(day)} khi điểm của {unit} chưa được "
-            "thống nhất",
+            says=phrase(
+                "Hội nghị tổng kết họp ngày {day} khi điểm của {unit} chưa được thống nhất",
+                day=day, unit=unit,
+            ),
             unit=unit, positions=(held.position,), arose_on=day, **cured(agreed),
         )  # fmt: skip
 
@@ -289,8 +304,10 @@ def no_preparatory(of: Dossier) -> Iterator[Finding]:
         day = min(r.on for r in of.agreed_at_conference)
         yield Finding(
             code="NO_PREPARATORY", clause=of.agreement_clause, rule="R-14",
-            says=f"Điểm được thống nhất tại hội nghị tổng kết ngày {viet_day(day)}, không qua "
-            "họp trừ bị",
+            says=phrase(
+                "Điểm được thống nhất tại hội nghị tổng kết ngày {day}, không qua họp trừ bị",
+                day=day,
+            ),
             positions=tuple(sorted(r.position for r in of.agreed_at_conference)), arose_on=day,
         )  # fmt: skip
 
@@ -331,8 +348,11 @@ def _not_escalated(
             continue
         yield Finding(
             code="NOT_ESCALATED", clause=clause_about("dispute.council"), rule="R-04",
-            says=f"Ý kiến khác nhau {code} chưa thống nhất mà đến hội nghị tổng kết ngày "
-            f"{viet_day(day)} chưa báo cáo Hội đồng quyết định",
+            says=phrase(
+                "Ý kiến khác nhau {code} chưa thống nhất mà đến hội nghị tổng kết ngày {day} chưa "
+                "báo cáo Hội đồng quyết định",
+                code=code, day=day,
+            ),
             unit=start.facts.matter.raised_by, positions=(start.position, held.position),
             arose_on=day, **cured(ends),
         )  # fmt: skip
@@ -350,8 +370,11 @@ def _not_notified(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding
             continue
         yield Finding(
             code="DECISION_NOT_TOLD", clause=clause_about("dispute.notice"), rule="R-04",
-            says=f"Quyết định của Hội đồng về ý kiến khác nhau {code} chưa được thông báo tới "
-            "các đơn vị",
+            says=phrase(
+                "Quyết định của Hội đồng về ý kiến khác nhau {code} chưa được thông báo tới các "
+                "đơn vị",
+                code=code,
+            ),
             unit=decided.facts.matter.raised_by, positions=(decided.position,),
             arose_on=decided.on, **cured(notices),
         )  # fmt: skip
@@ -388,8 +411,10 @@ def _flawed(of: Dossier, code: str, history: Sequence[AnyRecorded]) -> Iterator[
             yield Finding(
                 code="FLAWED_DECISION", rule="R-04",
                 clause=asked or (quorum_clause if "NO_QUORUM" in found else None),
-                says=f"Quyết định của Hội đồng về ý kiến khác nhau {code}: "
-                f"{'; '.join(flaw_words(flaw, ballot) for flaw in found)}",
+                says=phrase(
+                    "Quyết định của Hội đồng về ý kiến khác nhau {code}: {flaws}",
+                    code=code, flaws=joined("; ", (flaw_words(flaw, ballot) for flaw in found)),
+                ),
                 unit=recorded.facts.matter.raised_by, positions=(recorded.position,),
                 arose_on=recorded.on, is_absence={*found} <= {"NO_BALLOT", "NO_MEETING"},
             )  # fmt: skip
@@ -407,8 +432,11 @@ def ended_members(of: Dossier) -> Iterator[Finding]:
             continue
         yield Finding(
             code="ENDED_MEMBER", clause=clause_about("cluster.members"), rule="R-01",
-            says=f"{unit} kết thúc hoạt động sau ngày {viet_day(ended.facts.to_day)} mà chưa có "
-            "quyết định đưa ra khỏi cụm, khối từ ngày đó; vẫn được tính là thành viên",
+            says=phrase(
+                "{unit} kết thúc hoạt động sau ngày {day} mà chưa có quyết định đưa ra khỏi cụm, "
+                "khối từ ngày đó; vẫn được tính là thành viên",
+                unit=unit, day=ended.facts.to_day,
+            ),
             unit=unit, positions=(ended.position,), arose_on=after,
             **cured(
                 r for r in of.of(MemberLeft, "cluster")
@@ -436,8 +464,10 @@ def without_cluster(of: Dossier) -> Iterator[Finding]:
             continue
         yield Finding(
             code="WITHOUT_CLUSTER", clause=clause_about("cluster.members"), rule="R-01",
-            says=f"{unit} không thuộc cụm, khối nào từ ngày {viet_day(after)}, sau khi "
-            f"{of.cluster.names.last} giải thể",
+            says=phrase(
+                "{unit} không thuộc cụm, khối nào từ ngày {day}, sau khi {cluster} giải thể",
+                unit=unit, day=after, cluster=of.cluster.names.last,
+            ),
             unit=unit, positions=(ended.position,), arose_on=after,
             **cured(joined, lambda r: r.facts.from_day),
         )  # fmt: skip
@@ -470,9 +500,12 @@ def long_terms(of: Dossier) -> Iterator[Finding]:
         ]  # fmt: skip
         yield Finding(
             code="LONG_TERM", clause=of.rules.leadership.clause, rule="R-02",
-            says=f"{unit} được phân công làm {VIET_LEADS[role]} "
-            f"{viet_days(term.from_day, term.to_day)}, dài hơn nhiệm kỳ {years:02d} năm "
-            f"(đến hết ngày {viet_day(last)})",
+            says=phrase(
+                "{unit} được phân công làm {role} từ ngày {first} đến hết ngày {last}, dài hơn "
+                "nhiệm kỳ {years} năm (đến hết ngày {limit})",
+                unit=unit, role=phrase(VIET_LEADS[role]), first=term.from_day, last=term.to_day,
+                years=both(f"{years:02d}", str(years)), limit=last,
+            ),
             unit=unit, positions=(assigned.position,), arose_on=assigned.on, **cured(ended),
         )  # fmt: skip
 
@@ -501,11 +534,14 @@ def days_of_another_year(of: Dossier) -> Iterator[Finding]:
         if last_day is None or of.starts_on <= last_day <= of.ends_on:
             continue
         day = yearly_day(last_day, of.starts_on, of.ends_on)
-        counted = f"tính là ngày {viet_day(day)}" if day else "lịch chưa có hạn này"
+        counted = phrase("tính là ngày {day}" if day else "lịch chưa có hạn này", day=day)
         yield Finding(
             code="DAY_OUTSIDE_SEASON", clause=clause_about("score.self"), rule="R-11",
-            says=f"Quy chế ghi hạn gửi điểm tự chấm ngày {viet_day(last_day)}, ngoài năm thi đua "
-            f"{viet_days(of.starts_on, of.ends_on)}; {counted}",
+            says=phrase(
+                "Quy chế ghi hạn gửi điểm tự chấm ngày {day}, ngoài năm thi đua từ ngày {first} "
+                "đến hết ngày {last}; {counted}",
+                day=last_day, first=of.starts_on, last=of.ends_on, counted=counted,
+            ),
             positions=(recorded.position,), arose_on=recorded.on, **cured(adopted[n:]),
         )  # fmt: skip
 
@@ -514,7 +550,7 @@ def rotation(of: Dossier) -> Iterator[Finding]:
     """The same unit leading again, where the guidance has units take turns (A.I.2, R-02)."""
     if not of.asked("cluster.rotation"):
         return
-    remark = f" ({AGAIN})" if of.rules.is_shipped else ""
+    remark = phrase(" ({remark})", remark=AGAIN) if of.rules.is_shipped else ""
     terms = sorted(of.of(LeadershipAssigned, "cluster"), key=lambda r: r.facts.from_day)
     for role, name in VIET_LEADS.items():
         of_role = [r for r in terms if r.facts.role == role]
@@ -523,7 +559,10 @@ def rotation(of: Dossier) -> Iterator[Finding]:
             if same and of.starts_on <= after.facts.from_day <= of.ends_on:
                 yield Finding(
                     code="SAME_LEADER", clause=clause_about("cluster.rotation"), rule="R-02",
-                    says=f"{after.facts.unit} làm {name} hai nhiệm kỳ liền nhau{remark}",
+                    says=phrase(
+                        "{unit} làm {role} hai nhiệm kỳ liền nhau{remark}",
+                        unit=after.facts.unit, role=phrase(name), remark=remark,
+                    ),
                     unit=after.facts.unit, positions=(before.position, after.position),
                     arose_on=after.facts.from_day,
                 )  # fmt: skip
@@ -560,13 +599,16 @@ def sessions(of: Dossier) -> Iterator[Finding]:
     if of.on > last and count < asked:
         yield Finding(
             code="FEW_SESSIONS", clause=rule.clause, rule="R-06",
-            says=f"Trong năm chỉ họp {count} trên {asked} hội nghị của cụm, khối",
+            says=phrase(
+                "Trong năm chỉ họp {count} trên {asked} hội nghị của cụm, khối",
+                count=count, asked=asked,
+            ),
             positions=tuple(s.held.position for s in (*held, *thematic) if s.held),
             arose_on=last + _ONE_DAY, before_ledger=count >= asked_from(of.knows_from),
         )  # fmt: skip
 
 
-AGAIN = "luân phiên không được quy định cụ thể; ghi để biết"
+AGAIN = phrase("luân phiên không được quy định cụ thể; ghi để biết")
 
 PARTS: tuple[Callable[[Dossier], Iterator[Finding]], ...] = (
     quorum, against_concurrence, absences, composition, contents, without_session,
