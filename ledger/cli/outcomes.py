@@ -1,28 +1,31 @@
 """The command `outcomes`: who gained and who lost, and by which papers."""
 
+from collections.abc import Iterator
+from dataclasses import replace
 from typing import Annotated
 
 import typer
 
-from ledger.cli.console import end_with_json, say
+from ledger.cli.console import say_json, tr
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
-from ledger.cli.score_brief import source_said
 from ledger.cli.screen import All, ShortAnswer
-from ledger.kernel.values import viet_day
+from ledger.cli.wording import Wording, cited
+from ledger.journal.cut import Cut
+from ledger.kernel.bilingual import both, joined
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.ledger import Ledger
-from ledger.questions.answer import EventTold, Moment
+from ledger.questions.answer import views_at
 from ledger.questions.awarding.outcome_changes import (
-    BASELINES,
-    OutcomeChanges,
+    CitedAct,
     SeasonOutcomes,
+    UnitOutcomeChange,
+    baseline_named,
     moved_said,
     outcome_changes,
     winners_and_losers,
 )
 from ledger.questions.awarding.outcomes import BaselineKind
-from ledger.questions.inspecting.attribution import with_objections
-from ledger.questions.organising.directory import names_in_season
-from ledger.questions.plain_words import for_officials
+from ledger.questions.inspecting.attribution import concerning, objections_at, positions_in
 
 
 def register(app: typer.Typer) -> None:
@@ -51,65 +54,77 @@ def outcomes_command(
     """Ai được, ai mất khen thưởng, xếp loại, do việc nào."""
     at, on = moment(as_of), day(valid_on)
     with opened() as ledger:
-        if not json:
-            asked = SeasonOutcomes(ledger, season, at, on, cluster)
-            short = _short_outcomes(ledger, asked, at, since or "FIRST_SCORE")
-            short.end_on_a_terminal(whole=whole)
-            if since and not whole:
-                short.say(title="")
-                return
-        answer = outcome_changes(ledger, season, as_of=at, valid_on=on, cluster=cluster)
-    end_with_json(answer, wanted=json)
-    say("\n".join([*short.head, ""]))
-    _say_every_act(answer)
-    short.say()
+        if json:
+            say_json(outcome_changes(ledger, season, as_of=at, valid_on=on, cluster=cluster))
+            return
+        asked = SeasonOutcomes(ledger, season, at, on, cluster)
+        _layout(ledger, asked, cluster, since or "FIRST_SCORE", whole=whole).print(whole=whole)
 
 
-def _short_outcomes(
-    ledger: Ledger, asked: SeasonOutcomes, as_of: Moment, since: BaselineKind
+def _layout(
+    ledger: Ledger, asked: SeasonOutcomes, cluster: str | None, since: BaselineKind, *, whole: bool
 ) -> ShortAnswer:
-    """Return who gained and who lost: before, now, and every cause with its author."""
-    names = names_in_season(ledger, asked.season, as_of, asked.answer.valid_on)
-    objections = with_objections(ledger, asked.answer).contested
+    """Return who gained and who lost, with every cause; `whole`: then every baseline and act."""
     moved, rows = asked.rows(asked.moved(since)), []
-    effects = asked.table(moved).lines(names)
+    at, on = asked.answer.as_of.position, asked.answer.valid_on
+    changed = (
+        outcome_changes(ledger, asked.season, as_of=at, valid_on=on, cluster=cluster).units
+        if whole
+        else ()
+    )
+    shown = {*positions_in(([row.deciding for row in moved], changed))}
+    objections = concerning(objections_at(ledger, Cut(at, on)), shown)
+    words = Wording(ledger, asked.answer.model_copy(update={"contested": objections}), asked.season)
+    effects = asked.table(moved).lines(words.names)
     for rank, (row, effect) in enumerate(zip(moved, effects, strict=True), start=1):
-        lines = [f"{rank}. {effect}"]
-        for act in row.deciding:
-            for event in act.telling:
-                about = f"{names[rival]}: " if (rival := act.rival(event)) else ""
-                says = for_officials(event.says, names, about=[row.cluster])
-                source = source_said(ledger, names, event, objections)
-                lines.append(f"   · {about}{says} — {source}")
-            lines.append(f"     {act.claim.says}.")
-        rows.append("\n".join(lines))
-    head = [moved_said(len(rows), since), for_officials(winners_and_losers(moved), names)]
-    return ShortAnswer([*filter(None, head)], rows, noun="đơn vị")
+        causes = (line for act in row.deciding for line in _act_lines(words, act, act.claim.says))
+        rows.append("\n   ".join([f"{rank}. {in_chosen_language(effect)}", *causes]))
+    if whole:
+        rows.append(
+            "\n" * bool(rows)
+            + tr(
+                "Năm {season}, so với mọi mốc: {count} đơn vị có kết quả khác trước",
+                season=asked.season,
+                count=len(changed),
+            )
+        )
+        rows += ("\n  ".join(_unit_lines(words, unit)) for unit in changed)
+    head = [moved_said(len(moved), since), winners_and_losers(moved, words.names)]
+    return ShortAnswer(head, rows, [*words.foot()], noun=both("đơn vị", "on the list"))
 
 
-def _say_every_act(answer: OutcomeChanges) -> None:
-    say(f"Năm {answer.season}, so với mọi mốc: {len(answer.units)} đơn vị có kết quả khác trước")
-    for unit in answer.units:
-        say(f"{unit.name} ({unit.unit})")
-        for one in unit.comparisons:
-            differs = "; ".join(difference.says for difference in one.differences)
-            say(f"  So với lúc {BASELINES[one.baseline]} (sự kiện số {one.position}): {differs}")
-            for cause in one.causes:
-                for event in cause.telling:
-                    say(f"    Việc quyết định: số {_act_said(event, cause.rival(event))}")
-                say(f"      {cause.claim.says}")
-        for act in unit.acts:
-            reasons = {None, ""}
-            for event in act.telling:
-                about = "".join(event.stream.split("/")[2:3]) if not act.own else ""
-                say(f"    Số {_act_said(event, act.rival(event) or about)}")
-                if event.reason not in reasons:
-                    say(f"      Lý do: {event.reason}")
-                reasons.add(event.reason)
-            say(f"      Hệ quả: {act.effect}")
+def _unit_lines(words: Wording, unit: UnitOutcomeChange) -> Iterator[str]:
+    yield f"{unit.name} ({unit.unit})"
+    for comparison in unit.comparisons:
+        yield tr(
+            "So với lúc {baseline}{event}: {changes}",
+            baseline=baseline_named(comparison.baseline),
+            event=cited(None, [comparison.position]),
+            changes=joined("; ", (difference.says for difference in comparison.differences)),
+        )
+        for cause in comparison.causes:
+            yield "  " + tr(
+                "Việc quyết định{events}. {claim}.",
+                events=cited(None, cause.decisive),
+                claim=cause.claim.says,
+            )
+    # A cause may be a paper that changed no outcome when it was entered.
+    shown = {event.position for act in unit.acts for event in act.telling}
+    for cause in (cause for comparison in unit.comparisons for cause in comparison.causes):
+        if not shown.issuperset(cause.decisive):
+            shown.update(cause.decisive)
+            yield from _act_lines(words, cause, cause.claim.says)
+    for act in unit.acts:
+        yield from _act_lines(words, act, tr("Hệ quả: {effect}", effect=act.effect))
 
 
-def _act_said(event: EventTold, rival: str) -> str:
-    by = f"{event.author.role_name}, {event.author.body}"
-    by += " (Thường trực ghi thay)" if event.represented else ""
-    return f"{event.position}, {viet_day(event.on)}, {by}: {rival and f'{rival}: '}{event.says}"
+def _act_lines(words: Wording, act: CitedAct, effect: str) -> Iterator[str]:
+    """Yield the events of an act, each with its corrections, and then its effect."""
+    recorded = words.ledger.journal.chosen([event.position for event in act.telling])
+    versions = {view.position: view for view in views_at(words.ledger, recorded, words.cut)}
+    for event in act.telling:
+        version = versions[event.position]
+        is_correction = event.corrects and event.says != version.says
+        notes = [tr("Việc được xét ở đây là lần sửa sai.")] if is_correction else []
+        yield from words.event(replace(event, revisions=version.revisions), notes=notes)
+    yield f"  {in_chosen_language(effect)}."

@@ -1,28 +1,28 @@
 """The command that computes what another decision would change."""
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
 from ledger.cli.console import (
-    end_with_json,
     model_in_file,
-    say,
+    say_json,
+    tr,
 )
 from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened
 from ledger.cli.screen import All, ShortAnswer
-from ledger.cli.standings import _named, _say_places, _standing
-from ledger.ledger import Ledger
-from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.organising.directory import names_in_season
-from ledger.questions.plain_words import for_officials
+from ledger.cli.signals import with_names
+from ledger.cli.standings import ranking_lines
+from ledger.cli.wording import Wording, listed
+from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.questions.answer import views_at
 from ledger.questions.supposing.left_out import Affected
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.supposed_words import supposed_heading, supposed_table
 from ledger.questions.supposing.what_if import Supposition, what_if
-from ledger.rulebook.regulation import Regulation
 
 
 def register(app: typer.Typer) -> None:
@@ -44,69 +44,73 @@ def what_if_command(
     scenario = _at_cut(model_in_file(Scenario, file), as_of=moment(as_of), valid_on=day(valid_on))
     with opened() as ledger:
         answer = what_if(ledger, scenario)
-        under = {one.regulation for unit in answer.units for one in (unit.before, unit.after)}
-        named = {code: _named(ledger.regulations.by_id(code)) for code in under}
-        rules = rules_at_hand(ledger, answer.season, answer.valid_on)
-        end_with_json(answer, wanted=json)
-        short = _short_supposition(ledger, answer)
-    short.end_on_a_terminal(whole=whole)
-    say("\n".join([*short.head, *short.rows, ""]))
-    _say_supposition(answer, named, rules)
+        if json:
+            say_json(answer)
+            return
+        _layout(Wording(ledger, answer, answer.season), answer, whole=whole).print(whole=whole)
 
 
 def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
     """Return a scenario with the options' point in time; BadParameter if it names one itself."""
     given = {name: value for name, value in cut.items() if value is not None}
     if twice := [name for name in given if getattr(scenario, name) is not None]:
-        raise typer.BadParameter(f"tệp giả định đã nêu {', '.join(twice)}")
+        raise typer.BadParameter(tr("tệp giả định đã nêu {fields}", fields=twice))
     return scenario.model_copy(update=given)
 
 
-def _short_supposition(ledger: Ledger, answer: Supposition) -> ShortAnswer:
-    """Return how many units would differ, then a line for each."""
-    names = names_in_season(ledger, answer.season, answer.as_of.position, answer.valid_on)
-    table = supposed_table(answer, ledger.regulations)
-    rows = [for_officials(f"· {line}", names) for line in table.lines()]
-    foot = [
-        f"{len(events)} việc đã ghi {says}."
-        for events, says in (
-            (answer.consequences, "cũng bị bỏ theo"),
-            (answer.resting, "vẫn giữ, nhưng dựa trên điều theo giả định không có"),
+def _layout(words: Wording, answer: Supposition, *, whole: bool) -> ShortAnswer:
+    """Return each unit that would differ; `whole`: then the affected events and the standings."""
+    table = supposed_table(answer, words.ledger.regulations)
+    rows = [f"· {with_names(words, line)}" for line in table.lines(words.names)]
+    counts = []
+    for events, heading in (
+        (answer.consequences, tr("Bỏ theo, vì tiếp theo những gì đã bỏ")),
+        (answer.resting, tr("Vẫn giữ, nhưng dựa trên điều theo giả định không có")),
+    ):
+        if events and whole:
+            rows += [
+                "\n" * bool(rows) + f"{heading}: {len(events)}",
+                *_affected_lines(words, events),
+            ]
+        elif events:
+            counts.append(f"{heading}: {len(events)}")
+    for cluster in answer.clusters if whole else ():
+        rows.append(
+            "\n" * bool(rows) + tr("Xếp hạng {cluster} sau giả định", cluster=cluster.cluster)
         )
-        if events
-    ]
-    return ShortAnswer([f"{supposed_heading(table)}."], rows, foot, noun="đơn vị")
+        rows += ranking_lines(words, cluster.after, cluster.places_after)
+    head = [f"{in_chosen_language(supposed_heading(table))}.", *_other_regulations(words, answer)]
+    return ShortAnswer(head, rows, [*counts, *words.foot()], noun=both("đơn vị", "on the list"))
 
 
-def _say_supposition(answer: Supposition, named: Mapping[str, str], rules: Regulation) -> None:
-    say(f"Năm {answer.season}, đến sự kiện số {answer.as_of.position}")
-    if answer.consequences:
-        say("Bỏ theo, vì tiếp theo những gì đã bỏ")
-    for out in answer.consequences:
-        _say_affected(out)
-    if answer.resting:
-        say("Vẫn giữ, nhưng dựa trên điều theo giả định không có")
-    for kept in answer.resting:
-        _say_affected(kept)
-    _say_regulations(answer, named)
-    for cluster in answer.clusters:
-        say(f"Xếp hạng {cluster.cluster} sau giả định")
-        for row in cluster.after:
-            say(_standing(row, rules))
-        _say_places(cluster.places_after)
+def _other_regulations(words: Wording, answer: Supposition) -> Iterator[str]:
+    """Yield each regulation that the scenario applies in place of another."""
 
+    def name(code: str, status: str) -> str:
+        rules = words.ledger.regulations.by_id(code)
+        remarks = listed(
+            "an official text" if rules.paper and rules.is_shipped else "the office's own",
+            rules.paper and rules.paper.example and "an example, not a real document",
+            rules.paper and rules.paper.unwritten and "a template, as the office has no document",
+        )
+        remarks = "drafted for this ledger, not an official text" if rules.construction else remarks
+        remarks = listed(remarks, status != rules.status and "no longer in force on that day")
+        title = rules.id if rules.is_shipped else f"«{rules.title}»"
+        return f"{title} ({in_chosen_language(both(status, remarks))})"
 
-def _say_regulations(answer: Supposition, named: Mapping[str, str]) -> None:
-    for unit in {u.after.regulation: u for u in answer.units}.values():
+    for unit in {unit.after.regulation: unit for unit in answer.units}.values():
         was, would = unit.before, unit.after
         if was.regulation != would.regulation:
-            instead_of = named[was.regulation].removeprefix("quy định ")
-            say(
-                f"Xét theo {named[would.regulation]} ({would.regulation_status}) "
-                f"thay cho {instead_of} ({was.regulation_status})"
+            yield tr(
+                "Xét theo quy định {supposed} thay cho {actual}",
+                supposed=name(would.regulation, would.regulation_status),
+                actual=name(was.regulation, was.regulation_status),
             )
 
 
-def _say_affected(event: Affected) -> None:
-    say(f"{event.position:>7}  {event.says}")
-    say(f"             {event.why}")
+def _affected_lines(words: Wording, events: Sequence[Affected]) -> Iterator[str]:
+    recorded = words.ledger.journal.chosen([event.position for event in events])
+    views = {view.position: view for view in views_at(words.ledger, recorded, words.cut)}
+    for event in events:
+        yield from words.event(views[event.position])
+        yield f"    → {with_names(words, event.why)}"

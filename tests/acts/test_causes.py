@@ -171,8 +171,8 @@ def test_what_if_begins_with_its_answer_and_a_terminal_gets_only_what_differs(
         assert re.search(f"{A} – điểm: 939,50 → 947,50; {WINS_FLAG}", own)
         assert re.search(f"{B} – .*hạng: 1 → 2; .*có suất: Cờ[^;]* → không", rival)
     assert not re.search(r"(?m): (.*) → \1$|Xếp hạng", brief)
-    assert thidua(office, "what-if", "-", "--all", given=scenario)[1] == piped
-    assert "Xếp hạng C1 sau giả định" in piped
+    assert brief.split() == piped.split()
+    assert "Xếp hạng C1 sau giả định" in thidua(office, "what-if", "-", "--all", given=scenario)[1]
 
 
 def one_flag(office):

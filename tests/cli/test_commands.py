@@ -307,7 +307,7 @@ def test_what_if_prints_the_body_of_its_route_and_records_nothing(thidua, review
     )
     assert json.loads(printed) == answered.json()
     status, printed, _ = thidua(reviewed, "what-if", "-", given=json.dumps(SCENARIO))
-    assert "PX03: 928,50 → 838,50 điểm" in printed
+    assert "PX03 – điểm: 928,50 → 838,50" in printed
     assert reviewed.ledger.journal.head()[0] == reviewed.head
 
 
@@ -357,10 +357,10 @@ def test_what_if_says_what_fell_out_besides_and_why(thidua, reviewed):
     card = reviewed.ledger.journal.history("scorecard/2024/PX03")
     sent = next(r.position for r in card if r.topic == "scorecard.self-score-submitted.v1")
     scenario = json.dumps({"season": "2024", "without": [sent]})
-    status, printed, complained = thidua(reviewed, "what-if", "-", given=scenario)
+    status, printed, complained = thidua(reviewed, "what-if", "-", "--all", given=scenario)
     assert (status, complained) == (0, "")
     assert "Bỏ theo, vì tiếp theo những gì đã bỏ" in printed
-    assert f"{sent + 1}  Mở rà soát phiếu (lần gửi 1)" in printed
+    assert f"mở rà soát (sự kiện {sent + 1}" in printed
     assert f"trên điểm tự chấm gửi tại sự kiện số {sent}" in printed
     assert "Vẫn giữ" not in printed
 
@@ -370,7 +370,7 @@ def test_what_if_says_what_stays_though_it_rests_on_what_would_not_be(thidua, re
         r.position for r in reviewed.ledger.journal.all() if r.topic == "criteria.set-issued.v1"
     )
     scenario = json.dumps({"season": "2024", "without": [issued], "units": ["PX03"]})
-    status, printed, complained = thidua(reviewed, "what-if", "-", given=scenario)
+    status, printed, complained = thidua(reviewed, "what-if", "-", "--all", given=scenario)
     assert (status, complained) == (0, "")
     assert "Vẫn giữ, nhưng dựa trên điều theo giả định không có" in printed
     assert f"chấm theo bộ tiêu chí ban hành tại sự kiện số {issued}" in printed

@@ -94,9 +94,10 @@ def test_the_example_has_no_serious_finding_one_overturned_cut_and_no_assumed_da
     listed, raw = run("signals", "2024"), run("signals", "2024", "--all")
     assert listed.startswith("1 việc cần xem")
     assert listed.count("Hội đồng trả lại 20,00 điểm") == 1
-    assert ": 1 dấu hiệu" in raw
-    assert "1. Giảm điểm, bị Hội đồng sửa lại (mạnh)" in raw
-    assert "việc cần xem" not in raw
+    assert "số dấu hiệu: 1" in raw
+    assert "1. Giảm điểm, bị Hội đồng sửa lại: " in raw
+    assert raw.count("Dấu hiệu mạnh. Có thể có lý do chính đáng") == 1
+    assert "Có thể có lý do chính đáng" not in listed
     app = application(stand.ledger, demo=False)
     cookies = {"thidua-session": app.state.identity.sessions.begin("lan")}
     page = TestClient(app, cookies=cookies).get("/seasons/2024/matters?valid_on=2024-12-31").text

@@ -53,14 +53,14 @@ def test_a_terminal_gets_one_screen_with_the_rows_of_a_pipe(
     assert thidua(reviewed, *words, "--json")[1].startswith("{")
 
 
-def test_signals_prints_one_list_and_the_raw_signals_only_on_request(thidua, reviewed, terminal):
+def test_signals_prints_the_same_list_to_a_terminal_and_a_pipe(thidua, reviewed, terminal):
     words = "signals", "2024", "--valid-on", "2024-12-31"
     piped = thidua(reviewed, *words)[1]
     terminal()
     printed = thidua(reviewed, *words)[1]
     assert "việc cần xem" in printed.splitlines()[0]
-    assert printed.removesuffix("Xem đầy đủ: thêm --all\n").split() == piped.split()
-    assert "0 dấu hiệu" in thidua(reviewed, *words, "--all")[1]
+    assert printed.split() == piped.split()
+    assert "số dấu hiệu: 0" in thidua(reviewed, *words, "--all")[1]
     assert thidua(reviewed, *words, "--json")[1].startswith("{")
 
 

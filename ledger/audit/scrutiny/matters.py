@@ -21,6 +21,7 @@ from typing import Any, Literal, NamedTuple
 from ledger.aggregates.award import Award, AwardCancelled
 from ledger.aggregates.season import Season
 from ledger.audit.scrutiny.same_matters import SIGNAL_OF, tells
+from ledger.audit.signals.grants import award_as_recorded
 from ledger.audit.signals.overriding import is_harmless, is_strong
 from ledger.audit.signals.overturned import OVERTURNED
 from ledger.audit.signals.postdated import POSTDATED
@@ -35,10 +36,12 @@ from ledger.audit.signals.view import (
     UNLISTED,
     SignalView,
 )
+from ledger.english.phrases import phrase
 from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.bilingual import both, joined
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import VIETNAM, counted, viet_day
+from ledger.kernel.values import VIETNAM, counted
 from ledger.ledger import Ledger
 from ledger.projections.versions import GRACE, carried_from
 from ledger.questions.answer import Moment
@@ -68,6 +71,7 @@ TAGS = {
 CURED, UNRECORDED = "Đã khắc phục", TAGS["absence"]
 FOLDS = ("other", "minor", "late")
 """Where the matters that are not listed are counted."""
+_CANCELLED = both("Hủy quyết định tặng", "Award cancelled")
 _LAST = len(STAKES)
 """Sorts a remark after the signals on the same award."""
 _OF_A_CUT = frozenset({"RIVAL", "CROSSED", "UNEXPLAINED", "BACKDATED", "AWARD_MOVED"})
@@ -165,11 +169,11 @@ class SeasonMatter:
         item = self.lead.item
         match self.lead.source:
             case "cancellation":
-                award = item.facts.said.award(item.facts.level)
-                return f"{self.lead.title} {award}, ngày {viet_day(item.on)}."
+                award = award_as_recorded(item.facts.said, item.facts.level)
+                return phrase("Hủy quyết định tặng {award}, ngày {day}.", award=award, day=item.on)
             case "finding":
-                says = str(item.as_unknown or item.says)
-                return says if (item.unit or "") in says else f"{item.unit}: {says}"
+                says: str = item.as_unknown or item.says
+                return says if (item.unit or "") in says else joined(": ", (item.unit, says))
             case source:
                 return item.says if source == "signal" else ""
 
@@ -179,14 +183,16 @@ class SeasonMatter:
         signal = self.lead.item
         if self.lead.source == "signal" and signal.table:
             return signal.supposes, signal.table
-        return next((("Kết quả xét", r.held) for r in self.remarks if r.held), None)
+        return next(
+            ((both("Kết quả xét", "Its outcome"), r.held) for r in self.remarks if r.held), None
+        )
 
     def effect_line(self, names: Mapping[str, str]) -> str:
         """Return `effect` as one line; empty if it has none."""
         if self.effect is None:
             return ""
         caption, table = self.effect
-        return f"{caption}: {'. '.join(table.lines(names))}."
+        return phrase("{caption}: {rows}.", caption=caption, rows=joined(". ", table.lines(names)))
 
     @cached_property
     def titles(self) -> Sequence[str]:
@@ -254,8 +260,8 @@ def season_matters(
 def matters_said(left: int, closed: int = 0) -> str:
     """Return as a heading how many matters are left on the list, and how many were concluded."""
     if left:
-        return f"{counted(left)} việc cần xem"
-    return f"Đã kết luận {counted(closed)} việc" if closed else "Không có việc cần xem"
+        return phrase("{count} việc cần xem", count=both(counted(left), str(left)))
+    return f"Đã kết luận {counted(closed)} việc" if closed else phrase("Không có việc cần xem")
 
 
 def matters_of(ledger: Ledger, read: Reckoning, checks: CheckAnswers) -> list[SeasonMatter]:
@@ -343,7 +349,7 @@ def _cancellations(award: Award, rules: Regulation) -> Iterator[CheckRemark]:
     for level, decision in award.decisions.items():
         if decision.cancelled and (r := last.get(level)):
             yield CheckRemark(
-                "cancellation", r, "", ["cancellations"], "Hủy quyết định tặng", [award.code(2)],
+                "cancellation", r, "", ["cancellations"], _CANCELLED, [award.code(2)],
                 [r], order=(MOVES_AWARD, rank_of(rules, level), True, _LAST),
             )  # fmt: skip
 

@@ -6,13 +6,14 @@ from ledger.aggregates.award import AwardBallotRecorded, AwardProposed
 from ledger.aggregates.award.terms import VOTERS
 from ledger.audit.signals.grants import standing_grants
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.stake import rank_of
-from ledger.audit.signals.view import SignalKind, SignalView, Stake
+from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
 
 AGAINST_BALLOT = SignalKind(
     "AGAINST_BALLOT",
-    "Khen thưởng khi không đủ phiếu",
-    "Đã bỏ phiếu lại mà sổ chưa ghi, hoặc ghi nhầm số phiếu.",
+    phrase("Khen thưởng khi không đủ phiếu"),
+    phrase("Đã bỏ phiếu lại mà sổ chưa ghi, hoặc ghi nhầm số phiếu."),
     rests_on="FACT",
 )
 
@@ -24,21 +25,31 @@ def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
         steps = [r for r in grant.history if getattr(r.facts, "level", None) == level]
         last = {r.facts.voters: r for r in steps if type(r.facts) is AwardBallotRecorded}
         if failed := [r for r in last.values() if not r.facts.met]:
-            counts = " ".join(
-                f"{VOTERS[b.voters]} có {b.in_favour}/{b.members} phiếu đồng ý, cần {b.needed}."
-                for b in (r.facts for r in failed)
+            counts = joined(
+                " ",
+                (
+                    phrase(
+                        "{voters} có {votes}/{members} phiếu đồng ý, cần {needed}.",
+                        voters=phrase(VOTERS[b.voters]),
+                        votes=b.in_favour,
+                        members=b.members,
+                        needed=b.needed,
+                    )
+                    for b in (r.facts for r in failed)
+                ),
             )
             proposals = (r for r in steps if type(r.facts) is AwardProposed)
             yield AGAINST_BALLOT.seen(
-                f"{grant.name} được tặng {grant.award} dù thiếu phiếu. {counts}",
+                phrase(
+                    "{unit} được tặng {award} dù thiếu phiếu. {counts}",
+                    unit=grant.name,
+                    award=grant.award,
+                    counts=counts,
+                ),
                 cluster=grant.cluster,
                 units=[grant.unit],
                 about=[grant.unit, level],
                 positions=(r.position for r in (*failed, *proposals, grant.decided)),
                 strong=True,
-                stake=Stake(
-                    "AWARD",
-                    f"Đã tặng {grant.award}",
-                    rank=rank_of(record.rules, grant.decided.facts.level),
-                ),
+                stake=grant.stake(record.rules),
             )

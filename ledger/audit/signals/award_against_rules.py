@@ -6,19 +6,26 @@ the places of an award that has only so many.
 
 from collections.abc import Iterator
 
-from ledger.aggregates.award import AwardDecided
-from ledger.audit.signals.grants import nominations, standing_grants
+from ledger.aggregates.award import AwardDecided, AwardNominated
+from ledger.audit.signals.grants import (
+    award_as_recorded,
+    nomination_stake,
+    nominations,
+    standing_grants,
+    verdict_said,
+)
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.stake import rank_of
-from ledger.audit.signals.view import SignalKind, SignalView, Stake
+from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
 from ledger.questions.awarding.nominations import dropped_in
 from ledger.questions.working_year.findings.awards import is_lowered_twice, over_quota
 from ledger.rulebook.placing import depends_on_cluster
 
 AWARD_AGAINST_RULES = SignalKind(
     "AWARD_AGAINST_RULES",
-    "Khen thưởng khác kết quả xét theo quy định",
-    "Khi quyết định đã có văn bản hoặc số liệu mà sổ chưa ghi.",
+    phrase("Khen thưởng khác kết quả xét theo quy định"),
+    phrase("Khi quyết định đã có văn bản hoặc số liệu mà sổ chưa ghi."),
     rests_on="FACT",
 )
 
@@ -36,25 +43,32 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
     for grant in grants:
         decision = grant.decided.facts
         if decision.against_rules and not is_lowered_twice(record.dossier, grant.decided):
-            why = f"xét theo quy định khi đó: {decision.verdict.words(decision.said)}"
+            why = _verdict_then(decision)
         elif any(r.position in outside and r.facts.level == decision.level for r in grant.history):
-            why = "theo thứ hạng hiện có, đơn vị ở ngoài số suất"
+            why = phrase("theo thứ hạng hiện có, đơn vị ở ngoài số suất")
         else:
             continue
         yield AWARD_AGAINST_RULES.seen(
-            f"{grant.name} được tặng {grant.award} theo {decision.document.printed}; {why}.",
+            phrase(
+                "{unit} được tặng {award} theo {document}; {why}.",
+                unit=grant.name,
+                award=grant.award,
+                document=decision.document.printed,
+                why=why,
+            ),
             cluster=grant.cluster,
             units=[grant.unit],
             about=[grant.unit, decision.level],
             positions=[grant.decided.position],
             strong=True,
-            stake=Stake(
-                "AWARD",
-                f"Đã tặng {grant.award}",
-                rank=rank_of(record.rules, grant.decided.facts.level),
-            ),
+            stake=grant.stake(record.rules),
             figures=grant.figures(),
         )
+
+
+def _verdict_then(step: AwardDecided | AwardNominated) -> str:
+    verdict = verdict_said(step.verdict, step.said)
+    return phrase("xét theo quy định khi đó: {verdict}", verdict=verdict)
 
 
 def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
@@ -69,22 +83,33 @@ def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
         before = sum(o.facts.level == level and o.order < r.order for o in taking)
         why = []
         if r.facts.against_rules:
-            why.append(f"xét theo quy định khi đó: {r.facts.verdict.words(r.facts.said)}")
+            why.append(_verdict_then(r.facts))
         if number is not None and before >= number and r in taking:
-            why.append(f"cụm, khối có {number} suất và đã suy tôn {before} đơn vị khác")
+            why.append(
+                phrase(
+                    "cụm, khối có {number} suất và đã suy tôn {before} đơn vị khác",
+                    number=number,
+                    before=before,
+                )
+            )
         # A later decision on any award of the ladder answers it; a title stands by itself.
         titles, award = record.rules.titles, record.result.units[unit.code].award
         later = (
             d.facts.level for d in award.past if type(d.facts) is AwardDecided and d.order > r.order
         )
         if why and not any(of == level or not ({of, level} & {*titles}) for of in later):
-            name = r.facts.said.award(level)
+            name = award_as_recorded(r.facts.said, level)
             yield AWARD_AGAINST_RULES.seen(
-                f"{unit.name} được suy tôn {name}; {'; '.join(why)}.",
+                phrase(
+                    "{unit} được suy tôn {award}; {why}.",
+                    unit=unit.name,
+                    award=name,
+                    why=joined("; ", why),
+                ),
                 cluster=record.code,
                 units=[unit.code],
                 about=[unit.code, level],
                 positions=[r.position],
                 strong=True,
-                stake=Stake("AWARD", f"Được suy tôn {name}", rank=rank_of(record.rules, level)),
+                stake=nomination_stake(record.rules, level, name),
             )

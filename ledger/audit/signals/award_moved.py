@@ -8,21 +8,25 @@ from itertools import takewhile
 
 from ledger.aggregates.award.terms import CAUSES
 from ledger.aggregates.award.wording import Wording
-from ledger.audit.signals.grants import standing_grants
+from ledger.audit.signals.grants import (
+    standing_grants,
+    verdict_said,
+)
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.stake import rank_of
 from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView, Stake
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import viet, viet_day
 from ledger.questions.awarding.award_grounds import AwardGrounds
 
 AWARD_MOVED = SignalKind(
     "AWARD_MOVED",
-    "Căn cứ thay đổi sau khi đã khen thưởng",
-    "Cấp quyết định đã xem lại và giữ nguyên khen thưởng.",
+    phrase("Căn cứ thay đổi sau khi đã khen thưởng"),
+    phrase("Cấp quyết định đã xem lại và giữ nguyên khen thưởng."),
     rests_on="FACT",
 )
-_AS_THEN = "Nếu điểm không đổi sau khi tặng"
+_AS_THEN = phrase("Nếu điểm không đổi sau khi tặng")
 
 
 def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
@@ -42,11 +46,18 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
         if last and last.after.conclusion != then.conclusion:
             now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
             cause = _deciding_flag(flags).facts.cause
-            since = f"sau đó {CAUSES[cause]}, nay xét theo quy định: {now.words(last.said)}"
+            since = phrase(
+                "sau đó {cause}, nay xét theo quy định: {verdict}",
+                cause=phrase(CAUSES[cause]),
+                verdict=verdict_said(now, last.said),
+            )
         elif not flags and (better := grounds.improved):
-            since = f"nay xét theo quy định: {better.words(Wording.of(record.rules))}"
+            since = phrase(
+                "nay xét theo quy định: {verdict}",
+                verdict=verdict_said(better, Wording.of(record.rules)),
+            )
         elif unit and gained and (changes or flags or unflagged):
-            since = f"tổng điểm nay là {viet(unit.total)}"
+            since = phrase("tổng điểm nay là {total}", total=unit.total)
         else:
             continue
         stake = NO_STAKE
@@ -57,12 +68,24 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
         is_unmet = grounds.is_unmet if unflagged else last and last.contradicts
         if is_unmet and not (grant.decided.facts.against_rules or stake.is_award):
             rank = rank_of(record.rules, grant.decided.facts.level)
-            stake = Stake("AWARD", f"Không còn đủ điều kiện: {grant.award}", rank=rank)
-        total = "" if then.points is None else f" khi có {viet(then.points)} điểm"
-        total = f" khi {corrected.says}" if corrected else total
-        day = viet_day(grant.decided.on)
+            stake = Stake(
+                "AWARD", phrase("Không còn đủ điều kiện: {award}", award=grant.award), rank=rank
+            )
+        total = "" if then.points is None else phrase(" khi có {points} điểm", points=then.points)
+        if corrected:
+            total = both(
+                f" khi {corrected.says}",
+                f", with {then.points} points (since corrected to {corrected.points})",
+            )
         yield AWARD_MOVED.seen(
-            f"{grant.name} được tặng {grant.award} ngày {day}{total}; {since}.",
+            phrase(
+                "{unit} được tặng {award} ngày {day}{total}; {since}.",
+                unit=grant.name,
+                award=grant.award,
+                day=grant.decided.on,
+                total=total,
+                since=since,
+            ),
             cluster=grant.cluster,
             units=[grant.unit],
             about=[grant.unit, grant.decided.facts.level],

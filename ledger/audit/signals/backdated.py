@@ -10,14 +10,15 @@ from ledger.aggregates.scorecard.movements import lines_set
 from ledger.audit.signals.changes import ScoreChange
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.english.phrases import phrase
 from ledger.kernel.events import AnyRecorded, standing, voided
-from ledger.kernel.values import signed, viet_day
+from ledger.questions.awarding.bilingual_figures import signed_change
 from ledger.questions.inspecting.overrides import has_day_of_document
 
 BACKDATED = SignalKind(
     "BACKDATED",
-    "Ghi muộn, sau thông báo kết quả",
-    "Giấy tờ được nhập vào sổ không theo thứ tự; hãy so với tổng điểm trong thông báo.",
+    phrase("Ghi muộn, sau thông báo kết quả"),
+    phrase("Giấy tờ được nhập vào sổ không theo thứ tự; hãy so với tổng điểm trong thông báo."),
     rests_on="FACT",
 )
 
@@ -38,13 +39,20 @@ def backdated(record: ClusterRecord) -> Iterator[SignalView]:
             continue
         stake = record.stakes.of_changes(unit, changes)
         days = sorted({change.on for change in changes})
-        dated = " đến ".join(map(viet_day, dict.fromkeys((days[0], days[-1]))))
-        entered = f"đề ngày {dated} nhưng được ghi vào sổ"
+        dated = phrase(
+            "{first} đến {last}" if days[1:] else "{first}", first=days[0], last=days[-1]
+        )
+        entered = phrase("đề ngày {days} nhưng được ghi vào sổ", days=dated)
         if all(has_day_of_document(change.event) for change in changes):
-            entered = f"theo văn bản ngày {dated} được ghi muộn,"
+            entered = phrase("theo văn bản ngày {days} được ghi muộn,", days=dated)
         yield BACKDATED.seen(
-            f"Thay đổi {signed(points)} điểm của {unit.name} {entered} "
-            f"sau thông báo kết quả ngày {viet_day(notice.on)}.",
+            phrase(
+                "Thay đổi {points} điểm của {unit} {entered} sau thông báo kết quả ngày {day}.",
+                points=signed_change(points),
+                unit=unit.name,
+                entered=entered,
+                day=notice.on,
+            ),
             cluster=unit.cluster,
             units=[unit.code],
             positions=[notice.position, *(change.position for change in changes)],

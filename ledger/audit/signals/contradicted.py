@@ -15,8 +15,10 @@ from ledger.aggregates.scorecard import ScoresAgreed
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
 from ledger.kernel.events import Event
-from ledger.kernel.values import fold_marks, viet, viet_day
+from ledger.kernel.values import fold_marks
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties.working_year import models
 from ledger.questions.working_year.findings.finding import Finding
@@ -26,11 +28,13 @@ from ledger.rulebook.regulation import PARTY_LEVELS
 
 CONTRADICTED = SignalKind(
     "CONTRADICTED",
-    "Điểm tối đa, nhưng sổ ghi khác",
-    "Việc đã làm trên giấy mà chưa ghi vào sổ; bảng tiêu chí vẫn cho đủ điểm trường hợp này.",
+    phrase("Điểm tối đa, nhưng sổ ghi khác"),
+    phrase(
+        "Việc đã làm trên giấy mà chưa ghi vào sổ; bảng tiêu chí vẫn cho đủ điểm trường hợp này."
+    ),
     rests_on="ABSENCE",
 )
-_GUESSED = "; việc cần đối chiếu chỉ là đoán theo tên tiêu chí"
+_GUESSED = phrase("; việc cần đối chiếu chỉ là đoán theo tên tiêu chí")
 _IN_TIME = frozenset({"IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "SPECIAL", "DONE"})
 _SHORT = {"GOOD": "tot"}
 """How tables of criteria also call a level."""
@@ -94,8 +98,16 @@ def _signal(
             ),
         )
         sentences.append(
-            f"{unit.name} đạt tối đa {viet(given)} điểm ở tiêu chí {leaf.code} «{leaf.name}»; "
-            f"{otherwise.says}{'' if leaf.rewards else _GUESSED}."
+            phrase(
+                "{unit} đạt tối đa {points} điểm ở tiêu chí {criterion} «{name}»; "
+                "{records}{guessed}.",
+                unit=unit.name,
+                points=given,
+                criterion=leaf.code,
+                name=leaf.name,
+                records=otherwise.says,
+                guessed="" if leaf.rewards else _GUESSED,
+            )
         )
         figures.append(
             SignalFigure(
@@ -106,9 +118,10 @@ def _signal(
         positions += [set_at, *otherwise.positions]
         points += given - otherwise.due
     too_many = {leaf.code: unit.lines[leaf.code] - otherwise.due for leaf, otherwise in against}
-    stake = record.stakes.of(unit, deducted=too_many, lead=f"Nếu bớt {viet(points)} điểm này")
+    lead = phrase("Nếu bớt {points} điểm này", points=points)
+    stake = record.stakes.of(unit, deducted=too_many, lead=lead)
     return CONTRADICTED.seen(
-        " ".join(sentences), cluster=unit.cluster, units=[unit.code], positions=positions,
+        joined(" ", sentences), cluster=unit.cluster, units=[unit.code], positions=positions,
         strong=stake.is_award, points=points, stake=stake, figures=figures,
     )  # fmt: skip
 
@@ -133,12 +146,14 @@ class _RecordedFacts:
         failed = {}
         for duty in duties:
             if duty.state == "LATE":
-                says = f"sổ ghi đơn vị đăng ký muộn {duty.days} ngày"
+                says = phrase("sổ ghi đơn vị đăng ký muộn {days} ngày", days=duty.days)
                 failed[duty.unit] = _Otherwise(says, duty.done_by)
             elif (duty.state == "MISSING" or duty.before_ledger) and 2 * in_time >= len(duties):
-                says = (
-                    f"sổ không ghi đơn vị đăng ký đầy đủ đến hạn {viet_day(duty.last)}, "
-                    f"trong khi {in_time} đơn vị khác có"
+                says = phrase(
+                    "sổ không ghi đơn vị đăng ký đầy đủ đến hạn {day}, trong khi {count} đơn "
+                    "vị khác có",
+                    day=duty.last,
+                    count=in_time,
                 )
                 failed[duty.unit] = _Otherwise(says, ())
         return failed
@@ -154,8 +169,8 @@ class _RecordedFacts:
         missed = [one for one in self._absences if one.unit == unit.code and one.arose_on < until]
         if not missed:
             return None
-        days = ", ".join(map(viet_day, sorted({one.arose_on for one in missed})))
-        says = f"sổ ghi đơn vị vắng họp ngày {days}, không nêu lý do"
+        days = sorted({one.arose_on for one in missed})
+        says = phrase("sổ ghi đơn vị vắng họp ngày {days}, không nêu lý do", days=days)
         return _Otherwise(says, tuple(at for one in missed for at in one.positions))
 
     def _rating(self, unit: UnitRecord, leaf: Criterion) -> _Otherwise | None:
@@ -170,5 +185,5 @@ class _RecordedFacts:
         due = next((row.points for row in table if fold_marks(row.key) in keys), NO_POINTS)
         if due >= unit.lines[leaf.code]:
             return None
-        says = f"sổ ghi tổ chức đảng xếp loại «{PARTY_LEVELS[level]}»"
+        says = phrase("sổ ghi tổ chức đảng xếp loại «{level}»", level=phrase(PARTY_LEVELS[level]))
         return _Otherwise(says, facts.party_positions, due)

@@ -12,11 +12,12 @@ from itertools import combinations
 from ledger.aggregates.criteria import Criterion
 from ledger.audit.signals.self_scores import SentScore
 from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView
+from ledger.english.phrases import phrase
 
 COPIED = SignalKind(
     "COPIED",
-    "Hai bảng tự chấm trùng nhau",
-    "Mẫu tự chấm được điền sẵn; tiêu chí chỉ có ít mức điểm.",
+    phrase("Hai bảng tự chấm trùng nhau"),
+    phrase("Mẫu tự chấm được điền sẵn; tiêu chí chỉ có ít mức điểm."),
     rests_on="FACT",
 )
 _FEWEST_PARTIAL = 5
@@ -35,10 +36,20 @@ def copied(scores: Sequence[SentScore]) -> Iterator[SignalView]:
         leaves = units[0].leaves
         for unit, earlier, differing, partial in _alike(leaves, units):
             agreeing = len(leaves) - differing
-            where = f"{agreeing} trong {len(leaves)}" if differing else f"cả {agreeing}"
+            where = phrase(
+                "{some} trong {count}" if differing else "cả {count}",
+                some=agreeing,
+                count=len(leaves),
+            )
             yield COPIED.seen(
-                f"Bảng tự chấm của {unit.name} và {earlier.name} trùng nhau ở {where} tiêu chí, "
-                f"trong đó {partial} tiêu chí không đạt điểm tối đa.",
+                phrase(
+                    "Bảng tự chấm của {unit} và {other} trùng nhau ở {where} tiêu chí, trong "
+                    "đó {partial} tiêu chí không đạt điểm tối đa.",
+                    unit=unit.name,
+                    other=earlier.name,
+                    where=where,
+                    partial=partial,
+                ),
                 cluster=unit.cluster,
                 units=[unit.code, earlier.code],
                 about=sorted((unit.code, earlier.code)),

@@ -26,7 +26,7 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.audit.signals.changes import ScoreChange, UnitRecord, remaining
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.stake import from_to, totals_around
+from ledger.audit.signals.stake import from_to, gain_or_loss, totals_around
 from ledger.audit.signals.steps import Weight, beyond_tariff, known_from, weighed
 from ledger.audit.signals.uneven import Prices, priced_papers
 from ledger.audit.signals.view import (
@@ -37,8 +37,14 @@ from ledger.audit.signals.view import (
     SignalView,
     Stake,
 )
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
 from ledger.kernel.events import AnyRecorded, EnteredInError
-from ledger.kernel.values import viet, viet_whole
+from ledger.questions.awarding.bilingual_figures import (
+    capitalised,
+    event_name,
+    whole_points,
+)
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome, Baseline, OutcomeHistory, OutcomeStep
 from ledger.questions.supposing.foreseen import unit_of
@@ -46,18 +52,18 @@ from ledger.rulebook.regulation import Regulation
 
 CROSSED = SignalKind(
     "CROSSED",
-    "Đổi kết quả xét khen thưởng",
-    "Minh chứng đến muộn, hoặc sửa một chỗ ghi nhầm.",
+    phrase("Đổi kết quả xét khen thưởng"),
+    phrase("Minh chứng đến muộn, hoặc sửa một chỗ ghi nhầm."),
     rests_on="FACT",
 )
 NEAR = 2
 LEAST_RAISE = 5
 _OF_ONE_LINE = (CriterionAdjusted, CriterionScored, ReprimandApplied)
-_AFTER_NOTICE = "sau khi đã thông báo kết quả"
-_AFTER_AGREEMENT = "sau khi đã thống nhất điểm"
+_AFTER_NOTICE = phrase("sau khi đã thông báo kết quả")
+_AFTER_AGREEMENT = phrase("sau khi đã thống nhất điểm")
 _WHEN: Mapping[Weight, str] = {
-    "INTERESTED": _AFTER_NOTICE, "MEETING": "tại cuộc họp", "OTHER": _AFTER_NOTICE,
-    "SENT_AGAIN": "so với lần gửi đầu",
+    "INTERESTED": _AFTER_NOTICE, "MEETING": phrase("tại cuộc họp"), "OTHER": _AFTER_NOTICE,
+    "SENT_AGAIN": phrase("so với lần gửi đầu"),
 }  # fmt: skip
 
 
@@ -203,7 +209,7 @@ def _caused(
     if when == _AFTER_NOTICE and not any(step.late for step in steps):
         agreed = history.baseline("AGREEMENT")
         when = _AFTER_AGREEMENT if agreed and agreed.position < steps[-1].position else when
-    when += _through(record, code, own or steps)
+    when = joined("", (when, _through(record, code, own or steps)))
     return CROSSED.seen(
         _sentence(record.names[code], points, when, totals, stake),
         cluster=record.code,
@@ -224,13 +230,16 @@ def _through(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> 
         key=lambda r: r.facts.nature != "DERIVED" and not vars(r.facts).get("implied"),
     )
     if cause.corrector:
-        return f", do {cause.corrector.role.called(record.rules.names)} sửa chỗ ghi nhầm"
+        return phrase(
+            ", do {role} sửa chỗ ghi nhầm",
+            role=phrase(cause.corrector.role.called(record.rules.names)),
+        )
     if type(last.facts) is EnteredInError:
-        return ", do một việc bị tuyên bố ghi nhầm"
+        return phrase(", do một việc bị tuyên bố ghi nhầm")
     if type(last.facts) not in {CriterionScored, CriterionAdjusted}:
-        return f", qua việc «{last.facts.called_in_short}»"
+        return phrase(", qua việc «{event}»", event=event_name(last.facts))
     scored = Scorecard.part(last.stream, "unit")
-    return "" if scored == unit else f", do đổi điểm của {record.names[scored]}"
+    return "" if scored == unit else phrase(", do đổi điểm của {unit}", unit=record.names[scored])
 
 
 def _line_figures(
@@ -272,8 +281,8 @@ def _told(
     now = now._replace(waiting=(), granted=(), nominated=kept)
     said = differences(then._replace(waiting=(), granted=()), now, *known)
     if not stake.is_award:
-        says = "; ".join(words for _, words in said) or "kết quả xét thay đổi"
-        stake = Stake("AWARD", says[:1].upper() + says[1:])
+        says = joined("; ", (words for _, words in said)) or phrase("kết quả xét thay đổi")
+        stake = Stake("AWARD", capitalised(says))
     return stake, any(gained for gained, _ in said)
 
 
@@ -362,12 +371,13 @@ def _in_review(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
         just_above = stake.mark is not None and (stake.without or 0) + gained - stake.mark <= near
         by_itself = any(change.event.whose == unit.code for change in raises)
         strong = just_above and (by_itself or gained >= unit.scaled(LEAST_RAISE))
-        return _of_changes(unit, raises, stake, "khi rà soát, không qua giải trình", strong=strong)
+        when = phrase("khi rà soát, không qua giải trình")
+        return _of_changes(unit, raises, stake, when, strong=strong)
 
     is_near = any(abs(unit.total - least) <= near for least in stakes.thresholds(unit))
     is_tariff = all(change.position in cluster.at_tariff for change in unit.changes)
     if is_near and not is_tariff and (stake := stakes.of_changes(unit, unit.changes)).is_award:
-        signal = _of_changes(unit, unit.changes, stake, "so với điểm ban đầu", strong=False)
+        signal = _of_changes(unit, unit.changes, stake, phrase("so với điểm ban đầu"), strong=False)
         return replace(signal, routine=True)
     return None
 
@@ -393,12 +403,16 @@ def _sentence(
 ) -> str:
     """Return what happened; totals are quoted only if these points alone lie between them."""
     if not points:
-        return f"Kết quả xét của {name} thay đổi {when}."
-    says = f"{name} {'được cộng' if points > 0 else 'bị giảm'} {viet(abs(points))} điểm {when}"
+        return phrase("Kết quả xét của {unit} thay đổi {when}.", unit=name, when=when)
+    says = joined(" ", (name, gain_or_loss(points), when))
     if totals and totals[1] - totals[0] == points:
-        says += f", {from_to(*totals)}"
+        says = joined(", ", (says, from_to(*totals)))
     if stake.mark is None:
-        return f"{says}; kết quả xét khen thưởng thay đổi."
+        return phrase("{change}; kết quả xét khen thưởng thay đổi.", change=says)
     crossing = totals and min(totals) < stake.mark <= max(totals)
-    where = f"{'đạt' if points > 0 else 'dưới'} mốc {viet_whole(stake.mark)}"
-    return f"{says}, {where}." if crossing else f"{says}; vì thế {where}."
+    where = phrase(
+        "đạt mốc {mark}" if points > 0 else "dưới mốc {mark}", mark=whole_points(stake.mark)
+    )
+    return phrase(
+        "{change}, {where}." if crossing else "{change}; vì thế {where}.", change=says, where=where
+    )

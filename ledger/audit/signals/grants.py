@@ -4,10 +4,18 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ledger.aggregates.award import AwardDecided, AwardNominated
+from ledger.aggregates.award.events import Verdict
+from ledger.aggregates.award.wording import SHIPPED_WORDING, Wording
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.view import SignalFigure
+from ledger.audit.signals.stake import rank_of
+from ledger.audit.signals.view import SignalFigure, Stake
+from ledger.english import english
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.events import AnyRecorded, Recorded
+from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES
+from ledger.rulebook.regulation import Regulation
 
 
 class StandingGrant(NamedTuple):
@@ -22,7 +30,12 @@ class StandingGrant(NamedTuple):
     @property
     def award(self) -> str:
         """The award's name."""
-        return self.decided.facts.said.award(self.decided.facts.level)
+        return award_as_recorded(self.decided.facts.said, self.decided.facts.level)
+
+    def stake(self, rules: Regulation) -> Stake:
+        """Return the stake of a signal on the grant itself."""
+        says = phrase("Đã tặng {award}", award=self.award)
+        return Stake("AWARD", says, rank=rank_of(rules, self.decided.facts.level))
 
     def figures(self) -> Iterator[SignalFigure]:
         """Yield the total that the decision went by, if there was one."""
@@ -31,6 +44,33 @@ class StandingGrant(NamedTuple):
                 name="Tổng điểm khi quyết định", value=points, position=self.decided.position,
                 unit=self.unit,
             )  # fmt: skip
+
+
+def award_as_recorded(names: Wording, code: str) -> str:
+    """Return the name that an event gives an award; an office's own stays as it was typed."""
+    return phrase(names.award(code)) if names is SHIPPED_WORDING else names.award(code)
+
+
+def verdict_said(verdict: Verdict, names: Wording) -> str:
+    """Return a verdict's total, its headline, and the award that it allows."""
+    award = prefer_english(award_as_recorded(names, verdict.award)) if verdict.award else ""
+    headline = english(
+        (HEADLINES if names is SHIPPED_WORDING else ANY_HEADLINES)[verdict.headline]
+    ).lower()
+    if award:
+        headline = (
+            f"eligible up to {award}"
+            if verdict.headline == "ELIGIBLE"
+            else f"{headline}, at most {award}"
+        )
+    total = "no total" if verdict.points is None else f"{verdict.points:.2f} points"
+    return both(verdict.words(names), f"{total}, {headline}")
+
+
+def nomination_stake(rules: Regulation, level: str, award: str) -> Stake:
+    """Return the stake of a signal on a nomination for the award of that name."""
+    says = phrase("Được suy tôn {award}", award=award)
+    return Stake("AWARD", says, rank=rank_of(rules, level))
 
 
 def standing_grants(record: ClusterRecord) -> Iterator[StandingGrant]:

@@ -8,16 +8,18 @@ from collections.abc import Iterator
 from ledger.aggregates.dispute import CouncilBallotRecorded, Dispute
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView, Stake
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning
 from ledger.questions.disagreements.disputed import outside_fact
 from ledger.questions.disagreements.stake import stake_of
 
 INTERESTED_VOTE = SignalKind(
     "INTERESTED_VOTE",
-    "Kết quả biểu quyết nhờ phiếu của người trong cuộc",
-    "Quy định không buộc thành viên đó đứng ngoài, và Hội đồng đã biết.",
+    phrase("Kết quả biểu quyết nhờ phiếu của người trong cuộc"),
+    phrase("Quy định không buộc thành viên đó đứng ngoài, và Hội đồng đã biết."),
     rests_on="FACT",
 )
+_DECIDES_AWARD = Stake("AWARD", phrase("Quyết định đổi kết quả xét"))
 
 
 def interested_vote(read: Reckoning, record: ClusterRecord) -> Iterator[SignalView]:
@@ -36,10 +38,14 @@ def interested_vote(read: Reckoning, record: ClusterRecord) -> Iterator[SignalVi
             if units := voted.hung_on({*matter.parties, head, *stake.units}):
                 named = ", ".join(record.names.get(unit, unit) for unit in units)
                 count = voted.ballot
+                says = phrase(
+                    "{units}: phương án được {votes} trên {members} phiếu; không có phiếu của "
+                    "thành viên công tác tại đây thì không quá nửa.",
+                    units=named, votes=count.votes_for, members=count.members,
+                )  # fmt: skip
                 yield INTERESTED_VOTE.seen(
-                    f"{named}: phương án được {count.votes_for} trên {count.members} phiếu; không "
-                    "có phiếu của thành viên công tác tại đây thì không quá nửa.",
+                    says,
                     cluster=record.code, units=units, about=[str(r.stands_at)],
                     positions=[r.position], strong=True,
-                    stake=Stake("AWARD", "Quyết định đổi kết quả xét") if stake.awards else Stake(),
+                    stake=_DECIDES_AWARD if stake.awards else Stake(),
                 )  # fmt: skip

@@ -12,11 +12,12 @@ from typing import NamedTuple
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord, SeasonRecord
 from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView
+from ledger.english.phrases import phrase
 
 LENIENT = SignalKind(
     "LENIENT",
-    "Cụm, khối rà soát khác hẳn nơi khác",
-    "Cụm, khối dùng bảng tiêu chí khác; các đơn vị đã cùng soát điểm trước khi gửi.",
+    phrase("Cụm, khối rà soát khác hẳn nơi khác"),
+    phrase("Cụm, khối dùng bảng tiêu chí khác; các đơn vị đã cùng soát điểm trước khi gửi."),
     rests_on="FACT",
 )
 _FEWEST_CLUSTERS = 3
@@ -76,8 +77,15 @@ def lenient(record: SeasonRecord) -> Iterator[SignalView]:
         if not row.stands_out:
             continue
         yield LENIENT.seen(
-            f"{row.cluster.name} giảm điểm của {row.cut} trong {len(row.reviewed)} đơn vị khi rà "
-            f"soát; các cụm, khối khác giảm điểm của {row.others_cut} trong {row.others_reviewed}.",
+            phrase(
+                "{cluster} giảm điểm của {cut} trong {reviewed} đơn vị khi rà soát; các "
+                "cụm, khối khác giảm điểm của {others_cut} trong {others}.",
+                cluster=row.cluster.name,
+                cut=row.cut,
+                reviewed=len(row.reviewed),
+                others_cut=row.others_cut,
+                others=row.others_reviewed,
+            ),
             cluster=row.cluster.code,
             units=[],
             positions=(unit.self_score.position for unit in row.reviewed),

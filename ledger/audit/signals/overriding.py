@@ -50,17 +50,25 @@ from ledger.aggregates.unit import Unit
 from ledger.audit.signals.catalogue import signals_within
 from ledger.audit.signals.record import ClusterRecord, season_record
 from ledger.audit.signals.view import MOVES_AWARD, SignalKind, SignalView, Stake, StakeLevel
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.bilingual import both, joined
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrected, standing
 from ledger.kernel.fields import STATED, fields_with, words_of
-from ledger.kernel.values import fold_marks, viet_day
+from ledger.kernel.values import fold_marks
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.entry_keys import entered_with
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
 from ledger.projections.versions import is_correction, mistaken
 from ledger.questions.answer import reason_of
+from ledger.questions.awarding.bilingual_figures import (
+    award_name,
+    capitalised,
+    event_name,
+    with_others,
+)
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
 from ledger.questions.awarding.empty_places import vacated_places
 from ledger.questions.awarding.outcome_changes import differences
@@ -81,8 +89,8 @@ from ledger.rulebook.regulation import Regulation
 
 OVERRIDE = SignalKind(
     "OVERRIDE",
-    "Ghi đè việc đã ghi",
-    "Việc trước đúng là ghi nhầm, hoặc văn bản đến muộn.",
+    phrase("Ghi đè việc đã ghi"),
+    phrase("Việc trước đúng là ghi nhầm, hoặc văn bản đến muộn."),
     rests_on="FACT",
 )
 EffectKind = Literal["OUTCOME", "FINDING", "SIGNAL", "MATTER", "SCORING", "STATEMENT", "REMARK"]
@@ -105,7 +113,11 @@ _BALLOTS = AwardBallotRecorded, CouncilBallotRecorded
 _SAME_NAME = 0.8
 """Two spellings of one name are at least so alike."""
 _CONFERRED = ("nominated", "granted", "graded")
-_STAGES = {"GRANTED": "tặng", "PROPOSED": "đề nghị tặng", "NOMINATED": "suy tôn"}
+_STAGES = {
+    "GRANTED": both("tặng", "granted"),
+    "PROPOSED": both("đề nghị tặng", "proposed for"),
+    "NOMINATED": both("suy tôn", "nominated for"),
+}
 _GONE = AwardOutcome(left=True)
 
 
@@ -151,7 +163,7 @@ class _Seen(NamedTuple):
         won = [rank[code] for code in later.inside if code in rank and code not in was.inside]
         lost = ({*was.inside} - {*later.inside}) | ({*was.open} - {*later.open})
         steps = (
-            f"{said} {self.rules.award_name(code)}"
+            joined(" ", (said, award_name(self.rules, code)))
             for stage, said in _STAGES.items()
             for code in self.rules.in_order(lost)
             if stage in award.stages_in_quota(code)
@@ -257,7 +269,9 @@ def override_signals(
             continue
         moved = [effect.unit for effect in effects if effect.unit]
         units = [*dict.fromkeys((*(u for u in one.units if u in moved), *moved))] or one.units
-        stake = [*map(EFFECT_KINDS.__getitem__, kinds), *["bị phản đối"][: len(one.objections)]]
+        stake = [phrase(EFFECT_KINDS[kind]) for kind in kinds]
+        stake += [phrase("bị phản đối")] if one.objections else []
+        dropped = [phrase("Lần sửa này đã bị bỏ.")] * (len(undoing) % 2)
         clusters = rosters(read, one.season)
         homes = (c for unit in units for c in one.clusters if unit in dict(clusters.get(c, ())))
         home = next(homes, None) or next(iter(one.clusters or clusters), "")
@@ -265,13 +279,13 @@ def override_signals(
         is_on_points = [*kinds] == ["OUTCOME"] and Scorecard.owns(one.event.stream)
         supposed = _stake(read, one, home, units, on) if taken or is_on_points else None
         signal = OVERRIDE.seen(
-            _sentence(read, one, units, taken) + " Lần sửa này đã bị bỏ." * (len(undoing) % 2),
+            joined(" ", (_sentence(read, one, units, taken), *dropped)),
             cluster=home,
             units=units,
             about=[str(one.event.position)],
             positions=(*positions, *(r.position for r in one.objections)),
             strong=True,
-            stake=supposed or Stake(level, "; ".join(stake).capitalize()),
+            stake=supposed or Stake(level, capitalised(joined("; ", stake))),
         )
         yield _at_the_top(signal)
 
@@ -307,9 +321,9 @@ def _stake(
 
 
 def override_said(override: Override) -> str:
-    """Return in Vietnamese what was done, as the end of a sentence about who did it."""
-    said = override_deed(override) + (" của nơi khác" if is_of_others(override) else "")
-    return said + _cleared_by_day(override)
+    """Return what was done, as the end of a sentence about who did it."""
+    whose = phrase(" của nơi khác") if is_of_others(override) else ""
+    return joined("", (override_deed(override), whose, _cleared_by_day(override)))
 
 
 def _cleared_by_day(override: Override) -> str:
@@ -317,7 +331,9 @@ def _cleared_by_day(override: Override) -> str:
     for _, new, old, _ in override.links:
         is_clear = vars(new.facts).get("contradicts") is False
         if is_clear and old and old.on != new.on and vars(old.facts).get("contradicts"):
-            return f", đổi ngày {viet_day(old.on)} thành {viet_day(new.on)} nên hết trái quy định"
+            return phrase(
+                ", đổi ngày {old} thành {new} nên hết trái quy định", old=old.on, new=new.on
+            )
     return ""
 
 
@@ -332,46 +348,73 @@ def is_of_others(override: Override) -> bool:
 def override_deed(override: Override) -> str:
     """Return what was done, without saying to whose act."""
     kind, event, earlier, rested = override.links[0]
-    new, old = (f"việc «{r.facts.called_in_short}»" for r in (event, earlier or event))
+    new, old = map(_entry, (event, earlier or event))
     if undone := override.undoes:
-        did = "khôi phục" if undone.is_again else "bỏ"
-        what = f"lần sửa việc «{undone.fact.facts.called_in_short}»"
-        return f"{did} {'một văn bản ghi muộn' if undone.declaration.makes_room else what}"
+        what = phrase(
+            "một văn bản ghi muộn" if undone.declaration.makes_room else "lần sửa {entry}",
+            entry=_entry(undone.fact),
+        )
+        return phrase("khôi phục {what}" if undone.is_again else "bỏ {what}", what=what)
     if earlier and type(earlier.facts) is EnteredInError:
-        return "khôi phục một việc đã bỏ"
+        return phrase("khôi phục một việc đã bỏ")
     keeps_day = event.corrects and (earlier is None or earlier.on == event.on)
     if kind == "BACKDATED" and rested and not (override.losing or keeps_day):
-        did = "ghi muộn" if has_day_of_document(event) else "ghi lùi ngày"
-        return f"{did} {new} khi đã có quyết định ngày {viet_day(rested.on)}"
+        return phrase(
+            "ghi muộn {entry} khi đã có quyết định ngày {day}"
+            if has_day_of_document(event)
+            else "ghi lùi ngày {entry} khi đã có quyết định ngày {day}",
+            entry=new,
+            day=rested.on,
+        )
     if NameRegister.owns(event.stream) and not earlier:
-        return f"sửa hoặc xóa họ tên một {'thành viên đã biểu quyết' if rested else 'người'}"
+        return phrase(
+            "sửa hoặc xóa họ tên một thành viên đã biểu quyết"
+            if rested
+            else "sửa hoặc xóa họ tên một người"
+        )
     did = _did(override.links[0], new, old)
-    if kind in {"OTHERS", "LATE"}:
-        return did
     is_itself = rested == earlier or (
         rested and replaces(override.links[0]) and rested.topic == event.topic
     )
-    return f"{did} sau «{rested.facts.called_in_short}»" if rested and not is_itself else did
+    if kind in {"OTHERS", "LATE"} or not rested or is_itself:
+        return did
+    return phrase("{deed} sau «{event}»", deed=did, event=event_name(rested.facts))
 
 
-def _did(link: OverrideLink, new: str, old: str) -> str:
+def _entry(event: AnyRecorded) -> str:
+    return phrase("việc «{event}»", event=event_name(event.facts))
+
+
+def _did(link: OverrideLink, new: str, old: str) -> str:  # noqa: PLR0911 — one for each deed
     kind, event, earlier, rested = link
     if kind == "LATE" and rested:
-        later = f"«{rested.facts.called_in_short}» ngày {viet_day(rested.on)}"
-        return f"ghi muộn {new} ngày {viet_day(event.on)}, vào trước {later}"
+        return phrase(
+            "ghi muộn {entry} ngày {day}, vào trước «{later}» ngày {later_day}",
+            entry=new,
+            day=event.on,
+            later=event_name(rested.facts),
+            later_day=rested.on,
+        )
     if type(event.facts) in {EnteredInError, NameCorrected}:
-        return f"gạch bỏ {old}" if type(event.facts) is EnteredInError else "sửa tên"
+        is_voiding = type(event.facts) is EnteredInError
+        return (
+            phrase("gạch bỏ {entry}", entry=old)
+            if is_voiding
+            else both("sửa tên", "corrected a name")
+        )
     if ErasureRegister.owns(event.stream):
-        return f"xóa nội dung {old}"
+        return phrase("xóa nội dung {entry}", entry=old)
     if earlier and replaces(link):
         is_others = not {*units_of(earlier)} <= {*units_of(event)} and units_of(event)
-        return f"đổi đơn vị trong {old}" if is_others else f"sửa {old}"
+        return phrase("đổi đơn vị trong {entry}" if is_others else "sửa {entry}", entry=old)
     if event.corrects:
-        return f"ghi bổ sung {new}"
-    again = " lần nữa" if earlier and new == old else ""
-    is_late = rested and event.on < rested.on and has_day_of_document(event)
-    entered = "ghi muộn" if is_late else "ghi thay" if event.entered_for else "ghi"
-    return f"sửa {old}" if kind == "OTHERS" else f"{entered} {new}{again}"
+        return phrase("ghi bổ sung {entry}", entry=new)
+    if kind == "OTHERS":
+        return phrase("sửa {entry}", entry=old)
+    entry = phrase("{entry} lần nữa", entry=new) if earlier and new == old else new
+    if rested and event.on < rested.on and has_day_of_document(event):
+        return phrase("ghi muộn {entry}", entry=entry)
+    return phrase("ghi thay {entry}" if event.entered_for else "ghi {entry}", entry=entry)
 
 
 def _sentence(
@@ -379,19 +422,25 @@ def _sentence(
 ) -> str:
     year = read.state(Season, override.season)
     day = year.within(override.event.on) if year.starts_on else override.event.on
-    who = override.by.role.called(read.regulations.of(year, day).names)
+    who = phrase(override.by.role.called(read.regulations.of(year, day).names))
 
     def name(unit: str) -> str:
         return read.state(Unit, unit).names.on(day) or unit
 
-    if not units:
-        return f"{who} {override_said(override)}."
-    if taken:
-        what = f"việc «{override.event.facts.called_in_short}» ngày {viet_day(override.event.on)}"
-        held = "; ".join(f"{name(e.unit)} đã được {e.held}" for e in taken if e.unit)
-        return f"{name(units[0])}: {who} sửa {what} khi {held}. Lần sửa làm đổi kết quả đó."
-    more = f" và {len(units) - 1} đơn vị khác" if units[1:] else ""
-    return f"{name(units[0])}{more}: {who} {override_said(override)}."
+    if units and taken:
+        held = (
+            phrase("{unit} đã được {step}", unit=name(e.unit), step=e.held) for e in taken if e.unit
+        )
+        return phrase(
+            "{unit}: {who} sửa {entry} ngày {day} khi {held}. Lần sửa làm đổi kết quả đó.",
+            unit=name(units[0]),
+            who=who,
+            entry=_entry(override.event),
+            day=override.event.on,
+            held=joined("; ", held),
+        )
+    deed = phrase("{who} {deed}.", who=who, deed=override_said(override))
+    return joined(": ", (with_others(name(units[0]), len(units) - 1), deed)) if units else deed
 
 
 @reckoned

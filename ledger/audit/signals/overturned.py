@@ -12,13 +12,13 @@ from ledger.aggregates.scorecard import CouncilScoreDetermined
 from ledger.audit.signals.changes import ScoreChange, UnitRecord, points_of
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import CROSSES_MARK, MOVES_AWARD, NO_AWARD, SignalKind, SignalView
-from ledger.kernel.values import viet, viet_day
+from ledger.english.phrases import phrase
 from ledger.rulebook.unitemised import above, codes_below
 
 OVERTURNED = SignalKind(
     "OVERTURNED",
-    "Giảm điểm, bị Hội đồng sửa lại",
-    "Khi rà soát chưa có minh chứng mà Hội đồng xem sau đó.",
+    phrase("Giảm điểm, bị Hội đồng sửa lại"),
+    phrase("Khi rà soát chưa có minh chứng mà Hội đồng xem sau đó."),
     rests_on="FACT",
 )
 
@@ -78,9 +78,16 @@ def _signal(
         return None
     moved = {row.unit for stake in stakes if stake.table for row in stake.table.rows}
     signal = OVERTURNED.seen(
-        f"{record.names.get(author, author)} giảm {viet(taken)} điểm của {unit.name} ngày "
-        f"{viet_day(cuts[-1].on)}; Hội đồng trả lại {viet(returned)} điểm ngày "
-        f"{viet_day(answers[-1].on)}.",
+        phrase(
+            "{author} giảm {taken} điểm của {unit} ngày {day}; Hội đồng trả lại "
+            "{returned} điểm ngày {returned_on}.",
+            author=record.names.get(author, author),
+            taken=taken,
+            unit=unit.name,
+            day=cuts[-1].on,
+            returned=returned,
+            returned_on=answers[-1].on,
+        ),
         cluster=record.code,
         units=[author, unit.code] if author in record.members else [unit.code],
         about=[author, unit.code],

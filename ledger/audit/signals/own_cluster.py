@@ -4,13 +4,14 @@ from collections.abc import Iterator
 
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.english.phrases import phrase
 from ledger.kernel.actors import Role
 from ledger.questions.inspecting.corrected import first_acts
 
 OWN_CLUSTER = SignalKind(
     "OWN_CLUSTER",
-    "Ghi thay ở cụm, khối mà Thường trực cũng dự thi đua",
-    "Việc ghi thay đúng với văn bản được dẫn.",
+    phrase("Ghi thay ở cụm, khối mà Thường trực cũng dự thi đua"),
+    phrase("Việc ghi thay đúng với văn bản được dẫn."),
     rests_on="FACT",
 )
 
@@ -33,10 +34,16 @@ def own_cluster(record: ClusterRecord) -> Iterator[SignalView]:
             continue
         acts = {*map(first_acts(entered.values()), entered.values())}
         moved = [c for one in record.units.values() for c in one.changes if c.position in entered]
+        changes = phrase(", trong đó có {count} lần đổi điểm", count=len(moved))
         yield OWN_CLUSTER.seen(
-            f"{unit.name} là Thường trực Hội đồng, cùng thi đua ở {record.name} và đã ghi thay "
-            f"{len(acts)} việc ở đây"
-            + (f", trong đó có {len(moved)} lần đổi điểm." if moved else "."),
+            phrase(
+                "{unit} là Thường trực Hội đồng, cùng thi đua ở {cluster} và đã ghi thay "
+                "{count} việc ở đây{changes}.",
+                unit=unit.name,
+                cluster=record.name,
+                count=len(acts),
+                changes=changes if moved else "",
+            ),
             cluster=record.code,
             units=[unit.code],
             positions=[change.position for change in moved] or entered,

@@ -7,13 +7,16 @@ from collections.abc import Iterator
 from statistics import median
 
 from ledger.audit.signals.record import ClusterRecord
+from ledger.audit.signals.stake import gain_or_loss
 from ledger.audit.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView
-from ledger.kernel.values import signed, viet
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both
+from ledger.questions.awarding.bilingual_figures import signed_change
 
 OWN_UNIT = SignalKind(
     "OWN_UNIT",
-    "Đơn vị rà soát được lợi hơn thành viên",
-    "Đơn vị tự chấm khiêm tốn, hoặc nắm bảng điểm rõ hơn các đơn vị khác.",
+    phrase("Đơn vị rà soát được lợi hơn thành viên"),
+    phrase("Đơn vị tự chấm khiêm tốn, hoặc nắm bảng điểm rõ hơn các đơn vị khác."),
     rests_on="FACT",
 )
 ABOVE_MEDIAN = 5
@@ -23,7 +26,10 @@ ABOVE_BEST = 3
 
 def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
     """Yield a signal for a leading unit; its points are its distance from the members' median."""
-    leaders = {cluster.deputy: "cụm, khối phó", cluster.head: "cụm, khối trưởng"}
+    leaders = {
+        cluster.deputy: both("cụm, khối phó", "deputy"),
+        cluster.head: both("cụm, khối trưởng", "head"),
+    }
     members = [unit for unit in cluster.units.values() if unit.code not in leaders]
     if not members:
         return
@@ -37,19 +43,33 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
         stake = cluster.stakes.of_lasting(unit, unit.judged) if unit.net > 0 else NO_STAKE
         # A reprimand or the council can change the total without an adjustment.
         is_kept = unit.total == unit.self_score.facts.total
-        fared = "giữ nguyên điểm" if is_kept else "không bị cụm, khối tự điều chỉnh điểm"
+        fared = phrase("giữ nguyên điểm" if is_kept else "không bị cụm, khối tự điều chỉnh điểm")
         if unit.net:
-            fared = f"{'được cộng' if unit.net > 0 else 'bị giảm'} {viet(abs(unit.net))} điểm"
-        span = f"từ {signed(nets[0])} đến {signed(nets[-1])}"
-        if nets[0] == nets[-1]:
-            span = f"{signed(nets[0])} điểm"
+            fared = gain_or_loss(unit.net)
+        low, high = signed_change(nets[0]), signed_change(nets[-1])
+        span = phrase(
+            "thay đổi {low} điểm" if low == high else "thay đổi từ {low} đến {high}",
+            low=low,
+            high=high,
+        )
         late = [change.late for change in unit.judged]
-        when = "khi rà soát"
+        when = phrase("khi rà soát")
         if any(late):
-            when = f"{'' if all(late) else f'{when} và '}sau khi đã thông báo kết quả"
+            when = phrase(
+                "sau khi đã thông báo kết quả"
+                if all(late)
+                else "khi rà soát và sau khi đã thông báo kết quả"
+            )
         yield OWN_UNIT.seen(
-            f"{unit.name} ({leaders[unit.code]}) {fared} {when}; {len(members)} đơn vị "
-            f"thành viên {f'thay đổi {span}' if any(nets) else 'giữ nguyên điểm'}.",
+            phrase(
+                "{unit} ({role}) {fared} {when}; {count} đơn vị thành viên {span}.",
+                unit=unit.name,
+                role=leaders[unit.code],
+                fared=fared,
+                when=when,
+                count=len(members),
+                span=span if any(nets) else both("giữ nguyên điểm", "kept their points"),
+            ),
             cluster=cluster.code,
             units=[unit.code],
             positions=[change.position for change in unit.judged] or [unit.self_score.position],

@@ -12,12 +12,15 @@ from typing import NamedTuple
 from ledger.aggregates.award import Award, AwardNominated
 from ledger.aggregates.dispute import CouncilDecisionIssued
 from ledger.audit.signals.changes import UnitRecord
-from ledger.audit.signals.grants import nominations
+from ledger.audit.signals.grants import (
+    nomination_stake,
+    nominations,
+)
 from ledger.audit.signals.record import ClusterRecord
-from ledger.audit.signals.stake import rank_of
-from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView, Stake
+from ledger.audit.signals.view import SignalFigure, SignalKind, SignalView
+from ledger.english.phrases import phrase
 from ledger.kernel.events import Recorded
-from ledger.kernel.values import viet
+from ledger.questions.awarding.bilingual_figures import award_name
 from ledger.questions.disagreements.moved_places import carries_out
 from ledger.questions.inspecting.corrected import is_reasoned
 from ledger.rulebook.eligibility import UnitGrounds
@@ -25,8 +28,8 @@ from ledger.rulebook.regulation import Regulation
 
 PASSED_OVER = SignalKind(
     "PASSED_OVER",
-    "Suy tôn bỏ qua đơn vị xếp trên",
-    "Hội nghị có lý do ghi trong biên bản, hoặc chưa ghi hết các đơn vị được suy tôn.",
+    phrase("Suy tôn bỏ qua đơn vị xếp trên"),
+    phrase("Hội nghị có lý do ghi trong biên bản, hoặc chưa ghi hết các đơn vị được suy tôn."),
     rests_on="FACT",
 )
 
@@ -51,18 +54,28 @@ def passed_over(record: ClusterRecord) -> Iterator[SignalView]:
         bare = [one for one in passings if not is_reasoned(one.nomination, record.reasoned)]
         nomination, unit, passed = min(bare or passings, key=lambda one: _share(one.unit))
         totals = {one.code: one.total_at(nomination.order) for one in (unit, *passed)}
-        award, best = record.rules.award_name(level), passed[0]
-        who = f"{len(passed)} đơn vị đủ điều kiện, cao nhất là " if len(passed) > 1 else ""
+        award, best = award_name(record.rules, level), passed[0]
         yield PASSED_OVER.seen(
-            f"{unit.name} ({viet(totals[unit.code])} điểm) được suy tôn {award}, bỏ qua {who}"
-            f"{best.name} ({viet(totals[best.code])} điểm){'' if who else ' cũng đủ điều kiện'}"
-            f"; sổ {'không' if bare else 'có'} ghi lý do.",
+            phrase(
+                "{unit} ({total} điểm) được suy tôn {award}, bỏ qua {count} đơn vị đủ điều "
+                "kiện, cao nhất là {best} ({best_total} điểm); {reason}."
+                if passed[1:]
+                else "{unit} ({total} điểm) được suy tôn {award}, bỏ qua {best} ({best_total} "
+                "điểm) cũng đủ điều kiện; {reason}.",
+                unit=unit.name,
+                total=totals[unit.code],
+                award=award,
+                count=len(passed),
+                best=best.name,
+                best_total=totals[best.code],
+                reason=phrase("sổ không ghi lý do" if bare else "sổ có ghi lý do"),
+            ),
             cluster=record.code,
             units=[*dict.fromkeys((unit.code, *(p.unit.code for p in passings), *totals))],
             about=[record.code, level],
             positions=(one.nomination.position for one in passings),
             strong=bool(bare),
-            stake=Stake("AWARD", f"Được suy tôn {award}", rank=rank_of(record.rules, level)),
+            stake=nomination_stake(record.rules, level, award),
             figures=[
                 SignalFigure(name=f"Điểm của {one.name}", value=totals[one.code], unit=one.code)
                 for one in (unit, *passed)

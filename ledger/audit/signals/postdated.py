@@ -13,16 +13,20 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_STAKE, STAKES, SignalKind, SignalView
+from ledger.english.phrases import phrase
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.values import DocumentRef, fold_marks, printed_day, viet_day
+from ledger.kernel.values import DocumentRef, fold_marks, printed_day
 from ledger.questions.answer import documents_of
+from ledger.questions.awarding.bilingual_figures import (
+    with_others,
+)
 
 POSTDATED = SignalKind(
     "POSTDATED",
-    "Văn bản đề ngày sau việc dẫn nó",
-    "Văn bản được ký sau cuộc họp, hoặc gõ nhầm ngày.",
+    phrase("Văn bản đề ngày sau việc dẫn nó"),
+    phrase("Văn bản được ký sau cuộc họp, hoặc gõ nhầm ngày."),
     rests_on="FACT",
 )
 _CITING: tuple[type[State], ...] = (Scorecard, Award, Conduct)
@@ -57,15 +61,20 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
         }
         main = units[min(units, key=lambda u: [*STAKES].index(stakes[u].level))]
         changes, points = moved[main.code]
-        others = f" và {len(units) - 1} đơn vị khác" if len(units) > 1 else ""
         is_notice = (
             _OF_A_SITTING.search(fold_marks(paper.printed)) is not None
             and all(_is_of_sitting(r) for r, _ in cited)
             and (day - min(r.on for r, _ in cited)).days <= _NOTICE_DAYS
         )
         signal = POSTDATED.seen(
-            f"Việc ngày {viet_day(first.on)} của {main.name}{others} dẫn một văn bản mà "
-            f"{(day - first.on).days} ngày sau mới ban hành: {paper.printed}.",
+            phrase(
+                "Việc ngày {day} của {units} dẫn một văn bản mà {days} ngày sau mới ban "
+                "hành: {document}.",
+                day=first.on,
+                units=with_others(main.name, len(units) - 1),
+                days=(day - first.on).days,
+                document=paper.printed,
+            ),
             cluster=cluster,
             units=[*dict.fromkeys((main.code, *units))],
             about=[cluster, str(first.stands_at), f"{day:%Y%m%d}"],

@@ -10,12 +10,12 @@ from statistics import median
 from ledger.audit.signals.changes import UnitRecord
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, SignalKind, SignalView
-from ledger.kernel.values import viet
+from ledger.english.phrases import phrase
 
 RIVAL = SignalKind(
     "RIVAL",
-    "Đơn vị sát điểm bị giảm nhiều",
-    "Đơn vị tự chấm quá cao; hãy xem cơ quan khác có giảm điểm của đơn vị này không.",
+    phrase("Đơn vị sát điểm bị giảm nhiều"),
+    phrase("Đơn vị tự chấm quá cao; hãy xem cơ quan khác có giảm điểm của đơn vị này không."),
     rests_on="FACT",
 )
 NEAREST = 2
@@ -51,14 +51,25 @@ def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> Si
     if not unit.per_cent(unit.total) < head.per_cent(head.total) <= without:
         return None
     lead = (_claimed(unit) - _claimed(head)) * unit.card.scale.total / 100
-    claimed = f"cao hơn {head.name} (cụm, khối trưởng) {viet(lead.quantize(NO_POINTS))} điểm"
-    if not lead:
-        claimed = f"bằng {head.name} (cụm, khối trưởng)"
+    claimed = phrase(
+        "cao hơn {head} (cụm, khối trưởng) {points} điểm"
+        if lead
+        else "bằng {head} (cụm, khối trưởng)",
+        head=head.name,
+        points=lead.quantize(NO_POINTS),
+    )
     # Another member may have been cut by more, and have got the points back from the council.
     is_deepest = all(unit.net <= other.net for other in others)
-    cut, most = -unit.net, ", nhiều nhất trong các thành viên" if is_deepest else ""
+    cut = -unit.net
+    most = phrase(", nhiều nhất trong các thành viên") if is_deepest else ""
     return RIVAL.seen(
-        f"{unit.name} tự chấm {claimed}, bị giảm {viet(cut)} điểm{most}, và nay xếp sau.",
+        phrase(
+            "{unit} tự chấm {claimed}, bị giảm {cut} điểm{most}, và nay xếp sau.",
+            unit=unit.name,
+            claimed=claimed,
+            cut=cut,
+            most=most,
+        ),
         cluster=cluster.code,
         units=[unit.code, head.code],
         positions=(change.position for change in unit.judged),

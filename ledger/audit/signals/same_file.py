@@ -10,12 +10,13 @@ from itertools import combinations, product
 from ledger.aggregates.paper import same_paper
 from ledger.audit.signals.self_scores import SentScore
 from ledger.audit.signals.view import SignalKind, SignalView
+from ledger.english.phrases import phrase
 from ledger.kernel.values import DocumentRef, fold_marks
 
 SAME_FILE = SignalKind(
     "SAME_FILE",
-    "Một tệp, nhiều đơn vị dùng",
-    "Việc các đơn vị làm chung; gửi nhầm tệp.",
+    phrase("Một tệp, nhiều đơn vị dùng"),
+    phrase("Việc các đơn vị làm chung; gửi nhầm tệp."),
     rests_on="FACT",
 )
 _MOST_UNITS = 3
@@ -39,11 +40,19 @@ def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
             continue
         units = [by_code[code] for code in by_unit]
         differ = not all(_share(*two) for two in combinations(by_unit.values(), 2))
-        named = f"{', '.join(unit.name for unit in units[:-1])} và {units[-1].name}"
-        printed = dict.fromkeys(f"«{cited[0].printed}»" for cited in by_unit.values())
-        how = f"dưới tên khác nhau: {', '.join(printed)}" if differ else f"là {next(iter(printed))}"
+        printed = [*dict.fromkeys(f"«{cited[0].printed}»" for cited in by_unit.values())]
+        how = phrase(
+            "dưới tên khác nhau: {titles}" if differ else "là {title}",
+            titles=printed,
+            title=printed[0],
+        )
         yield SAME_FILE.seen(
-            f"Cùng một tệp là minh chứng của {named}, {how}.",
+            phrase(
+                "Cùng một tệp là minh chứng của {units} và {last}, {how}.",
+                units=[unit.name for unit in units[:-1]],
+                last=units[-1].name,
+                how=how,
+            ),
             cluster=units[0].cluster,
             units=[*by_unit],
             about=[file[:_KEY_DIGITS]],

@@ -6,14 +6,15 @@ from datetime import date
 
 from ledger.audit.signals.record import SeasonRecord
 from ledger.audit.signals.view import SignalKind, SignalView
-from ledger.kernel.values import VIETNAM, printed_day, viet_day
+from ledger.english.phrases import phrase
+from ledger.kernel.values import VIETNAM, printed_day
 from ledger.projections.history import units_of
 from ledger.questions.inspecting.signatures import CitedPdf
 
 SIGNED_LATE = SignalKind(
     "SIGNED_LATE",
-    "Văn bản ký số muộn hơn ngày đề",
-    "Bản giấy đã ký từ trước; chữ ký số là của lần sao y hoặc số hóa.",
+    phrase("Văn bản ký số muộn hơn ngày đề"),
+    phrase("Bản giấy đã ký từ trước; chữ ký số là của lần sao y hoặc số hóa."),
     rests_on="FACT",
 )
 _DAYS = 7
@@ -38,12 +39,19 @@ def signed_late(record: SeasonRecord, pdfs: Sequence[CitedPdf]) -> Iterator[Sign
         paper, report = cited[0].document, cited[0].report
         signed, late, proven = lateness
         concerned = {unit for one in cited for unit in units_of(one.event)}
-        source = "theo dấu thời gian" if proven else "ngày do người ký tự ghi"
+        source = phrase("theo dấu thời gian" if proven else "ngày do người ký tự ghi")
         is_own = concerned & record.units.keys() or any(one.cluster == cluster for one in cited)
-        shared = "" if is_own else " Văn bản này không thuộc riêng cụm, khối nào."
+        shared = "" if is_own else phrase(" Văn bản này không thuộc riêng cụm, khối nào.")
         yield SIGNED_LATE.seen(
-            f"«{paper.printed}» được ký số ngày {viet_day(signed)}, sau ngày đề {late} ngày "
-            f"({source}; xét theo chứng thư sổ có hôm nay).{shared}",
+            phrase(
+                "«{document}» được ký số ngày {day}, sau ngày đề {days} ngày ({source}; "
+                "xét theo chứng thư sổ có hôm nay).{shared}",
+                document=paper.printed,
+                day=signed,
+                days=late,
+                source=source,
+                shared=shared,
+            ),
             cluster=cluster,
             units=[unit for unit in record.clusters[cluster].units if unit in concerned],
             about=[cluster, file[:_KEY_DIGITS]],

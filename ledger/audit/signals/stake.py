@@ -22,10 +22,12 @@ from ledger.audit.signals.view import (
     SignalScenario,
     Stake,
 )
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
 from ledger.kernel.refusals import Refused
-from ledger.kernel.values import viet, viet_whole
 from ledger.projections.cluster_result import ClusterResult
 from ledger.questions.awarding.award_state import state_pairs
+from ledger.questions.awarding.bilingual_figures import award_name, whole_points
 from ledger.questions.awarding.effect_table import effect_table
 from ledger.questions.supposing.effect import Amounts, ClusterEffect, ClusterEvents
 from ledger.questions.supposing.shifts import allotment
@@ -35,7 +37,7 @@ from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
 from ledger.rulebook.unitemised import above
 
-WITHOUT_THIS = "Nếu không có việc này"
+WITHOUT_THIS = phrase("Nếu không có việc này")
 _TOTAL_WITHOUT, _TOTAL_WITH = "Tổng điểm nếu không có việc này", "Tổng điểm khi có việc này"
 Rung = AwardRule | GradeRule
 
@@ -60,7 +62,7 @@ class Stakes:
         for rung in rungs:
             if least := self._least(rung, unit):
                 names.setdefault(least, []).append(self._name(rung))
-        return {least: ", ".join(called) for least, called in names.items()}
+        return {least: joined(", ", called) for least, called in names.items()}
 
     def of_changes(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
         """Return what some changes decide; its figures are the totals around them."""
@@ -90,7 +92,7 @@ class Stakes:
         ):
             return self.of(unit, without=without)
         return self.of(
-            unit, deducted=unit.net_of(changes), lead="Nếu bỏ số điểm còn lại của việc này"
+            unit, deducted=unit.net_of(changes), lead=phrase("Nếu bỏ số điểm còn lại của việc này")
         )
 
     def of_points(
@@ -127,7 +129,7 @@ class Stakes:
         """
         code, left_out = unit.code, tuple(sorted(without))
         if unit.left:
-            return Stake("NONE", "Đơn vị đã rời cụm, khối")
+            return Stake("NONE", phrase("Đơn vị đã rời cụm, khối"))
         amounts = tuple(
             (code, line, -points) for line, points in (deducted or {}).items() if points
         )
@@ -136,7 +138,7 @@ class Stakes:
         except Refused as cause:
             effect = self._events.effect(self._result, left_out, amounts)
             estimate = self._stake(unit, effect, left_out, amounts, lead)
-            return Stake(estimate.level, f"{lead}: {cause.says}", rank=estimate.rank)
+            return Stake(estimate.level, joined(": ", (lead, cause.says)), rank=estimate.rank)
         return self._stake(unit, effect, left_out, amounts, lead)
 
     def _stake(
@@ -162,8 +164,13 @@ class Stakes:
             # These points do not count for the ranking yet, so only a threshold can be at stake.
             if mark is None:
                 return Stake(without=total)
-            crossing = f"mốc {viet_whole(mark)} điểm của {thresholds[mark]}"
-            says = f"{'Đạt' if total < mark else 'Không còn đạt'} {crossing}"
+            says = phrase(
+                "Đạt mốc {mark} điểm của {awards}"
+                if total < mark
+                else "Không còn đạt mốc {mark} điểm của {awards}",
+                mark=whole_points(mark),
+                awards=thresholds[mark],
+            )
             return Stake("AWARD", says, total, mark, figures)
 
         figures = (
@@ -178,12 +185,12 @@ class Stakes:
         moved = {rung for shift in effect.shifts for rung in shift.at_stake}
         if not moved and mark is None:
             if has.rank == would.rank:
-                return stake._replace(level="NONE", says="Không đổi mốc điểm hay thứ hạng")
+                return stake._replace(level="NONE", says=phrase("Không đổi mốc điểm hay thứ hạng"))
             stake = stake._replace(level="PLACE")
         pairs = state_pairs(effect.before, effect.after, [code])
         table = effect_table(pairs, self._rules, effect.after.rules)
         return stake._replace(
-            says=f"{lead}: {'. '.join(table.lines(self._names))}",
+            says=joined(": ", (lead, joined(". ", table.lines(self._names)))),
             rank=min((rank_of(self._rules, rung) for rung in moved), default=NO_AWARD),
             supposes=lead,
             table=table,
@@ -199,7 +206,7 @@ class Stakes:
         return least.quantize(NO_POINTS, ROUND_CEILING)
 
     def _name(self, rung: Rung) -> str:
-        return self._rules.award_name(rung.code) if isinstance(rung, AwardRule) else rung.name
+        return award_name(self._rules, rung.code) if isinstance(rung, AwardRule) else rung.name
 
 
 def _is_restated(
@@ -244,4 +251,15 @@ def from_to(before: Decimal, after: Decimal) -> str:
     >>> from_to(Decimal("940.50"), Decimal("939.50"))
     'từ 940,50 xuống 939,50'
     """
-    return f"từ {viet(before)} {'lên' if after > before else 'xuống'} {viet(after)}"
+    return phrase(
+        "từ {before} lên {after}" if after > before else "từ {before} xuống {after}",
+        before=before,
+        after=after,
+    )
+
+
+def gain_or_loss(points: Decimal) -> str:
+    """Return how many points a unit gained or lost, to follow its name."""
+    return phrase(
+        "được cộng {points} điểm" if points > 0 else "bị giảm {points} điểm", points=abs(points)
+    )

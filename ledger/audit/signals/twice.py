@@ -8,12 +8,12 @@ from collections.abc import Iterator
 
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
-from ledger.kernel.values import viet
+from ledger.english.phrases import phrase
 
 TWICE = SignalKind(
     "TWICE",
-    "Một văn bản, trừ điểm hai lần",
-    "Một văn bản nêu hai lỗi khác nhau của đơn vị.",
+    phrase("Một văn bản, trừ điểm hai lần"),
+    phrase("Một văn bản nêu hai lỗi khác nhau của đơn vị."),
     rests_on="FACT",
 )
 
@@ -33,15 +33,22 @@ def twice(record: ClusterRecord) -> Iterator[SignalView]:
                 {c for d in paper.deductions if d.position > min(taken) for c in d.criteria}
             )
             yield TWICE.seen(
-                f"{paper.document.printed} được dẫn ở {len(taken)} lần trừ điểm của {unit.name}: "
-                f"lần đầu {viet(first)} điểm, sau đó thêm {viet(points)} điểm.",
+                phrase(
+                    "{document} được dẫn ở {count} lần trừ điểm của {unit}: lần đầu {first} "
+                    "điểm, sau đó thêm {more} điểm.",
+                    document=paper.document.printed,
+                    count=len(taken),
+                    unit=unit.name,
+                    first=first,
+                    more=points,
+                ),
                 cluster=unit.cluster,
                 units=[unit.code],
                 about=[unit.code, paper.batch, paper.code],
                 positions=taken,
                 strong=True,
                 points=points,
-                stake=record.stakes.of_points(unit, -points, lines, "Nếu chỉ trừ một lần"),
+                stake=record.stakes.of_points(unit, -points, lines, phrase("Nếu chỉ trừ một lần")),
                 figures=[
                     SignalFigure(name="Điểm trừ lần đầu", value=first, unit=unit.code),
                     SignalFigure(name="Điểm trừ thêm", value=points, unit=unit.code),

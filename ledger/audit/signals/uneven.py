@@ -15,14 +15,16 @@ from ledger.aggregates.scorecard import LOCKED
 from ledger.audit.signals.changes import PaperCost, UnitPaper, UnitRecord
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
+from ledger.english import english
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import names_of
-from ledger.kernel.values import viet
 from ledger.rulebook.tariffs import for_reprimand
 
 UNEVEN = SignalKind(
     "UNEVEN",
-    "Phê bình, nhắc nhở trừ điểm không đều",
-    "Lỗi nặng hơn hoặc nhẹ hơn các trường hợp khác; đơn vị đã tự trừ mà không dẫn văn bản.",
+    phrase("Phê bình, nhắc nhở trừ điểm không đều"),
+    phrase("Lỗi nặng hơn hoặc nhẹ hơn các trường hợp khác; đơn vị đã tự trừ mà không dẫn văn bản."),
     rests_on="FACT",
 )
 _FEWEST = 3
@@ -32,10 +34,10 @@ Prices = tuple[tuple[str, Decimal], ...]
 """Kinds of reprimands, each with its usual price."""
 PriceBasis = Literal["TARIFF", "CLUSTER", "SEASON", "OTHER"]
 _USUALLY: dict[PriceBasis, str] = {
-    "TARIFF": "mức trừ theo quy định là",
-    "CLUSTER": "trong cụm, khối, văn bản cùng loại thường trừ",
-    "SEASON": "trong năm, văn bản cùng loại thường trừ",
-    "OTHER": "một văn bản khác trong cụm, khối đã trừ",
+    "TARIFF": phrase("mức trừ theo quy định là"),
+    "CLUSTER": phrase("trong cụm, khối, văn bản cùng loại thường trừ"),
+    "SEASON": phrase("trong năm, văn bản cùng loại thường trừ"),
+    "OTHER": phrase("một văn bản khác trong cụm, khối đã trừ"),
 }
 
 
@@ -113,16 +115,31 @@ def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView
     for unit, paper, first, cost, usual, basis, _ in rows:
         if usual is None or basis is None:
             continue
-        gained, lead = usual - cost, f"Nếu trừ {viet(usual)} điểm"
+        gained = usual - cost
+        lead = phrase("Nếu trừ {points} điểm", points=usual)
         spared = [row.usual or NO_POINTS for row in rows if row.unit is unit and not row.first]
         if not first and spared[1:]:  # Each alone may be too small to decide anything.
             gained = sum(spared, NO_POINTS)
-            lead = f"Nếu trừ {viet(gained)} điểm cho cả {len(spared)} văn bản chưa trừ"
+            lead = phrase(
+                "Nếu trừ {points} điểm cho cả {count} văn bản chưa trừ",
+                points=gained,
+                count=len(spared),
+            )
         stake = record.stakes.of_points(unit, gained, first.criteria if first else (), lead)
-        taken = f"và đã bị trừ {viet(cost)} điểm" if first else "nhưng chưa bị trừ điểm"
+        taken = phrase(
+            "và đã bị trừ {points} điểm" if first else "nhưng chưa bị trừ điểm", points=cost
+        )
+        kind = names_of(ReprimandKind)[paper.kind]
         yield UNEVEN.seen(
-            f"{unit.name} bị {names_of(ReprimandKind)[paper.kind]} tại «{paper.document.printed}» "
-            f"{taken}; {_USUALLY[basis]} {viet(usual)} điểm.",
+            phrase(
+                "{unit} bị {kind} tại «{document}» {taken}; {usually} {usual} điểm.",
+                unit=unit.name,
+                kind=both(kind, english(kind).lower()),
+                document=paper.document.printed,
+                taken=taken,
+                usually=_USUALLY[basis],
+                usual=usual,
+            ),
             cluster=unit.cluster,
             units=[unit.code],
             about=[unit.code, paper.batch, paper.code],

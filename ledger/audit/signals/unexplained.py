@@ -6,13 +6,15 @@ from dataclasses import replace
 from ledger.audit.signals.record import ClusterRecord
 from ledger.audit.signals.stake import from_to
 from ledger.audit.signals.view import SignalKind, SignalView
-from ledger.kernel.values import signed, viet
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both
+from ledger.questions.awarding.bilingual_figures import signed_change
 from ledger.rulebook.total_line import TOTAL_LINE
 
 UNEXPLAINED = SignalKind(
     "UNEXPLAINED",
-    "Thay đổi điểm không ghi lý do",
-    "Lý do có trong biên bản giấy, chưa ghi vào sổ.",
+    phrase("Thay đổi điểm không ghi lý do"),
+    phrase("Lý do có trong biên bản giấy, chưa ghi vào sổ."),
     rests_on="ABSENCE",
 )
 LEAST = 5
@@ -39,20 +41,37 @@ def _of_units(record: ClusterRecord) -> Iterator[SignalView]:
             continue
         stake = record.stakes.of_changes(unit, changes)
         criteria = {change.criterion for change in changes}
-        what = f"{len(criteria)} tiêu chí của {unit.name} được chấm khác tự chấm, cộng lại "
-        what += signed(points)
+        what = phrase(
+            "{count} tiêu chí của {unit} được chấm khác tự chấm, cộng lại {points}",
+            count=len(criteria),
+            unit=unit.name,
+            points=signed_change(points),
+        )
         if len(criteria) == 1:
-            how = "cao" if points > 0 else "thấp"
             code = changes[0].criterion
-            what = "Tổng điểm" if code == TOTAL_LINE else f"Tiêu chí {code}"
-            what += f" của {unit.name} được chấm {how} hơn tự chấm "
-            what += viet(abs(points))
+            line = (
+                both("Tổng điểm", "The total")
+                if code == TOTAL_LINE
+                else both(f"Tiêu chí {code}", f"Criterion {code}")
+            )
+            what = phrase(
+                "{line} của {unit} được chấm cao hơn tự chấm {points}"
+                if points > 0
+                else "{line} của {unit} được chấm thấp hơn tự chấm {points}",
+                line=line,
+                unit=unit.name,
+                points=abs(points),
+            )
         crossing = ""
         before, after = unit.around(changes)
         if stake.mark is not None and after - before == points:
-            crossing = f", tổng {from_to(before, after)}"
+            crossing = phrase(", tổng {moved}", moved=from_to(before, after))
         yield UNEXPLAINED.seen(
-            f"{what} điểm{crossing}; sổ không ghi lý do hay văn bản.",
+            phrase(
+                "{what} điểm{crossing}; sổ không ghi lý do hay văn bản.",
+                what=what,
+                crossing=crossing,
+            ),
             cluster=unit.cluster,
             units=[unit.code],
             positions=(change.position for change in changes),

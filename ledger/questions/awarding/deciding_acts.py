@@ -25,7 +25,9 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing, successors
 from ledger.kernel.values import VIETNAM, Points
 from ledger.projections.versions import is_correction, mistaken
@@ -106,13 +108,23 @@ def cause_claim(
     `later` are the positions of later changes on their lines that are left out with them.
     """
     others = len(papers) - 1
-    what = f"cả việc này và {others} việc khác nêu ở đây" if others else "việc này"
+    what = (
+        phrase("cả việc này và {count} việc khác nêu ở đây", count=others)
+        if others
+        else both("việc này", "this")
+    )
     if later:
-        what += f" và {'các ' if len(later) > 1 else ''}lần đổi điểm sau đó ở cùng tiêu chí"
+        what = phrase(
+            "{what} và các lần đổi điểm sau đó ở cùng tiêu chí"
+            if len(later) > 1
+            else "{what} và lần đổi điểm sau đó ở cùng tiêu chí",
+            what=what,
+        )
     table = effect_table([states], *rules)
+    says = phrase("Nếu không có {what} – {effect}", what=what, effect=table.line(table.rows[0]))
     return CauseClaim(
         without=tuple(sorted({*chain(*papers, later)})), total=states.after.total,
-        together=bool(others), says=f"Nếu không có {what} – {table.line(table.rows[0])}",
+        together=bool(others), says=says,
     )  # fmt: skip
 
 

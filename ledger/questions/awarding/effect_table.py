@@ -7,13 +7,16 @@ cells, so it cannot confuse meeting the conditions, having a slot and being gran
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from ledger.kernel.values import viet
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined, prefer_english
 from ledger.questions.awarding.award_state import AwardState, StatePair
+from ledger.questions.awarding.bilingual_figures import award_label
 from ledger.rulebook.regulation import Regulation
 
-_NONE = "không"
-_NOMINATED, _MISSES = "Được suy tôn", "Còn thiếu"
-_EMPTY = {"Có suất": "không xét theo suất"}
+_NONE = both("không", "none")
+_NOMINATED, _MISSES = phrase("Được suy tôn"), phrase("Còn thiếu")
+_PLACES = phrase("Có suất")
+_EMPTY = {_PLACES: phrase("không xét theo suất")}
 """What an empty cell means in a column that is shown, if that is not «không»."""
 
 
@@ -36,11 +39,12 @@ class EffectTable:
     def line(self, row: EffectRow) -> str:
         """Return a row as plain text, such as «điểm: 899,00 → 905,00; hạng: 6 → 5»."""
         cells = zip(self.columns, row.cells, strict=True)
-        return "; ".join(f"{column.lower()}: {' → '.join(cell)}" for column, cell in cells)
+        return joined("; ", (_cell_text(column, cell) for column, cell in cells))
 
     def lines(self, names: Mapping[str, str] | None = None) -> list[str]:
         """Return each row's line after its unit's name, or else after its code."""
-        return [f"{(names or {}).get(row.unit, row.unit)} – {self.line(row)}" for row in self.rows]
+        names = names or {}
+        return [joined(" – ", (names.get(row.unit, row.unit), self.line(row))) for row in self.rows]
 
 
 def effect_table(
@@ -55,7 +59,7 @@ def effect_table(
     hidden = set() if with_misses else {_MISSES}
     if all({*pair.before.nominated} <= {*pair.after.nominated} for pair in pairs):
         hidden.add(_NOMINATED)
-    cells = [side for both in sides for side in both]
+    cells = [side for states in sides for side in states]
     columns = tuple(
         column
         for column in (cells[0] if cells else ())
@@ -65,11 +69,11 @@ def effect_table(
         EffectRow(
             pair.unit,
             tuple(
-                tuple(dict.fromkeys(side[c] or _EMPTY.get(c, _NONE) for side in both))
+                tuple(dict.fromkeys(side[c] or _EMPTY.get(c, _NONE) for side in states))
                 for c in columns
             ),
         )
-        for pair, both in zip(pairs, sides, strict=True)
+        for pair, states in zip(pairs, sides, strict=True)
     )
     return EffectTable(columns, tuple(rows), any(pair.after.provisional for pair in pairs))
 
@@ -78,33 +82,41 @@ def changed_cells(before: AwardState, after: AwardState, *rules: Regulation) -> 
     """Return only the cells that differ between two states, as the parts of a line."""
     was, now = _cells(before, rules), _cells(after, rules)
     changed = (column for column in was if was[column] != now[column])
-    return [f"{c.lower()}: {was[c] or _NONE} → {now[c] or _NONE}" for c in changed]
+    return [_cell_text(c, (was[c] or _NONE, now[c] or _NONE)) for c in changed]
+
+
+def _cell_text(column: str, cell: Sequence[str]) -> str:
+    label = both(column.lower(), prefer_english(column).lower())
+    return joined(": ", (label, joined(" → ", cell)))
 
 
 def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
     """Return a state's text for each column; empty where it has nothing to show."""
     names = {grade.code: grade.name for one in reversed(rules) for grade in one.grades}
-    names |= {a.code: one.award_label(a.code) for one in reversed(rules) for a in one.awards}
+    names |= {a.code: award_label(one, a.code) for one in reversed(rules) for a in one.awards}
 
     def name(code: str | None, note: str = "") -> str:
-        label = names.get(code) or rules[0].award_label(code) if code else ""
-        return f"{label} ({note})" if label and note else label
+        label = names.get(code) or award_label(rules[0], code) if code else ""
+        return phrase("{label} ({note})", label=label, note=note) if label and note else label
 
-    highest = name(state.meets, "chờ thông tin" if state.waits else "")
-    meets = ", ".join(filter(None, (highest, *map(name, state.titles))))
-    places = [*map(name, state.places or ()), *(name(code, "ngang điểm") for code in state.tied)]
-    granted = [name(c, "ngoài kết quả xét" if c in state.unfounded else "") for c in state.granted]
-    granted += (name(code, "đã hủy") for code in state.cancelled)
-    total = viet(state.total) + " (tạm tính)" * state.is_partly_scored
-    misses = " và ".join(dict.fromkeys(obstacle.gist for obstacle in state.misses))
+    highest = name(state.meets, phrase("chờ thông tin") if state.waits else "")
+    meets = joined(", ", filter(None, (highest, *map(name, state.titles))))
+    tied, unfounded = phrase("ngang điểm"), phrase("ngoài kết quả xét")
+    places = [*map(name, state.places or ()), *(name(code, tied) for code in state.tied)]
+    granted = [name(code, unfounded if code in state.unfounded else "") for code in state.granted]
+    granted += (name(code, phrase("đã hủy")) for code in state.cancelled)
+    total = phrase("{total} (tạm tính)" if state.is_partly_scored else "{total}", total=state.total)
+    rank = str(state.rank) if state.rank else phrase("chưa xếp")
+    gists = dict.fromkeys(obstacle.gist for obstacle in state.misses)
+    misses = both(" và ".join(gists), " and ".join(map(prefer_english, gists)))
     return {
-        "Điểm": "chưa có" if state.total is None else total,
-        "Hạng": "không ở cụm, khối" if state.left else str(state.rank or "chưa xếp"),
-        "Đủ điều kiện đến": meets or (_NONE if any(one.awards for one in rules) else ""),
-        "Có suất": ", ".join(places) or ("" if state.places is None else _NONE),
-        "Xếp loại": name(state.grade),
-        "Đã xếp loại": name(state.graded),
-        _NOMINATED: ", ".join(map(name, state.nominated)),
-        "Đã được tặng": ", ".join(granted),
-        _MISSES: misses and f"{name(state.wanted)}: {misses}",
+        phrase("Điểm"): both("chưa có", "none yet") if state.total is None else total,
+        phrase("Hạng"): phrase("không ở cụm, khối") if state.left else rank,
+        phrase("Đủ điều kiện đến"): meets or (_NONE if any(one.awards for one in rules) else ""),
+        _PLACES: joined(", ", places) or ("" if state.places is None else _NONE),
+        phrase("Xếp loại"): name(state.grade),
+        phrase("Đã xếp loại"): name(state.graded),
+        _NOMINATED: joined(", ", map(name, state.nominated)),
+        phrase("Đã được tặng"): joined(", ", granted),
+        _MISSES: misses and joined(": ", (name(state.wanted), misses)),
     }

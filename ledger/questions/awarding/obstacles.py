@@ -8,11 +8,15 @@ from dataclasses import dataclass, replace
 from decimal import ROUND_CEILING, Decimal
 from typing import Literal
 
+from ledger.english import english
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Points, viet, viet_whole
+from ledger.kernel.values import Points, viet
 from ledger.projections.cluster_result import ClusterResult
+from ledger.questions.awarding.bilingual_figures import award_label, whole_points
 from ledger.questions.awarding.place_views import used_places, why_outside
-from ledger.rulebook.eligibility import UnitGrounds, VerdictFinding, exclusion
+from ledger.rulebook.eligibility import EFFECTS, UnitGrounds, VerdictFinding, exclusion
 from ledger.rulebook.placing import Placing
 
 CENT = Decimal("0.01")
@@ -97,9 +101,13 @@ class Contender:
         is_left = fell and self.covers(grounds.at_best(fell)[1], wanted) and grounds.admits(wanted)
         if not (fell and is_left and (beaten := [*self._outranked(wanted)])):
             return self.unmet(wanted) or [*self._outranked(wanted)]
-        name = self.rules.award_label(fell)
+        name = award_label(self.rules, fell)
         lowering = (
-            replace(one, gist=f"bị hạ mức từ {name} ({one.gist})", says=f"{one.says} từ {name}")
+            replace(
+                one,
+                gist=phrase("bị hạ mức từ {award} ({why})", award=name, why=one.gist),
+                says=f"{one.says} từ {name}",
+            )
             for one in self.unmet(fell, ("LOWERS",))
         )
         return [*lowering, *beaten]
@@ -117,7 +125,7 @@ class Contender:
         gap = min(map(self._gap, holders), default=None)
         if not is_full or (gap is not None and gap < shortfall):
             return obstacles
-        behind = f"kém suất cuối {viet_whole(gap)} điểm" if gap else ""
+        behind = _short_of_last_place(gap) if gap else ""
         return [*obstacles, *(replace(o, gist=behind or o.gist) for o in self._outranked(wanted))]
 
     def unmet(self, wanted: str, effects: Collection[str] = AGAINST) -> list[Obstacle]:
@@ -134,7 +142,10 @@ class Contender:
         if total is not None and total < mark and "UNMET" in effects:
             bars["points"] = Obstacle(
                 kind="POINTS", fact="points", needed=mark, threshold=mark,
-                gist=f"thiếu {viet_whole(mark - total)} điểm so với mốc {viet_whole(mark)}",
+                gist=phrase(
+                    "thiếu {gap} điểm so với mốc {mark}",
+                    gap=whole_points(mark - total), mark=whole_points(mark),
+                ),
                 says=f"Tổng điểm {viet(total)}: chưa đạt mốc {viet(mark)} điểm",
                 clauses=(self.ladder[wanted].clause,),
             )  # fmt: skip
@@ -148,10 +159,12 @@ class Contender:
     def _bar(self, fact: str, ground: VerdictFinding) -> Obstacle:
         so = {"EXCLUDES": exclusion(self.rules), "DEFERS": "chưa được xét", "LOWERS": "bị hạ mức"}
         gist = ground.gist or ground.says
+        gist = gist if fact in {"grade", "lacks"} else gist[0].lower() + gist[1:]
+        about = "shortcoming" if ground.ground == "LIMITATION" else ground.ground.replace("_", " ")
         return Obstacle(
             kind="RATING" if fact == "party_rating" else "BAR",
             fact=fact,
-            gist=gist if fact in {"grade", "lacks"} else gist[0].lower() + gist[1:],
+            gist=both(gist, f"{about} ({english(EFFECTS[ground.effect])})".lower()),
             says=f"{ground.says}, nên {so[ground.effect]}" if ground.effect in so else ground.says,
             clauses=(ground.clause,) if ground.clause else (),
             positions=ground.positions,
@@ -174,8 +187,11 @@ class Contender:
         clauses = (guided or self.ladder[wanted].clause,)
         used = f", {used_places(places)}" if places and places.used_by else ""
         if not (holders := [other for other in holders if other != unit]):
-            gist = f"cụm, khối đã hết suất{used}" if used else "cụm, khối không có suất"
-            gist = "tỷ lệ tính riêng trong cụm, khối chưa đủ một suất" if is_tiny else gist
+            gist = phrase("cụm, khối không có suất")
+            if is_tiny:
+                gist = phrase("tỷ lệ tính riêng trong cụm, khối chưa đủ một suất")
+            elif used:
+                gist = both(f"cụm, khối đã hết suất{used}", "its cluster's places are used up")
             says = gist[0].upper() + gist[1:]
             yield Obstacle(kind="BAR", fact="quota", gist=gist, says=says, clauses=clauses)
             return
@@ -183,10 +199,11 @@ class Contender:
         gist, says = self._behind(last, wanted, number)
         says = f"có {number} suất{used}; {says}"
         if not (gap := self._gap(last)):
-            gist = says = f"ngang điểm ở suất cuối ({last})"
+            gist = says = phrase("ngang điểm ở suất cuối ({unit})", unit=last)
         if places and unit in {*places.tied} - {*places.contending}:
             why = why_outside(placing, unit, wanted)
-            gist, says = f"ngang điểm nhưng xếp sau ở suất cuối ({last})", why[0].lower() + why[1:]
+            gist = phrase("ngang điểm nhưng xếp sau ở suất cuối ({unit})", unit=last)
+            says = why[0].lower() + why[1:]
         yield Obstacle(
             kind="POINTS", fact="points", gist=gist, needed=facts.points + gap + CENT, holder=last,
             says=f"Tổng điểm {viet(facts.points)}: {says}", clauses=clauses,
@@ -206,20 +223,33 @@ class Contender:
         An open tie for it names all its units. Once the places went to others, so are they named.
         """
         ranks, places, gap = self.placing.ranks, self.placing.awards.get(wanted), self._gap(last)
-        short, ahead = f"kém suất cuối {viet_whole(gap)} điểm", f"hơn đơn vị {viet(gap)} điểm"
+        ahead = f"hơn đơn vị {viet(gap)} điểm"
+
+        def short(who: str) -> str:
+            return phrase("{gap} ({who})", gap=_short_of_last_place(gap), who=who)
+
         tied = [u for u in places.contending if ranks[u] == ranks[last]] if places else []
         if last in tied and len(tied) > 1:
-            who = f"{', '.join(tied)} ngang nhau"
-            return f"{short} ({who} ở suất đó)", f"{who} ở suất cuối, {ahead}"
+            gist = short(phrase("{units} ngang nhau ở suất đó", units=tied))
+            return gist, f"{', '.join(tied)} ngang nhau ở suất cuối, {ahead}"
         its, granted = self.placing.grounds[last].facts, self.placing.granted(wanted)
-        says, by_rank = f"{last} ở suất cuối, {ahead}", f"theo thứ hạng, suất đó là của {last}"
+        says = f"{last} ở suất cuối, {ahead}"
+        by_rank = phrase("theo thứ hạng, suất đó là của {unit}", unit=last)
         if not places or last in granted:
-            return f"{short} ({last})", says
+            return short(last), says
         if len(granted) < max(number, 1) or self.unit in granted:
-            return f"{short} ({by_rank if its.holds or wanted in its.lacks else last})", says
-        given = f"đã tặng cho {', '.join(granted)}"
+            return short(by_rank if its.holds or wanted in its.lacks else last), says
+        given = phrase("đã tặng cho {units}", units=[*granted])
         says = f"{given}; theo số liệu hiện nay thì {says}"
         if not all(unit in ranks and ranks[unit] < ranks[self.unit] for unit in granted):
-            return f"{short} ({by_rank}; {given})", says
+            return short(joined("; ", (by_rank, given))), says
         holder = max(granted, key=ranks.__getitem__)
-        return f"kém đơn vị đã được tặng {viet_whole(self._gap(holder))} điểm ({holder})", says
+        return phrase(
+            "kém đơn vị đã được tặng {gap} điểm ({unit})",
+            gap=whole_points(self._gap(holder)),
+            unit=holder,
+        ), says
+
+
+def _short_of_last_place(gap: Decimal) -> str:
+    return phrase("kém suất cuối {gap} điểm", gap=whole_points(gap))

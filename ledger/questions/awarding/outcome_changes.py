@@ -5,18 +5,21 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import NamedTuple, get_args
 
-from pydantic import Field
+from pydantic import Field, SkipValidation
 
 from ledger.aggregates.award import AwardCancelled
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import ScorecardReturned
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.english.phrases import phrase
 from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.bilingual import both, joined
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
-from ledger.kernel.values import VIETNAM, Points, Value, viet
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import VIETNAM, Points, Value
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.history import units_of
@@ -32,6 +35,10 @@ from ledger.questions.answer import (
     voiders,
 )
 from ledger.questions.awarding.award_state import AwardState, StatePair
+from ledger.questions.awarding.bilingual_figures import (
+    award_name,
+    with_others,
+)
 from ledger.questions.awarding.deciding_acts import (
     CauseClaim,
     DecidingPaper,
@@ -68,23 +75,25 @@ _COLUMNS = (
     ("open", "waiting"), ("inside", "tied"), ("nominated",), ("granted",), ("grade",), ("graded",),
 )  # fmt: skip
 """The fields of an outcome behind each cell. The first decides whether its change is a gain."""
-_OUTSIDE = ("nay ngoài số suất", "không còn ngoài số suất")
-_IN_CONTEST = ("nay ngoài số suất", "không còn trong diện xét")
+_NOW_OUTSIDE = phrase("nay ngoài số suất")
+_OUTSIDE = (_NOW_OUTSIDE, phrase("không còn ngoài số suất"))
+_IN_CONTEST = (_NOW_OUTSIDE, phrase("không còn trong diện xét"))
 
 
 class OutcomeDifference(Value):
     """One thing that differs between two outcomes; `gained` is None if it is not gain or loss."""
 
     gained: bool | None
-    says: str
+    says: SkipValidation[str]  # validation would drop the English
 
 
-_UNDONE = OutcomeDifference(gained=None, says="đã đổi, rồi trở lại như cũ")
+_UNDONE = OutcomeDifference(gained=None, says=phrase("đã đổi, rồi trở lại như cũ"))
 _UNASKED = OutcomeDifference(
-    gained=None, says="chỉ đổi suất vì có mức khen thưởng không hoặc chưa ai được suy tôn"
+    gained=None, says=phrase("chỉ đổi suất vì có mức khen thưởng không hoặc chưa ai được suy tôn")
 )
 _OUT_OF_ORDER = OutcomeDifference(
-    gained=None, says="suất có đổi lúc vào sổ, nhưng chỉ vì văn bản được ghi không theo thứ tự ngày"
+    gained=None,
+    says=phrase("suất có đổi lúc vào sổ, nhưng chỉ vì văn bản được ghi không theo thứ tự ngày"),
 )
 
 
@@ -185,19 +194,21 @@ class OutcomeAct(CitedAct):
 
     @property
     def effect(self) -> str:
-        """What it did to the unit, in Vietnamese."""
-        says = "; ".join(difference.says for difference in self.differences)
+        """What it did to the unit."""
+        says = joined("; ", (difference.says for difference in self.differences))
         if self.is_shared and not self.decisive:
-            says += ", tính cả các đơn vị khác được ghi cùng lúc"
+            says = phrase("{effect}, tính cả các đơn vị khác được ghi cùng lúc", effect=says)
         before, after = self.total_before, self.total_after
         if before == after:
             if self.telling[0].topic == ScorecardReturned.topic:
-                return says or "đơn vị được gửi lại điểm"
-            return says or "chỉ đổi điểm tiêu chí, tổng chưa đổi"
-        says = says or "chỉ đổi điểm"
+                return says or phrase("đơn vị được gửi lại điểm")
+            return says or phrase("chỉ đổi điểm tiêu chí, tổng chưa đổi")
+        says = says or phrase("chỉ đổi điểm")
         if before is None or after is None:
             return says
-        return f"{says} (từ {viet(before)} thành {viet(after)} điểm)"
+        return phrase(
+            "{effect} (từ {before} thành {after} điểm)", effect=says, before=before, after=after
+        )
 
 
 class UnitOutcomeChange(Value):
@@ -405,22 +416,37 @@ def _undone(read: Reckoning, season: str, cluster: str, on: date) -> list[str]:
 
 def moved_said(count: int, since: BaselineKind) -> str:
     """Return the heading of a list of so many units."""
-    who = f"{count} đơn vị được hoặc mất" if count else "Không đơn vị nào được hay mất"
-    return f"{who} so với lúc {BASELINES[since]}"
+    return phrase(
+        "{count} đơn vị được hoặc mất so với lúc {baseline}"
+        if count
+        else "Không đơn vị nào được hay mất so với lúc {baseline}",
+        count=count,
+        baseline=baseline_named(since),
+    )
 
 
-def winners_and_losers(rows: Sequence[OutcomeRow]) -> str:
-    """Return in one line the first units that gained and that lost, by their codes."""
+def baseline_named(kind: BaselineKind) -> str:
+    """Return what a sentence calls a baseline."""
+    moments = {
+        "FIRST_SCORE": "the first score",
+        "NOTICE": "the notice of the result",
+        "AGREEMENT": "the agreement on scores",
+    }
+    return both(BASELINES[kind], moments[kind])
+
+
+def winners_and_losers(rows: Sequence[OutcomeRow], names: Mapping[str, str] | None = None) -> str:
+    """Return in one line the first units that gained and that lost, by name or else by code."""
     said = []
-    for gained, lead in ((True, "Được"), (False, "Mất")):
-        if units := [row.unit for row in rows if row.gained == gained]:
-            more = f" và {len(units) - 2} đơn vị khác" if units[2:] else ""
-            said.append(f"{lead}: {', '.join(units[:2])}{more}.")
-    return " ".join(said)
+    for gained in (True, False):
+        if units := [(names or {}).get(row.unit, row.unit) for row in rows if row.gained == gained]:
+            who = with_others(", ".join(units[:2]), len(units) - 2)
+            said.append(phrase("Được: {units}." if gained else "Mất: {units}.", units=who))
+    return joined(" ", said)
 
 
 def _cancelled(since: Baseline, history: OutcomeHistory, rules: Sequence[Regulation]) -> list[str]:
-    """Return in Vietnamese the awards that were both granted and cancelled after a baseline."""
+    """Return in words the awards that were both granted and cancelled after a baseline."""
     held = {*since.outcome.granted, *history.outcome.granted}
     levels = dict.fromkeys(
         r.facts.level
@@ -429,12 +455,14 @@ def _cancelled(since: Baseline, history: OutcomeHistory, rules: Sequence[Regulat
         if type(r.facts) is AwardCancelled and is_about(history.unit, r)
         if r.facts.level in {*step.before.granted} - held
     )
-    return [f"được tặng rồi bị hủy {_award_name(level, rules)}" for level in levels]
+    return [
+        phrase("được tặng rồi bị hủy {award}", award=_award_name(level, rules)) for level in levels
+    ]
 
 
 def _award_name(code: str, rules: Sequence[Regulation]) -> str:
     """Return what the first of some regulations that has an award calls it."""
-    return next((one for one in rules if one.award(code)), rules[0]).award_name(code)
+    return award_name(next((one for one in rules if one.award(code)), rules[0]), code)
 
 
 def _view(recorded: AnyRecorded, voided_by: int | None) -> EventTold:
@@ -462,11 +490,16 @@ def differences(
         cells = changed_cells(_as_state(before, rules), _as_state(changed, rules), *rules)
         said += ((gained, cell) for cell in cells)
     if before.left != after.left:
-        said.append((before.left, "rời cụm, khối" if after.left else "vào lại cụm, khối"))
+        move = (
+            both("rời cụm, khối", "left its cluster")
+            if after.left
+            else both("vào lại cụm, khối", "rejoined a cluster")
+        )
+        said.append((before.left, move))
     return said or [  # only a number was set or lifted, or Giấy khen was opened or closed
-        (a in before.outside, f"{_OUTSIDE[a in before.outside]} {_award_name(a, rules)}")
+        (a in before.outside, joined(" ", (_OUTSIDE[a in before.outside], _award_name(a, rules))))
         if a in after.open
-        else (None, f"{_IN_CONTEST[a in before.outside]} {_award_name(a, rules)}")
+        else (None, joined(" ", (_IN_CONTEST[a in before.outside], _award_name(a, rules))))
         for a in sorted({*before.outside} ^ {*after.outside})
     ]
 

@@ -11,6 +11,8 @@ from typing import NamedTuple
 
 from ledger.aggregates.conduct import ConductAttributed
 from ledger.aggregates.scorecard import CouncilScoreDetermined, ReprimandApplied
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.projections.entry_keys import entry_keys
 from ledger.projections.versions import carried_from, is_correction
@@ -20,7 +22,7 @@ from ledger.questions.supposing.causes import Key, given_before, gives, leanings
 Paper = tuple[str, str]
 """A reprimand document: its batch's stream and its code."""
 
-WITHDRAWN = "văn bản phê bình, nhắc nhở được giả định là không có hiệu lực"
+WITHDRAWN = phrase("văn bản phê bình, nhắc nhở được giả định là không có hiệu lực")
 _ACT = 3
 """How many events of one attribution may stand up to the one left out: read from its first."""
 
@@ -60,7 +62,9 @@ def dependants(
     undone: dict[int, ExclusionCause] = {}
     for event in events if corrections else ():
         if named := corrections.get(entry_of(event)):
-            undone[event.position] = ExclusionCause(named, f"cùng lần sửa với sự kiện số {named}")
+            undone[event.position] = ExclusionCause(
+                named, phrase("cùng lần sửa với sự kiện số {event}", event=named)
+            )
         elif cause := undone.get(carried_from(event) or 0):
             undone[event.position] = cause
     others = [event for event in events if event.position not in undone]
@@ -124,7 +128,7 @@ def _cause(
     for key, why in needs(recorded, givers):
         giver = givers.get(key)
         if giver in out:
-            return ExclusionCause(giver, why.format(giver))
+            return ExclusionCause(giver, both(why.format(giver), f"it follows from event {giver}"))
     return _groundless(recorded, givers, out, withdrawn)
 
 
@@ -152,7 +156,7 @@ def _groundless(
     known = [p for p in gone if p is not None]
     if not known:
         return ExclusionCause(None, WITHDRAWN)
-    return ExclusionCause(known[0], f"chỉ căn cứ sự kiện số {', '.join(map(str, known))}")
+    return ExclusionCause(known[0], phrase("chỉ căn cứ sự kiện số {events}", events=known))
 
 
 def _attributed_again(
@@ -176,8 +180,12 @@ def _attributed_again(
         code = getattr(recorded.facts, "code", "")
         later = again.get((recorded.stream, code), 0)
         if cause and later > position and not isinstance(recorded.facts, ConductAttributed):
-            why = f"ghi theo sự kiện số {cause.because_of}, nhưng sự kiện số {later} cũng tính cho "
-            spared[position] = ExclusionCause(cause.because_of, why + "đơn vị này")
+            why = phrase(
+                "ghi theo sự kiện số {event}, nhưng sự kiện số {later} cũng tính cho đơn vị này",
+                event=str(cause.because_of),
+                later=later,
+            )
+            spared[position] = ExclusionCause(cause.because_of, why)
     return spared
 
 
@@ -188,13 +196,13 @@ def _leans(
     for key, why in leanings(recorded):
         giver = givers.get(key)
         if giver in out:
-            return ExclusionCause(giver, why.format(giver))
+            return ExclusionCause(giver, both(why.format(giver), f"it relies on event {giver}"))
     present = (givers.get(("event", p), p) for p in positions_named(recorded.facts))
     named = sorted(p for p in present if p in out)
     if not named:
         return None
     return ExclusionCause(
-        named[0], f"dựa vào sự kiện số {', '.join(map(str, dict.fromkeys(named)))}"
+        named[0], phrase("dựa vào sự kiện số {events}", events=[*dict.fromkeys(named)])
     )
 
 

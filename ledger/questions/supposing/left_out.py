@@ -6,11 +6,14 @@ The whole season is read from the first such event on, because any stream may de
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from pydantic import SkipValidation
+
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
 from ledger.journal.journal import Cut, Journal
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Position, Value
@@ -47,7 +50,7 @@ class Affected(Value):
     topic: str
     says: str
     because_of: Position | None = None
-    why: str
+    why: SkipValidation[str]  # validation would drop the English
 
 
 class LeftOut(NamedTuple):
@@ -67,9 +70,18 @@ def left_out(journal: Journal, scenario: Scenario, cut: Cut) -> LeftOut:
     named = journal.chosen(scenario.without)
     there = {r.position for r in named}
     if missing := sorted(set(scenario.without) - there):
-        raise Refused(f"không có sự kiện số {missing[0]} để bỏ ra", field="without")
+        raise Refused(
+            both(
+                f"không có sự kiện số {missing[0]} để bỏ ra",
+                f"There is no event {missing[0]} to leave out.",
+            ),
+            field="without",
+        )
     if later := sorted(p for p in there if p > cut.position):
-        says = f"ở mốc được hỏi chưa biết sự kiện số {later[0]} để bỏ ra"
+        says = both(
+            f"ở mốc được hỏi chưa biết sự kiện số {later[0]} để bỏ ra",
+            f"Event {later[0]} cannot be left out: it was not yet recorded at that point in time.",
+        )
         raise Refused(says, field="without")
     named = [_present(journal, recorded, cut) for recorded in named]
     there = {r.position for r in named}
@@ -122,7 +134,12 @@ def _papers(journal: Journal, scenario: Scenario, cut: Cut) -> dict[Paper, int]:
         batch = as_corrected(journal.history(stream, cut))
         brought = [r for r in batch if _brings(r, decision.document)]
         if not brought:
-            raise Unknown(f"không có văn bản {decision.document} trong đợt {decision.batch}")
+            raise Unknown(
+                both(
+                    f"không có văn bản {decision.document} trong đợt {decision.batch}",
+                    f"Batch {decision.batch} has no document {decision.document}.",
+                )
+            )
         found[stream, decision.document] = brought[0].position
     return found
 

@@ -15,8 +15,9 @@ from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded, PartyRatingRevised
 from ledger.aggregates.scorecard import Layer, ResultNotified, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both, joined
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.values import viet, viet_day
 from ledger.projections.versions import as_corrected
 from ledger.questions.supposing.consequences import ExclusionCause
 from ledger.rulebook.regulation import PARTY_LEVELS
@@ -121,10 +122,15 @@ def _differing(
             moved = [r for r in left if about & _moved(r)] or left
             because_of = because_of or moved[-1].position
             found.append(
-                f"dựa trên điểm tiêu chí {criterion} là {viet(before)}, "
-                f"theo giả định thì là {viet(instead)}"
+                phrase(
+                    "dựa trên điểm tiêu chí {criterion} là {before}, theo giả định thì là "
+                    "{instead}",
+                    criterion=criterion,
+                    before=before,
+                    instead=instead,
+                )
             )
-    return {at: ExclusionCause(because_of, "; ".join(found))} if found else {}
+    return {at: ExclusionCause(because_of, joined("; ", found))} if found else {}
 
 
 def _summing(
@@ -144,7 +150,11 @@ def _summing(
     if before == instead:
         return {}
     moved = [r for r in left if _moved(r)] or left
-    why = f"dựa trên tổng điểm {viet(before)}, theo giả định thì là {viet(instead)}"
+    why = phrase(
+        "dựa trên tổng điểm {before}, theo giả định thì là {instead}",
+        before=before,
+        instead=instead,
+    )
     return {at: ExclusionCause(moved[-1].position, why)}
 
 
@@ -161,9 +171,10 @@ def _uncovered(
     if not lost:
         return {}
     left = [r for r in _left(history, out, recorded) if {*lost} & {*r.facts.concerns()}]
-    why = (
-        f"áp dụng cho {', '.join(lost)}, theo giả định thì tổ chức đảng không bao gồm trong ngày "
-        f"{viet_day(facts.as_of)}"
+    why = phrase(
+        "áp dụng cho {units}, theo giả định thì tổ chức đảng không bao gồm trong ngày {day}",
+        units=lost,
+        day=facts.as_of,
     )
     return {recorded.position: ExclusionCause(left[-1].position if left else None, why)}
 
@@ -177,7 +188,9 @@ def _ratings(stream: str, history: History, out: Collection[int]) -> dict[int, E
         earlier = [r for r in as_corrected(history) if r.order < recorded.order]
         was, would = (_level(stream, earlier, without) for without in ((), out))
         if was != would:
-            why = f"thay xếp loại «{was}», theo giả định thì là «{would}»"
+            why = phrase(
+                "thay xếp loại «{was}», theo giả định thì là «{would}»", was=was, would=would
+            )
             because_of = _left(history, out, recorded)[-1].position
             found[recorded.position] = ExclusionCause(because_of, why)
     return found
@@ -185,7 +198,7 @@ def _ratings(stream: str, history: History, out: Collection[int]) -> dict[int, E
 
 def _level(stream: str, history: History, out: Collection[int]) -> str:
     rating = PartyRating.folded(stream, history, out).rating
-    return PARTY_LEVELS[rating.level] if rating else "chưa có"
+    return phrase(PARTY_LEVELS[rating.level]) if rating else both("chưa có", "none")
 
 
 def _left(history: History, out: Collection[int], before: AnyRecorded) -> list[AnyRecorded]:

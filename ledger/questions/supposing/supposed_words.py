@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from ledger.english.phrases import phrase
 from ledger.journal.regulations import Regulations
 from ledger.questions.awarding.effect_table import EffectTable, effect_table
 from ledger.questions.supposing.what_if import Supposition, UnitSupposed
@@ -27,10 +28,10 @@ def supposed_table(answer: Supposition, regulations: Regulations) -> EffectTable
 
 
 def supposed_heading(table: EffectTable) -> str:
-    """Return in Vietnamese how many units the table of a what-if has, without a full stop."""
+    """Return how many units the table of a what-if has, without a full stop."""
     if not table.rows:
-        return "Tổng điểm, thứ hạng và kết luận về các đơn vị vẫn như hiện nay"
-    return f"Kết quả của {len(table.rows)} đơn vị thay đổi"
+        return phrase("Tổng điểm, thứ hạng và kết luận về các đơn vị vẫn như hiện nay")
+    return phrase("Kết quả của {count} đơn vị thay đổi", count=len(table.rows))
 
 
 def _differs(unit: UnitSupposed) -> bool:

@@ -34,6 +34,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Points, Value
@@ -87,6 +88,7 @@ from ledger.rulebook.eligibility import assess_each, grade_of
 from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import Groups, above, rest_of
 from ledger.rulebook.validity import status_on
 
@@ -177,12 +179,18 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     """
     cut, at = ledger.cut(scenario.as_of, scenario.valid_on)
     if not (scenario.without or scenario.decisions or scenario.regulation):
-        raise Refused("chưa nêu giả định nào: bỏ sự kiện, thêm quyết định hoặc quy định khác")
+        raise Refused(
+            both(
+                "chưa nêu giả định nào: bỏ sự kiện, thêm quyết định hoặc quy định khác",
+                "The scenario supposes nothing: give «without», «decisions» or «regulation».",
+            )
+        )
     read = ledger.reckoning(cut)
     season = read.state(Season, scenario.season, undated=True)
     if season.starts_on is None or season.ends_on is None:
         raise unknown_season(ledger, scenario.season)
     other = ledger.regulations.by_id(scenario.regulation) if scenario.regulation else None
+    scenario = _with_total_lines(read, scenario)
     without = left_out(ledger.journal, scenario, cut)
     units = _units(read, scenario, without.events)
     on = scenario.valid_on or season.ends_on
@@ -274,8 +282,26 @@ def _units(read: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded])
         cards = read.streams(Scorecard.stream_prefix(scenario.season))
         units = [Scorecard.part(stream, "unit") for stream in cards]
     elif not units:
-        raise Unknown("giả định không liên quan tới đơn vị nào")
+        raise Unknown(
+            both(
+                "giả định không liên quan tới đơn vị nào",
+                "The scenario concerns no unit: name some in «units».",
+            )
+        )
     return list(dict.fromkeys(units))
+
+
+def _with_total_lines(read: Reckoning, scenario: Scenario) -> Scenario:
+    """Return a scenario in which `TOTAL` names the total, unless a card has such a criterion."""
+    decisions = [
+        decision.model_copy(update={"criterion": TOTAL_LINE})
+        if isinstance(decision, SetLine | DeductReprimand)
+        and decision.criterion == "TOTAL"
+        and not read.state(Scorecard, scenario.season, decision.unit).has("TOTAL")
+        else decision
+        for decision in scenario.decisions
+    ]
+    return scenario.model_copy(update={"decisions": tuple(decisions)})
 
 
 def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
@@ -391,7 +417,12 @@ def _event(
             dispute = _dispute(read, season, code)
             matter = dispute.matter
             if matter is None or not matter.unit or not matter.criterion or dispute.claimed is None:
-                raise Refused(f"ý kiến {code} không đòi một điểm cụ thể để giả định chấp nhận")
+                raise Refused(
+                    both(
+                        f"ý kiến {code} không đòi một điểm cụ thể để giả định chấp nhận",
+                        f"Disagreement {code} claims no definite points that could be upheld.",
+                    )
+                )
             line = SetLine(
                 kind="SET_LINE",
                 unit=matter.unit,
@@ -406,7 +437,12 @@ def _event(
             card.check_points(criterion, points)
             before, covers = card.figure(criterion, Layer.COUNCIL), card.groups.get(criterion)
             if covers and before is None:
-                raise Refused(f"phiếu của đơn vị {unit} còn tiêu chí chưa có điểm")
+                raise Refused(
+                    both(
+                        f"phiếu của đơn vị {unit} còn tiêu chí chưa có điểm",
+                        f"The scorecard of {unit} still has criteria without points.",
+                    )
+                )
             figure = Figure(criterion=criterion, before=before, after=points, covers=covers)
             return card.stream, supposed_decision(card, [figure])
         case RateParty(unit=unit, level=level):
