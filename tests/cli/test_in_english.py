@@ -10,10 +10,7 @@ import pytest
 from ledger.audit.evidence.findings import VERDICTS
 from ledger.audit.verification.finding import verdict_line
 from ledger.cli.language import IN_ENGLISH
-from ledger.cli.wording import Wording
 from ledger.kernel.bilingual import english_of
-from ledger.kernel.events import TOPICS
-from ledger.questions.scoring.explanation import explanation
 from tests.cli.english import vietnamese_in
 from tests.cli.readme import readme_commands
 from tests.log.logged import as_superuser

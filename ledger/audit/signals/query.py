@@ -13,7 +13,6 @@ from ledger.audit.signals.view import SignalView
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.bilingual import both
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger

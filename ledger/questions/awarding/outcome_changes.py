@@ -18,7 +18,6 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.bilingual import both, joined
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, Points, Value
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result

@@ -22,7 +22,6 @@ from ledger.aggregates.season import ResultsAggregated, Season
 from ledger.aggregates.year import ClusterYear
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
 from ledger.projections.rosters import places
