@@ -301,7 +301,13 @@ class Action:
             try:
                 found[name] = _adapter(self.hints[name]).validate_python(path[name])
             except ValidationError:
-                raise Unknown(f"không có «{str(path[name])[:80]}»", field=name) from None
+                raise Unknown(
+                    both(
+                        f"không có «{str(path[name])[:80]}»",
+                        f"There is no «{str(path[name])[:80]}».",
+                    ),
+                    field=name,
+                ) from None
         return found
 
 
@@ -556,7 +562,13 @@ def versions_seen(
     if version is None:
         return {}
     if action.stream is None:
-        raise Refused(f"«{action.says}» không đối chiếu phiên bản nào", field="If-Match")
+        raise Refused(
+            both(
+                f"«{action.says}» không đối chiếu phiên bản nào",
+                f"The act {action.name} compares no version.",
+            ),
+            field="If-Match",
+        )
     stream = action.stream.format(**where)
     seen = len(ledger.journal.histories([stream])[stream])
     if seen not in ({version} if isinstance(version, int) else version):

@@ -10,6 +10,7 @@ from typing import Annotated, Any
 from pydantic import BaseModel, GetJsonSchemaHandler
 from pydantic_core import CoreSchema
 
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import FaultCode, Unjustified
 from ledger.kernel.terms import Document, ReasonText
@@ -80,7 +81,12 @@ Seen = Annotated[
     NeededWhen("khi tiêu chí đã có điểm: ghi điểm mà người quyết định đã xem"),
 ]
 """The figure that the author of an act saw on a line."""
-Paper = Annotated[Document | None, Needed("phải dẫn văn bản", Unjustified.code)]
+Paper = Annotated[
+    Document | None,
+    Needed(both("phải dẫn văn bản", "This act must cite a document."), Unjustified.code),
+]
 """The document that an act requires."""
-Reason = Annotated[ReasonText | None, Needed("phải nêu lý do", Unjustified.code)]
+Reason = Annotated[
+    ReasonText | None, Needed(both("phải nêu lý do", "This act needs a reason."), Unjustified.code)
+]
 """The reason that an act requires."""

@@ -255,8 +255,11 @@ def require(
         return right
     if is_void:
         raise NotAllowed(
-            f"không có cơ quan {by.body}: việc đăng ký mã này đã được tuyên bố ghi nhầm và chưa "
-            "đăng ký lại",
+            both(
+                f"không có cơ quan {by.body}: việc đăng ký mã này đã được tuyên bố ghi nhầm và "
+                "chưa đăng ký lại",
+                f"There is no body {by.body}: its registration was voided.",
+            ),
             under=clause,
         )
     asked = [r for r in may if r.of != "roles" or _of_roles(scope)]
@@ -365,8 +368,11 @@ def in_whose_stead(
     serves = councils_served(ledger, named, on, standing_bodies(ledger, on))
     if _elsewhere(scope, serves):
         raise Refused(
-            f"ngày {viet_day(on)} {named} phục vụ Hội đồng {', '.join(serves)}, nên ở Hội đồng "
-            f"{scope.council} không ghi thay {named} được",
+            both(
+                f"ngày {viet_day(on)} {named} phục vụ Hội đồng {', '.join(serves)}, nên ở Hội đồng "
+                f"{scope.council} không ghi thay {named} được",
+                f"{named} does not serve the council {scope.council} on {on}.",
+            ),
             field="on_behalf_of",
         )
     return named

@@ -166,9 +166,15 @@ def _role(mandate: Mandate, theirs: Mapping[Role, Right], scope: Scope) -> Role:
     if role not in theirs or role is None:
         roles = "; ".join(f"{one.value} ({one.called(scope.rules.names)})" for one in theirs)
         raise Refused(
-            f"phải nêu {mandate.on_behalf_of} làm việc này với tư cách nào: {roles}"
+            both(
+                f"phải nêu {mandate.on_behalf_of} làm việc này với tư cách nào: {roles}",
+                f"Say in which role {mandate.on_behalf_of} did this.",
+            )
             if theirs
-            else f"{mandate.on_behalf_of} không có vai trò nào trong việc này; hãy để trống",
+            else both(
+                f"{mandate.on_behalf_of} không có vai trò nào trong việc này; hãy để trống",
+                f"{mandate.on_behalf_of} has no role in this act. Omit this field.",
+            ),
             field="represented",
             expected=tuple(one.value for one in theirs),
         )

@@ -199,8 +199,12 @@ class PartyOrganisation(
             self._free(unit, from_day, to_day, elsewhere)
         faults.basis(
             own or certificate,
-            f"đơn vị {unit} không có tổ chức đảng riêng thì phải có văn bản xác nhận "
-            "của cấp ủy có thẩm quyền",
+            both(
+                f"đơn vị {unit} không có tổ chức đảng riêng thì phải có văn bản xác nhận "
+                "của cấp ủy có thẩm quyền",
+                f"{unit} has no party organisation of its own, so cite the "
+                "party committee's certificate.",
+            ),
             field="certificate",
         )
         faults.refuse()
@@ -248,7 +252,10 @@ class PartyOrganisation(
         self._registered()
         if not self.coverages.running(unit, to_day):
             raise Refused(
-                f"ngày {viet_day(to_day)} tổ chức đảng không đang bao gồm đơn vị {unit}",
+                both(
+                    f"ngày {viet_day(to_day)} tổ chức đảng không đang bao gồm đơn vị {unit}",
+                    f"The party organisation does not cover {unit} on {to_day}.",
+                ),
                 under=PARTY_RATING,
                 field="to_day",
             )

@@ -14,6 +14,7 @@ import typer
 from pydantic import BaseModel, ConfigDict, Field
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.typed_fields import path_from
 from ledger.cli.console import text_of
 from ledger.cli.writing import paper_file, submit, with_files
 from ledger.journal.journal import Receipt
@@ -114,7 +115,7 @@ def _entry(given: object, folder: Path, keys: set[str]) -> ActEntry:
         raise typer.BadParameter(f"không có tệp {', '.join(lost)}")
     papers = [paper_file(folder / name, field) for field, name in written.attach.items()]
     body = with_files(judged(action.body, json.dumps(written.body)), papers)
-    path = {name: str(code) for name, code in written.where.items()}
+    path = path_from(action, ((name, str(code)) for name, code in written.where.items()))
     return ActEntry(written.key, written.act, path, body, papers)
 
 

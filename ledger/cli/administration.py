@@ -21,6 +21,7 @@ from ledger.cli.opening import day, recording
 from ledger.cli.pasting import pasteable
 from ledger.cli.writing import name_and_value, role
 from ledger.demo.seeding import share_loaded
+from ledger.english.phrases import phrase
 from ledger.journal.erasure import reapply
 from ledger.kernel.bilingual import both, joined, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language
@@ -174,7 +175,13 @@ def appoint_command(
         done = appoint_administrator(
             ledger, person=person, body=body, reason=reason, document=paper
         )
-    say(f"sự kiện số {done.events[0].position}: từ hôm nay {person} là quản trị của {body}")
+    event = done.events[0].position
+    say(
+        phrase(
+            "sự kiện số {event}: từ hôm nay {person} là quản trị của {body}",
+            event=event, person=person, body=body,
+        )
+    )  # fmt: skip
     _say_how_to_enter(person, body)
 
 

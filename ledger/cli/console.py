@@ -4,7 +4,6 @@ import os
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, suppress
-from itertools import zip_longest
 from pathlib import Path
 from typing import TypeVar
 
@@ -14,8 +13,8 @@ from pydantic import BaseModel, ValidationError
 from ledger.cli.language import is_english
 from ledger.english.faults import in_english
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both
-from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.bilingual import both, english_of, joined
+from ledger.kernel.chosen_language import in_chosen_language, marked
 from ledger.kernel.json_input import WHOLE, FaultyInput, InputFault, judged
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.system_errors import account_name, why
@@ -59,7 +58,9 @@ def content_of(file: Path, most: int = -1) -> bytes:
         with nullcontext(sys.stdin.buffer) if str(file) == "-" else file.open("rb") as source:
             return source.read(most)
     except OSError as error:
-        complain(f"không đọc được {file}: {why(error)}")
+        complain(
+            both(f"không đọc được {file}: {why(error)}", f"Cannot read {file}: {error.strerror}")
+        )
         raise typer.Exit(2) from None
 
 
@@ -73,10 +74,13 @@ def exit_on_faults() -> Iterator[None]:
         raise typer.Exit(2) from None
 
 
-def say_faults(faulty: FaultyInput) -> None:
-    """Print every error in an input to standard error."""
+def say_faults(faulty: FaultyInput, *, as_options: bool = False) -> None:
+    """Print every error in an input to standard error, with its line or else with its option."""
     for fault in faulty.faults:
-        say(str(fault), err=True)
+        field = "" if fault.field == WHOLE else f", field {fault.field}"
+        place = both(str(fault).removesuffix(fault.says), f"line {fault.line}{field}: ")
+        option = f"--{fault.field.replace('_', '-')}: " if field else ""
+        say(joined("", (option if as_options else place, marked(fault.says))), err=True)
 
 
 def text_of(file: Path) -> str:
@@ -87,7 +91,8 @@ def text_of(file: Path) -> str:
             return content.decode("utf-8-sig")
         except UnicodeDecodeError as error:
             line = content.count(b"\n", 0, error.start) + 1
-            raise FaultyInput((InputFault(line, WHOLE, "không phải chữ mã hóa UTF-8"),)) from None
+            says = both("không phải chữ mã hóa UTF-8", "This is not UTF-8 text.")
+            raise FaultyInput((InputFault(line, WHOLE, says),)) from None
 
 
 def model_in_file(model: type[M], file: Path) -> M:
@@ -100,7 +105,8 @@ def model_in_file(model: type[M], file: Path) -> M:
 def refusal_lines(answer: LedgerError) -> Iterator[str]:
     """Yield every reason for a refusal, with its field unless that is obvious.
 
-    With `--lang en`, each reason comes in English, followed by its Vietnamese after «vi:».
+    With `--lang en`, a reason that has no English of its own is followed by its Vietnamese.
+    Notes on the refusal, which say what would work instead, come last.
     """
     nested = len(answer.errors) > 1 or len(answer.errors[0].path) > 1
     for error in answer.errors:
@@ -109,18 +115,12 @@ def refusal_lines(answer: LedgerError) -> Iterator[str]:
             says += _clause(error.under, answer.rules or regulation(answer.regulation or DEFAULT))
         if is_english():
             field = ".".join(map(str, error.path)) if nested or error.line else ""
-            yield from side_by_side(f"{field and f'{field}: '}{in_english(error)}", says)
+            yield f"{field and f'{field}: '}{in_english(error)}"
+            if not english_of(error.says):
+                yield f"  (in Vietnamese) {error.says}"
         else:
             yield says
-
-
-def side_by_side(english: str, vietnamese: str) -> Iterator[str]:
-    """Yield each line of an English message, with the Vietnamese line under it."""
-    for first, second in zip_longest(english.split("\n"), vietnamese.split("\n")):
-        if first:
-            yield first
-        if second:
-            yield f"  vi: {second}"
+    yield from getattr(answer, "__notes__", ())
 
 
 def _clause(clause: str, rules: Regulation) -> str:

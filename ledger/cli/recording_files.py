@@ -110,7 +110,7 @@ def record_command(
                 is_left = file.differences or (file.form and file.form.leaves_out)
                 say("không ghi gì thêm" if is_left else "sổ đã có cả, không ghi lại")
             else:
-                _say_recorded(receipt, brief=brief)
+                _say_recorded(ledger, receipt, brief=brief)
                 is_behind |= dry and not receipt.again
     if dry:
         say("Mới xem trước, chưa ghi gì.")
@@ -138,14 +138,14 @@ def _record_entry(
         raise
     if not brief:
         say(f"· {title}")
-    _say_recorded(receipt, brief=brief, title=f"«{ACTIONS[entry.act].says}»")
+    _say_recorded(ledger, receipt, brief=brief, title=f"«{ACTIONS[entry.act].says}»")
     return dry and not receipt.again
 
 
-def _say_recorded(receipt: Receipt, *, brief: bool, title: str = "") -> None:
+def _say_recorded(ledger: Ledger, receipt: Receipt, *, brief: bool, title: str = "") -> None:
     """Print the events, or `brief`ly their counts or the act's `title`; a correction in full."""
     if not brief or not receipt.events or any(r.corrects for r in receipt.events):
-        say_receipt(receipt)
+        say_receipt(ledger, receipt)
         return
     counts = Counter(
         "bước sổ tự thêm" if vars(r.facts).get("implied") else r.facts.called_in_short

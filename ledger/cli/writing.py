@@ -3,20 +3,25 @@
 Each names a person and a role with `--as`, and the policy of rights applies.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from datetime import datetime
+from functools import partial
 from json import dumps
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, Literal, get_args
 
 import typer
 from pydantic import BaseModel
 
-from ledger.acts.act import ACTIONS
+from ledger.acts.act import ACTIONS, Action
+from ledger.acts.act_help import SAMPLE_CLERK, help_of, list_of_acts, next_steps
+from ledger.acts.authors import only_body_to_name, remedies
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.rehearsal import record_as_seen, rehearse
 from ledger.acts.submitting import put
+from ledger.acts.typed_fields import action_named, at_options, typed_request
 from ledger.cli.console import (
     complain,
     content_of,
@@ -25,24 +30,30 @@ from ledger.cli.console import (
     say,
     say_faults,
     text_of,
+    tr,
 )
 from ledger.cli.first_sign_in import how_to_sign_in
+from ledger.cli.language import is_english
 from ledger.cli.opening import As, Json, actor, day, opened, recording
 from ledger.cli.output_files import write_files
+from ledger.cli.pasting import pasteable
+from ledger.cli.wording import Wording, called, listed
 from ledger.demo import write_example
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, joined
+from ledger.kernel.chosen_language import marked
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, judged, lines_of
-from ledger.kernel.refusals import LedgerError
+from ledger.kernel.refusals import Invalid, LedgerError, NotAllowed
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.desk.paper_files import FILE_BYTES, SentFile
 from ledger.office.desk.papers import with_outdated
 from ledger.office.season_files import season_load
 from ledger.office.season_files.comparing import compare_summary
-from ledger.questions.answer import event_view
+from ledger.questions.answer import Answer, CutTold, event_view
 from ledger.questions.organising.clauses import cite_refusal
 from ledger.settings import Settings
 from ledger.tables.answers import Answers, parse_choices
@@ -77,17 +88,23 @@ role = typer.Typer(help="Vai trò của người dùng.", no_args_is_help=True)
 
 def register(app: typer.Typer) -> None:
     """Add the commands."""
-    app.command("act")(act_command)
+    fields_as_options = {"ignore_unknown_options": True}
+    app.command("act", add_help_option=False, context_settings=fields_as_options)(act_command)
     app.add_typer(season, name="season")
     app.add_typer(role, name="role")
 
 
 def act_command(
-    name: Annotated[str, typer.Argument(metavar="VIỆC", help="Tên việc, như scorecard.adjust.")],
-    file: Annotated[
-        Path, typer.Argument(metavar="TỆP", allow_dash=True, help="Tệp JSON nội dung, hoặc -.")
-    ],
-    who: As,
+    context: typer.Context,
+    words: Annotated[
+        list[str] | None,
+        typer.Argument(
+            metavar="[VIỆC] [--MỤC GIÁ_TRỊ]… [TỆP]",
+            help="Tên việc, rồi các mục của nó, hoặc một tệp JSON (hay -). Bỏ trống: kê các việc.",
+        ),
+    ] = None,
+    *,
+    who: Annotated[str | None, get_args(As)[1]] = None,
     where: Annotated[
         list[str] | None, typer.Option("--in", help="Tham số đường dẫn, như season=2024.")
     ] = None,
@@ -98,34 +115,69 @@ def act_command(
         list[str] | None,
         typer.Option(metavar="MỤC=TỆP", help="Kèm tệp cho một văn bản, như document=qd.pdf."),
     ] = None,
+    wants_help: Annotated[
+        bool, typer.Option("--help", help="In trang này; sau tên việc: in cách ghi việc đó.")
+    ] = False,
 ) -> None:
     """Làm một việc trong bảng việc: cùng nội dung, cùng quyền như API."""
-    if name not in ACTIONS:
-        raise typer.BadParameter(f"không có việc {name}; có: {', '.join(sorted(ACTIONS))}")
-    path = dict(name_and_value(given) for given in where or [])
-    if missing := [p for p in ACTIONS[name].parameters if p not in path]:
-        raise typer.BadParameter(f"thiếu --in {missing[0]}=…")
-    if len(where or ()) > len(ACTIONS[name].parameters):
-        accepted = ", ".join(ACTIONS[name].parameters) or "không có gì"
-        raise typer.BadParameter(f"thừa --in; việc {name} nhận, mỗi tên một lần: {accepted}")
-    text = text_of(file)
     try:
-        body = judged(ACTIONS[name].body, text)
+        action = action_named(words[0]) if words else None
+        if not action or wants_help:
+            page = help_of(action) if action else [context.get_help()] * wants_help
+            say(joined("\n", page or list_of_acts()))
+            return
+        if who is None:
+            raise typer.BadParameter(
+                phrase("thiếu tùy chọn '--as', như --as {clerk}", clerk=SAMPLE_CLERK)
+            )
+        request = typed_request(action, (words or [])[1:], [*map(name_and_value, where or ())])
+    except Invalid as invalid:
+        raise typer.BadParameter(invalid.says) from None
+    text = text_of(Path(request.file)) if request.file else request.body
+    placed = partial(_at_lines, name=action.name, text=text) if request.file else at_options
+    try:
+        body = judged(action.body, text)
     except FaultyInput as faulty:
-        say_faults(faulty)
+        say_faults(faulty, as_options=not request.file)
         if isinstance(faulty, PartlyRead):
-            _say_refused_besides(name, path, faulty, text, who)
+            _say_refused_besides(action.name, request.path, faulty, placed, who)
         raise typer.Exit(2) from None
     papers = [paper_file(Path(to), field) for field, to in map(name_and_value, attach or ())]
     body = with_files(body, papers)
     with recording() as ledger:
-        try:
+        by, is_named = actor(who, ledger), request.file or dict(body)["on_behalf_of"]
+        only = None if is_named else only_body_to_name(ledger, action, by.role)
+        body = body.model_copy(update={"on_behalf_of": only}) if only else body
+        with _advising(ledger, action, request.path, body, by, placed):
             receipt = submit(
-                ledger, name, path, body, papers, by=actor(who, ledger), command=command
+                ledger, action.name, request.path, body, papers, by=by, command=command
             )
-        except LedgerError as answer:
-            raise _at_lines(answer, name, text) from None
-        say_receipt(receipt)
+        say_receipt(ledger, receipt)
+    if only:
+        say(tr("Đã ghi thay {body}, nơi duy nhất làm được việc này.", body=only))
+    if steps := [*next_steps(action, request.path, receipt)]:
+        say("\n  ".join([tr("Việc thường làm tiếp:"), *steps]))
+
+
+@contextmanager
+def _advising(
+    ledger: Ledger,
+    action: Action,
+    path: Mapping[str, str],
+    body: BaseModel,
+    by: Actor,
+    placed: Callable[[LedgerError], LedgerError],
+) -> Iterator[None]:
+    """Make a refusal name its lines or options, and add to a denial what would work instead."""
+    try:
+        yield
+    except NotAllowed as denial:
+        command = partial(pasteable, *("--lang", "en") * is_english())
+        for line in remedies(ledger, action, path, body, by, command):
+            denial.add_note(line)
+        raise placed(denial) from None
+    except LedgerError as answer:
+        raise placed(answer) from None
 
 
 def submit(
@@ -177,11 +229,17 @@ def _with_file(part: object, steps: Sequence[str], paper: SentFile) -> Any:  # n
             return record.model_copy(update={name: _with_file(dict(record)[name], rest, paper)})
         case tuple(rows), [step, *rest] if step.isdecimal() and (n := int(step)) < len(rows):
             return (*rows[:n], _with_file(rows[n], rest, paper), *rows[n + 1 :])
-    raise typer.BadParameter(f"mục «{paper.field}» không ghi văn bản nào, hoặc đã có tệp")
+    raise typer.BadParameter(
+        phrase("mục «{field}» không ghi văn bản nào, hoặc đã có tệp", field=paper.field)
+    )
 
 
 def _say_refused_besides(
-    name: str, path: Mapping[str, str], partly: PartlyRead, text: str, who: str
+    name: str,
+    path: Mapping[str, str],
+    partly: PartlyRead,
+    placed: Callable[[LedgerError], LedgerError],
+    who: str,
 ) -> None:
     with opened() as ledger:
         by = actor(who, ledger)
@@ -189,7 +247,7 @@ def _say_refused_besides(
         if refused:
             cite_refusal(ledger, refused)
     if refused:
-        for says in refusal_lines(_at_lines(refused, name, text)):
+        for says in refusal_lines(placed(refused)):
             complain(says)
 
 
@@ -213,22 +271,27 @@ def name_and_value(given: str) -> tuple[str, str]:
     return name, value
 
 
-def say_receipt(receipt: Receipt) -> None:
+def say_receipt(ledger: Ledger, receipt: Receipt) -> None:
     """Print the events of an act, and its notices."""
     if receipt.again:
-        say("đã ghi từ trước:")
+        say(tr("đã ghi từ trước:"))
+    position, recorded_at = ledger.journal.head()
+    wording = Wording(ledger, Answer(as_of=CutTold(position=position, recorded_at=recorded_at)))
     for recorded in receipt.events:
-        event, note = event_view(recorded), " [ghi muộn]" if recorded.inserted_at else ""
+        event, note = event_view(recorded), recorded.inserted_at and tr("[ghi muộn]")
         if event.corrects:
             if isinstance(recorded.facts, EnteredInError) or recorded.makes_room:
                 continue
             changes = "; ".join(event.corrects.changes)
-            note = f" [đã sửa: {changes}]" if changes else " [tính lại]"
-        say(f"{event.position:>7}  {event.stream}  {event.says}{note}")
+            note = both(f"[đã sửa: {changes}]", "[corrected]") if changes else tr("[tính lại]")
+        facts = listed(called(event), listed(*wording.facts(recorded.facts)), between=": ")
+        what = joined(" ", filter(None, (both(event.says, facts), note)))
+        say(joined("  ", (f"{event.position:>7}", event.stream, what)))
     if any(recorded.corrects for recorded in receipt.events):
-        say(f"muốn trở lại như trước: bỏ cả lần ghi của sự kiện số {receipt.events[0].position}")
+        first = receipt.events[0].position
+        say(tr("muốn trở lại như trước: bỏ cả lần ghi của sự kiện số {event}", event=first))
     for notice in receipt.notices:
-        say(f"chú ý: {notice}")
+        say(tr("chú ý: {notice}", notice=marked(notice)))
 
 
 def record_act(
@@ -240,7 +303,8 @@ def record_act(
 ) -> None:
     """Execute an act whose body has these fields, without those that are None, and print it."""
     body = ACTIONS[name].body(**{k: v for k, v in fields.items() if v is not None})
-    say_receipt(put(ledger, name, path, body, by=by))
+    with _advising(ledger, ACTIONS[name], path, body, by, lambda answer: answer):
+        say_receipt(ledger, put(ledger, name, path, body, by=by))
 
 
 @season.command("load")

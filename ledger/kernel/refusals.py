@@ -12,7 +12,7 @@ from datetime import date
 from decimal import Decimal
 from typing import Any, ClassVar, Literal, NamedTuple, Self, TypedDict, TypeVar, Unpack, cast
 
-from ledger.kernel.bilingual import both, extended
+from ledger.kernel.bilingual import both, english_of, extended
 
 T = TypeVar("T")
 
@@ -328,14 +328,16 @@ class Faults:
 
         `act` names the command in the Vietnamese error message.
         """
-        return self.basis(document, f"{act} phải dẫn văn bản", under=under, field="document")
+        says = both(f"{act} phải dẫn văn bản", "This act must cite a document.")
+        return self.basis(document, says, under=under, field="document")
 
     def reason(self, reason: str | None, act: str, *, under: str | None = None) -> str:
         """Return a required reason, and collect an error if it is empty.
 
         `act` names the command in the Vietnamese error message.
         """
-        return self.basis(reason, f"{act} phải nêu lý do", under=under, field="reason")
+        says = both(f"{act} phải nêu lý do", "This act needs a reason.")
+        return self.basis(reason, says, under=under, field="reason")
 
     def once(
         self,
@@ -349,7 +351,9 @@ class Faults:
         known: set[Hashable] = set()
         for n, code in enumerate(codes):
             if code in known:
-                twice = Refused(says.format(code), under=under or self._under, code="duplicate")
+                english = english_of(says) or "{} is given twice."
+                filled = both(says.format(code), english.format(code))
+                twice = Refused(filled, under=under or self._under, code="duplicate")
                 self.add(twice, field, n)
             elif code is not None:
                 known.add(code)

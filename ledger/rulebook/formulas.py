@@ -15,6 +15,7 @@ from typing import Annotated, Literal, NamedTuple, get_args
 from pydantic import Field
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.fields import NUMBER, Called
 from ledger.kernel.refusals import OutOfRange, Refused
@@ -302,8 +303,12 @@ def _quantitative(rule: Quantitative, most: Fraction, of: Measured) -> Computed:
     if rule.formula == "LINEAR_CAPPED":
         if target is None:
             raise Refused(
-                f"chưa có chỉ tiêu giao cho đơn vị {of.unit}; giao chỉ tiêu trong bộ tiêu chí, "
-                "hoặc ghi tiêu chí không áp dụng cho đơn vị",
+                both(
+                    f"chưa có chỉ tiêu giao cho đơn vị {of.unit}; giao chỉ tiêu trong bộ tiêu chí, "
+                    "hoặc ghi tiêu chí không áp dụng cho đơn vị",
+                    f"The criteria set gives {of.unit} no target. Set one, "
+                    "or mark the criterion as not applicable.",
+                ),
                 under=SCALE,
                 field="measured",
             )
@@ -328,7 +333,14 @@ def _quantitative(rule: Quantitative, most: Fraction, of: Measured) -> Computed:
 def _counted(rule: Counted, low: Fraction, high: Fraction, entered: str | None) -> Fraction:
     times = _number(entered, "số lần")
     if times.denominator != 1:
-        raise Refused(f"số lần «{entered}» không phải số nguyên", under=SCALE, field="measured")
+        raise Refused(
+            both(
+                f"số lần «{entered}» không phải số nguyên",
+                f"The count «{entered}» is not a whole number.",
+            ),
+            under=SCALE,
+            field="measured",
+        )
     start = Fraction(rule.start or 0)
     least = low if rule.at_least is None else max(low, Fraction(rule.at_least))
     most = high if rule.at_most is None else min(high, Fraction(rule.at_most))
@@ -338,26 +350,40 @@ def _counted(rule: Counted, low: Fraction, high: Fraction, entered: str | None) 
 def _number(entered: str | None, what: str) -> Fraction:
     if entered is None:
         raise Refused(
-            f"chưa ghi {what}; điểm tính theo công thức",
+            both(
+                f"chưa ghi {what}; điểm tính theo công thức",
+                "The points follow a formula, so give the measured value.",
+            ),
             under=SCALE,
             field="measured",
             code="required-here",
         )
     if not _MEASURE.fullmatch(entered):
         raise Refused(
-            f"{what} «{entered[:40]}» không phải số có tối đa sáu chữ số thập phân, như 97.25",
+            both(
+                f"{what} «{entered[:40]}» không phải số có tối đa sáu chữ số thập phân, như 97.25",
+                f"«{entered[:40]}» is not a number with at most six decimals, like 97.25.",
+            ),
             under=SCALE,
             field="measured",
         )
     if (number := Fraction(entered)) < 0:
-        raise OutOfRange(f"{what} «{entered}» nhỏ hơn 0", under=SCALE, field="measured")
+        raise OutOfRange(
+            both(f"{what} «{entered}» nhỏ hơn 0", f"«{entered}» is below 0."),
+            under=SCALE,
+            field="measured",
+        )
     return number
 
 
 def _of_key(worth: dict[str, Fraction], entered: str | None) -> Fraction:
     if entered not in worth:
         found = "chưa ghi mức đạt được" if entered is None else f"không có mức «{entered[:64]}»"
-        raise Refused(f"{found}; chấp nhận: {', '.join(worth)}", under=SCALE, field="key")
+        raise Refused(
+            both(f"{found}; chấp nhận: {', '.join(worth)}", f"Give one of: {', '.join(worth)}."),
+            under=SCALE,
+            field="key",
+        )
     return worth[entered]
 
 

@@ -8,7 +8,7 @@ are sheets and cells.
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ledger.kernel.bilingual import Bilingual, both, english_of, joined, prefer_english
+from ledger.kernel.bilingual import Bilingual, both, joined, prefer_english
 from ledger.kernel.chosen_language import marked
 from ledger.kernel.refusals import Invalid
 from ledger.tables.questions import QUESTIONS, FileQuestion
@@ -109,7 +109,7 @@ class FileFault(NamedTuple):
         'criteria.csv, row 7, column max, «ten»: This is not a number. Accepted: 12.5.'
         """
         found = ", «{}»".format(shown(self.found.replace("\n", " "))) if self.found else ""
-        says = english_of(self.says) or "Not accepted; the reason exists only in Vietnamese."
+        says = prefer_english(marked(self.says))
         accepts = f" Accepted: {prefer_english(self.accepts)}." if self.accepts else ""
         return both(str(self), f"{self.english_place}{found}: {says}{accepts}")
 

@@ -41,6 +41,6 @@ def in_english(ledger: Ledger, answer) -> str:
 
 
 def vietnamese_lines(printed: str) -> list[str]:
-    """Return the lines with Vietnamese, except a refusal's original under its English."""
-    lines = (line for line in printed.splitlines() if not line.startswith("  vi: "))
+    """Return the lines with Vietnamese."""
+    lines = printed.splitlines()
     return [line for line in lines if _LETTER.search(line) or "in Vietnamese" in line]

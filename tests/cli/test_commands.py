@@ -222,7 +222,7 @@ def act(thidua, web, body, who=HEAD, name="scorecard.adjust", **more):
 @pytest.mark.parametrize(
     ("words", "says"),
     [
-        (("act", "scorecard.adjust", "-", "--as", "x"), "Lỗi: thiếu --in season=…"),
+        (("act", "scorecard.adjust", "-", "--as", "x"), "Lỗi: thiếu tùy chọn --season, --unit"),
         (("act", "scorecard.adjust", "-"), "thiếu tùy chọn '--as'"),
         (("khong-co",), "không có lệnh 'khong-co'"),
         (("act", "season.close", "khong-co.json", "--as", HEAD, "--in", "season=2024"),

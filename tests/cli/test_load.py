@@ -45,7 +45,7 @@ class Office:
         before = self.head
         said = self.run("--lang", "en", "load", self.folder, *words, status=1)
         assert self.head == before
-        return "\n".join(line for line in said.splitlines() if not line.startswith("  vi: "))
+        return said.rstrip("\n")
 
     def records_nothing(self, *words):
         before = self.head
@@ -180,7 +180,7 @@ def test_all_faults_come_at_once_and_dependent_rows_are_only_counted(office):
         "party_ratings.csv, row 11, column reason",
         "awards.csv, row 6, column decided_on",
     ]
-    assert "only in Vietnamese" not in "".join(faults[1:])
+    assert "in Vietnamese" not in "".join(faults[1:])
     # ELDER's deduction, and the two later changes of ALDER's criterion A.
     assert last.endswith("unchecked: 3. Nothing was recorded.")
 

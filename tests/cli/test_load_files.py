@@ -42,11 +42,6 @@ def edit(file, old, new):
     file.write_text(text.replace(old, new, 1), "utf-8")
 
 
-def english(said):
-    """Return the output without the Vietnamese lines that accompany the English ones."""
-    return "\n".join(line for line in said.splitlines() if not line.lstrip().startswith("vi:"))
-
-
 def test_the_readme_shows_what_its_commands_print(thidua, stand, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     sessions = readme_sessions(OWN_DATA)
@@ -122,7 +117,7 @@ def test_a_day_with_two_meanings_is_not_guessed(stand, load, folder):
     )
     scores = (folder / "self_scores.csv").read_text().replace("\n", ",12/01/2024\n")
     (folder / "self_scores.csv").write_text(scores.replace("12/01/2024", "date", 1))
-    said = english(load(folder, status=1))
+    said = load(folder, status=1)
     for name in ("reprimands.csv", "self_scores.csv"):
         assert re.search(f"{name}, row 2, column date.*--dates month", said), said
     load(folder, "--dates", "month")
@@ -166,7 +161,7 @@ def test_the_smallest_folder_loads_and_shows_each_default(stand, load, smallest)
         *(f"criteria.csv: No column {c}" for c in ("cluster", "parent", "name", "type", "scored")),
         "self_scored_on.*2024-01-01",
     ):
-        assert re.search(default, english(said)), said
+        assert re.search(default, said), said
     before = stand.journal.head()[0]
     load(smallest, "--year", 2024)
     assert stand.journal.head()[0] == before
@@ -203,7 +198,7 @@ def test_a_default_never_contradicts_the_ledger(stand, load, folder):
 
 def test_what_cannot_be_guessed_is_asked_for_at_once(load, smallest):
     (smallest / "units.csv").write_text("unit,name\nOAK,Oak\nELM,Elm\n")
-    said = english(load(smallest, status=1))
+    said = load(smallest, status=1)
     assert re.search("season.toml.*--year", said)
     assert re.search("leaders.csv.*head", said)
 
@@ -215,7 +210,7 @@ def test_no_file_or_column_is_ignored_in_silence(load, folder):
     (folder / "self_scores.csv").write_text(
         (folder / "self_scores.csv").read_text().replace("\n", ",blue\n").replace("blue", "tint", 1)
     )
-    said = english(load(folder, "--dry-run"))
+    said = load(folder, "--dry-run")
     for named in ("budget.xlsx.*not read", "awards.csv.*colour", "units.csv.*colour", "tint"):
         assert re.search(named, said), said
     assert "bỏ qua" not in said
@@ -226,7 +221,7 @@ def test_a_misspelt_column_is_a_question_and_a_shortened_name_of_a_file_is_read(
 ):
     (folder / "party_ratings.csv").rename(folder / "ratings.csv")
     edit(folder / "awards.csv", "status", "staus")
-    said = english(load(folder, status=1))
+    said = load(folder, status=1)
     answer = re.search(r"awards.csv.*staus.*--choose (\S+=status)", said)[1]
     assert "  ratings.csv: 8 new" in load(folder, "--choose", answer)
 
@@ -247,7 +242,7 @@ MISTAKES = [
 @pytest.mark.parametrize(("name", "old", "new", "told"), MISTAKES, ids=[m[2] for m in MISTAKES])
 def test_a_mistake_is_explained_in_english(load, folder, name, old, new, told):
     edit(folder / name, old, new)
-    said = english(load(folder, status=1))
+    said = load(folder, status=1)
     fault = next(line for line in said.splitlines() if line.startswith(name))
     assert [fact for fact in told if not re.search(fact, fault)] == [], fault
     assert re.sub("[«»]", "", fault).isascii()
@@ -269,7 +264,7 @@ def test_everyday_headings_give_the_same_result(stand, folder):
 @pytest.mark.parametrize("name", ["criteria", "self_scores", "reprimands", "awards"])
 def test_unknown_headings_are_named_with_the_columns_that_are_missing(load, folder, name):
     (folder / f"{name}.csv").write_text("who,what\nALDER,1\n")
-    said = english(load(folder, status=1))
+    said = load(folder, status=1)
     assert re.search(rf"{name}.csv, row 1: Required .*_id.*«who», «what».*Accepted", said), said
 
 

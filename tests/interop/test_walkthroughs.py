@@ -54,7 +54,8 @@ def test_every_command_of_the_page_prints_what_the_page_shows(name, demo, tmp_pa
     sessions = re.findall(r"(?ms)^\$ ([^\n]*)\n(.*?)(?=^\$ |^```)", page)
     assert len(sessions) >= 8
     in_prose = [(command, "") for command in re.findall(r"`(thidua [\w-]+ 2024[^`]*)`", page)]
-    sessions += in_prose
+    # The page may have turned to another ledger by then.
+    sessions += [(f"THIDUA_DATA={demo.data} {command}", shown) for command, shown in in_prose]
 
     script = f"\necho '{SEPARATOR}'\n".join(command for command, _ in sessions)
     script = script.replace("http://127.0.0.1:8000", demo.address)

@@ -13,6 +13,7 @@ from ledger.aggregates.account import Accounts
 from ledger.aggregates.role_binding import Held, RoleBinding
 from ledger.journal.journal import Act
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet_day
@@ -52,15 +53,22 @@ def keep_administrator(
     before, after = _terms(known), _terms(changed)
     if day := _first_lost(before, after, today):
         raise Refused(
-            f"từ ngày {viet_day(day)} sổ sẽ không còn người quản trị nào; hãy giao vai trò "
-            f"{Role.ADMIN.viet} cho người khác trước",
+            both(
+                f"từ ngày {viet_day(day)} sổ sẽ không còn người quản trị nào; hãy giao vai trò "
+                f"{Role.ADMIN.viet} cho người khác trước",
+                f"From {day} the ledger would have no administrator. First grant ADMIN to "
+                "somebody else.",
+            ),
             field=field,
         )
     before_in, after_in = ([term for term in terms if term.signs_in] for terms in (before, after))
     if day := _first_lost(before_in, after_in, today):
         raise Refused(
-            f"từ ngày {viet_day(day)} sẽ không còn người quản trị nào có tài khoản đăng nhập; hãy "
-            "mời hoặc gắn tài khoản mới cho một người quản trị trước",
+            both(
+                f"từ ngày {viet_day(day)} sẽ không còn người quản trị nào có tài khoản đăng nhập; "
+                "hãy mời hoặc gắn tài khoản mới cho một người quản trị trước",
+                f"From {day} no administrator could sign in. First invite one, or link an account.",
+            ),
             field=field,
         )
     streams = (f"{kind}/{term.person}" for term in before for kind in ("role", "account"))

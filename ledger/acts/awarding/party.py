@@ -465,9 +465,11 @@ def certify_coverage(
     if (rating := desk.ledger.state(PartyRating, season, organisation).rating) and not desk.replays:
         own = _rated_otherwise(desk, (season, organisation), units, rating.level, rating.as_of)
         for unit, (home, level) in own.items():
-            says = (
+            says = both(
                 f"ngày {viet_day(rating.as_of)} đơn vị {unit} thuộc {home}, đã xếp loại "
-                f"«{PARTY_LEVELS[level]}»; nếu đơn vị đã chuyển đi, hãy ghi việc đó trước"
+                f"«{PARTY_LEVELS[level]}»; nếu đơn vị đã chuyển đi, hãy ghi việc đó trước",
+                f"On {rating.as_of}, {unit} belongs to {home}, which is rated {level}. If the "
+                "unit has moved, record that first.",
             )
             path = ("units", units.index(unit))
             desk.faults.add(Refused(says, under=clause_about("party.condition"), path=path))

@@ -243,7 +243,12 @@ def raise_disagreement(  # noqa: PLR0913 — each is a field of the body
     leaf = card.leaf_or_group(criterion) if criterion and card.has(criterion) else None
     figure = card.figure(criterion, Layer.COUNCIL) if criterion and leaf else None
     if leaf and leaf.type == "penalty" and claimed and claimed > 0:
-        notices.append(f"tiêu chí {criterion} là điểm trừ, nên sổ hiểu là trừ {viet(claimed)} điểm")
+        notices.append(
+            both(
+                f"tiêu chí {criterion} là điểm trừ, nên sổ hiểu là trừ {viet(claimed)} điểm",
+                f"{criterion} is a penalty, so the claim is read as a deduction of {claimed}.",
+            )
+        )
         claimed = -claimed
     if kind == "ELIGIBILITY" and not disputed and unit == matter.raised_by:
         fact = only_fact(desk.ledger.reckoning(), season, matter.raised_by, desk.mandate.on)
@@ -316,9 +321,15 @@ def _taken_for(fact: AnyRecorded | None) -> str:
     This is for disputes that name no event. `fact` is None if none could be inferred.
     """
     if fact is None:
-        return "chưa nêu việc có ý kiến, nên nơi đã ghi việc đó không được báo"
+        return both(
+            "chưa nêu việc có ý kiến, nên nơi đã ghi việc đó không được báo",
+            "No disputed event is named, so its author is not told.",
+        )
     what = "xếp loại tổ chức đảng" if PartyRating.owns(fact.stream) else f"«{fact.facts.words()}»"
-    return f"chưa nêu việc có ý kiến, nên sổ hiểu là ý kiến về {what}"
+    return both(
+        f"chưa nêu việc có ý kiến, nên sổ hiểu là ý kiến về {what}",
+        f"No disputed event is named, so event {fact.position} is assumed.",
+    )
 
 
 def _with_leader(desk: Desk, season: str, cluster: str, matter: DisputeMatter) -> DisputeMatter:
@@ -342,11 +353,20 @@ def _on_nomination(desk: Desk, season: str, matter: DisputeMatter, level: str) -
     with desk.faults.at():
         must_be_award(desk, level, desk.scope.rules.requestable)
     if matter.unit and not desk.ledger.state(Award, season, matter.unit).is_nominated(level):
-        yield f"sổ chưa ghi việc suy tôn {matter.unit} ở mức này"
+        yield both(
+            f"sổ chưa ghi việc suy tôn {matter.unit} ở mức này",
+            f"No nomination of {matter.unit} for this award is recorded.",
+        )
     elif not matter.unit:
-        yield "chưa nêu đơn vị đang được suy tôn, nên nếu chấp nhận thì không ai bị thay"
+        yield both(
+            "chưa nêu đơn vị đang được suy tôn, nên nếu chấp nhận thì không ai bị thay",
+            "No nominee is named, so accepting this replaces nobody.",
+        )
     if not matter.instead:
-        yield "chưa nêu đơn vị thay vào, nên nếu chấp nhận thì suất này để trống"
+        yield both(
+            "chưa nêu đơn vị thay vào, nên nếu chấp nhận thì suất này để trống",
+            "No unit is named instead, so accepting this leaves the slot empty.",
+        )
 
 
 def _must_be_scored(
@@ -392,7 +412,9 @@ def state_position(
     season: SeasonCode,
     dispute: Code,
     *,
-    statement: Annotated[Statement | None, Needed("phải ghi quan điểm")] = None,
+    statement: Annotated[
+        Statement | None, Needed(both("phải ghi quan điểm", "State the position."))
+    ] = None,
     documents: Documents = (),
     points: ProposedPoints | None = None,
 ) -> Receipt:
@@ -410,9 +432,11 @@ def state_position(
             by, statement=statement, documents=documents, points=points, of_council=of_council
         )
     )
-    says = (
+    says = both(
         "đây là trả lời cuối cùng cho Hội đồng: việc này sẽ hết chờ, và trả lời không làm đổi điểm "
-        "hay kết quả xét. Còn việc phải thực hiện thì hãy làm trước"
+        "hay kết quả xét. Còn việc phải thực hiện thì hãy làm trước",
+        "This is the final answer to the council, and changes no points or results. "
+        "Carry out first whatever is still to be done.",
     )
     return receipt._replace(notices=(*receipt.notices, says)) if is_answer else receipt
 
@@ -483,9 +507,11 @@ def _at_meeting(desk: Desk, dispute: Dispute, at: Meeting | None, receipt: Recei
     arose = arose_on(desk.ledger, dispute) if at else date.min
     if at is None or at.held_on is None or at.held_on >= arose:
         return receipt
-    says = (
+    says = both(
         f"cuộc họp đã chọn họp ngày {viet_day(at.held_on)}, trước ngày ý kiến được nêu "
-        f"({viet_day(arose)}); chỉ đúng nếu ý kiến đã nêu tại cuộc họp đó mà ghi vào sổ sau"
+        f"({viet_day(arose)}); chỉ đúng nếu ý kiến đã nêu tại cuộc họp đó mà ghi vào sổ sau",
+        f"The meeting of {at.held_on} precedes the disagreement ({arose}). That is "
+        "right only if it was raised there and entered later.",
     )
     return receipt._replace(notices=(*receipt.notices, says))
 
@@ -505,7 +531,9 @@ def settle(  # noqa: PLR0913 — each is a field of the body
     season: SeasonCode,
     dispute: Code,
     *,
-    outcome: Annotated[Settlement | None, Needed("phải nêu kết quả thống nhất")] = None,
+    outcome: Annotated[
+        Settlement | None, Needed(both("phải nêu kết quả thống nhất", "State what was agreed."))
+    ] = None,
     points: Annotated[SettledPoints | None, NeededWhen("khi thống nhất một mức điểm")] = None,
     documents: Annotated[
         Documents,
@@ -559,15 +587,27 @@ def settle(  # noqa: PLR0913 — each is a field of the body
         )
     if outside_fact(known, desk.ledger.journal.below):
         notices.append(
-            "việc do nơi khác ghi vẫn giữ nguyên; muốn nơi đó xem lại thì báo cáo Hội đồng"
+            both(
+                "việc do nơi khác ghi vẫn giữ nguyên; muốn nơi đó xem lại thì báo cáo Hội đồng",
+                "Another body's record stays as it is. To have it reviewed, escalate to the "
+                "council.",
+            )
         )
     elif matter and matter.kind in {"RANKING", "ELIGIBILITY"}:
         notices.append(
-            "việc thống nhất không làm đổi thứ hạng hay kết quả xét; muốn đổi thì điều chỉnh điểm, "
-            "hoặc báo cáo Hội đồng"
+            both(
+                "việc thống nhất không làm đổi thứ hạng hay kết quả xét; muốn đổi thì điều chỉnh "
+                "điểm, hoặc báo cáo Hội đồng",
+                "Settling changes no rank or result. For that, adjust the points or escalate.",
+            )
         )
     elif matter and (matter.level or matter.role):
-        notices.append("nếu cụm, khối thống nhất chọn đơn vị khác, hãy ghi tiếp việc đó")
+        notices.append(
+            both(
+                "nếu cụm, khối thống nhất chọn đơn vị khác, hãy ghi tiếp việc đó",
+                "If the cluster agreed on another unit, record that next.",
+            )
+        )
     return receipt._replace(notices=(*receipt.notices, *notices))
 
 
@@ -683,7 +723,10 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
         relies_on={held.stream: held.version} if held else None,
     )
     if motion is None:
-        says = "chưa ghi phương án biểu quyết, nên sổ không cho biết các thành viên đồng ý điều gì"
+        says = both(
+            "chưa ghi phương án biểu quyết, nên sổ không cho biết các thành viên đồng ý điều gì",
+            "No motion is recorded, so the ledger cannot say what the members voted for.",
+        )
         return receipt._replace(notices=(*receipt.notices, says))
     return _compared(receipt, known)
 
@@ -698,9 +741,13 @@ def _session(desk: Desk, season: str, code: str | None, dispute: Dispute) -> Mee
         arose = arose_on(desk.ledger, dispute)
         desk.faults.check(
             held.held_on >= arose,
-            f"phiên họp ngày {viet_day(held.held_on)} diễn ra trước khi có ý kiến này (ngày "
-            f"{viet_day(arose)}, sự kiện số {dispute.arose.position}); hãy chọn phiên họp từ ngày "
-            "đó trở đi, hoặc không nêu phiên họp",
+            both(
+                f"phiên họp ngày {viet_day(held.held_on)} diễn ra trước khi có ý kiến này (ngày "
+                f"{viet_day(arose)}, sự kiện số {dispute.arose.position}); hãy chọn phiên họp từ "
+                "ngày đó trở đi, hoặc không nêu phiên họp",
+                f"The session of {held.held_on} precedes the disagreement ({arose}, event "
+                f"{dispute.arose.position}). Name a later session, or none.",
+            ),
             under=COLLECTIVE,
             field="meeting",
         )
@@ -715,7 +762,11 @@ def _moved_from(desk: Desk, season: str, dispute: Dispute, motion: Motion) -> De
     """
     desk.faults.check(
         [motion.points, motion.outcome, motion.back].count(None) == len(Motion.model_fields) - 1,
-        "phương án biểu quyết là một mức điểm, một hướng giải quyết, hoặc trả lại; hãy chọn một",
+        both(
+            "phương án biểu quyết là một mức điểm, một hướng giải quyết, hoặc trả lại; hãy chọn "
+            "một",
+            "A motion is a number of points, an outcome, or sending back. Choose one.",
+        ),
         under=COLLECTIVE,
         field="motion",
     )
@@ -739,7 +790,10 @@ def _figure_replaced(
     card = with_groups(desk, card, [criterion] if criterion else [])
     with desk.faults.at(*path):
         if points is not None and not card.has(criterion):
-            says = "ý kiến này không nói về điểm của một tiêu chí; hãy để trống mức điểm"
+            says = both(
+                "ý kiến này không nói về điểm của một tiêu chí; hãy để trống mức điểm",
+                "This disagreement is not about a criterion's points. Omit them.",
+            )
             raise Refused(says, under=COLLECTIVE, field="points")
         if points is not None:
             card.check_points(criterion, points)
@@ -778,8 +832,14 @@ def send_back(
     season: SeasonCode,
     dispute: Code,
     *,
-    question: Annotated[Clarification | None, Needed("phải nêu điều cần làm rõ")] = None,
-    due: Annotated[ReportBy | None, Needed("phải nêu hạn báo cáo lại")] = None,
+    question: Annotated[
+        Clarification | None,
+        Needed(both("phải nêu điều cần làm rõ", "State what must be clarified.")),
+    ] = None,
+    due: Annotated[
+        ReportBy | None,
+        Needed(both("phải nêu hạn báo cáo lại", "Give the day by which to report back.")),
+    ] = None,
     meeting: MeetingCode | None = None,
     document: Document | None = None,
 ) -> Receipt:
@@ -888,7 +948,10 @@ def decide(  # noqa: PLR0913 — each is a field of the body
     leaders = Leaders(desk.ledger.reckoning(), desk.ledger.state(Season, season), desk.mandate.on)
     cards, read = list[Act[Scorecard]](), dict[str, int]()
     for n, cited in enumerate(reprimands):
-        says = f"quyết định không nêu điểm nào của {cited.unit}"
+        says = both(
+            f"quyết định không nêu điểm nào của {cited.unit}",
+            f"The decision sets no points of {cited.unit}.",
+        )
         desk.faults.check(cited.unit in units, says, path=("reprimands", n, "unit"))
     answered = {r.position: r.facts.concerns() for r in desk.ledger.journal.chosen(withdrawals)}
     for unit in units:
@@ -925,7 +988,12 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         if document and reasons and not desk.faults:
             parts = remedy.parts(ruling._replace(document=document, reason=reasons))
             desk.faults.check(
-                parts or not order, "quy định không giao Hội đồng xếp thứ tự", field="order"
+                parts or not order,
+                both(
+                    "quy định không giao Hội đồng xếp thứ tự",
+                    "The regulation does not let the council set an order.",
+                ),
+                field="order",
             )
         if order and isinstance(remedy, TieRemedy) and remedy.result:
             read = {one.card.stream: one.card.version for one in remedy.result.staying}
@@ -959,8 +1027,12 @@ def decide(  # noqa: PLR0913 — each is a field of the body
         c.unit for c in reprimands
     }
     notices += (
-        f"quyết định giảm điểm của {paper.unit} mà không dẫn {paper.document.printed}, "
-        "nên văn bản đó vẫn chưa được áp dụng"
+        both(
+            f"quyết định giảm điểm của {paper.unit} mà không dẫn {paper.document.printed}, "
+            "nên văn bản đó vẫn chưa được áp dụng",
+            f"The decision lowers {paper.unit} without citing {paper.document.printed}, "
+            "which is therefore still unapplied.",
+        )
         for paper in (reprimands_in(after, season, cut) if cut else ())
         if paper.state == "UNAPPLIED" and paper.belongs_to == season
     )
@@ -993,13 +1065,26 @@ def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
         outcome = remedy.outcome_by_points(ruling.effects)
     if ruling.order and isinstance(remedy, TieRemedy):
         tied = remedy.tied
-        says = f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc"
-        says = says if tied else "ý kiến này không về các đơn vị ngang nhau ở suất cuối"
+        says = both(
+            f"hãy xếp đủ {', '.join(tied)}, mỗi đơn vị một lần, và không đổi điểm cùng lúc",
+            f"List each of {', '.join(tied)} once, and change no points in the same decision.",
+        )
+        says = (
+            says
+            if tied
+            else both(
+                "ý kiến này không về các đơn vị ngang nhau ở suất cuối",
+                "This disagreement is not about units that tie for the last slot.",
+            )
+        )
         fits = not ruling.effects and sorted(ruling.order) == sorted(tied)
         desk.faults.check(fits, says, under=COLLECTIVE, field="order")
         outcome = outcome or outcome_by_order(matter, ruling.order)
     if level := ruling.level:
-        says = "chỉ nêu khi Hội đồng chuyển đơn vị đang được suy tôn sang một mức khen khác"
+        says = both(
+            "chỉ nêu khi Hội đồng chuyển đơn vị đang được suy tôn sang một mức khen khác",
+            "Give this only if the council moves the nominee to another award.",
+        )
         is_other = level in desk.scope.rules.rank and matter.level not in {None, level}
         fits = is_other and bool(matter.unit) and outcome != "STANDS"
         desk.faults.check(fits, says, field="chosen_level")
@@ -1007,9 +1092,15 @@ def _checked(desk: Desk, remedy: DisputeRemedy, ruling: Ruling) -> Ruling:
         outcome = outcome or (None if chosen else "OTHERWISE")
     if chosen:
         follows = remedy.outcome_by(chosen)
-        says = f"chọn {chosen} là {OUTCOMES[follows]}; hãy sửa kết quả, hoặc để trống đơn vị"
+        says = both(
+            f"chọn {chosen} là {OUTCOMES[follows]}; hãy sửa kết quả, hoặc để trống đơn vị",
+            f"Choosing {chosen} means the outcome {follows}. Change the outcome, or omit the unit.",
+        )
         if not (chooses := "instead" in KINDS[matter.kind].takes):
-            says = f"ý kiến về {matter.subject} không chọn đơn vị nào; hãy để trống"
+            says = both(
+                f"ý kiến về {matter.subject} không chọn đơn vị nào; hãy để trống",
+                "This kind of disagreement chooses no unit. Omit it.",
+            )
         desk.faults.check(chooses and outcome in {None, follows}, says, field="chosen")
         outcome, chosen = follows, chosen if follows == "OTHERWISE" else None
     return ruling._replace(outcome=outcome, chosen=chosen)
@@ -1022,19 +1113,34 @@ def _left_as_it_is(remedy: DisputeRemedy, ruling: Ruling, parts: Parts) -> Itera
     """
     matter = remedy.matter
     if ruling.outcome in {None, "STANDS"} and remedy.was_carried_out:
-        yield "việc đã thi hành theo quyết định trước vẫn giữ nguyên; muốn đổi thì phải ghi rõ"
+        yield both(
+            "việc đã thi hành theo quyết định trước vẫn giữ nguyên; muốn đổi thì phải ghi rõ",
+            "What was done under the earlier decision stays, unless you record a change.",
+        )
     if matter.role and ruling.chosen and parts:
-        yield "nếu quyết định còn phân công đơn vị khác, hãy ghi khi mở năm thi đua sau"
+        yield both(
+            "nếu quyết định còn phân công đơn vị khác, hãy ghi khi mở năm thi đua sau",
+            "If the decision assigns other units too, record that when the next season is opened.",
+        )
     if ruling.effects or parts or remedy.fact:
         return
     if isinstance(remedy, TieRemedy) and remedy.tied:
-        yield "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi"
+        yield both(
+            "quyết định không nêu thứ tự xét của các đơn vị ngang nhau, nên kết quả xét chưa đổi",
+            "The decision gives no order for the tied units, so the result has not changed.",
+        )
     elif "instead" in KINDS[matter.kind].takes:
         if ruling.is_in_words:
             what = "đơn vị hay mức khen" if matter.level else "đơn vị"
-            yield f"chưa nêu {what} Hội đồng chọn, nên sổ chưa đổi gì"
+            yield both(
+                f"chưa nêu {what} Hội đồng chọn, nên sổ chưa đổi gì",
+                "The council's choice is not named, so nothing changed.",
+            )
         elif matter.role and ruling.outcome not in {None, "STANDS"}:
-            yield "sổ không phân công thêm: đơn vị đã được phân công, hoặc năm sau không còn ở đây"
+            yield both(
+                "sổ không phân công thêm: đơn vị đã được phân công, hoặc năm sau không còn ở đây",
+                "Nobody was assigned: the unit already is, or it leaves the cluster next season.",
+            )
     elif ruling.outcome not in {None, "STANDS"} and matter.kind != "OTHER":
         yield both(
             "quyết định không nêu điểm, cũng không về việc nào đã ghi, nên số liệu chưa đổi",
@@ -1054,12 +1160,17 @@ def _taken_as(decision: CouncilDecisionIssued, order: Sequence[str], *, is_named
             "No points were given, so the council is recorded as keeping the points.",
         )
     if is_score and decision.referred_to:
-        return (
+        return both(
             f"sổ ghi là Hội đồng đề nghị {decision.referred_to} xem xét lại văn bản của nơi đó; "
-            f"nếu không phải vậy, hãy đánh dấu «{UNREFERRED}»"
+            f"nếu không phải vậy, hãy đánh dấu «{UNREFERRED}»",
+            f"The council is recorded as asking {decision.referred_to} to review its document. "
+            "If it did not, set unreferred.",
         )
     if decision.outcome == "ACCEPTED" and unit in order[-1:]:
-        return f"quyết định chấp nhận ý kiến của {unit}, mà xếp đơn vị đó sau cùng"
+        return both(
+            f"quyết định chấp nhận ý kiến của {unit}, mà xếp đơn vị đó sau cùng",
+            f"The decision accepts the claim of {unit}, yet puts that unit last.",
+        )
     if decision.outcome == "STANDS" and not (is_named or decision.effects):
         return both(
             "chưa ghi kết quả, nên sổ ghi là Hội đồng không chấp nhận ý kiến",

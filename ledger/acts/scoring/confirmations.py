@@ -19,6 +19,7 @@ from ledger.acts.scoring.whole_cluster import Units
 from ledger.aggregates.scorecard import ChangesConfirmed, Scorecard, head_alone
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
 from ledger.kernel.terms import ClusterCode, Document, SeasonCode
@@ -70,7 +71,10 @@ def confirm_changes(
         named = [(card.code(2), confirming) for card in cards if card_takes(_CONFIRM, card, rules)]
         if not named:
             raise Refused(
-                "không có thay đổi nào của cụm, khối trưởng đang chờ cụm, khối phó xác nhận",
+                both(
+                    "không có thay đổi nào của cụm, khối trưởng đang chờ cụm, khối phó xác nhận",
+                    "No change by the head awaits the deputy's confirmation.",
+                ),
                 under=clause_about("score.review"),
                 field="units",
             )

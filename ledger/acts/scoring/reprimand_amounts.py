@@ -16,7 +16,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.journal.journal import Receipt
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, extended
 from ledger.kernel.refusals import Faults, OutOfRange, Refused
 from ledger.kernel.values import viet, viet_day
 from ledger.projections.reprimand_account import (
@@ -35,9 +35,11 @@ def check_application(card: Scorecard, applied: ReprimandApplied, others: list[A
     if amount is None:
         return
     if applied.included and amount > (room := unattributed(card, code, others)):
-        says = (
+        says = both(
             f"tiêu chí {code} chỉ có {viet(room)} điểm đã trừ mà chưa thuộc văn bản nào, "
-            f"nên không thể đã trừ {viet(amount)} điểm theo văn bản này"
+            f"nên không thể đã trừ {viet(amount)} điểm theo văn bản này",
+            f"Only {room} of the points lost on {code} belong to no document, so {amount} "
+            "cannot have been deducted for this one.",
         )
         raise Refused(says, under=REPRIMANDS, field="amount")
     left = max((applied.before or NOTHING) - amount, card.span_of(code)[0])
@@ -56,7 +58,10 @@ def check_reversal(account: Account, returned: ReprimandReversed, amount: Decima
             _too_much(returned.withdrawn.printed, held), under=REPRIMANDS, field="amount"
         )
     if returned.after - returned.before > amount:
-        says = f"trả lại {viet(amount)} điểm thì tiêu chí có {viet(returned.before + amount)} điểm"
+        says = both(
+            f"trả lại {viet(amount)} điểm thì tiêu chí có {viet(returned.before + amount)} điểm",
+            f"Restoring {amount} points would give the criterion {returned.before + amount}.",
+        )
         raise Refused(says, under=REPRIMANDS, field="points")
 
 
@@ -81,15 +86,25 @@ def check_determination(card: Scorecard, decided: CouncilScoreDetermined, books:
                 says = (
                     _too_much("văn bản", held)
                     if amount > held
-                    else f"tiêu chí {code} chỉ tăng {viet(gain)} điểm"
+                    else both(
+                        f"tiêu chí {code} chỉ tăng {viet(gain)} điểm",
+                        f"{code} rises by only {gain} points.",
+                    )
                 )
                 back -= amount
                 faults.check(amount <= held and back >= 0, says, path=("reprimands", n, "amount"))
             elif line.after > card.span_of(code)[0]:
                 room -= amount
-                says = f"điểm của tiêu chí {code} chưa trừ đủ số điểm ghi cho các văn bản"
+                says = both(
+                    f"điểm của tiêu chí {code} chưa trừ đủ số điểm ghi cho các văn bản",
+                    f"{code} has lost fewer points than are stated for the documents.",
+                )
                 if held := account.most_of(code):
-                    says += f"; văn bản này đã trừ {viet(held)} điểm, chỉ ghi số điểm trừ thêm"
+                    advice = both(
+                        f"; văn bản này đã trừ {viet(held)} điểm, chỉ ghi số điểm trừ thêm",
+                        f"This one has already cost {held}; state only the further points.",
+                    )
+                    says = extended(says, after=advice)
                 faults.check(room >= 0, says, path=("reprimands", n, "amount"))
     faults.refuse()
 
@@ -103,7 +118,10 @@ def application_notices(
             continue
         code, printed, size = e.criterion, e.document.printed, e.size
         if e.before is None:
-            yield f"nơi được giao chưa chấm tiêu chí {code}; nay nó có {viet(e.after)} điểm"
+            yield both(
+                f"nơi được giao chưa chấm tiêu chí {code}; nay nó có {viet(e.after)} điểm",
+                f"The assigned body has not scored {code} yet; it now has {e.after} points.",
+            )
         elif not size:
             yield (
                 both(
@@ -114,8 +132,12 @@ def application_notices(
             )
         elif max(e.before - size, card.span_of(code)[0]) != e.after:
             yield (
-                f"trừ {viet(size)} điểm mà tiêu chí {code} từ {viet(e.before)} thành "
-                f"{viet(e.after)} điểm; muốn tính theo số điểm trừ, hãy xóa số điểm còn lại"
+                both(
+                    f"trừ {viet(size)} điểm mà tiêu chí {code} từ {viet(e.before)} thành "
+                    f"{viet(e.after)} điểm; muốn tính theo số điểm trừ, hãy xóa số điểm còn lại",
+                    f"The deduction is {size}, but {code} goes from {e.before} to {e.after}. To go "
+                    "by the deduction, omit the remaining points.",
+                )
             )
         elif e.before - e.after < size:
             yield both(
@@ -133,7 +155,11 @@ def application_notices(
                 )
             )
         for taken in _taken_for_no_document(card, code, account, books) if size else ():
-            yield f"{taken}; nếu đó là điểm trừ theo văn bản này, hãy đánh dấu «Đã trừ rồi»"
+            advice = both(
+                "; nếu đó là điểm trừ theo văn bản này, hãy đánh dấu «Đã trừ rồi»",
+                "If that was for this document, set included.",
+            )
+            yield extended(taken, after=advice)
         later = [
             r
             for r in card.past
@@ -145,8 +171,12 @@ def application_notices(
         ]
         if size and later:
             yield (
-                f"tiêu chí {code} đã được chấm ngày {viet_day(later[-1].on)}, sau việc này; "
-                "hãy xem điểm đó đã trừ văn bản này chưa"
+                both(
+                    f"tiêu chí {code} đã được chấm ngày {viet_day(later[-1].on)}, sau việc này; "
+                    "hãy xem điểm đó đã trừ văn bản này chưa",
+                    f"{code} was scored later, on {later[-1].on}. Check whether those points "
+                    "already include this reprimand.",
+                )
             )
 
 
@@ -156,10 +186,16 @@ def _taken_for_no_document(
     """Yield the earlier deductions that applying `account`'s document may be repeating."""
     rows = (p for p in statement(card.past) if (p.kind, p.criterion) == ("REMAINDER", criterion))
     if (left := -sum((p.amount for p in rows), NOTHING)) > 0:
-        yield f"tiêu chí {criterion} vẫn giảm {viet(left)} điểm của một việc đã bỏ"
+        yield both(
+            f"tiêu chí {criterion} vẫn giảm {viet(left)} điểm của một việc đã bỏ",
+            f"{criterion} still lacks {left} points because of a voided entry.",
+        )
     own = {} if account.deductions else self_deducted(card, books.values())
     for code, points in own.items():
-        yield f"đơn vị đã tự trừ {viet(points)} điểm ở tiêu chí {code}"
+        yield both(
+            f"đơn vị đã tự trừ {viet(points)} điểm ở tiêu chí {code}",
+            f"The unit has already deducted {points} points on {code} itself.",
+        )
 
 
 def reversal_notices(account: Account, receipt: Receipt) -> Iterator[str]:
@@ -167,10 +203,16 @@ def reversal_notices(account: Account, receipt: Receipt) -> Iterator[str]:
     for e in (r.facts for r in receipt.events if isinstance(r.facts, ReprimandReversed)):
         back, held = e.after - e.before, account.most_of(e.criterion)
         if back > held:
-            yield f"{_too_much(e.withdrawn.printed, held)}; ở đây trả lại {viet(back)} điểm"
+            yield both(
+                f"{_too_much(e.withdrawn.printed, held)}; ở đây trả lại {viet(back)} điểm",
+                f"Restoring {back} points exceeds what {e.withdrawn.printed} has cost.",
+            )
         elif back < account.least:
             left = viet(account.least - back)
-            yield f"{e.withdrawn.printed} đã thu hồi, nhưng vẫn còn trừ {left} điểm"
+            yield both(
+                f"{e.withdrawn.printed} đã thu hồi, nhưng vẫn còn trừ {left} điểm",
+                f"{e.withdrawn.printed} is withdrawn, but points are still deducted for it.",
+            )
 
 
 def unpaid_notices(card: Scorecard, books: Accounts, receipt: Receipt) -> Iterator[str]:
@@ -180,10 +222,17 @@ def unpaid_notices(card: Scorecard, books: Accounts, receipt: Receipt) -> Iterat
     for ground, account in accounts(after, books).items():
         if ground.document and account.unpaid > books[ground].unpaid:
             yield (
-                f"{ground.document.printed} còn {viet(account.unpaid)} điểm chưa trừ vì khi đó "
-                "tiêu chí hết mức; hãy áp dụng tiếp văn bản đó"
+                both(
+                    f"{ground.document.printed} còn {viet(account.unpaid)} điểm chưa trừ vì khi đó "
+                    "tiêu chí hết mức; hãy áp dụng tiếp văn bản đó",
+                    f"{account.unpaid} points for {ground.document.printed} were not deducted, "
+                    "because the criterion had no more. Apply that document again.",
+                )
             )
 
 
 def _too_much(printed: str, held: Decimal) -> str:
-    return f"{printed} chỉ còn trừ {viet(held)} điểm, nên chỉ có chừng đó để trả lại"
+    return both(
+        f"{printed} chỉ còn trừ {viet(held)} điểm, nên chỉ có chừng đó để trả lại",
+        f"The document now costs only {held} points, so no more can be restored.",
+    )

@@ -69,7 +69,10 @@ def paper_for(
     registers = [] if desk.replays else desk.ledger.states(PaperRegister).values()
     noted = fate_of(paper.document, (one for of in registers for one in of.noted), season)
     if noted and noted.fate == "RECALLED":
-        says = f"{noted.words()} (sự kiện số {noted.position}), nên không dùng để trừ điểm"
+        says = both(
+            f"{noted.words()} (sự kiện số {noted.position}), nên không dùng để trừ điểm",
+            f"Because of event {noted.position}, this document cannot cost points.",
+        )
         raise Refused(says, under=REPRIMANDS, field=field)
     others = batches_known(desk, stream)
     places = [p for p in places_of(others, paper.document) if p != (stream, code)]
@@ -103,7 +106,10 @@ def withdrawal_of(
             continue
         batch = desk.state(ReprimandBatch, event.stream)
         if unit and not facts.covers(unit):
-            says = f"{facts.withdrawn.printed} chỉ thu hồi đối với {', '.join(facts.units)}"
+            says = both(
+                f"{facts.withdrawn.printed} chỉ thu hồi đối với {', '.join(facts.units)}",
+                f"{facts.withdrawn.printed} was withdrawn only for {', '.join(facts.units)}.",
+            )
             raise Refused(says, under=REPRIMANDS, field=field)
         if batch.position and position in {*batch.withdrawn.values(), *batch.spared.values()}:
             own = (event.stream, facts.code)
@@ -113,7 +119,11 @@ def withdrawal_of(
             relied = {event.stream: batch.version}
             return Withdrawn(facts.withdrawn, facts.document, Withdrawal(ever, places), relied)
     raise Refused(
-        f"sự kiện số {position} không phải là việc thu hồi văn bản phê bình, nhắc nhở còn giá trị",
+        both(
+            f"sự kiện số {position} không phải là việc thu hồi văn bản phê bình, nhắc nhở còn giá "
+            "trị",
+            f"Event {position} is not a valid withdrawal of a reprimand.",
+        ),
         under=REPRIMANDS,
         field=field,
     )

@@ -29,6 +29,7 @@ from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.scorecard.terms import Included, PointsLeft, Unsettled
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
     CriterionCode,
@@ -144,7 +145,11 @@ def record_table(  # noqa: C901 — one branch per step of a table
     faults.once(units, field="table")
     with_cards_here(desk, units, "table")
     is_extra = agrees_at_conference(desk.scope.rules) and any(row.at_preparatory for row in table)
-    faults.check(not is_extra, "quy định không có họp trừ bị", field="table")
+    faults.check(
+        not is_extra,
+        both("quy định không có họp trừ bị", "The regulation has no preparatory meeting."),
+        field="table",
+    )
     faults.refuse()
     paper = desk.mandate.source or next(iter(documents), None)
     rows = [(("table", n), row) for n, row in enumerate(table)]
@@ -186,7 +191,11 @@ def record_table(  # noqa: C901 — one branch per step of a table
     for at, row in rows:
         for level in row.nominated:
             whole.put("award.nominate", at, unit=row.unit, level=level, **met)
-    faults.check(faults or not whole.is_empty, "bảng không có việc nào để ghi", field="lines")
+    faults.check(
+        faults or not whole.is_empty,
+        both("bảng không có việc nào để ghi", "The table has nothing to record."),
+        field="lines",
+    )
     return whole.record()
 
 
@@ -212,7 +221,10 @@ def _check_unmoved(desk: Desk, table: Sequence[UnitSteps]) -> None:
     for n, row in ((n, row) for n, row in enumerate(table) if row.points_before is not None):
         card = desk.state(Scorecard, Scorecard.stream_id(desk.scope.season, row.unit))
         now = sum(card.figures(Layer.COUNCIL).values()) if card.leaves else None
-        says = f"điểm của {row.unit} đã thay đổi sau khi đọc bảng; hãy nạp lại tệp"
+        says = both(
+            f"điểm của {row.unit} đã thay đổi sau khi đọc bảng; hãy nạp lại tệp",
+            f"The points of {row.unit} changed after the table was read. Load it again.",
+        )
         desk.faults.check(now == row.points_before, says, path=("table", n, "points_before"))
 
 
@@ -222,7 +234,10 @@ def _first_points(
     """Add who sent nothing, then the first points. Only the standing body enters a self-score."""
     mandate, lines, papers = desk.mandate, list[object](), []
     for n, row in ((n, row) for n, row in enumerate(table) if row.missing):
-        says = "không thể vừa có điểm tự chấm vừa không gửi điểm tự chấm"
+        says = both(
+            "không thể vừa có điểm tự chấm vừa không gửi điểm tự chấm",
+            "A unit cannot both have a self-score and have sent none.",
+        )
         desk.faults.check(row.unsent or not row.first, says, path=("table", n, "missing"))
         whole.put("scorecard.miss", ("table", n), unit=row.unit, reason=row.missing)
     desk.faults.refuse()
@@ -232,10 +247,17 @@ def _first_points(
             whole.put("scorecard.enter", at, unit=row.unit, lines=row.first, document=paper)
             continue
         stage = desk.state(Scorecard, Scorecard.stream_id(desk.scope.season, row.unit)).stage
-        says = f"sổ đã có điểm tự chấm của {row.unit}; hãy đọc lại bảng"
+        says = both(
+            f"sổ đã có điểm tự chấm của {row.unit}; hãy đọc lại bảng",
+            f"The ledger already has the self-score of {row.unit}. Read the table again.",
+        )
         desk.faults.check(stage is not CardStage.SUBMITTED, says, path=("table", n, "first"))
         in_order = (row.sent_on or mandate.on) <= mandate.on
-        desk.faults.check(in_order, "ngày tự chấm ở sau ngày rà soát", path=("table", n, "sent_on"))
+        desk.faults.check(
+            in_order,
+            both("ngày tự chấm ở sau ngày rà soát", "The self-score is dated after the review."),
+            path=("table", n, "sent_on"),
+        )
         lines += [{"unit": row.unit, **line.model_dump(exclude_none=True)} for line in row.first]
         day = {"sent_on": row.sent_on} if row.sent_on else {"assumed": ("on",)}
         papers.append({"unit": row.unit, "document": paper, **day})
@@ -307,7 +329,10 @@ def _meeting(
     agrees = kind == scoring_meeting(desk.scope.rules)
     decides = any((is_last and row.nominated) or (agrees and row.agreed) for row in table)
     if decides and has_meeting(desk.scope.rules, "YEAREND" if is_last else "PREPARATORY"):
-        says = f"bảng không phải biên bản {kind.viet}, nên chưa ghi được kết quả của cuộc họp đó"
+        says = both(
+            f"bảng không phải biên bản {kind.viet}, nên chưa ghi được kết quả của cuộc họp đó",
+            "The table is not that meeting's minutes, so its result cannot be recorded.",
+        )
         desk.faults.check(on in ours, says, under=kind.clause, field="table")
     desk.faults.refuse()
     return {"meeting": ours.get(on), "document": paper}
@@ -316,7 +341,11 @@ def _meeting(
 def _attendance(desk: Desk, table: Sequence[UnitSteps], came: Sequence[str]) -> dict[str, Any]:
     """Return who came to a meeting and who chaired it, and which of the two no paper states."""
     chairs, head = [row.unit for row in table if row.chaired], desk.mandate.by.body
-    desk.faults.check(not chairs[1:], "chỉ ghi một đơn vị chủ trì", field="table")
+    desk.faults.check(
+        not chairs[1:],
+        both("chỉ ghi một đơn vị chủ trì", "Name only one chairing unit."),
+        field="table",
+    )
     assumed = [] if chairs else ["chair"]
     supposed = {row.unit for row in table if row.attendance_assumed}
     if supposed and supposed <= {*came} and (cluster := desk.scope.cluster_state):

@@ -38,6 +38,7 @@ from ledger.aggregates.scorecard.terms import (
 from ledger.aggregates.unit import Unit
 from ledger.aggregates.year import ClusterYear
 from ledger.journal.journal import Receipt
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import Event
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import CriterionCode, Document, Documents, ReasonText, SeasonCode, UnitCode
@@ -263,7 +264,10 @@ def explain(
     unit: UnitCode,
     *,
     criterion: CriterionCode,
-    explanation: Annotated[Explanation | None, Needed("phải ghi nội dung giải trình")] = None,
+    explanation: Annotated[
+        Explanation | None,
+        Needed(both("phải ghi nội dung giải trình", "Give the text of the justification.")),
+    ] = None,
     request: RequestedAt | None = None,
     documents: Documents = (),
 ) -> Receipt:

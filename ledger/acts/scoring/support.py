@@ -17,6 +17,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.season import RecipientBody, Season
 from ledger.journal.journal import Receipt
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
     ClusterCode,
@@ -55,7 +56,10 @@ def provide(
     """Hand over a document on a unit's results, for an office; it may concern one criterion."""
     desk.faults.check(
         criterion is None or criterion in criteria_for(desk, season, unit)[1],
-        f"tiêu chí {criterion} không chấm cho đơn vị {unit}",
+        both(
+            f"tiêu chí {criterion} không chấm cho đơn vị {unit}",
+            f"{criterion} is not scored for {unit}.",
+        ),
         under=clause_about("criteria.scale"),
         field="criterion",
     )
@@ -101,7 +105,10 @@ def report_results(
     for n, code in enumerate(clusters):
         desk.faults.check(
             code in units,
-            f"{code} không phải là cụm, khối của Hội đồng trong năm thi đua này",
+            both(
+                f"{code} không phải là cụm, khối của Hội đồng trong năm thi đua này",
+                f"{code} is not a cluster of the council in this season.",
+            ),
             under=clause_about("cluster.members"),
             path=("clusters", n),
         )

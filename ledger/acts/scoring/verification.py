@@ -29,6 +29,7 @@ from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, StatedFigur
 from ledger.aggregates.scorecard.stages import before_council
 from ledger.aggregates.scorecard.terms import ForOther
 from ledger.journal.journal import Act, Receipt
+from ledger.kernel.bilingual import both
 from ledger.kernel.fields import Called
 from ledger.kernel.terms import (
     ClusterCode,
@@ -114,12 +115,20 @@ def verify_scores(
         with_cards_here(desk, units, "units")
     faults.once((f"{line.unit}, {line.criterion}" for line in lines), field="lines")
     for n, line in enumerate(lines):
-        says = f"{line.unit} không có phiếu chấm điểm trong năm này"
+        says = both(
+            f"{line.unit} không có phiếu chấm điểm trong năm này",
+            f"{line.unit} has no scorecard in this season.",
+        )
         faults.check(line.unit in scopes, says, path=("lines", n, "unit"))
     faults.basis(
-        document or not lines, "thẩm định có đổi điểm thì phải dẫn văn bản",
-        under=clause_about("score.council"), field="document",
-    )  # fmt: skip
+        document or not lines,
+        both(
+            "thẩm định có đổi điểm thì phải dẫn văn bản",
+            "A verification that changes points must cite a document.",
+        ),
+        under=clause_about("score.council"),
+        field="document",
+    )
     if lines:
         faults.refuse()
     for line in (line for line in lines if not (other_matter or line.itemises)):
@@ -240,4 +249,7 @@ def _passed_over(cards: Iterable[Scorecard]) -> Iterator[str]:
     for card in cards:
         units[card.why_not_waiting].append(card.code(2))
     for why, codes in units.items():
-        yield f"lần này không thẩm định {', '.join(codes)}: {why}"
+        yield both(
+            f"lần này không thẩm định {', '.join(codes)}: {why}",
+            f"Not verified this time: {', '.join(codes)}.",
+        )

@@ -258,7 +258,10 @@ def submit_scores(
     for paper in (paper for paper in papers if paper.unit in desks):
         on = paper.sent_on or desk.mandate.on
         scope = resolve(desk.ledger, {"season": season, "unit": paper.unit}, on, strict=False)
-        says = f"quy định áp dụng ngày {viet_day(on)} không có bước đơn vị tự chấm điểm"
+        says = both(
+            f"quy định áp dụng ngày {viet_day(on)} không có bước đơn vị tự chấm điểm",
+            f"The regulation in force on {on} has no self-scoring.",
+        )
         at = "papers", papers.index(paper), "sent_on"
         desk.faults.check(scope.rules.scoring.self, says, path=at)
         mandate = replace(
@@ -355,7 +358,10 @@ def none_waits(cards: Sequence[Scorecard]) -> WrongStage:
     stages = Counter(names.get(card.stage, card.stage.viet) for card in cards)
     where = "; ".join(f"{n} phiếu ở bước «{stage}»" for stage, n in stages.items())
     return WrongStage(
-        f"chưa có phiếu nào để làm việc này: {where or 'cụm, khối chưa có đơn vị'}",
+        both(
+            f"chưa có phiếu nào để làm việc này: {where or 'cụm, khối chưa có đơn vị'}",
+            "No scorecard is at the stage for this act.",
+        ),
         under=clause_about("score.review"),
         field="units",
     )

@@ -509,7 +509,9 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
             field="votes",
         )
     voters, faults = [v.member for v in votes], Faults()
-    faults.once(voters, "{} biểu quyết hai lần", under=COLLECTIVE, field="votes")
+    faults.once(
+        voters, both("{} biểu quyết hai lần", "{} votes twice."), under=COLLECTIVE, field="votes"
+    )
     faults.refuse()
     roster = session.members if session else voters
     count = ballot or _counted(votes, max(len(roster), len(voters)))

@@ -14,6 +14,7 @@ from typing import NamedTuple
 from ledger.aggregates.scorecard.computing import Computing
 from ledger.aggregates.scorecard.figures import REVIEW, SCALE, Lines
 from ledger.aggregates.scorecard.stages import Layer
+from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.values import viet
 from ledger.rulebook.leaf import NOTHING
@@ -129,9 +130,14 @@ class Itemising(Computing):
             (low, high), after = self.span_of(group), self.figure(group, layer)
             if not (after is None or low <= after <= high or after == before.figure(group, layer)):
                 raise Refused(
-                    f"mục {group} của đơn vị {self.code(2)} có điểm chưa chia theo tiêu chí nên sẽ "
-                    f"thành {viet(after)} điểm, ngoài khoảng từ {viet(low)} đến {viet(high)}; hãy "
-                    "sửa hoặc bỏ trước việc đổi điểm sau cùng của mục",
+                    both(
+                        f"mục {group} của đơn vị {self.code(2)} có điểm chưa chia theo tiêu chí "
+                        f"nên sẽ thành {viet(after)} điểm, ngoài khoảng từ {viet(low)} đến "
+                        f"{viet(high)}; hãy sửa hoặc bỏ trước việc đổi điểm sau cùng của mục",
+                        f"The group {group} of {self.code(2)} has points not split by criterion, "
+                        f"and would get {after}, outside {low} to {high}. First correct or void "
+                        "its last change.",
+                    ),
                     under=SCALE,
                 )
 
@@ -165,8 +171,12 @@ class Itemising(Computing):
         after = self.group_figure(group, known)
         faults.check(
             after is None or after == before or low <= after <= high,
-            f"mục {group} có điểm chưa chia theo tiêu chí nên sẽ thành {viet(after)} điểm, ngoài "
-            f"khoảng từ {viet(low)} đến {viet(high)}; hãy ghi cả điểm của mục",
+            both(
+                f"mục {group} có điểm chưa chia theo tiêu chí nên sẽ thành {viet(after)} điểm, "
+                f"ngoài khoảng từ {viet(low)} đến {viet(high)}; hãy ghi cả điểm của mục",
+                f"The group {group} has points not split by criterion, and would get {after}, "
+                f"outside {low} to {high}. Give the group's points too.",
+            ),
             under=SCALE,
             path=("points",) if line is None else ("lines", line, "points"),
             code="out-of-range",

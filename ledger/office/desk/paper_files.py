@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from ledger.journal.document_files import storing
 from ledger.journal.statements import Write
+from ledger.kernel.bilingual import both
 from ledger.proofs.paper_signatures.report import from_header
 
 FILE_BYTES = 10 * 1024 * 1024
@@ -56,14 +57,22 @@ class SentFile(NamedTuple):
     def fault(self) -> str | None:
         """Return why it is not accepted; None if it is."""
         if not self.kind:
-            return f"«{self.name}»: chỉ nhận tệp {', '.join(e for e, _ in KINDS.values())}"
+            endings = ", ".join(ending for ending, _ in KINDS.values())
+            return both(
+                f"«{self.name}»: chỉ nhận tệp {endings}",
+                f"«{self.name}»: only these files are stored: {endings}",
+            )
         if not self.body:
-            return f"«{self.name}» là tệp rỗng"
+            return both(f"«{self.name}» là tệp rỗng", f"«{self.name}» is empty.")
         if len(self.body) > FILE_BYTES:
-            return f"«{self.name}» lớn hơn {FILE_BYTES // 1024**2} MB"
+            most = FILE_BYTES // 1024**2
+            return both(f"«{self.name}» lớn hơn {most} MB", f"«{self.name}» exceeds {most} MB.")
         if not is_of_kind(self.body, self.kind):
             ending = KINDS[self.kind][0]
-            return f"«{self.name}»: nội dung không phải là tệp {ending}; hãy lưu lại đúng loại"
+            return both(
+                f"«{self.name}»: nội dung không phải là tệp {ending}; hãy lưu lại đúng loại",
+                f"«{self.name}» is not a {ending} file inside. Save it again as one.",
+            )
         return None
 
 

@@ -1,0 +1,114 @@
+"""Find who could submit an act that was denied, and for whom the secretariat must enter one."""
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
+from datetime import date
+from itertools import islice
+
+from pydantic import BaseModel
+
+from ledger.acts.act import Action, scope_named
+from ledger.acts.default_day import with_default_day
+from ledger.acts.policy import TABLE, Credentials, fitting, holds_role
+from ledger.acts.rights import LEADS, REGISTRY, Right, granted_role
+from ledger.acts.scope import Scope
+from ledger.acts.standing_in import entered_rights, rights_of
+from ledger.acts.steps import holders
+from ledger.aggregates.role_binding import RoleBinding
+from ledger.english.phrases import phrase
+from ledger.journal.journal import Mandate
+from ledger.kernel.actors import Actor, Role
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import bodies_of_kinds
+
+_MOST_AUTHORS = 3
+
+
+def remedies(
+    ledger: Ledger,
+    action: Action,
+    path: Mapping[str, str],
+    body: BaseModel,
+    denied: Actor,
+    command: Callable[..., str],
+) -> Iterator[str]:
+    """Yield the options, or the grant of a role, that would give the right to a denied act.
+
+    Only rights are judged, not the act's other rules. `command` makes a command from its words.
+    """
+    where, today = action.located(path), ledger.today()
+    fields = dict(with_default_day(ledger, action.name, where, body)[0])
+    day = fields["on"] or today
+    scope = scope_named(action, ledger, where, fields, Mandate(by=denied, on=day))
+    scope = replace(scope, act=action.name)
+    scope = replace(scope, unit=scope.unit or fields.get("unit"))
+    may, actors = holders(scope, action.name), [*_actors_today(ledger)]
+    able = (by for by in actors if any(right.role in {by.role, None} for right in may))
+    able = (by for by in able if Credentials.of(ledger, by, day).right(may, scope))
+    for by in islice((by for by in able if by != denied), _MOST_AUTHORS):
+        yield phrase("Người có quyền này: --as {author}", author=_as_typed(by))
+    clerks = (by for by in actors if by.role is Role.STANDING_BODY)
+    clerks = (by for by in clerks if Credentials.of(ledger, by, today).right((REGISTRY,), scope))
+    if (entered := entered_rights(TABLE[action.name], may)) and (clerk := next(clerks, None)):
+        for code in _near_bodies(denied, day, scope):
+            if rights_of(ledger, entered, clerk.person, code, day, scope):
+                yield phrase(
+                    "Ghi thay theo văn bản: --as {clerk} --on-behalf-of {body} --source VĂN_BẢN",
+                    clerk=_as_typed(clerk), body=code,
+                )  # fmt: skip
+                break
+    administrator = next((by for by in actors if by.role is Role.ADMIN), None)
+    if administrator and (needed := _role_to_grant(ledger, may, denied, day, scope)):
+        grant = command(
+            "role", "grant", needed.person, needed.body, granted_role(needed.role).value,
+            "--from", str(day), "--as", _as_typed(administrator),
+        )  # fmt: skip
+        yield phrase(
+            "Để ghi với --as {author}, hãy giao vai trò: {grant}",
+            author=_as_typed(needed), grant=grant,
+        )  # fmt: skip
+
+
+def _role_to_grant(
+    ledger: Ledger, may: tuple[Right, ...], denied: Actor, day: date, scope: Scope
+) -> Actor | None:
+    """Return the denied person in a role that has the right, and that they only need to be given.
+
+    The body and the role that they named are tried first, then the act's unit, head and council.
+    """
+    own = Credentials.of(ledger, denied, day)
+    fits = fitting(may, denied, day, scope, own.standing, own.serves)
+    if fits and denied.role in {Role.STANDING_BODY, Role.INSPECTOR}:
+        return None if holds_role(ledger, denied, day) else denied
+    for body in _near_bodies(denied, day, scope):
+        roles = rights_of(ledger, may, denied.person, body, day, scope)
+        for role in sorted(roles, key=lambda role: role is not denied.role):
+            if not holds_role(ledger, by := Actor(person=denied.person, body=body, role=role), day):
+                return by
+    return None
+
+
+def _near_bodies(denied: Actor, day: date, scope: Scope) -> Iterator[str]:
+    head = scope.cluster_state.holder("HEAD", day, scope.season) if scope.cluster_state else None
+    return filter(None, (denied.body, scope.unit, head, scope.council))
+
+
+def _as_typed(by: Actor) -> str:
+    return f"{by.person}:{by.body}:{by.role.value}"
+
+
+def _actors_today(ledger: Ledger) -> Iterator[Actor]:
+    """Yield each person in each role held today; a unit's member also as its head and deputy."""
+    for person, roles in ledger.states(RoleBinding).items():
+        for held in roles.held(ledger.today()):
+            for role in (held.role, *(LEADS if held.role is Role.MEMBER else ())):
+                yield Actor(person=person, body=held.body, role=role)
+
+
+def only_body_to_name(ledger: Ledger, action: Action, role: Role) -> str | None:
+    """Return the body for which a role must enter an act, if the ledger has exactly one such."""
+    match [right.behalf for right in action.may if right.role is role]:
+        case [behalf] if behalf and behalf.required and behalf.kinds and not behalf.council:
+            bodies = [*bodies_of_kinds(ledger, behalf.kinds)]
+            return bodies[0] if len(bodies) == 1 else None
+    return None

@@ -1,0 +1,228 @@
+"""Read an act's fields from options, such as `--points 445`, guided by its JSON schema.
+
+A document is given by its title, a record as `name=value,name=value`, and a list by repeating its
+option. A code may be written as answers print it: `2024/2024-11-1`, `dispute/2024/YK-01`, `TOTAL`.
+This module only builds the request; `judged` validates it like any other.
+"""
+
+import json
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from difflib import get_close_matches
+from functools import cache
+from typing import Any, NamedTuple
+
+from ledger.acts.act import ACTIONS, Action
+from ledger.english.phrases import phrase
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both, extended, prefer_english
+from ledger.kernel.events import STREAMS
+from ledger.kernel.json_input import Schema, field_name, shown
+from ledger.kernel.refusals import Fault, Invalid, LedgerError
+from ledger.rulebook.total_line import TOTAL_LINE
+
+_TRUTH = {"true": True, "false": False}
+
+
+class TypedRequest(NamedTuple):
+    """An act as it was typed: its path, and either the name of its JSON file or its JSON body."""
+
+    path: dict[str, str]
+    file: str | None
+    body: str
+
+
+def typed_request(
+    action: Action, words: Sequence[str], where: Sequence[tuple[str, str]]
+) -> TypedRequest:
+    """Return the request in the words after an act's name, and in the pairs of `--in`.
+
+    Invalid: an option is unknown or given twice, a parameter of the path is missing, or fields come
+    both as options and in a file.
+    """
+    files, options = _split_words(action, words)
+    codes = [*where, *(option for option in options if option[0] in action.parameters)]
+    fields = [option for option in options if option[0] not in action.parameters]
+    names = [name for name, _ in codes]
+    if len({*names} & {*action.parameters}) < len(names):
+        says = phrase(
+            "thừa --in; việc {act} nhận, mỗi tên một lần: {names}",
+            act=action.name, names=action.parameters or None,
+        )  # fmt: skip
+        raise Invalid(says)
+    path = path_from(action, codes)
+    if missing := [option_of(name) for name in action.parameters if name not in path]:
+        raise Invalid(phrase("thiếu tùy chọn {options}", options=missing))
+    if extra := files if fields else files[1:]:
+        says = phrase(
+            "thừa «{word}»: hãy đưa các mục bằng tùy chọn, hoặc bằng một tệp JSON; giá trị có dấu "
+            "cách phải ở trong dấu nháy",
+            word=shown(extra[0]),
+        )
+        raise Invalid(says)
+    body = _record(body_schema(action.name), fields, path.get("season"))
+    return TypedRequest(path, files[0] if files else None, json.dumps(body, ensure_ascii=False))
+
+
+def at_options(answer: LedgerError) -> LedgerError:
+    """Return a refusal whose errors each begin with the option that they are about."""
+    answer.errors = tuple(_at_option(fault) if fault.path else fault for fault in answer.errors)
+    return answer
+
+
+def _at_option(fault: Fault) -> Fault:
+    option, says = option_of(field_name(fault.path)), fault.says
+    if fault.path[-1] == "file" and fault.code == "required-here":
+        option = phrase("--attach {field}=TỆP", field=".".join(map(str, fault.path[:-1])))
+        says = both(says, "Attach the signed copy.")
+    before = both(f"{option}: ", f"{prefer_english(option)}:")
+    return fault._replace(says=extended(says, before=before), path=())
+
+
+def action_named(name: str) -> Action:
+    """Return an act of the table. Invalid: there is none; the message names similar ones."""
+    if name not in ACTIONS:
+        says = phrase("không có việc {name}; «thidua act» kê các việc", name=shown(name))
+        raise Invalid(_with_similar(says, name, ACTIONS))
+    return ACTIONS[name]
+
+
+@cache
+def body_schema(act: str) -> Schema:
+    """Return the JSON schema of an act's body, without references and without null."""
+    schema = ACTIONS[act].body.model_json_schema()
+
+    def resolved(part: Schema, within: tuple[str, ...]) -> Schema:
+        kinds = [kind for kind in part.get("anyOf", [part]) if kind.get("type") != "null"]
+        own = kinds[-1] | part
+        if (name := own.get("$ref", "").rpartition("/")[2]) and name not in within:
+            own, within = schema["$defs"][name] | own, (*within, name)
+        if "items" in own:
+            own["items"] = resolved(own["items"], within)
+        members = own.get("properties", {}).items()
+        return own | {"properties": {name: resolved(member, within) for name, member in members}}
+
+    return resolved(schema, ())
+
+
+def option_of(field: str) -> str:
+    """Return the option that gives a field."""
+    return "--" + field.replace("_", "-")
+
+
+def _split_words(action: Action, words: Sequence[str]) -> tuple[list[str], list[tuple[str, str]]]:
+    """Return the words that are no options, and each option's field and value.
+
+    Invalid: the act has no such field, or an option lacks its value.
+    """
+    fields, rest = body_schema(action.name)["properties"], [*words]
+    arguments, options = list[str](), list[tuple[str, str]]()
+    while rest:
+        if not (word := rest.pop(0)).startswith("--"):
+            arguments.append(word)
+            continue
+        option, has_value, value = word.partition("=")
+        name = option[2:].replace("-", "_")
+        if name not in (known := [*action.parameters, *fields]):
+            says = phrase(
+                "không có tùy chọn {option}; xem «thidua act {act} --help»",
+                option=shown(option), act=action.name,
+            )  # fmt: skip
+            raise Invalid(_with_similar(says, option, map(option_of, known)))
+        if not has_value and fields.get(name, {}).get("type") == "boolean":
+            value = rest.pop(0) if rest and rest[0] in _TRUTH else "true"
+        elif not has_value:
+            if not rest or rest[0].startswith("--"):
+                raise Invalid(phrase("tùy chọn {option} cần một giá trị", option=option))
+            value = rest.pop(0)
+        options.append((name, value))
+    return arguments, options
+
+
+def path_from(action: Action, given: Iterable[tuple[str, str]]) -> dict[str, str]:
+    """Return the path parameters that some codes give. Invalid: two codes contradict each other.
+
+    >>> path_from(ACTIONS["dispute.decide"], [("dispute", "dispute/2024/YK-01")])
+    {'season': '2024', 'dispute': 'YK-01'}
+    """
+    path = dict[str, str]()
+    for name, printed in given:
+        for part, code in _parts_of(name, printed).items():
+            if part in action.parameters and path.setdefault(part, code) != code:
+                raise _two_values(part, path[part], code)
+    return path
+
+
+def _parts_of(name: str, printed: str) -> dict[str, str]:
+    """Return by name the codes in a stream's id, or in `SEASON/CODE`; any other text is a code."""
+    first, *codes = printed.split("/")
+    if first in STREAMS and codes:
+        keys = [key.strip("{}") for key in STREAMS[first].stream_template.split("/")[1:]]
+        if len(keys) == len(codes):
+            parts = dict(zip(keys, codes, strict=True))
+            return parts if name in parts else {name: printed}
+    has_season = len(codes) == 1 and name != "season"
+    return {"season": first, name: codes[0]} if has_season else {name: printed}
+
+
+def _record(schema: Schema, given: Iterable[tuple[str, str]], season: str | None) -> dict[str, Any]:
+    record, fields = dict[str, Any](), schema["properties"]
+    for name, typed in given:
+        field, text = fields[name], typed
+        if _is_code(field) and "/" in text:
+            parts = _parts_of(name, text)
+            text, its_season = parts[name], parts.get("season", season)
+            holder = next((key for key in (f"{name}_season", "season") if key in fields), None)
+            if holder and its_season != season:
+                record[holder] = its_season
+            elif season and its_season and its_season != season:
+                raise _two_values("season", season, its_season)
+        if field.get("type") == "array":
+            record.setdefault(name, []).extend(_items(name, field["items"], text, season))
+        elif name in record:
+            raise _two_values(name, record[name], text)
+        else:
+            record[name] = _value(name, field, text, season)
+    return record
+
+
+def _items(name: str, item: Schema, text: str, season: str | None) -> Iterator[object]:
+    is_list = _is_code(item) or "enum" in item or item.get("type") == "integer"
+    for part in map(str.strip, text.split(",")) if is_list else [text]:
+        yield _value(name, item, part, season)
+
+
+def _value(name: str, field: Schema, text: str, season: str | None) -> object:
+    """Return a text as the type of its field; unchanged if it is none, for `judged` to refuse."""
+    if members := field["properties"]:
+        before, *pairs = re.split(rf"(?:^|,\s*)({'|'.join(members)})=", text)
+        if before and "printed" not in members:
+            says = phrase(
+                "{option}: hãy viết tên=giá trị, cách nhau bằng dấu phẩy; các tên: {names}",
+                option=option_of(name), names=[*members],
+            )  # fmt: skip
+            raise Invalid(says)
+        title = [("printed", before)] if before else []
+        return _record(field, [*title, *zip(pairs[::2], pairs[1::2], strict=True)], season)
+    if field.get("type") == "integer" and re.fullmatch(r"-?[0-9]{1,18}", text):
+        return int(text)
+    if field.get("type") == "boolean":
+        return _TRUTH.get(text, text)
+    return TOTAL_LINE if (name, text) == ("criterion", "TOTAL") else text
+
+
+def _is_code(field: Mapping[str, Any]) -> bool:
+    return bool(field.get("pattern", "").startswith("^[A-Za-z0-9]"))
+
+
+def _two_values(name: str, first: object, second: str) -> Invalid:
+    return Invalid(
+        phrase(
+            "{name} có hai giá trị: «{first}» và «{second}»",
+            name=name, first=shown(first), second=shown(second),
+        )
+    )  # fmt: skip
+
+
+def _with_similar(says: str, typed: str, known: Iterable[str]) -> str:
+    similar = get_close_matches(typed, [*known])
+    return phrase("{says}; gần giống: {names}", says=says, names=similar) if similar else says
