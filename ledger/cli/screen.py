@@ -42,16 +42,6 @@ class ShortAnswer(NamedTuple):
             paragraphs = ("\n".join(map(in_chosen_language, part)) for part in parts if part)
             say("\n\n".join(paragraphs))
 
-    def end_on_a_terminal(self, *, whole: bool) -> None:
-        """Print it and end the command, unless the long answer is wanted."""
-        if is_brief(whole=whole):
-            show(self.head, self.rows, self.foot, noun=self.noun, abridged=self.abridged)
-            raise typer.Exit
-
-    def say(self, title: str = "\nTóm tắt") -> None:
-        """Print every row, unwrapped."""
-        say("\n".join(filter(None, (title, *self.head, *self.rows, *self.foot))))
-
 
 def say_lines(lines: Iterable[str]) -> None:
     """Print an answer without repeated empty lines; on a terminal, wrapped at its width."""

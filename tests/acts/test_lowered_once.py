@@ -5,12 +5,12 @@ from datetime import date
 import pytest
 
 from ledger.cli import awards
-from ledger.cli.event_lines import void_mark
 from ledger.kernel.values import viet
 from ledger.projections.awards import AWARD, AwardDraft
 from ledger.projections.projection import in_memory
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility, verdict_words
+from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.inspecting.history import history
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.working_year.calendar import findings_of_cluster
@@ -249,7 +249,7 @@ def test_an_award_judged_on_a_ground_that_is_void_by_now_says_so(excellent):
     assert says in rows["GOV_FLAG"].contradictions[0].says
     found = findings_of_cluster(ledger, "2024", "C1").findings
     assert says in next(f.says for f in found if f.finding == "AGAINST_RULES")
-    marked = {e.position: void_mark(e) for e in history(ledger, "2024", A).entries}
+    marked = {e.position: attribution(e).void for e in history(ledger, "2024", A).entries}
     assert "vô hiệu" in marked[at]
 
 

@@ -2,12 +2,22 @@
 
 import re
 
-from ledger.cli.in_english.answers import said
+from ledger.cli import awards, disputes, events, explaining, standings
+from ledger.cli.wording import Wording
+from ledger.kernel.chosen_language import speaking
 from ledger.ledger import Ledger
 
 _LETTER = re.compile("[À-ÖØ-öø-ưẠ-ỹ]")
 _WORDED_BY_US = {"says", "verdict", "before", "after", "changes"}
 """The fields in which events keep our own sentences."""
+_LAYOUTS = {
+    "AwardRegister": lambda words, answer: awards.register_lines(words, answer, whole=True),
+    "DisputeTold": disputes._dispute_lines,
+    "Eligibility": lambda words, case: [*standings._eligibility_lines(words, case), *words.foot()],
+    "Explanation": lambda words, answer: explaining.explanation_lines(words, answer, None),
+    "History": events.history_lines,
+    "Standings": standings._standings_lines,
+}
 
 
 def _typed(value):
@@ -28,7 +38,6 @@ def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
     for rules in ledger.regulations.offered():
         if not rules.is_shipped:
             typed |= {*_typed(rules.model_dump())}
-    answer = re.sub(r"(?s)Details, in Vietnamese:.*?\n\n", "", answer)
     for text in sorted(filter(_LETTER.search, typed), key=len, reverse=True):
         answer = answer.replace(text, "…")
     lines = (line.partition("(in Vietnamese)")[0] for line in answer.splitlines())
@@ -36,8 +45,10 @@ def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
 
 
 def in_english(ledger: Ledger, answer) -> str:
-    """Return an answer as a pipe gets it."""
-    return "\n".join(said(ledger, answer, whole=True, of_criterion=False))
+    """Return an answer as its command prints it with `--all`."""
+    words = Wording(ledger, answer, answer.season, whole=True)
+    with speaking(english=True):
+        return "\n".join(_LAYOUTS[type(answer).__name__](words, answer))
 
 
 def vietnamese_lines(printed: str) -> list[str]:

@@ -9,7 +9,6 @@ import pytest
 
 from ledger.audit.evidence.findings import VERDICTS
 from ledger.audit.verification.finding import verdict_line
-from ledger.cli.language import IN_ENGLISH
 from ledger.kernel.bilingual import english_of
 from tests.cli.english import vietnamese_in
 from tests.cli.readme import readme_commands
@@ -69,14 +68,13 @@ def test_the_option_wins_over_the_variable_and_the_locale_changes_nothing(
 
 def test_another_command_says_that_it_answers_in_vietnamese_and_json_stays(thidua, reviewed):
     for words, told in (
-        (("scorecard", "2024", "PX03"), "«thidua scorecard» answers in Vietnamese.\n"),
+        (("regulation", "list"), "«thidua regulation» answers in Vietnamese.\n"),
         (("history", "2024", "PX03", "--json"), ""),
     ):
         assert thidua(reviewed, "--lang", "en", *words) == (*thidua(reviewed, *words)[:2], told)
 
 
 def test_only_what_was_typed_is_vietnamese(run, stand):
-    assert {*QUESTIONS} == {*IN_ENGLISH}
     for command, asked in QUESTIONS.items():
         assert vietnamese_in(run(command, *asked), stand.ledger) == [], command
     assert "prosecution" in (barred := run("explain", "2024", "MAI")).lower()

@@ -1,6 +1,6 @@
 """What pages and the terminal tell of corrections in place (đã sửa)."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from ledger.kernel.events import AnyRecorded, EnteredInError
@@ -25,12 +25,6 @@ def corrections_said(ledger: Ledger, event: EventTold) -> list[str]:
         who = f"{names.get(body, body)}, {viet_moment(copy.recorded_at)}"
         said.append(f"{for_officials(what, names)} ({who}{f', vì «{why}»' if why else ''})")
     return said
-
-
-def corrections_of(ledger: Ledger, events: Iterable[EventTold]) -> dict[int, list[str]]:
-    """Return the same for several events, by position; the views must have their `revisions`."""
-    corrected = {event.position: event for event in events if event.revisions}
-    return {position: corrections_said(ledger, event) for position, event in corrected.items()}
 
 
 def replacement(ledger: Ledger, declared: int | None) -> AnyRecorded | None:
