@@ -25,9 +25,11 @@ from ledger.cli.opening import (
     recording,
 )
 from ledger.cli.screen import All, ShortAnswer, say_lines
-from ledger.cli.wording import Wording, cited, day_named, listed
+from ledger.cli.wording import Wording, cited, day_named, listed, named
+from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.code_names import names_of
 from ledger.questions.organising.directory import season_in_words
 from ledger.questions.plain_words import for_officials
 from ledger.questions.quotations import in_figures
@@ -94,13 +96,15 @@ def _calendar_lines(words: Wording, answer: Calendar, rules: Regulation) -> Iter
 
 
 def _duty_row(duty: DutyTold, rules: Regulation) -> str:
-    role = duty.owed_by.role_name
+    role = in_chosen_language(
+        both(duty.owed_by.role_name, named(duty.owed_by.role, names_of(Role)))
+    )
     facts = listed(
         tr("{duty} của {unit}: {state}" if duty.unit else "{duty}: {state}",
            duty=duty.name, unit=duty.unit, state=duty.state_said),
         duty.done_on and not duty.day_assumed and tr("làm ngày {day}", day=duty.done_on),
         duty.note and in_chosen_language(duty.note),
-        tr("việc của {body}", body=listed(tr(role), duty.owed_by.code, between=" ")),
+        tr("việc của {body}", body=listed(role, duty.owed_by.code, between=" ")),
     )  # fmt: skip
     due = day_named(duty.due) if duty.due else "—"
     return f"{due:>10}  {facts}{cited(rules.cite(duty.clause), duty.done_by)}"

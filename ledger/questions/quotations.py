@@ -11,7 +11,7 @@ from ledger.english import english
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.events import Event
-from ledger.kernel.values import counted
+from ledger.kernel.values import DocumentRef, counted
 from ledger.rulebook.eligibility import HEADLINES
 from ledger.rulebook.regulation import AWARDS
 from ledger.rulebook.total_line import TOTAL_LINE
@@ -59,7 +59,9 @@ def event_quoted(event: Event) -> str:
     details += (
         f"{field.replace('_', ' ')} {value:.2f}"
         for field, value in facts.items()
-        if isinstance(value, Decimal)
+        if isinstance(value, Decimal) and not (field == "total" and "after" in facts)
     )
-    name = english(event.viet_name)
-    return both(event.words(), f"{name} ({', '.join(details)})" if details else name)
+    name, sentence = english(event.viet_name), event.words()
+    if isinstance(document := facts.get("document"), DocumentRef) and document.printed in sentence:
+        details.append(document.printed)
+    return both(sentence, f"{name} ({', '.join(details)})" if details else name)

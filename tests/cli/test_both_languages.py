@@ -59,7 +59,9 @@ def figures(line):
     """Return the days and numbers of a line, however its language writes them."""
     line = re.sub(r"(\d\d)/(\d\d)/(\d{4})", r"\3-\2-\1", line)
     line = re.sub(r"(?:(\d+)\.(?=\d{3},))?(\d+),(\d\d)\b", r"\1\2.\3", line)
-    return Counter(re.findall(r"\d{4}-\d\d-\d\d|\d+(?:\.\d\d)?", line))
+    line = re.sub(r"\b(6 tháng|01 năm)\b", "", line)  # parts of names, which English spells out
+    numbers = re.findall(r"\d{4}-\d\d-\d\d|\d+(?:\.\d\d)?", line)
+    return Counter(number.removesuffix(".00") for number in numbers)
 
 
 @pytest.fixture
@@ -104,8 +106,10 @@ def test_english_has_no_vietnamese_of_ours_and_the_same_rows_and_figures(run):
             left[line] = vietnamese_lines(NOT_OURS.sub("", english))
         rows = zip(english.splitlines(), vietnamese.splitlines(), strict=True)
         differing[line] = [row for row in rows if figures(row[0]) != figures(row[1])]
-    assert {line: rows for line, rows in left.items() if rows} == {}
-    assert {line: rows for line, rows in differing.items() if rows} == {}
+    faults = [
+        f"{line}: {row}" for line in differing for row in (*left.get(line, ()), *differing[line])
+    ]
+    assert not faults, "\n".join(faults)
 
 
 def test_a_pipe_and_a_terminal_get_the_same_answer_and_all_only_adds_to_it(run, monkeypatch):
