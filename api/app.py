@@ -1,19 +1,24 @@
 """The application: every route, behind the guard, under one contract."""
 
 import warnings
+from copy import copy
 from importlib import import_module
 from pathlib import Path
+from typing import NamedTuple
 
 from fastapi import FastAPI
 from pydantic.warnings import UnsupportedFieldAttributeWarning
+from starlette.routing import Route
+from starlette.types import Receive, Scope, Send
 
 from api import monitoring
 from api.characters import TextOnly
 from api.contract import describer
 from api.exchange import AbsoluteForm, Exchange
-from api.finding import FoundByPath
+from api.heavy_work import in_turn
 from api.incidents import Incidents
 from api.metrics import Metrics
+from api.parameters import check_parameters
 from api.problems import install
 from api.requests import Observed, remember_errors
 from api.routes import (
@@ -106,12 +111,14 @@ def create_app(  # noqa: PLR0913 — all but two are optional
         evidence.router, monitoring.router, lists.router, search.router, workbooks.router,
         papers.router, regulations.router, season_reports.router,
     ):  # fmt: skip
-        app.router.routes += router.routes  # `include_router` would search them one by one
+        app.router.routes += router.routes  # one flat list, unlike `include_router`
     if pages and (joining := getattr(import_module("api.pages"), "join", None)):
         joining(app)
         import_module("api.sign_in.pages").join(app)
         import_module("api.desk").join(app)
-    app.router.middleware_stack = FoundByPath(app.router)
+    for route in app.routes:
+        if isinstance(route, Route):
+            _check_and_queue(route)
     app.add_middleware(TextOnly)
     app.add_middleware(Exchange)
     app.add_middleware(Guard, identity=identity, open_paths=monitoring.OPEN)
@@ -119,3 +126,21 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     app.add_middleware(SecurityHeaders)
     app.add_middleware(AbsoluteForm)
     return app
+
+
+def _check_and_queue(route: Route) -> None:
+    """Make a route refuse unknown parameters, and then wait for its turn.
+
+    All applications of a process share their routes, and several threads may come here at once.
+    """
+    original = copy(route)
+    if not isinstance(original.app, _CheckedAndQueued):
+        route.app = _CheckedAndQueued(original)
+
+
+class _CheckedAndQueued(NamedTuple):
+    route: Route
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        check_parameters(self.route, scope)
+        await in_turn(self.route, scope, receive, send)

@@ -5,6 +5,7 @@ A key given twice, NaN, or a number in the place of text is refused. So is a for
 
 import json
 from collections.abc import AsyncIterator, Callable, Coroutine
+from contextlib import asynccontextmanager
 from difflib import get_close_matches
 from typing import Any
 
@@ -25,7 +26,7 @@ from api.problems import NotServed
 from ledger.acts.faults import part_of
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
-from ledger.kernel.json_input import JsonNumber, fault_of, faults_of_form, shown, whole_number
+from ledger.kernel.json_input import fault_of, faults_of_form, parse_json, shown, whole_number
 from ledger.kernel.refusals import Fault, Path
 from ledger.kernel.values import position_written
 from ledger.rulebook.leaf import NEW_POINTS
@@ -56,31 +57,42 @@ class Route(APIRoute):
         model = field.field_info.annotation
 
         async def reading(request: Request) -> Response:
-            request = LimitedRequest(request, BODY_BYTES)
+            request = _CheckedRequest(request.scope, limited(request, BODY_BYTES))
             expect_type(request, _FORMS if form else {"application/json"})
             if not form and isinstance(model, type) and issubclass(model, BaseModel):
-                request._json = await _read(model, await request.body())  # noqa: SLF001 — what FastAPI reads next
+                request.checked_json = await _read(model, await request.body())
             return await handle(request)
 
         return reading
 
 
-class LimitedRequest(Request):
-    """A request whose body is limited in size (413), and whose form holds only text (422)."""
+class _CheckedRequest(Request):
+    """A request that gives FastAPI only a body that has passed our checks."""
 
-    def __init__(self, request: Request, limit: int) -> None:
-        """Take the request as it came, and the most bytes of its body."""
-        super().__init__(request.scope, limited(request, limit))
+    checked_json: Any = None
 
-    async def _get_form(self, **limits: Any) -> FormData:  # noqa: ANN401 — Starlette's own
-        """Return the form; `form` of Starlette comes here, whether it is awaited or entered."""
-        form = await super()._get_form(**limits)
+    async def json(self) -> Any:  # noqa: ANN401 — any JSON value
+        return await super().json() if self.checked_json is None else self.checked_json
+
+    async def form(self, **limits: Any) -> FormData:  # type: ignore[override]  # noqa: ANN401 — Starlette's own
+        form = await super().form(**limits)
         try:
             _check_texts(form)
         except NotServed:
             await form.close()
             raise
         return form
+
+
+@asynccontextmanager
+async def limited_form(request: Request, limit: int, **limits: int) -> AsyncIterator[FormData]:
+    """Read a form, and close its files after the block. `limits` are those of `Request.form`.
+
+    NotServed: it has more than `limit` bytes (413), or characters that no text has (422).
+    """
+    async with Request(request.scope, limited(request, limit)).form(**limits) as form:
+        _check_texts(form)
+        yield form
 
 
 def _check_texts(form: FormData) -> None:
@@ -162,12 +174,7 @@ def strict_json(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 —
 
     PartlyReadError: it is sound JSON all the same.
     """
-    try:
-        value = _parsed(body)
-    except _Unreadable as error:
-        raise RequestValidationError(
-            [{"type": "invalid", "loc": ("body", *error.path), "msg": error.says, "input": None}]
-        ) from None
+    value = _parsed(body)
     if found := faults_of_form(model, value, body.decode()):
         details = [{**d, "loc": ("body", *d["loc"]), "fault": _helpful(model, d)} for d in found]
         raise PartlyReadError(details, body=value)
@@ -202,45 +209,29 @@ class PartlyReadError(RequestValidationError):
     """A JSON body, kept in `body`, some parts of which cannot be read."""
 
 
-class _Unreadable(Exception):  # noqa: N818 — what it means, not that it is one
-    def __init__(self, says: str, *path: str) -> None:
-        super().__init__(says)
-        self.says = says
-        self.path = path
-
-
 def _parsed(body: bytes) -> Any:  # noqa: ANN401 — any JSON value
     twice: list[str] = []
-
-    def members(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-        known: dict[str, Any] = {}
-        for key, member in pairs:
-            if key in known:
-                twice.append(key)
-            known[key] = member
-        return known
-
     try:
-        value = json.loads(
-            body.decode(),
-            object_pairs_hook=members,
-            parse_int=whole_number,
-            parse_float=JsonNumber,
-            parse_constant=JsonNumber,
-        )
+        value = parse_json(body.decode(), twice, whole_number)
     except UnicodeDecodeError:
-        raise _Unreadable(both("không phải chữ mã hóa UTF-8", "The body is not UTF-8.")) from None
+        raise _unreadable(both("không phải chữ mã hóa UTF-8", "The body is not UTF-8.")) from None
     except json.JSONDecodeError as error:
         says = both(
             f"không phải JSON hợp lệ (dòng {error.lineno}, cột {error.colno})",
             f"The body is not valid JSON (line {error.lineno}, column {error.colno}).",
         )
-        raise _Unreadable(says) from None
+        raise _unreadable(says) from None
     except RecursionError:
-        raise _Unreadable("lồng nhau quá sâu") from None
+        raise _unreadable("lồng nhau quá sâu") from None
     if twice:
-        raise _Unreadable(both("ghi hai lần", "This key is given twice."), twice[0][:40])
+        raise _unreadable(both("ghi hai lần", "This key is given twice."), twice[0][:40])
     return value
+
+
+def _unreadable(says: str, *path: str) -> RequestValidationError:
+    return RequestValidationError(
+        [{"type": "invalid", "loc": ("body", *path), "msg": says, "input": None}]
+    )
 
 
 def _too_large(limit: int) -> NotServed:

@@ -14,7 +14,7 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from ledger.acts.act import EVERY_VERSION
 from ledger.kernel import patterns as re
 
-_OK, _NOT_MODIFIED, _NOT_ALLOWED = 200, 304, 405
+_OK, _NOT_MODIFIED = 200, 304
 _TAG = r'(?:W/)?"[!\x23-\x7e\x80-\xff]*"'
 _TAGS = re.compile(rf"[ \t]*(?:\*|(?:,[ \t]*)*{_TAG}(?:[ \t]*,(?:[ \t]*{_TAG})?)*)[ \t]*")
 _ABSOLUTE = re.compile(rb"(?i:https?)://([^/?#]+)(/.*)?", re.DOTALL)
@@ -125,8 +125,6 @@ class Exchange:
                     without, message["status"] = True, _NOT_MODIFIED
                     for name in _OF_CONTENT:
                         del headers[name]
-                elif message["status"] == _NOT_ALLOWED and headers.get("allow") == "GET":
-                    headers["Allow"] = "GET, HEAD"
             elif without and message["type"] == "http.response.body":
                 message = {**message, "body": b""}
             await send(message)

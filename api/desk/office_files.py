@@ -13,7 +13,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.asking import Asked, page_router
-from api.bodies import LimitedRequest
+from api.bodies import limited_form
 from api.desk.file_flow import Id, asking_page, attached, upload_address
 from api.desk.forms.places import chosen
 from api.desk.forms.sent import NAME_LENGTH, PLACE, SentForm
@@ -72,9 +72,9 @@ class SentTable(NamedTuple):
 async def _sent(request: Request) -> SentTable:
     """Return the files; too large ones are refused before all of them have come."""
     place = dict(request.query_params)
-    request = LimitedRequest(request, MOST_BYTES + _AROUND)
+    limit = MOST_BYTES + _AROUND
     try:
-        async with request.form(max_files=_MOST_FILES, max_fields=20) as form:
+        async with limited_form(request, limit, max_files=_MOST_FILES, max_fields=20) as form:
             texts = {name: v for name, v in form.multi_items() if isinstance(v, str)}
             files = [
                 (PurePath(file.filename).name[-NAME_LENGTH:], await file.read())

@@ -9,7 +9,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.bodies import LimitedRequest
+from api.bodies import limited_form
 from api.pages.rendering import Page, render
 from api.problems import NotServed
 from api.sign_in.guard import UNSENT
@@ -27,8 +27,7 @@ async def hold(request: Request) -> Response:
     there = getattr(request.state, "unsent_to", None)
     if there is None:  # nobody was turned away: this address has no page of its own
         raise NotServed(404, "không có địa chỉ này")
-    request = LimitedRequest(request, SENT_BYTES)
-    async with request.form(max_files=100, max_fields=FIELDS) as form:
+    async with limited_form(request, SENT_BYTES, max_files=100, max_fields=FIELDS) as form:
         sent = form.multi_items()
     response = await run_in_threadpool(
         render,

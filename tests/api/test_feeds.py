@@ -139,6 +139,8 @@ def test_every_form_leads_to_its_next_page(reviewed, form):
         ("application/json;q=0.1, text/csv;q=0.2, */*;q=0.3", LINES),
         ("text/html, */*;q=0.1", JSON),
         ("APPLICATION/JSONL", LINES),
+        ("text/csv; charset=utf-8", CSV),
+        ("text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2", JSON),
     ],
 )
 def test_the_form_is_the_one_that_is_liked_best(reviewed, accept, form):

@@ -9,32 +9,24 @@ import zlib
 from pathlib import Path
 
 import docx
-import pydantic.main
 import pytest
 import typer
 import uvicorn
 from eventsourcing.application import Repository
 from eventsourcing.persistence import Subscription
 from eventsourcing.postgres import PostgresTrackingRecorder
-from fastapi import FastAPI
 from pypdf.generic import StreamObject
-from starlette.requests import Request
-from starlette.testclient import TestClient
 from typer.core import TyperCommand, TyperGroup
 
-from api import bodies
 from api.connections import Connections, PatientProtocol, Waiting
-from api.problems import NotServed
 from tests.architecture.parsed import tree_of
 
 ROOT = Path(__file__).parents[2]
 OF_PYTHON = {"_asdict", "_exit", "_field_defaults", "_fields", "_make", "_replace", "_value_"}
 USED = {
     "eventsourcing": {"_reconstruct_aggregate", "_insert_tracking", "_recorder", "_topics"},
-    "pydantic": {"_rebuild_lock"},
     "pypdf": {"_data"},
     "python-docx": {"_Cell", "_p", "_tr", "_tbl", "_sectPr"},
-    "starlette": {"_get_form", "_json"},
     "typer": {"_click"},
     "uvicorn": {"H11Protocol", "ServerState", "Server"},
 }
@@ -63,46 +55,6 @@ def test_a_private_name_that_we_use_and_do_not_define_is_listed():
                 case ast.Attribute(_, name) | ast.alias(name) | ast.ImportFrom(str(name)):
                     used.update(re.findall(r"\b_[a-zA-Z]\w*", name))
     assert used.difference(defined, *USED.values()) == set()
-
-
-@pytest.mark.parametrize("entered", [True, False])
-def test_starlette_reads_every_form_through_our_guard(entered):
-    async def receive():
-        return {"type": "http.request", "body": b"name=a%00b"}
-
-    async def read():
-        headers = [(b"content-type", b"application/x-www-form-urlencoded")]
-        request = bodies.LimitedRequest(Request({"type": "http", "headers": headers}, receive), 100)
-        await (request.form().__aenter__() if entered else request.form())
-
-    with pytest.raises(NotServed):
-        asyncio.run(read())
-
-
-def test_a_route_gets_the_json_that_we_left_in_starlettes_request(monkeypatch):
-    class Sent(pydantic.BaseModel):
-        reader: str
-
-    def echo(sent: Sent):
-        return sent.reader
-
-    monkeypatch.setattr(bodies, "strict_json", lambda *_: {"reader": "ours"})
-    app = FastAPI()
-    app.router.routes.append(bodies.Route("/", echo, methods=["POST"]))
-    assert TestClient(app).post("/", json={"reader": "theirs"}).json() == "ours"
-
-
-def test_pydantic_builds_a_record_under_the_lock_that_a_fork_waits_for():
-    held = []
-
-    class Deferred(pydantic.BaseModel, defer_build=True):
-        @classmethod
-        def __get_pydantic_core_schema__(cls, source, handler):
-            held.append(pydantic.main._rebuild_lock._is_owned())
-            return handler(source)
-
-    Deferred()
-    assert held == [True]
 
 
 def test_pypdf_keeps_the_bytes_of_a_stream_as_they_are_packed():

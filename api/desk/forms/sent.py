@@ -13,7 +13,7 @@ from fastapi.exceptions import RequestValidationError
 from pydantic import BaseModel, ValidationError
 from starlette.requests import Request
 
-from api.bodies import LimitedRequest, strict_json
+from api.bodies import limited_form, strict_json
 from api.problems import NotServed
 from ledger.kernel import patterns as re
 from ledger.kernel.json_input import in_vietnamese
@@ -45,8 +45,9 @@ class Sent(NamedTuple):
 
 
 async def _sent(request: Request) -> Sent:
-    request = LimitedRequest(request, SENT_BYTES)
-    async with request.form(max_files=100, max_fields=FIELDS, max_part_size=FILE_BYTES) as form:
+    async with limited_form(
+        request, SENT_BYTES, max_files=100, max_fields=FIELDS, max_part_size=FILE_BYTES
+    ) as form:
         texts = [(name, value) for name, value in form.multi_items() if isinstance(value, str)]
         _within_limits(texts)
         files = [

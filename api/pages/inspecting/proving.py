@@ -13,7 +13,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, By, Sees, page_router
-from api.bodies import LimitedRequest
+from api.bodies import limited_form
 from api.pages.rendering import CutAsked, Page, render
 from ledger.acts.guard import allows
 from ledger.acts.scope import resolve
@@ -86,9 +86,9 @@ def check_page(request: Request) -> Response:
 @router.post("/evidence")
 async def check(request: Request, ledger: Asked) -> Response:
     """Check a bundle that was sent, and say what that proves and what it does not."""
-    sent = LimitedRequest(request, SENT_BYTES + 2 * TEXT_BYTES)
+    limit = SENT_BYTES + 2 * TEXT_BYTES
     try:
-        async with sent.form(max_files=2, max_fields=4) as form:
+        async with limited_form(request, limit, max_files=2, max_fields=4) as form:
             bundle, policy = form.get("bundle"), form.get("policy")
             if not isinstance(bundle, UploadFile) or not bundle.filename:
                 return await to_thread.run_sync(_check_page, request, None, "Chưa chọn tệp nào.")
