@@ -1,19 +1,10 @@
-"""QR codes as the path of an SVG picture, which a page can hold without loading anything."""
-
-from typing import NamedTuple
+"""QR codes as SVG pictures, which a page can hold without loading anything."""
 
 import segno
+from markupsafe import Markup
 
 
-class QrPicture(NamedTuple):
-    """The dark cells as a path, and how many cells a side has, with the margin."""
-
-    path: str
-    width: int
-
-
-def qr_picture(text: str) -> QrPicture:
-    """Return the QR code of a text."""
-    cells = list(segno.make(text, error="m", micro=False).matrix_iter(border=4))
-    dark = ((x, y) for y, row in enumerate(cells) for x, cell in enumerate(row) if cell)
-    return QrPicture("".join(f"M{x} {y}h1v1h-1z" for x, y in dark), len(cells))
+def qr_picture(text: str) -> Markup:
+    """Return the QR code of a text, as an `svg` element that scales to its place."""
+    code = segno.make(text, error="m", micro=False)
+    return Markup(code.svg_inline(omitsize=True))  # noqa: S704 — only lines, none of the text

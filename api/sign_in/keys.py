@@ -4,17 +4,16 @@ import json
 import logging
 import time
 from collections.abc import Callable
-from http.client import HTTPException
 from pathlib import Path
 from queue import Empty, Queue
 from threading import Lock, Thread
-from urllib.error import HTTPError, URLError
 from urllib.parse import urlsplit
-from urllib.request import HTTPRedirectHandler, build_opener
 
 from cryptography.exceptions import UnsupportedAlgorithm
 from joserfc.errors import JoseError
-from joserfc.jwk import ECKey, Key, KeySet, OKPKey, RSAKey
+from joserfc.jwk import Key, KeySet, import_key
+
+from ledger.log.web import OK, NoAnswer, sent
 
 CACHE_SECONDS = 120
 """How long a key that the issuer has withdrawn may still be believed."""
@@ -32,12 +31,8 @@ OLD_KEYS = "không lấy được khóa mới, dùng tiếp bộ khóa cũ"
 
 _LOGGER = logging.getLogger("nơi cấp danh tính")
 _MEMBERS = frozenset({"kty", "kid", "alg", "crv", "x", "y", "n", "e"})
-"""The fields that verifying needs; all others are ignored, so they cannot make a key invalid."""
-_TYPES: dict[str, type[ECKey] | type[OKPKey] | type[RSAKey]] = {
-    "EC": ECKey,
-    "OKP": OKPKey,
-    "RSA": RSAKey,
-}
+"""The fields that verifying needs; all others are ignored, so they cannot make a key invalid.
+A shared secret (`k`) is not among them."""
 
 
 class KeysAway(Exception):  # noqa: N818 — the world, as DATABASE_AWAY
@@ -139,11 +134,8 @@ def _understood(member: object) -> Key | None:
     """Return a public key that may verify signatures; None: it is another, or malformed."""
     if not isinstance(member, dict) or member.get("use", "sig") != "sig":
         return None
-    kind = member.get("kty")
-    if not isinstance(kind, str) or kind not in _TYPES:
-        return None
     try:
-        key = _TYPES[kind].import_key({k: v for k, v in member.items() if k in _MEMBERS})
+        key = import_key({k: v for k, v in member.items() if k in _MEMBERS})
         key.ensure_kid()
         return key if isinstance(key.kid, str) else None
     except (JoseError, ValueError, TypeError, LookupError, AttributeError, UnsupportedAlgorithm):
@@ -159,13 +151,6 @@ def keys_at(address: str) -> IssuerKeys:
             f"THIDUA_JWKS phải là một tệp hoặc một địa chỉ https, không phải {address}"
         )
     return IssuerKeys(lambda: fetched(address))
-
-
-class _NoRedirect(HTTPRedirectHandler):
-    """Refuses redirects, because the keys must come from the configured address."""
-
-    def redirect_request(self, *_: object) -> None:
-        """Follow no redirect."""
 
 
 def fetched(address: str) -> bytes:
@@ -190,20 +175,10 @@ _TOO_SLOW = f"không trả lời xong trong {FETCH_SECONDS} giây"
 
 def _answer(address: str, until: float) -> bytes | OSError:
     """Return what is at an address, or why it could not be had, in words for the administrator."""
-    content = b""
     try:
-        with build_opener(_NoRedirect).open(address, timeout=FETCH_SECONDS) as answer:
-            while len(content) <= SET_BYTES and (more := answer.read1(SET_BYTES)):
-                content += more
-                if time.monotonic() > until:
-                    return OSError(_TOO_SLOW)
-            if answer.length:
-                return OSError("câu trả lời bị cắt giữa chừng")
-    except HTTPError as error:
-        error.close()
-        return OSError(f"trả lời {error.code}")
-    except URLError as error:
-        return OSError(f"không kết nối được: {error.reason}")
-    except (HTTPException, OSError, ValueError) as error:
-        return OSError(f"câu trả lời không đọc được ({type(error).__name__})")
-    return content if len(content) <= SET_BYTES else OSError("bộ khóa quá lớn")
+        answer = sent(address, seconds=FETCH_SECONDS, until=until, by_proxy=True)
+    except (NoAnswer, ImportError, ValueError) as error:  # also a proxy that cannot be used
+        return OSError(_TOO_SLOW if time.monotonic() > until else f"không kết nối được: {error}")
+    if answer.status != OK:
+        return OSError(f"trả lời {answer.status}")
+    return answer.body if len(answer.body) <= SET_BYTES else OSError("bộ khóa quá lớn")

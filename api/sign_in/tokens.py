@@ -13,22 +13,25 @@ import time
 from base64 import urlsafe_b64decode
 from collections.abc import Callable, Mapping, Sequence
 from hashlib import sha256
-from math import isfinite
 from typing import Any, NamedTuple, Protocol
 
 from joserfc import jwt
-from joserfc.errors import BadSignatureError, JoseError, UnsupportedAlgorithmError
-from joserfc.jwk import Key, KeySet
+from joserfc.errors import (
+    BadSignatureError,
+    ClaimError,
+    ExpiredTokenError,
+    InvalidKeyTypeError,
+    JoseError,
+    MissingClaimError,
+    UnsupportedAlgorithmError,
+)
+from joserfc.jwk import KeySet
 from joserfc.jws import JWSRegistry
 
-_CURVES = {
-    "Ed25519": ("Ed25519",), "EdDSA": ("Ed25519", "Ed448"),
-    "ES256": ("P-256",), "ES384": ("P-384",), "ES512": ("P-521",),
-}  # fmt: skip
-"""The curves that a key of each algorithm may have (RFC 7518, 3.4; RFC 8037; RFC 9864)."""
-_OF_RSA = ("RS256", "RS384", "RS512", "PS256", "PS384", "PS512")
-
-ALGORITHMS = (*_CURVES, *_OF_RSA)
+ALGORITHMS = (
+    "Ed25519", "EdDSA", "ES256", "ES384", "ES512",
+    "RS256", "RS384", "RS512", "PS256", "PS384", "PS512",
+)  # fmt: skip
 """The only algorithms that are believed; never `none`, never one with a shared secret."""
 
 TYPES = ("at+jwt", "application/at+jwt")
@@ -45,7 +48,7 @@ SUBJECT_LENGTH = 255
 BELIEVED_MOST = 10_000
 """How many believed tokens are remembered, so that not every request verifies a signature."""
 
-_TIMES = ("exp", "nbf", "iat")
+_CHECKED_CLAIMS = ("aud", "exp", "nbf", "iat")
 _ONLY_IN_ID_TOKENS = ("nonce", "at_hash", "c_hash", "s_hash")
 _FOR_SIGN_IN = (
     "đây là thẻ định danh (ID token), không phải thẻ truy cập; chương trình gọi phải gửi "
@@ -70,8 +73,7 @@ class _Believed(NamedTuple):
     subject: Subject
     kid: str | None
     keys: KeySet | None
-    times: Mapping[str, Any]
-    """Its claims about when it is valid; a list of groups would take much memory."""
+    expires: float
 
 
 class Keys(Protocol):
@@ -82,7 +84,7 @@ class Keys(Protocol):
 
 
 class _Registry(JWSRegistry):
-    """Our algorithms only. EdDSA is the older name of Ed25519 (RFC 9864), still written."""
+    """Our algorithms only, without a warning for EdDSA: issuers still write that older name."""
 
     def get_alg(self, name: str) -> Any:  # noqa: ANN401 — the library's model of an algorithm
         """Return an allowed algorithm."""
@@ -114,15 +116,13 @@ class Issuer:
         keys = self._keys.holding(kid) if isinstance(kid, str | None) else None
         claims = self.signed(token, header)
         _refuse_other_kinds(header, claims)
-        self._refuse_other_audiences(claims)
-        self._refuse_other_times(claims)
+        self._check_audience_and_times(claims)
         subject = claims.get("sub")
         if not isinstance(subject, str) or not subject.strip() or not subject.isprintable():
             raise Unauthenticated("thẻ không ghi người được cấp (sub)")
         if len(subject) > SUBJECT_LENGTH:
             raise Unauthenticated(f"người được cấp (sub) dài quá {SUBJECT_LENGTH} ký tự")
-        times = {name: claims[name] for name in _TIMES if name in claims}
-        believed = _Believed(Subject(self.name, subject), kid, keys, times)
+        believed = _Believed(Subject(self.name, subject), kid, keys, claims["exp"])
         if len(self._believed) >= BELIEVED_MOST:
             self._believed = {}
         self._believed[_mark(token)] = believed
@@ -131,14 +131,13 @@ class Issuer:
     def again(self, token: str) -> Subject | None:
         """Return the person of a token that was believed before; None: it must be looked at.
 
-        Its signature and its words are the same as then. So only its times count, and whether the
+        Its signature and its words are the same as then. So only its expiry counts, and whether the
         issuer's keys are still those that it was verified with.
         """
         believed = self._believed.get(_mark(token))
         if believed is None or self._keys.holding(believed.kid) is not believed.keys:
             return None
-        self._refuse_other_times(believed.times)
-        return believed.subject
+        return believed.subject if self._clock() < believed.expires + LEEWAY_SECONDS else None
 
     def ready(self) -> None:
         """Check that its keys are available; otherwise raise the error of `holding`."""
@@ -155,7 +154,11 @@ class Issuer:
         kid = header.get("kid")
         if kid is not None and not isinstance(kid, str):
             raise Unauthenticated("mã khóa của thẻ (kid) không phải là chữ")
-        keys = [key for key in self._keys.holding(kid) if _fits(key, kid, header["alg"])]
+        keys = [
+            key
+            for key in self._keys.holding(kid)
+            if kid in {None, key.kid} and _REGISTRY.filter_algorithms(key, [header["alg"]])
+        ]
         if not keys:
             raise Unauthenticated(
                 "thẻ ký bằng khóa (kid) không có trong bộ khóa của nơi cấp danh tính"
@@ -163,34 +166,42 @@ class Issuer:
         for key in keys:
             try:
                 return jwt.decode(token, key, algorithms=ALGORITHMS, registry=_REGISTRY).claims
-            except BadSignatureError:
+            except (BadSignatureError, InvalidKeyTypeError):
                 continue
             except (JoseError, ValueError, TypeError) as error:
                 raise Unauthenticated("thẻ có phần đầu (header) không được hỗ trợ") from error
         raise Unauthenticated("chữ ký của thẻ không đúng")
 
-    def _refuse_other_audiences(self, claims: Mapping[str, Any]) -> None:
-        given = claims.get("aud")
-        if self._audience not in (given if isinstance(given, list) else [given]):
-            raise Unauthenticated(
+    def _check_audience_and_times(self, claims: Mapping[str, Any]) -> None:
+        checked = {name: claims[name] for name in _CHECKED_CLAIMS if claims.get(name) is not None}
+        try:
+            jwt.JWTClaimsRegistry(
+                int(self._clock()),
+                LEEWAY_SECONDS,
+                aud={"essential": True, "values": [self._audience]},
+                exp={"essential": True},
+            ).validate(checked)
+        except ClaimError as error:
+            raise Unauthenticated(self._refusal(error)) from error
+
+    def _refusal(self, error: ClaimError) -> str:
+        """Return in Vietnamese which claim is wrong, and what to do."""
+        if "aud" in error.claim:
+            return (
                 f"thẻ không cấp cho sổ cái này: phần người nhận (aud) phải có «{self._audience}»; "
                 "hãy thêm người nhận đó ở nơi cấp danh tính (Keycloak: audience mapper), hoặc sửa "
                 "THIDUA_AUDIENCE"
             )
-
-    def _refuse_other_times(self, claims: Mapping[str, Any]) -> None:
-        now, expires = self._clock(), _instant(claims, "exp")
-        if expires is None:
-            raise Unauthenticated("thẻ không ghi lúc hết hạn (exp)")
-        if now >= expires + LEEWAY_SECONDS:
-            raise Unauthenticated("thẻ đã hết hạn; hãy lấy thẻ mới")
-        for name in ("nbf", "iat"):
-            begins = _instant(claims, name)
-            if begins is not None and now < begins - LEEWAY_SECONDS:
-                raise Unauthenticated(
-                    f"thẻ chưa có hiệu lực ({name}); hãy so đồng hồ của máy này với nơi cấp danh "
-                    "tính"
-                )
+        if isinstance(error, MissingClaimError):
+            return "thẻ không ghi lúc hết hạn (exp)"
+        if isinstance(error, ExpiredTokenError):
+            return "thẻ đã hết hạn; hãy lấy thẻ mới"
+        if "NumericDate" in error.description:
+            return f"thẻ ghi thời điểm không hợp lệ ({error.claim})"
+        return (
+            f"thẻ chưa có hiệu lực ({error.claim}); hãy so đồng hồ của máy này với nơi cấp danh "
+            "tính"
+        )
 
 
 def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
@@ -229,19 +240,6 @@ def _type(header: Mapping[str, Any]) -> str | None:
     """Return the type in lower case: media types are compared so. None: it is no text."""
     given = header.get("typ", "")
     return given.lower() if isinstance(given, str) else None
-
-
-def _fits(key: Key, kid: str | None, algorithm: str) -> bool:
-    """Return whether a key may have signed a token with this key id and algorithm."""
-    if kid is not None and key.kid != kid:
-        return False
-    meant = key.get("alg")
-    named = {"Ed25519", "EdDSA"} if algorithm in {"Ed25519", "EdDSA"} else {algorithm}
-    if meant is not None and meant not in named:
-        return False
-    if algorithm in _OF_RSA:
-        return key.key_type == "RSA"
-    return key.key_type in {"EC", "OKP"} and key.get("crv") in _CURVES[algorithm]
 
 
 def _refuse_other_kinds(header: Mapping[str, Any], claims: Mapping[str, Any]) -> None:
@@ -287,20 +285,6 @@ def _of_a_program(claims: Mapping[str, Any]) -> bool:
     return client is not None and client not in (
         audience if isinstance(audience, list) else [audience]
     )
-
-
-def _instant(claims: Mapping[str, Any], name: str) -> float | None:
-    """Return a moment in POSIX seconds, None where there is none. Unauthenticated: it is none."""
-    given = claims.get(name)
-    if given is None:
-        return None
-    try:
-        at = float("nan") if isinstance(given, bool | str) else float(given)
-    except (OverflowError, TypeError, ValueError):
-        at = float("nan")
-    if not isfinite(at):
-        raise Unauthenticated(f"thẻ ghi thời điểm không hợp lệ ({name})")
-    return at
 
 
 def unverified(token: str) -> tuple[Mapping[str, Any], Mapping[str, Any]]:

@@ -230,7 +230,7 @@ class RemoteSigner:
         `patience`: how many seconds to wait for an answer.
         """
         self._url, self._patience = url, patience
-        self._headers = {"Authorization": f"Bearer {secret}".encode()}
+        self._headers = {"Authorization": f"Bearer {secret}".rstrip()}
 
     def last(self) -> Signed:
         """Return what was signed last."""

@@ -1,11 +1,11 @@
-"""HTTP between the parts of the log: one request, one answer."""
+"""HTTP to the parts of the log and to an issuer of identities: one request, one answer."""
 
-import http.client
 import socket
 import ssl
+import time
 from collections.abc import Mapping
+from math import inf
 from typing import NamedTuple
-from urllib.error import HTTPError, URLError
 from urllib.parse import urlsplit
 
 PLAIN = "text/plain; charset=utf-8"
@@ -42,38 +42,57 @@ class NoAnswer(Exception):  # noqa: N818 — a condition outside the program
 def sent(
     url: str,
     body: bytes | None = None,
-    headers: Mapping[str, str | bytes] | None = None,
+    headers: Mapping[str, str] | None = None,
     *,
     seconds: float = _PATIENCE_SECONDS,
+    until: float = inf,
+    by_proxy: bool = False,
 ) -> WebResponse:
-    """Send a POST with a body, or a GET without one; return the answer. NoAnswer: none came."""
+    """Send a POST with a body, or a GET without one; return the answer. NoAnswer: none came.
+
+    No redirect is followed. `seconds` limits each wait, and reading the body ends at the monotonic
+    time `until`. `by_proxy`: use the proxy that the environment names.
+    """
+    import httpx2  # noqa: PLC0415 — few commands send a request
+
     parts = urlsplit(url)
-    connections = {"http": http.client.HTTPConnection, "https": http.client.HTTPSConnection}
-    if parts.scheme not in connections or not parts.hostname:
+    if parts.scheme not in {"http", "https"} or not parts.hostname:
         raise NoAnswer(f"{url} không phải địa chỉ http hay https")
     try:
-        connection = connections[parts.scheme](parts.hostname, parts.port, timeout=seconds)
+        _ = parts.port
     except ValueError:
         raise NoAnswer(f"{url}: cổng không hợp lệ") from None
-    path = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
+    place = url.partition("/logs/")[0]  # what follows vouches for a log
+    content = bytearray()
     try:
-        connection.request("GET" if body is None else "POST", path, body, dict(headers or {}))
-        response = connection.getresponse()
-        content = response.read(ANSWER_BYTES)
-        return WebResponse(response.status, content, response.headers.get_content_type())
-    except (OSError, http.client.HTTPException) as error:
-        place = url.partition("/logs/")[0]  # what follows vouches for a log
-        raise NoAnswer(f"{place}: {reason(error)}") from None
-    finally:
-        connection.close()
+        with httpx2.stream(
+            "GET" if body is None else "POST",
+            url,
+            content=body,
+            headers=httpx2.Headers({"Accept-Encoding": "identity", **(headers or {})}, "utf-8"),
+            timeout=seconds,
+            trust_env=by_proxy,
+            # Loading the system's roots takes 25 ms, and plain HTTP has no use for them.
+            verify=parts.scheme != "http" and ssl.create_default_context(),
+        ) as response:
+            for chunk in response.iter_raw():
+                content += chunk
+                if len(content) >= ANSWER_BYTES:
+                    break
+                if time.monotonic() > until:
+                    raise TimeoutError
+    except httpx2.ProtocolError:  # its text may quote a secret header
+        raise NoAnswer(f"{place}: câu trả lời bị cắt giữa chừng, hoặc không phải HTTP") from None
+    except (httpx2.HTTPError, httpx2.InvalidURL, OSError, UnicodeError) as error:
+        raise NoAnswer(f"{place}: {_reason(error)}") from None
+    media_type = response.headers.get("Content-Type", PLAIN).partition(";")[0].strip().lower()
+    return WebResponse(response.status_code, bytes(content[:ANSWER_BYTES]), media_type)
 
 
-def reason(error: Exception) -> str:
+def _reason(error: BaseException) -> str:
     """Return why there was no answer: in words for an administrator, and in the system's own."""
-    if isinstance(error, HTTPError):
-        return f"máy đó trả lời mã {error.code}"
-    if isinstance(error, URLError) and isinstance(error.reason, Exception):
-        return reason(error.reason)
+    while not isinstance(error, OSError) and error.__context__:
+        error = error.__context__
     own = getattr(error, "strerror", None) or str(error) or type(error).__name__
     if isinstance(error, ssl.SSLCertVerificationError):
         own = f"certificate verify failed: {error.verify_message}"
@@ -87,7 +106,6 @@ _REASONS: Mapping[type[Exception], str] = {
     TimeoutError: "máy đó không trả lời kịp",
     socket.gaierror: "không tìm thấy máy có tên này",
     ConnectionError: "máy đó ngắt kết nối",
-    http.client.HTTPException: "câu trả lời không phải HTTP",
 }
 
 

@@ -20,6 +20,7 @@ from api.sign_in.keys import (
     CACHE_SECONDS,
     KEPT_SECONDS,
     NEW_KEY_SECONDS,
+    SET_BYTES,
     IssuerKeys,
     KeysAway,
     fetched,
@@ -296,6 +297,7 @@ SAID = {
     "audience mapper": [token(aud="account"), token(header=GENERAL, **{**KEYCLOAK, "aud": "x"})],
     "đã hết hạn": [token(exp=NOW - 31)],
     "(exp)": [token(exp=None), token(exp=float("inf"))],
+    "không hợp lệ (nbf)": [token(nbf="2030"), token(nbf=True), token(nbf=float("nan"))],
     "chưa có hiệu lực (nbf)": [token(nbf=NOW + 31)],
     "chưa có hiệu lực (iat)": [token(iat=NOW + 31)],
     "(sub)": [
@@ -532,6 +534,18 @@ def test_an_answer_that_is_cut_off_or_no_http_is_no_answer(raw):
         keys = IssuerKeys(lambda: fetched(address), clock=lambda: 0.0)
         with pytest.raises(KeysAway):
             keys.holding(None)
+
+
+def test_keys_are_not_taken_from_where_a_redirect_leads():
+    redirect = b"HTTP/1.1 302 Found\r\nLocation: /other\r\nContent-Length: 0\r\n\r\n"
+    with answering(redirect) as address, pytest.raises(OSError, match="trả lời 302"):
+        fetched(address)
+
+
+def test_a_set_that_is_too_large_is_refused():
+    large = b"HTTP/1.1 200 OK\r\n\r\n" + b" " * (SET_BYTES + 1)
+    with answering(large) as address, pytest.raises(OSError, match="quá lớn"):
+        fetched(address)
 
 
 def test_a_set_that_drips_is_given_up_as_a_whole(monkeypatch):

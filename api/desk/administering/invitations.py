@@ -8,7 +8,7 @@ from starlette.responses import Response
 
 from api.asking import service_address
 from api.desk.hats import Hat
-from api.pages.qr_codes import QrPicture, qr_picture
+from api.pages.qr_codes import qr_picture
 from api.pages.rendering import Page, render
 from api.pages.starting.preparations import next_preparation
 from api.sign_in.identity import Identity
@@ -44,7 +44,7 @@ class InvitationSlip(NamedTuple):
     to: Enrolled
     roles: Sequence[str]
     address: str
-    picture: QrPicture
+    picture: str
 
 
 def invitation_ways(request: Request, ledger: Ledger) -> InvitationWays:

@@ -8,6 +8,9 @@ import secrets
 from base64 import b32decode, b32encode
 from urllib.parse import quote
 
+from cryptography.hazmat.primitives.hashes import SHA1
+from cryptography.hazmat.primitives.twofactor.hotp import HOTP
+
 KEY_BYTES = 20
 STEP_SECONDS = 30
 DIGITS = 6
@@ -28,10 +31,7 @@ def code_at(key: bytes, step: int) -> str:
     >>> code_at(b"12345678901234567890", 1)
     '287082'
     """
-    digest = hmac.digest(key, step.to_bytes(8), "sha1")
-    start = digest[-1] & 0xF
-    number = int.from_bytes(digest[start : start + 4]) & 0x7FFF_FFFF
-    return str(number % 10**DIGITS).zfill(DIGITS)
+    return HOTP(key, DIGITS, SHA1()).generate(step).decode()  # noqa: S303 — as the apps do
 
 
 def step_of(key: bytes, typed: str, seconds: float) -> int | None:
