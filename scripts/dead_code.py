@@ -23,7 +23,7 @@ REGISTERING = [
 """Decorators that hand a function to whatever calls it."""
 USED_ELSEWHERE = [
     # Libraries call or read these.
-    "AMPM", "capture_signals", "construct_*", "convertyear", "create_table",
+    "AMPM", "capture_signals", "construct_*", "context_class", "convertyear", "create_table",
     "crl_distribution_points_value",
     "delta_crl_indicator_value", "emit", "get_alg", "if_none_match", "insert_events",
     "issuing_distribution_point_value", "log_section_size", "mime_headers", "model_config",

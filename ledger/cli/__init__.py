@@ -9,7 +9,7 @@ import os
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from typing import Any, NoReturn
+from typing import NoReturn
 
 import typer
 from pydantic import ValidationError
@@ -25,9 +25,6 @@ from ledger.kernel.patterns import TooSlow
 from ledger.kernel.refusals import LedgerError, RecordedLater
 from ledger.kernel.system_errors import given_back, in_words
 
-_WRONG_USAGE: Any = typer.BadParameter.__base__
-"""The library's exception for any wrong usage, which it does not export."""
-
 __all__ = ["main"]
 
 
@@ -38,7 +35,7 @@ def _run() -> None:
         status = program.program(sys.argv[1:])(standalone_mode=False)
     except typer.Abort:
         sys.exit(1)
-    except _WRONG_USAGE as error:
+    except typer.TyperException as error:
         complain(usage_error(error))
         sys.exit(error.exit_code)
     sys.exit(status if isinstance(status, int) else 0)

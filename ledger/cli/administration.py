@@ -5,7 +5,7 @@ Migrate, erasure, init, appoint-admin, start, serve, token.
 
 import sys
 from contextlib import closing, suppress
-from datetime import datetime
+from datetime import date, datetime
 from shlex import quote
 from typing import Annotated
 
@@ -49,7 +49,6 @@ from ledger.questions.organising.accounts import started_by_page
 from ledger.settings import FIRST_START, Settings, office_data_directory
 
 erasure = typer.Typer(help="Lệnh xóa theo luật.", no_args_is_help=True)
-_BAR = 30
 _WORKER = (sys.executable, "-m", "ledger.cli.worker")
 
 
@@ -270,23 +269,19 @@ def serve_command() -> None:
             )
             return
         owner = open_ledger(where.owner, keyring(settings), pool=2, promises=promises(settings))
-        try:
-            demo.seed(ledger, owner, report=lambda day: _show_loaded(share_loaded(ledger, day)))
-            _show_loaded(1)
-        finally:
-            owner.close()
-            say("", err=True)
+        label = in_chosen_language(both("Đang nạp dữ liệu mẫu", "Loading the demo"))
+        bar = typer.progressbar(
+            length=100, label=label, fill_char="█", empty_char="░", show_eta=False, file=sys.stderr
+        )
+
+        def report(loading: date) -> None:
+            bar.update(round(100 * share_loaded(ledger, loading)) - bar.pos)
+
+        with closing(owner), bar:
+            demo.seed(ledger, owner, report)
+            bar.update(100 - bar.pos)
 
     raise typer.Exit(serve(settings, fill, _greeting, demo.demo_only, _WORKER))
-
-
-def _show_loaded(share: float) -> None:
-    """Draw the progress bar; a file or a pipe gets only the finished one."""
-    if share == 1 or sys.stderr.isatty():
-        label = in_chosen_language(both("Đang nạp dữ liệu mẫu", "Loading the demo"))
-        bar = "█" * round(share * _BAR)
-        sys.stderr.write(f"\r{label} {bar:░<{_BAR}} {share:4.0%}")
-        sys.stderr.flush()
 
 
 def _greeting(ledger: Ledger) -> str:

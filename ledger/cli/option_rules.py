@@ -10,6 +10,7 @@ from typing import Any
 import typer
 from typer.core import TyperCommand
 
+from ledger.cli.usage import LocalisedContext, LocalisedGroup
 from ledger.kernel.bilingual import both
 
 EXCLUDES = {
@@ -51,6 +52,8 @@ ENABLES = {
 class StrictCommand(TyperCommand):
     """A command that refuses what the tables forbid, and a second value for one option."""
 
+    context_class = LocalisedContext
+
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:  # noqa: ANN401 — not exported
         """Parse the arguments. BadParameter: one of them would have no effect."""
         values, _, parameters = self.make_parser(ctx).parse_args([*args])
@@ -63,7 +66,8 @@ class StrictCommand(TyperCommand):
 
 
 def make_strict(app: typer.Typer) -> None:
-    """Make every command of a program a `StrictCommand`, also those in groups."""
+    """Make every command of a program a `StrictCommand`, and every group a `LocalisedGroup`."""
+    app.info.cls = LocalisedGroup
     for command in app.registered_commands:
         command.cls = StrictCommand
     for group in app.registered_groups:

@@ -7,20 +7,14 @@ from typing import Any
 
 import typer
 from pydantic import ValidationError
-from typer.core import TyperCommand
+from typer.core import TyperGroup
 
 from ledger.cli.language import is_english
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import english_of
 from ledger.kernel.json_input import in_vietnamese
 
-_CONTEXT: Any = typer.Context.__base__
-"""The library's context of every command, which it does not export."""
-_Formatter: Any = _CONTEXT.formatter_class
-_COMMAND: Any = TyperCommand.__base__
-_summary = _COMMAND.get_short_help_str
-_formatter = _CONTEXT.make_formatter
-
+_Formatter: Any = typer.Context.formatter_class
 _HEADINGS = {"Arguments": "Tham số", "Options": "Tùy chọn", "Commands": "Lệnh"}
 _OF_HELP = (
     (r"Show this message and exit\.", "In trang này."),
@@ -70,17 +64,28 @@ class _Vietnamese(_Formatter):  # type: ignore[misc] # the library does not say 
         super().write_dl([(name, _said(says, _OF_HELP)) for name, says in rows], *more, **named)
 
 
-def speak_vietnamese() -> None:
-    """Make the library write help in Vietnamese, unless English is chosen, and cut no sentence."""
-    english = is_english()
-    _CONTEXT.formatter_class = _Formatter if english else _Vietnamese
-    _CONTEXT.make_formatter = _translating_formatter if english else _formatter
-    _COMMAND.get_short_help_str = lambda command, *_, **__: _summary(command, sys.maxsize)
+class LocalisedContext(typer.Context):
+    """The context of a command whose help is in the chosen language."""
+
+    def make_formatter(self) -> Any:  # noqa: ANN401 — the library does not export its type
+        """Return what writes the help, after translating our part or the library's."""
+        if is_english():
+            put_in_english(self.command)
+        else:
+            self.formatter_class = _Vietnamese
+        return super().make_formatter()
 
 
-def _translating_formatter(context: Any) -> Any:  # noqa: ANN401 — types of the library
-    put_in_english(context.command)
-    return _formatter(context)
+class LocalisedGroup(TyperGroup):
+    """A group of commands whose help is in the chosen language."""
+
+    context_class = LocalisedContext
+
+    def format_commands(self, ctx: Any, formatter: Any) -> None:  # noqa: ANN401 — not exported
+        """List the commands, each with its whole first sentence."""
+        for command in self.commands.values():
+            command.short_help = command.get_short_help_str(sys.maxsize)
+        super().format_commands(ctx, formatter)
 
 
 def put_in_english(command: Any) -> None:  # noqa: ANN401 — the library does not export its type

@@ -10,13 +10,11 @@ from pathlib import Path
 
 import docx
 import pytest
-import typer
 import uvicorn
 from eventsourcing.application import Repository
 from eventsourcing.persistence import Subscription
 from eventsourcing.postgres import PostgresTrackingRecorder
 from pypdf.generic import StreamObject
-from typer.core import TyperCommand, TyperGroup
 
 from api.connections import Connections, PatientProtocol, Waiting
 from tests.architecture.parsed import tree_of
@@ -27,7 +25,6 @@ USED = {
     "eventsourcing": {"_reconstruct_aggregate", "_insert_tracking", "_recorder", "_topics"},
     "pypdf": {"_data"},
     "python-docx": {"_Cell", "_p", "_tr", "_tbl", "_sectPr"},
-    "typer": {"_click"},
     "uvicorn": {"H11Protocol", "ServerState", "Server"},
 }
 
@@ -73,17 +70,6 @@ def test_python_docx_gives_the_elements_of_paragraphs_rows_and_sections():
     assert [row._tr.get_or_add_trPr()] == document.element.xpath("//w:trPr")
     assert [row.table._tbl.tblPr] == document.element.xpath("//w:tblPr")
     assert [document.add_section()._sectPr] == document.element.xpath("w:body/w:sectPr")
-
-
-def test_typers_classes_have_the_bases_that_we_change_and_catch():
-    context, command = typer.Context.__base__, TyperCommand.__base__
-    for kind in TyperCommand, TyperGroup:
-        assert kind.get_short_help_str is command.get_short_help_str
-        assert (
-            type(kind(name="x").make_context("x", []).make_formatter()) is context.formatter_class
-        )
-    with pytest.raises(typer.BadParameter.__base__):
-        TyperCommand("x").make_context("x", ["--unknown"])
 
 
 def test_eventsourcing_has_what_our_subclasses_override_and_read():
