@@ -2,9 +2,9 @@
 
 import warnings
 from copy import copy
+from dataclasses import dataclass
 from importlib import import_module
 from pathlib import Path
-from typing import NamedTuple
 
 from fastapi import FastAPI
 from pydantic.warnings import UnsupportedFieldAttributeWarning
@@ -138,7 +138,8 @@ def _check_and_queue(route: Route) -> None:
         route.app = _CheckedAndQueued(original)
 
 
-class _CheckedAndQueued(NamedTuple):
+@dataclass(frozen=True)
+class _CheckedAndQueued:
     route: Route
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:

@@ -113,7 +113,7 @@ def main() -> int:
     began = time.monotonic()
     roomy = {"max_connections": "600"}  # so that the service, not the server, keeps the bound
     with run_directory() as directory, embedded(directory, fsync=False, settings=roomy) as server:
-        service = Settings(THIDUA_LEDGERS=directory / "ledgers", DATABASE_URL=server)
+        service = Settings(ledgers=directory / "ledgers", database_url=server)
         register = Register(service, server)
         session = _fill(register, count)
         print(f"Đã lập {count} sổ sau {time.monotonic() - began:.0f} giây; đang đo.", flush=True)

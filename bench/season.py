@@ -56,7 +56,7 @@ def served(data: Path, units: int) -> Iterator[Served]:
     """Yield a service on a new ledger in a directory, with a season of so many units."""
     environment = {**os.environ, "THIDUA_DATA": str(data), "PORT": "0"}
     configured = Settings(
-        THIDUA_DATA=data, DATABASE_URL=None, HOST="127.0.0.1", PORT=0,
+        data=data, database_url=None, host="127.0.0.1", port=0,
     )  # fmt: skip
     with addresses(configured) as where:
         with closing(open_ledger(where.owner, keyring(configured))) as owner:

@@ -65,7 +65,7 @@ def application(on: Ground, today: date) -> Iterator[tuple[Ledger, TestClient]]:
     promises = Promises(on.directory / "promises")
     with closing(open_ledger(on.service, KEYS, promises=promises)) as ledger:
         with_log(ledger, on.directory).today = lambda: today
-        app = create_app(ledger, believed(Settings(THIDUA_DATA=on.directory)))
+        app = create_app(ledger, believed(Settings(data=on.directory)))
         with closing(TestClient(app, "http://127.0.0.1", client=("127.0.0.1", 1))) as client:
             yield ledger, client
 

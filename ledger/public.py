@@ -163,7 +163,7 @@ def temporary_ledger(admin: Actor, *, council: str, from_day: date) -> Iterator[
     environment, so this never opens a real ledger.
     """
     with TemporaryDirectory(prefix="thidua-") as directory:
-        settings = _GivenSettings(THIDUA_DATA=Path(directory), THIDUA_PG_BIN=Settings().pg_bin)
+        settings = _GivenSettings(data=Path(directory), pg_bin=Settings().pg_bin)
         with configured(settings, write=True, as_owner=True) as ledger:
             init(ledger, person=admin.person, body=admin.body, council=council, from_day=from_day)
             yield settings

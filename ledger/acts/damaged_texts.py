@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from pydantic import BaseModel
 
 from ledger.kernel.refusals import Path, Refused
-from ledger.tables.damage import damage_typed
+from ledger.text.damage import damage_typed
 
 
 def damaged_texts(body: BaseModel) -> list[Refused]:

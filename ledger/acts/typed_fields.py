@@ -99,7 +99,7 @@ def body_schema(act: str) -> Schema:
         if "items" in own:
             own["items"] = resolved(own["items"], within)
         members = own.get("properties", {}).items()
-        return own | {"properties": {name: resolved(member, within) for name, member in members}}
+        return {**own, "properties": {name: resolved(member, within) for name, member in members}}
 
     return resolved(schema, ())
 

@@ -195,7 +195,7 @@ def back_up(
             kept = phrase("không thay {file}, mà ", file=wanted) if file != wanted else ""
             done_so = phrase("{kept}đã ghi {file} làm chứng cứ", kept=kept, file=file)
             says = phrase("Vì vậy {done}. Đừng xóa bản sao lưu cũ nào", done=done_so)
-            raise CannotRun(joined(". ", [doubt, says]))
+            raise CannotRun(joined(". ", filter(None, [doubt, says])))
         if doubt:
             warn(phrase("CHÚ Ý: {doubt}", doubt=doubt))
         try:
@@ -505,7 +505,7 @@ def _unmet(keys: Keyring, backup: Backup) -> str:
     The application's key may have been replaced since; the old one is stored next to the new one.
     """
     here = {key.which for key in _needed(keys)}
-    lacking = {key.which: key.vkey.rpartition("+")[0] for key in _lacking(keys, backup.summary)}
+    lacking = {k.which: "+".join(k.vkey.split("+")[:2]) for k in _lacking(keys, backup.summary)}
     if backup.is_dump and (APP not in here or _are_foreign(keys, backup)):
         lacking[APP] = ", ".join(sorted(backup.signers)) or phrase("ứng dụng")
     files = []

@@ -344,7 +344,7 @@ class Wording:
         if wording := values.get("wording"):
             awards = {own.code: own.name for own in (*wording.awards, *wording.bodies)}
         assumed = values.get("assumed") or ()
-        lines = []
+        lines: list[str] = []
         for field, info in model.model_fields.items():
             value = values[field]
             repeats_award = field == "merit" and value == values["award"]
@@ -401,7 +401,8 @@ class Wording:
                 )
             case Value() if {"criterion", "before", "after"} <= (row := dict(value)).keys():
                 change = f"{points(row['before'])} → {points(row['after'])}"
-                return f"{line_named(row['criterion'])}: {change}" * (row["before"] != row["after"])
+                is_same = row["before"] == row["after"]
+                return "" if is_same else f"{line_named(row['criterion'])}: {change}"
             case Value():
                 return f"({listed(*self.facts(value, awards), between=', ')})"
             case str() if names := names_of(info.annotation):

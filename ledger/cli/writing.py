@@ -285,7 +285,7 @@ def say_receipt(ledger: Ledger, receipt: Receipt) -> None:
             changes = "; ".join(event.corrects.changes)
             note = both(f"[đã sửa: {changes}]", "[corrected]") if changes else tr("[tính lại]")
         facts = listed(called(event), listed(*wording.facts(recorded.facts)), between=": ")
-        what = joined(" ", filter(None, (both(event.says, facts), note)))
+        what = joined(" ", [both(event.says, facts), *([note] if note else [])])
         say(joined("  ", (f"{event.position:>7}", event.stream, what)))
     if any(recorded.corrects for recorded in receipt.events):
         first = receipt.events[0].position

@@ -28,7 +28,6 @@ _PAUSE_SECONDS = 60  # pause after a failure, so that publishing is not delayed
 _QUERY = "application/timestamp-query"
 _GRANTED, _GRANTED_WITH_MODS = 0, 1
 """The two statuses with which an answer contains a token (RFC 3161, 2.4.2)."""
-_CERTIFICATES, _LONG = 0xA0, 0x80  # a tag in SignedData; from here on, a length has more bytes
 _GRANTED_DER = bytes.fromhex("3003020100")
 
 
@@ -96,35 +95,14 @@ def _in_order(answer: bytes) -> bytes:
     5652, 5.4), and its length does not change. Anything that is not such an answer is returned
     unchanged.
     """
+    from asn1crypto.tsp import TimeStampResp  # noqa: PLC0415 — needed only once an hour
+
     try:
-        _, token, *_ = _inside(answer)
-        _, content = _inside(token)
-        (signed,) = _inside(content)
-        for part in _inside(signed):
-            if part[0] == _CERTIFICATES:
-                found = _inside(part)
-                return answer.replace(b"".join(found), b"".join(sorted(found)), 1)
-    except (IndexError, ValueError):
-        pass
-    return answer
-
-
-def _inside(value: bytes) -> list[bytes]:
-    """Return the DER values inside a DER value. IndexError: it is truncated."""
-    found, at = [], _head(value)[0]
-    while at < len(value):
-        head, length = _head(value[at : at + 6])
-        found.append(value[at : at + head + length])
-        at += head + length
-    return found
-
-
-def _head(value: bytes) -> tuple[int, int]:
-    """Return the lengths of the head and of the content of a DER value."""
-    if value[1] < _LONG:
-        return 2, value[1]
-    size = 2 + value[1] - _LONG
-    return size, int.from_bytes(value[2:size], "big")
+        signed_data = TimeStampResp.load(answer)["time_stamp_token"]["content"]
+        certificates = [certificate.dump() for certificate in signed_data["certificates"]]
+    except (KeyError, TypeError, ValueError):
+        return answer
+    return answer.replace(b"".join(certificates), b"".join(sorted(certificates)), 1)
 
 
 def _plainly_granted(response: TimeStampResponse) -> TimeStampResponse:
@@ -134,7 +112,7 @@ def _plainly_granted(response: TimeStampResponse) -> TimeStampResponse:
     """
     if response.status == _GRANTED:
         return response
-    content = _GRANTED_DER + response.time_stamp_token()
-    length = len(content).to_bytes((len(content).bit_length() + 7) // 8, "big")
-    head = bytes([0x30, 0x80 + len(length)])  # a token is always too long for the short form
-    return decode_timestamp_response(head + length + content)
+    from asn1crypto.core import Sequence  # noqa: PLC0415 — few authorities give this status
+
+    answer = Sequence(contents=_GRANTED_DER + response.time_stamp_token())
+    return decode_timestamp_response(answer.dump())

@@ -20,9 +20,9 @@ from ledger.rulebook.laws import undated_laws
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import newer_law
 from ledger.rulebook.working_days import years
-from ledger.tables.damage import damage_typed
-from ledger.tables.sheets import UnreadableFile
-from ledger.tables.text_files import decode
+from ledger.text.damage import damage_typed
+from ledger.text.decoding import decode
+from ledger.text.unreadable import UnreadableFile
 
 LARGEST = 1_000_000
 """The largest file, in bytes."""

@@ -21,7 +21,7 @@ from ledger.kernel.values import TEXT_LENGTH, line, text, with_point
 from ledger.regulation_files.flaws import FaultList, choices, nearest, quoted
 from ledger.regulation_files.writing import written
 from ledger.rulebook.regulation import FRACTION, AwardRule
-from ledger.tables.damage import damage_typed
+from ledger.text.damage import damage_typed
 
 SHIPPED_ONLY = frozenset({"construction", "readings", "source", "digest"})
 """Keys that only the files of the program have."""

@@ -33,7 +33,7 @@ from ledger.tables.faults import FileFault
 from ledger.tables.file_table import Column, FileRow, FileTable, Layout
 from ledger.tables.opening import open_sheets
 from ledger.tables.questions import FileQuestion
-from ledger.tables.sheets import Sheet, SheetRow, Sheets, UnreadableFile
+from ledger.tables.sheets import Sheet, SheetRow, Sheets
 from ledger.tables.table import read_table
 
 __all__ = [
@@ -47,7 +47,6 @@ __all__ = [
     "Sheet",
     "SheetRow",
     "Sheets",
-    "UnreadableFile",
     "open_sheets",
     "read_table",
 ]

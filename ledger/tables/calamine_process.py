@@ -456,7 +456,11 @@ def _looks(raw: bytes) -> Mapping[str, _Looks]:
     if not raw.startswith(_ZIP):
         return _in_xls(raw)
     package = ZipFile(io.BytesIO(raw))
-    return _in_ods(package) if _part(package, "content.xml") else _in_xlsx(package)
+    return _in_ods(package) if _is_ods(raw) else _in_xlsx(package)
+
+
+def _is_ods(raw: bytes) -> bool:
+    return raw.startswith(_ZIP) and bool(_part(ZipFile(io.BytesIO(raw)), "content.xml"))
 
 
 def _without_dimensions(raw: bytes) -> io.BytesIO:
@@ -483,19 +487,16 @@ def main(memory: int, seconds: int) -> None:
     listed = [s for s in book.sheets_metadata if s.typ is SheetTypeEnum.WorkSheet]
     _say([(s.name, s.visible is not SheetVisibleEnum.Visible) for s in listed])
     looks = _looks(raw)
+    has_merges = not _is_ods(raw)  # the library refuses to read those of an .ods
     for nth, known in enumerate(listed):
         try:
-            sheet = book.get_sheet_by_name(known.name)
+            sheet = book.get_sheet_by_name(known.name, load_merged_cells=has_merges)
         except CalamineError:
             book = CalamineWorkbook.from_filelike(_without_dimensions(raw))
-            sheet = book.get_sheet_by_name(known.name)
+            sheet = book.get_sheet_by_name(known.name, load_merged_cells=has_merges)
         rows = sheet.to_python(skip_empty_area=True) if sheet.start else []
         marks = _write(nth, rows, *(sheet.start or (0, 0)), looks[known.name])
-        try:
-            merged = sheet.merged_cell_ranges or []
-        except CalamineError:  # of an .ods, from python-calamine 0.12 on
-            merged = []
-        _say([nth, 0, [*marks, merged]])
+        _say([nth, 0, [*marks, sheet.merged_cell_ranges if has_merges else []]])
 
 
 def _write(

@@ -10,7 +10,8 @@ from ledger.tables.cells import Reader
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.headings import Header, header_of
 from ledger.tables.questions import FileQuestion
-from ledger.tables.sheets import Sheet, UnreadableFile, letters
+from ledger.tables.sheets import Sheet, letters
+from ledger.text.unreadable import UnreadableFile
 
 
 class Column(NamedTuple):

@@ -27,8 +27,8 @@ from ledger.tables.headings import (
     plain,
     show_header,
 )
-from ledger.tables.names import unit_named
 from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
+from ledger.text.names import unit_named
 
 _QUOTED = 12
 """So many rows are named with their words; further ones by number."""

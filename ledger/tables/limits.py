@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from ledger.kernel import patterns
 from ledger.kernel.bilingual import both
-from ledger.tables.sheets import UnreadableFile
+from ledger.text.unreadable import UnreadableFile
 
 MEGABYTE = 2**20
 MOST_BYTES = 50 * MEGABYTE

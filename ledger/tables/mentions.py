@@ -10,7 +10,7 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
-from ledger.tables.names import loose_spelling, spelling, unit_named, written_forms
+from ledger.text.names import loose_spelling, spelling, unit_named, written_forms
 
 _TOKEN = re.compile(r"[^\W_]+|[^\w\s]")
 _WITHIN_NAMES = frozenset({"-", "–", ",", ".", "&", "(", ")", "và", "số"})

@@ -7,8 +7,8 @@ from functools import wraps
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import BadCell, NearName, Reader, a_code, words
 from ledger.tables.file_table import Layout
-from ledger.tables.names import suggestion, unit_named
 from ledger.tables.sheets import Cell
+from ledger.text.names import suggestion, unit_named
 
 
 def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) -> Layout:

@@ -4,9 +4,10 @@ from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
 from ledger.tables.limits import MOST_ROWS, check_size, reading_in_time
 from ledger.tables.note_marks import without_note_marks
-from ledger.tables.sheets import Sheets, UnreadableFile
+from ledger.tables.sheets import Sheets
 from ledger.tables.text_files import read_text
 from ledger.tables.workbooks import KINDS, ZIP, read_workbook, with_comments_marked
+from ledger.text.unreadable import UnreadableFile
 
 WORKBOOKS = (ZIP, b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
 _OTHERS = {

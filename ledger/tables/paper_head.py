@@ -10,8 +10,8 @@ from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day
 from ledger.tables.cells import typed_day, words
 from ledger.tables.headings import LOOKED_AT, Header, is_figure, plain
-from ledger.tables.names import Namesakes, is_collective, unit_in_head, unit_named
 from ledger.tables.sheets import Cell, Sheet, SheetRow
+from ledger.text.names import Namesakes, is_collective, unit_in_head, unit_named
 
 _DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")
 _YEARS = re.compile(r"\b(?:nam(?: hoc| thi dua| cong tac)?|thang \d\d?) (20\d\d)(?: (20\d\d))?\b")

@@ -3,7 +3,7 @@
 from unicodedata import normalize
 
 from ledger.kernel import patterns as re
-from ledger.tables.names import is_collective
+from ledger.text.names import is_collective
 
 _ADDRESS = "ông|bà|đồng chí|đ/c"
 _FAMILY = (

@@ -22,7 +22,6 @@ from ledger.kernel import patterns as re
 from ledger.kernel.values import viet
 from ledger.tables.candidates import NO, YES, at_header, choose, with_chosen_columns
 from ledger.tables.cells import words
-from ledger.tables.damage import UNCOMPUTED, no_value
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.headings import (
@@ -37,7 +36,6 @@ from ledger.tables.headings import (
 )
 from ledger.tables.issued import Issued, code_meant
 from ledger.tables.left_out import around_left_out, row_words, rows_left_out, with_unread_asked
-from ledger.tables.names import unit_in_head, unit_named
 from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN, figure, on_line
 from ledger.tables.score_columns import (
@@ -55,6 +53,8 @@ from ledger.tables.self_scores import SELF_SCORES
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.table import RowReading, SheetLayout, TableReading, cell_at, split_by_comma
 from ledger.tables.unit_columns import OWN, asked_unit, layers_in, may_hold
+from ledger.text.damage import UNCOMPUTED, no_value
+from ledger.text.names import unit_in_head, unit_named
 
 MARKS = "thidua"
 """The name of the hidden sheet in our own form."""

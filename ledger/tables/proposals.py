@@ -20,13 +20,6 @@ from ledger.tables.cells import a_text, words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import Column
 from ledger.tables.headings import find_header, plain
-from ledger.tables.names import (
-    is_collective,
-    suggestion,
-    unit_named,
-    units_mentioned,
-    without_own_place,
-)
 from ledger.tables.occasions import Occasion, occasion
 from ledger.tables.outsiders import OUTSIDE, listed_unit
 from ledger.tables.paper_head import is_signing, paper_head
@@ -34,6 +27,13 @@ from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.prose import SOURCE
 from ledger.tables.shorthand import AWARD_BEGINS, is_none, several
 from ledger.tables.table import RowReading, SheetLayout, TableReading
+from ledger.text.names import (
+    is_collective,
+    suggestion,
+    unit_named,
+    units_mentioned,
+    without_own_place,
+)
 
 HEADINGS: Mapping[str, Sequence[str]] = {
     "name": (

@@ -18,11 +18,11 @@ from ledger.kernel.values import viet_day
 from ledger.tables import prose_clauses as clauses
 from ledger.tables.headings import plain
 from ledger.tables.mentions import UnitFinder, tokens_of
-from ledger.tables.names import is_collective, spelling, unit_named
 from ledger.tables.paper_head import TableHead
 from ledger.tables.prose_clauses import BLAME, COUNT, DENIED, VALUE_WORDS, Given
 from ledger.tables.prose_names import LEADING, PROPER_NAME, is_name, names_in_row, shared_kind
 from ledger.tables.sheets import Listed, Prose, ProseRow
+from ledger.text.names import is_collective, spelling, unit_named
 
 SOURCE = "Theo câu"
 """The heading of the column with the clause that grants a row's award."""

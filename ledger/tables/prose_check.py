@@ -21,10 +21,10 @@ from typing import NamedTuple
 from ledger.kernel import patterns as re
 from ledger.tables.faults import shown
 from ledger.tables.mentions import Token, UnitFinder, UnitMention, tokens_of
-from ledger.tables.names import spelling
 from ledger.tables.prose_clauses import COUNT, DENIED, VALUE_WORDS
 from ledger.tables.prose_names import LEADING, LOWER, PROPER_NAME, UPPER, is_name, names_in_row
 from ledger.tables.sheets import Listed, Prose, ProseRow
+from ledger.text.names import spelling
 
 _SENTENCE_END = re.compile(
     r"(?:(?<=[^\W\d_]{2})|(?<=[)”\"])|(?<=\w \d)|(?<=\w \d\d)|(?<=\w \d{3})|(?<=\w \d{4}))"

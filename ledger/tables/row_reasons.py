@@ -11,10 +11,10 @@ from ledger.kernel import patterns as re
 from ledger.tables.cells import words
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import is_figure, plain
-from ledger.tables.names import is_collective, unit_named, units_mentioned
 from ledger.tables.sheets import SheetRow
 from ledger.tables.table import cell_at
 from ledger.tables.unit_columns import UnitColumns
+from ledger.text.names import is_collective, unit_named, units_mentioned
 
 _HEADING = re.compile(r"(?:ly do|li do|ghi chu|giai trinh|thuyet minh|nhan xet)\b")
 _PART = re.compile(r"(?<=[;.])\s+|(?<=;)|\n")

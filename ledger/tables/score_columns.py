@@ -18,7 +18,6 @@ from ledger.rulebook.scale import Summing
 from ledger.tables.arithmetic import Equation, Summand, ask_about_sums
 from ledger.tables.candidates import NO, YES, at_header, choose, column_of, remark
 from ledger.tables.cells import words
-from ledger.tables.damage import no_value
 from ledger.tables.faults import shown
 from ledger.tables.file_table import FileRow
 from ledger.tables.grids import IGNORED
@@ -29,6 +28,7 @@ from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure, on_line
 from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.table import TableReading, cell_at
 from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED, layer_column, layers_in, may_hold
+from ledger.text.damage import no_value
 
 OUTSIDE = ("bonus", "penalty")
 """Types of criteria that may have a column of their own."""

@@ -34,7 +34,6 @@ from ledger.tables.issued import Issued
 from ledger.tables.left_out import comments_left_out, sheets_left_out
 from ledger.tables.meant_rows import meant_rows
 from ledger.tables.named_codes import accepting_names
-from ledger.tables.names import unit_named
 from ledger.tables.printed_forms import MARKS, PrintedForm, form_marks
 from ledger.tables.row_reasons import RowReasons
 from ledger.tables.score_lines import read_lines
@@ -51,6 +50,7 @@ from ledger.tables.unit_columns import (
     scored_columns,
     unit_columns,
 )
+from ledger.text.names import unit_named
 
 _OF_LINES = frozenset(("unit", "code", "points"))
 _SAMPLE = 5

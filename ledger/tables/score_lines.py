@@ -15,7 +15,6 @@ from ledger.kernel.refusals import Invalid
 from ledger.rulebook.scale import Summing
 from ledger.tables.candidates import unit_answered, with_chosen_columns
 from ledger.tables.cells import NearName, words
-from ledger.tables.damage import no_value
 from ledger.tables.file_table import TablePart, fault_at
 from ledger.tables.headings import Header, is_figure, is_total, plain
 from ledger.tables.issued import code_meant
@@ -34,6 +33,7 @@ from ledger.tables.self_scores import FORM
 from ledger.tables.sheets import Cell, Sheet, SheetRow
 from ledger.tables.table import TableReading, cell_at
 from ledger.tables.unit_columns import OWN, layers_in
+from ledger.text.damage import no_value
 
 _BEGINS_A_TOTAL = re.compile(r"(?:tong|cong|(?:grand |sub ?)?total)\b")
 _NONE = Decimal(0)

@@ -33,7 +33,6 @@ from ledger.tables.headings import (
 from ledger.tables.issued import Issued
 from ledger.tables.left_out import around_left_out, with_unread_asked
 from ledger.tables.meant_rows import meant_rows
-from ledger.tables.names import unit_named
 from ledger.tables.printed_sums import figure
 from ledger.tables.row_reasons import heads_reasons
 from ledger.tables.score_columns import OUTSIDE, ScoreLine, ScoreSheet, SumRow, below, has_points
@@ -49,6 +48,7 @@ from ledger.tables.unit_columns import (
     layers_in,
     may_hold,
 )
+from ledger.text.names import unit_named
 
 _KNOWN = {"unit": ("Đơn vị", "Tên đơn vị", "Tên tập thể", "Cơ quan, đơn vị", "Mã đơn vị")}
 _NO_UNITS = {*map(plain, MAXIMUM)}

@@ -5,7 +5,6 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, time
 from typing import Literal, NamedTuple
 
-from ledger.kernel.refusals import Invalid
 from ledger.tables.grids import SheetGrid
 
 Cell = str | int | float | bool | date | datetime | time
@@ -109,16 +108,6 @@ class Sheets:
     def is_text(self) -> bool:
         """Tell whether places are lines of text, and not cells such as `D11`."""
         return all(not sheet.name for sheet in self.sheets)
-
-
-class UnreadableFile(Invalid):
-    """A file of which nothing can be read: why, in which line if known, and what is accepted."""
-
-    def __init__(self, says: str, accepts: str | None = None, line: int = 0) -> None:
-        """Take the message in Vietnamese."""
-        super().__init__(says)
-        self.accepts = accepts
-        self.line = line
 
 
 def width_of(rows: Iterable[SheetRow]) -> int:

@@ -43,7 +43,6 @@ from ledger.tables.cells import (
     words,
     written_day_first,
 )
-from ledger.tables.damage import damage, no_value
 from ledger.tables.days import time_in
 from ledger.tables.faults import Detail, FileFault, questions_of, shown
 from ledger.tables.file_table import (
@@ -85,8 +84,10 @@ from ledger.tables.overruling import overruled
 from ledger.tables.paper_head import is_signing
 from ledger.tables.printed_sums import LOOK_AGAIN, figure
 from ledger.tables.questions import QUESTIONS, FileQuestion, Key
-from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, UnreadableFile
+from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.shorthand import is_ditto, is_none
+from ledger.text.damage import damage, no_value
+from ledger.text.unreadable import UnreadableFile
 
 _DECIMALS = 2
 _SWAPPED = "dao"

@@ -21,12 +21,12 @@ from ledger.tables.cells import words
 from ledger.tables.faults import FileFault
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header, header_of, is_figure, plain, with_numbers
-from ledger.tables.names import unit_in_head, unit_named
 from ledger.tables.paper_head import paper_head
 from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.self_scores import FORM
 from ledger.tables.sheets import Sheet, letters, width_of
 from ledger.tables.table import cell_at
+from ledger.text.names import unit_in_head, unit_named
 
 _LAYERS = {
     "điểm tự chấm": re.compile(r"\btu (?:cham|danh gia)\b|\bdtc\b"),

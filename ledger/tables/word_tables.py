@@ -28,7 +28,8 @@ from ledger.tables.limits import MEGABYTE, Counting, check_sheets
 from ledger.tables.note_marks import joined_runs
 from ledger.tables.paper_head import paper_head
 from ledger.tables.prose import ProseTable, prose_table
-from ledger.tables.sheets import Sheet, SheetMarks, SheetRow, Sheets, UnreadableFile
+from ledger.tables.sheets import Sheet, SheetMarks, SheetRow, Sheets
+from ledger.text.unreadable import UnreadableFile
 
 MOST_MARKUP = 16 * MEGABYTE
 """The unpacked text with its formats, without pictures; it takes some ten times that in memory."""

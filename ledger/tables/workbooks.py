@@ -31,17 +31,9 @@ from ledger.tables.limits import (
     check_unpacked,
 )
 from ledger.tables.note_marks import joined_runs
-from ledger.tables.sheets import (
-    Cell,
-    PaddedNumber,
-    Sheet,
-    SheetMarks,
-    SheetRow,
-    Sheets,
-    UnreadableFile,
-    letters,
-)
+from ledger.tables.sheets import Cell, PaddedNumber, Sheet, SheetMarks, SheetRow, Sheets, letters
 from ledger.tables.word_tables import main_part, read_word
+from ledger.text.unreadable import UnreadableFile
 
 KINDS = both(
     "sổ tính .xlsx, .xls, .ods, bảng trong Word .docx, hoặc văn bản .csv, .txt",

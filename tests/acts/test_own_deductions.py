@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from ledger.questions.working_year.calendar import findings_of_unit
-from ledger.tables.cited_papers import read_note
+from ledger.text.cited_papers import read_note
 from tests.acts.conftest import COUNCIL, HEAD, INSPECTOR, PAPER, STANDING, A, lines, member
 from tests.acts.reprimanding import agree, apply, determine, forward, paper, told, withdraw
 from tests.cli.conftest import thidua

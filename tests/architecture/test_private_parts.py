@@ -5,16 +5,12 @@ import asyncio
 import inspect
 import re
 import tomllib
-import zlib
 from pathlib import Path
 
-import docx
-import pytest
 import uvicorn
 from eventsourcing.application import Repository
 from eventsourcing.persistence import Subscription
 from eventsourcing.postgres import PostgresTrackingRecorder
-from pypdf.generic import StreamObject
 
 from api.connections import Connections, PatientProtocol, Waiting
 from tests.architecture.parsed import tree_of
@@ -23,8 +19,6 @@ ROOT = Path(__file__).parents[2]
 OF_PYTHON = {"_asdict", "_exit", "_field_defaults", "_fields", "_make", "_replace", "_value_"}
 USED = {
     "eventsourcing": {"_reconstruct_aggregate", "_insert_tracking", "_recorder", "_topics"},
-    "pypdf": {"_data"},
-    "python-docx": {"_Cell", "_p", "_tr", "_tbl", "_sectPr"},
     "uvicorn": {"H11Protocol", "ServerState", "Server"},
 }
 
@@ -52,24 +46,6 @@ def test_a_private_name_that_we_use_and_do_not_define_is_listed():
                 case ast.Attribute(_, name) | ast.alias(name) | ast.ImportFrom(str(name)):
                     used.update(re.findall(r"\b_[a-zA-Z]\w*", name))
     assert used.difference(defined, *USED.values()) == set()
-
-
-def test_pypdf_keeps_the_bytes_of_a_stream_as_they_are_packed():
-    stream = StreamObject()
-    stream.set_data(b"scan")
-    packed = stream.flate_encode()
-    assert packed.get_data() == zlib.decompress(packed._data) == b"scan"
-
-
-def test_python_docx_gives_the_elements_of_paragraphs_rows_and_sections():
-    document = docx.Document()
-    paragraph, row = document.add_paragraph(), document.add_table(1, 1).rows[0]
-    assert isinstance(row.cells[0], docx.table._Cell)
-    paragraph._p.style = "Heading1"
-    assert paragraph.style.name == "Heading 1"
-    assert [row._tr.get_or_add_trPr()] == document.element.xpath("//w:trPr")
-    assert [row.table._tbl.tblPr] == document.element.xpath("//w:tblPr")
-    assert [document.add_section()._sectPr] == document.element.xpath("w:body/w:sectPr")
 
 
 def test_eventsourcing_has_what_our_subclasses_override_and_read():

@@ -30,7 +30,7 @@ from ledger.rulebook.working_days import (
         ("2025-04-07", "Giỗ Tổ, 10/3 âm lịch"),
         ("2025-05-02", "hoán đổi"),
         ("2025-09-01", "ngày liền kề Quốc khánh"),
-        ("2026-01-02", "hoán đổi, 12729/VPCP-KGVX; thư viện không có"),
+        ("2026-01-02", "hoán đổi, 12729/VPCP-KGVX"),
         ("2026-02-16", "29 Tết, 9441/TB-BNV"),
         ("2026-02-20", "mùng 4 Tết"),
         ("2026-04-27", "nghỉ bù Giỗ Tổ, 10/3 âm lịch là chủ nhật 26/4"),

@@ -5,8 +5,8 @@ import pytest
 from ledger.office.enrolment.unit_list import read_unit_list
 from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
-from ledger.tables.names import unit_named
 from ledger.tables.prose_confirming import confirmed
+from ledger.text.names import unit_named
 from tests.tables.papers_in_prose import paper
 
 A, B, C = (f"UBND phường {name}" for name in ("An Mẫu", "Bình Mẫu", "Cát Mẫu"))

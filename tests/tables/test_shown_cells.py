@@ -9,9 +9,10 @@ import openpyxl
 import pytest
 import xlsxwriter
 
-from ledger.tables import Column, Layout, UnreadableFile, open_sheets, read_table
+from ledger.tables import Column, Layout, open_sheets, read_table
 from ledger.tables.cells import a_code, a_text, scored
 from ledger.tables.noted import with_notes
+from ledger.text.unreadable import UnreadableFile
 from tests.tables.saving import changed, container, packed
 
 pytestmark = pytest.mark.filterwarnings("ignore:Workbook contains no default style")

@@ -6,8 +6,9 @@ import zipfile
 import docx
 import pytest
 
-from ledger.tables import UnreadableFile, open_sheets
+from ledger.tables import open_sheets
 from ledger.tables.word_tables import MOST_MARKUP, MOST_TAGS
+from ledger.text.unreadable import UnreadableFile
 
 HEADER = ("STT", "Nội dung", "Điểm chuẩn")
 

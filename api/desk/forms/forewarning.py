@@ -13,7 +13,7 @@ from ledger.ledger import Ledger
 from ledger.office.desk.forms import Form
 from ledger.office.desk.uploads import Upload
 from ledger.questions.supposing.foreseen import unit_of
-from ledger.tables.damage import damage_typed
+from ledger.text.damage import damage_typed
 
 WHY = "_why"
 """The name of its field."""

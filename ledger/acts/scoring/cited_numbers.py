@@ -9,7 +9,7 @@ from ledger.aggregates.scorecard import NotedPaper, SelfScoreSubmitted
 from ledger.kernel import patterns as re
 from ledger.kernel.fields import Called
 from ledger.kernel.values import DocumentRef, Text, numbers_cited
-from ledger.tables.cited_papers import Mention, parse_note
+from ledger.text.cited_papers import Mention, parse_note
 
 _CONSONANT = "[BCDĐGHKLMNPQRSTVX]"
 _INITIALS = (

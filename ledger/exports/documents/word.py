@@ -9,6 +9,7 @@ from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 import docx
+from docx.blkcntnr import BlockItemContainer
 from docx.document import Document
 from docx.enum.section import WD_ORIENT
 from docx.enum.table import WD_CELL_VERTICAL_ALIGNMENT
@@ -17,7 +18,6 @@ from docx.oxml import OxmlElement
 from docx.oxml.ns import qn
 from docx.shared import Mm, Pt
 from docx.table import Table as WordTable
-from docx.table import _Cell
 from docx.text.paragraph import Paragraph as WordParagraph
 from docxtpl.template import DocxTemplate
 
@@ -75,7 +75,7 @@ def written(paper: PrintedPaper) -> bytes:
     template.save(begun)
     document = docx.Document(begun)
     if not paper.over:  # the issuer's name then stands level with that of the state
-        empty = document.tables[0].cell(0, 0).paragraphs[0]._p  # noqa: SLF001 — no other way
+        empty = document.tables[0].cell(0, 0).paragraphs[0].paragraph_format.element
         empty.getparent().remove(empty)
     if paper.layout == "wide":
         _turn_page(document)
@@ -147,7 +147,8 @@ def _add(document: Document, part: Part) -> None:
 
 def _begin_section(document: Document) -> None:
     """Begin a page that counts as the first. Headers and footers stay those of the letter."""
-    section = document.add_section()._sectPr  # noqa: SLF001 — the library cannot number pages
+    document.add_section()
+    section = document.element.body.sectPr  # the library cannot number pages
     if section.find(qn("w:pgNumType")) is None:
         numbering = OxmlElement("w:pgNumType", {qn("w:start"): "1"})
         section.insert_element_before(numbering, "w:cols", "w:titlePg", "w:docGrid")
@@ -181,11 +182,12 @@ def _add_table(document: Document, part: PrintedTable) -> None:
     rest = (_text_width(document) - sum(width or 0 for width in part.widths)) / (shared or 1)
     widths = [rest if width is None else width for width in part.widths]
     _set_widths(table, widths)
+    table_xml = document.element.body.tbl_lst[-1]
     if _text_width(document) == WIDE_TEXT:  # its columns leave 0.8 mm beside a figure
         margins = OxmlElement("w:tblCellMar")
         for side in ("w:left", "w:right"):
             margins.append(OxmlElement(side, {qn("w:w"): "40", qn("w:type"): "dxa"}))
-        table._tbl.tblPr.insert_element_before(margins, "w:tblLook")  # noqa: SLF001 — no other way
+        table_xml.tblPr.insert_element_before(margins, "w:tblLook")
     grid, style = [list(row.cells) for row in table.rows], document.styles["Cell"].style_id
     for top, left, cell in _placed(part, len(widths)):
         there = grid[top][left]
@@ -194,8 +196,8 @@ def _add_table(document: Document, part: PrintedTable) -> None:
         there.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
         _fill(there.paragraphs[0], cell, part.size, style)
         there.paragraphs[0].paragraph_format.keep_with_next = part.together
-    for n, row in enumerate(table.rows):
-        properties = row._tr.get_or_add_trPr()  # noqa: SLF001 — the library has no other way
+    for n, row in enumerate(table_xml.tr_lst):
+        properties = row.get_or_add_trPr()
         properties.append(OxmlElement("w:cantSplit"))
         if n < len(part.head):
             properties.append(OxmlElement("w:tblHeader"))
@@ -220,18 +222,19 @@ def _placed(part: PrintedTable, columns: int) -> Iterator[tuple[int, int, Cell]]
 
 
 def _fill(paragraph: WordParagraph, cell: Cell, size: float, style: str) -> None:
-    paragraph._p.style = style  # noqa: SLF001 — the public way searches all styles for each cell
+    paragraph.paragraph_format.element.style = style  # `paragraph.style` searches all styles
     paragraph.alignment = _ALIGNED[cell.align]
     run = paragraph.add_run(cell.text)
     run.bold, run.italic, run.font.size = cell.bold, cell.italic, Pt(size)
 
 
-def _side_by_side(document: Document, widths: Sequence[float]) -> tuple[_Cell, ...]:
+def _side_by_side(document: Document, widths: Sequence[float]) -> tuple[BlockItemContainer, ...]:
     """Return the cells of a table without lines, which stays on one page."""
     table = document.add_table(1, len(widths))
     table.autofit = False
     _set_widths(table, widths)
-    table.rows[0]._tr.get_or_add_trPr().append(OxmlElement("w:cantSplit"))  # noqa: SLF001
+    (row_xml,) = document.element.body.tbl_lst[-1].tr_lst
+    row_xml.get_or_add_trPr().append(OxmlElement("w:cantSplit"))
     return tuple(table.rows[0].cells)
 
 
@@ -243,7 +246,7 @@ def _set_widths(table: WordTable, widths: Sequence[float]) -> None:
             cell.width = Mm(width)
 
 
-def _add_receivers(cell: _Cell, receivers: Sequence[str]) -> None:
+def _add_receivers(cell: BlockItemContainer, receivers: Sequence[str]) -> None:
     first = cell.paragraphs[0]
     first.style = "Receivers"
     run = first.add_run("Nơi nhận:")
@@ -253,7 +256,7 @@ def _add_receivers(cell: _Cell, receivers: Sequence[str]) -> None:
         cell.add_paragraph(f"- {receiver}", style="Receivers")
 
 
-def _add_signature(cell: _Cell, sign: Signature) -> None:
+def _add_signature(cell: BlockItemContainer, sign: Signature) -> None:
     cell.paragraphs[0].style = "Signature"
     cell.paragraphs[0].add_run("\n".join(line.upper() for line in sign.lines))
     if sign.how:

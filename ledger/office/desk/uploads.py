@@ -12,7 +12,7 @@ from ledger.office.desk.forms import Form
 from ledger.tables.limits import MOST_ROWS_SHOWN
 from ledger.tables.opening import open_sheets
 from ledger.tables.paper_head import paper_head
-from ledger.tables.sheets import UnreadableFile
+from ledger.text.unreadable import UnreadableFile
 
 READING_TURN = ContextVar[Callable[[], AbstractContextManager[None]]]("turn", default=nullcontext)
 """Waits for a turn of heavy work. Any form may have a Word file, but most are light."""

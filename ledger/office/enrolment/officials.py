@@ -42,9 +42,9 @@ from ledger.questions.organising.directory import (
 from ledger.questions.organising.officials import official_names
 from ledger.rulebook.binding import Binding
 from ledger.tables.candidates import NO
-from ledger.tables.damage import damage_typed
 from ledger.tables.headings import plain
-from ledger.tables.names import spelling
+from ledger.text.damage import damage_typed
+from ledger.text.names import spelling
 
 NAME_LONGEST = 200
 AN_ADDRESS = "một địa chỉ thư như nguyen.van.an@don-vi.vn"

@@ -55,8 +55,8 @@ from ledger.tables.candidates import NO, YES, choose
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.file_table import FileRow, FileTable
 from ledger.tables.headings import plain
-from ledger.tables.names import Namesakes, near_names, numbers_differ, spelling, unit_named
 from ledger.tables.overruling import rulings_said
+from ledger.text.names import Namesakes, near_names, numbers_differ, spelling, unit_named
 
 S = TypeVar("S", bound=State)
 

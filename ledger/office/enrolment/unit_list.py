@@ -52,14 +52,15 @@ from ledger.tables.headings import (
     plain,
 )
 from ledger.tables.left_out import around_left_out, row_words, rows_left_out, with_unread_asked
-from ledger.tables.names import spelling
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.prose_confirming import confirmed
 from ledger.tables.prose_names import LEADING
-from ledger.tables.sheets import Cell, Sheet, SheetRow, UnreadableFile
+from ledger.tables.sheets import Cell, Sheet, SheetRow
 from ledger.tables.shorthand import is_none
 from ledger.tables.table import SheetLayout, TableReading, cell_at, find_table, split_by_comma
+from ledger.text.names import spelling
+from ledger.text.unreadable import UnreadableFile
 
 _LEADS = re.compile(LEADING, re.IGNORECASE)
 _NAMED_LEAD = re.compile(

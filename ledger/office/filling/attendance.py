@@ -17,8 +17,8 @@ from ledger.rulebook.steps import has_meeting
 from ledger.tables.candidates import NO, YES, choose
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
-from ledger.tables.names import near_names, units_mentioned
 from ledger.tables.table import TableReading
+from ledger.text.names import near_names, units_mentioned
 
 MeetingRows = dict[str, dict[str, str]]
 """What a meeting puts into each unit's row of the table."""

@@ -16,7 +16,6 @@ from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.tables import Column, FileRow, FileTable
 from ledger.tables.cells import a_text
-from ledger.tables.damage import damage
 from ledger.tables.faults import FileFault
 from ledger.tables.issued import Issued, code_meant
 from ledger.tables.meant_points import meant
@@ -29,6 +28,7 @@ from ledger.tables.sheets import letters
 from ledger.tables.shorthand import is_none
 from ledger.tables.table import TableReading
 from ledger.tables.unit_columns import OWN, REPEATED
+from ledger.text.damage import damage
 
 COLUMNS = tuple(
     Column(name, a_text, optional=name != "points", headings=tuple(headings))

@@ -6,8 +6,8 @@ from datetime import date
 from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day
 from ledger.tables.headings import plain
-from ledger.tables.names import units_mentioned
 from ledger.tables.paper_head import TableHead
+from ledger.text.names import units_mentioned
 
 _CONCLUSIONS = "ket luan phien hop", "ket luan cuoc hop", "thong bao ket luan", "ket luan cua"
 _COUNT = r"(\d{1,3}) (?:tren )?(?:tong so )?(\d{1,3})"

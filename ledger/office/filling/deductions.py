@@ -26,9 +26,9 @@ from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import line_called
 from ledger.tables.candidates import NO
 from ledger.tables.cells import BadCell, points
-from ledger.tables.cited_papers import Mention, read_note
 from ledger.tables.headings import plain
 from ledger.tables.table import TableReading
+from ledger.text.cited_papers import Mention, read_note
 
 _NOT_FOR_IT, _YES = "Bảng không trừ theo văn bản này", "so"
 _DENIED = re.compile(r"\b(?:khong|chua) (?:bi|co|tru|tinh)\b")

@@ -16,9 +16,9 @@ from ledger.rulebook.unitemised import rest_of
 from ledger.tables.candidates import NO, choose, question_key
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
-from ledger.tables.names import units_mentioned
 from ledger.tables.paper_head import prose_of
 from ledger.tables.table import TableReading
+from ledger.text.names import units_mentioned
 
 _DISSENT = re.compile(
     r"\b(?:(?:khong|chua) (?:hoan toan )?(?:thong nhat|nhat tri|dong y|dong tinh|dong thuan"

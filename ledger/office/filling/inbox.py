@@ -56,11 +56,12 @@ from ledger.questions.supposing.foreseen import units_concerned
 from ledger.questions.working_year.turns import council_ballots
 from ledger.tables.cells import words
 from ledger.tables.limits import MOST_ROWS_SHOWN, reading_in_time
-from ledger.tables.names import unit_named, units_mentioned
 from ledger.tables.opening import open_sheets
 from ledger.tables.printed_forms import MARKS
 from ledger.tables.prose_confirming import is_of_one_unit
-from ledger.tables.sheets import Sheet, Sheets, UnreadableFile
+from ledger.tables.sheets import Sheet, Sheets
+from ledger.text.names import unit_named, units_mentioned
+from ledger.text.unreadable import UnreadableFile
 
 GLANCE = "_glance"
 """The key of a file's `FileGlance` in its answers; only dropped files have one."""

@@ -15,7 +15,7 @@ from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.headings import plain, without_closing
-from ledger.tables.names import units_mentioned
+from ledger.text.names import units_mentioned
 
 _NUMBERED = re.compile(
     r"(?i:\b(?:tiểu mục|mục|tiêu chí|nội dung)(?: số)?) "

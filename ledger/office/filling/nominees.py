@@ -14,10 +14,10 @@ from unicodedata import normalize
 from ledger.kernel import patterns as re
 from ledger.tables.cells import words
 from ledger.tables.headings import plain
-from ledger.tables.names import is_collective, unit_named, units_mentioned
 from ledger.tables.proposals import award_named, says_more
 from ledger.tables.row_reasons import begins_as_body
 from ledger.tables.sheets import Sheet
+from ledger.text.names import is_collective, unit_named, units_mentioned
 
 _KINDS = r"cờ thi đua|(?<=tặng )cờ|(?<=nhận )cờ|(?:bằng|giấy) khen|huân chương|tập thể lao động"
 _GIVER = r"(?:(?! (?:cho|đối với|gồm|là|và|thuộc về|đơn vị|tập thể)\b| [-–])[^:,;()“”\"«»])*"

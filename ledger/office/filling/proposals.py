@@ -16,7 +16,6 @@ from ledger.office.filling.resent import decisions
 from ledger.office.filling.yearly_awards import ask_which_stands, is_early, of_the_year
 from ledger.tables.cells import words
 from ledger.tables.headings import plain
-from ledger.tables.names import unit_named
 from ledger.tables.paper_head import paper_head
 from ledger.tables.proposals import (
     COLUMNS,
@@ -29,6 +28,7 @@ from ledger.tables.proposals import (
 from ledger.tables.prose_names import names_in_row
 from ledger.tables.sheets import Sheet
 from ledger.tables.table import TableReading
+from ledger.text.names import unit_named
 
 BALLOT, ACT, DECISION = "award.record-ballot", "award.propose-all", "award.decide-all"
 _SENTENCE_ENDS = re.compile(r";\s+|(?<!\bTP)(?<!\b\w)\.\s+(?=[^a-z])|(?<=\d)\.\s+(?=\D)")

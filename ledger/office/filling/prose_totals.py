@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from decimal import Decimal
 
 from ledger.kernel import patterns as re
-from ledger.tables.names import units_mentioned
+from ledger.text.names import units_mentioned
 
 _NUMBER = r"\d{1,3}(?:\.\d{3})+(?:,\d\d?)?|\d{1,5}(?:[.,]\d\d?)?"
 _POINTS = re.compile(rf"(?i)(?<![\w.,/])({_NUMBER})(?: ?/ ?[\d.]{{1,6}})? ?điểm\b")

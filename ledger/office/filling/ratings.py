@@ -24,11 +24,11 @@ from ledger.tables.candidates import NO, at_header, choose, column_of
 from ledger.tables.cells import a_text, words
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import Header, is_total, plain
-from ledger.tables.names import unit_named, without_own_place
 from ledger.tables.outsiders import OUTSIDE, listed_unit
 from ledger.tables.printed_sums import DIFFERS, figure, on_line
 from ledger.tables.sheets import Cell, letters
 from ledger.tables.table import RowReading, SheetLayout, TableReading
+from ledger.text.names import unit_named, without_own_place
 
 ACT, OF_UNITS = "party-rating.record-all", "party-rating.record-units"
 _SHORT = {

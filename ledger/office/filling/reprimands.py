@@ -24,9 +24,9 @@ from ledger.tables.candidates import NO, choose, column_of
 from ledger.tables.cells import a_day, a_text, words
 from ledger.tables.faults import shown
 from ledger.tables.headings import is_foot, is_total, plain
-from ledger.tables.names import unit_named, without_own_place
 from ledger.tables.outsiders import listed_unit
 from ledger.tables.table import RowReading, TableReading
+from ledger.text.names import unit_named, without_own_place
 
 ACT = "reprimand.forward"
 COLUMNS = (

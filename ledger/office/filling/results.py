@@ -32,11 +32,11 @@ from ledger.tables.candidates import (
 )
 from ledger.tables.cells import a_day, a_text
 from ledger.tables.headings import plain
-from ledger.tables.names import is_collective, unit_in_head, unit_named
 from ledger.tables.paper_head import is_signing, paper_head
 from ledger.tables.personal import A_PERSON
 from ledger.tables.shorthand import AWARD_BEGINS, several
 from ledger.tables.table import RowReading, SheetLayout, TableReading
+from ledger.text.names import is_collective, unit_in_head, unit_named
 
 ACT = "results.record"
 COLUMNS = (

@@ -55,10 +55,10 @@ from ledger.rulebook.regulation import Regulation
 from ledger.tables.answers import Answers, Preview, answered
 from ledger.tables.cells import BadCell, a_text, points, typed_day
 from ledger.tables.file_table import FileRow, FileTable, TablePart
-from ledger.tables.names import spelling
 from ledger.tables.paper_head import paper_head
 from ledger.tables.summary.columns import REASON
 from ledger.tables.summary.rows import SummaryRow
+from ledger.text.names import spelling
 
 _MOST_BUTTONS = 12
 _SCHOOL_BEGINS = 8

@@ -51,8 +51,9 @@ from ledger.office.filling.table_papers import (
 from ledger.office.filling.totals import prose_totals
 from ledger.office.filling.typed_table import CELLS, PAPER
 from ledger.questions.organising.directory import bodies_of_kinds, names_now
+from ledger.questions.organising.season_names import years_of
 from ledger.tables.answers import Answers
-from ledger.tables.candidates import YES, choose, years_of
+from ledger.tables.candidates import YES, choose
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 from ledger.tables.outsiders import ask_about_outsiders

@@ -45,8 +45,9 @@ from ledger.tables.left_out import (
     with_unread_asked,
 )
 from ledger.tables.self_scores import SELF_SCORES
-from ledger.tables.sheets import Sheet, Sheets, UnreadableFile, letters
+from ledger.tables.sheets import Sheet, Sheets, letters
 from ledger.tables.table import TableReading, find_table
+from ledger.text.unreadable import UnreadableFile
 
 Content = tuple[str, Source]
 """A file's name, with what is read of it."""

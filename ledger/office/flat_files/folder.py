@@ -46,9 +46,9 @@ from ledger.office.season_files.files import (
     criteria_table,
     names_by_code,
 )
+from ledger.questions.organising.season_names import years_of
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.candidates import years_of
 from ledger.tables.cells import BadCell, Reader, a_code, a_text, words
 from ledger.tables.faults import FileFault, remark_on
 from ledger.tables.file_table import FileRow, FileTable, Layout, spare

@@ -14,7 +14,6 @@ from ledger.questions.scoring.standings import Standing, standings
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import words
 from ledger.tables.faults import shown
-from ledger.tables.names import suggestion, unit_named
 from ledger.tables.opening import open_sheets
 from ledger.tables.paper_head import other_year, years_in
 from ledger.tables.printed_sums import LOOK_AGAIN, on_line
@@ -22,6 +21,7 @@ from ledger.tables.sheets import Sheets
 from ledger.tables.summary.columns import LAYERS
 from ledger.tables.summary.group_headings import group_in_heading
 from ledger.tables.summary.rows import whole_summary
+from ledger.text.names import suggestion, unit_named
 
 _RANK = "thứ hạng"
 

@@ -40,12 +40,13 @@ from ledger.office.season_files.issued_criteria import (
     read_criteria,
 )
 from ledger.office.season_files.rules import of_type
+from ledger.questions.organising.season_names import years_of
 from ledger.rulebook.leadership import Leads
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import Summing
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.candidates import at_header, choose, column_of, remark, years_of
+from ledger.tables.candidates import at_header, choose, column_of, remark
 from ledger.tables.cells import (
     DAY,
     BadCell,
@@ -77,7 +78,7 @@ from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.score_forms import find_self_scores
 from ledger.tables.self_scores import FORM, SELF_SCORES
-from ledger.tables.sheets import Cell, Sheet, Sheets, UnreadableFile
+from ledger.tables.sheets import Cell, Sheet, Sheets
 from ledger.tables.table import (
     RowReading,
     TableReading,
@@ -86,7 +87,8 @@ from ledger.tables.table import (
     read_sheets,
     read_table,
 )
-from ledger.tables.text_files import decode
+from ledger.text.decoding import decode
+from ledger.text.unreadable import UnreadableFile
 
 SEASON = "season.toml"
 WHOLE_CLUSTER = "CHUNG"

@@ -28,7 +28,7 @@ from ledger.kernel.refusals import Faults, NotAllowed, Refused
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.office.season_files.plan import Plan
-from ledger.tables.damage import damage_typed
+from ledger.text.damage import damage_typed
 
 ALREADY = both(
     "sổ cái đã có dữ liệu nên không lập lại được; vai trò tiếp theo do quản trị cấp bằng lệnh "

@@ -30,7 +30,6 @@ from ledger.tables.candidates import (
     with_named_column,
 )
 from ledger.tables.cells import a_choice, a_code, a_criterion, a_text, bare_maximum, points, words
-from ledger.tables.damage import no_value
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import Column
 from ledger.tables.grids import IGNORED
@@ -47,6 +46,7 @@ from ledger.tables.printed_sums import LOOK_AGAIN, differs, figure
 from ledger.tables.self_scores import CAP, FORM
 from ledger.tables.sheets import Cell
 from ledger.tables.table import RowReading, SheetLayout, TableReading
+from ledger.text.damage import no_value
 
 
 @wraps(a_code, assigned=())

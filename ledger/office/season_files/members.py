@@ -40,9 +40,9 @@ from ledger.rulebook.binding import Binding, Names
 from ledger.tables.candidates import NO, YES, choose
 from ledger.tables.file_table import FileRow, FileTable
 from ledger.tables.headings import plain
-from ledger.tables.names import Namesakes, spelling
 from ledger.tables.printed_sums import LOOK_AGAIN
 from ledger.tables.table import TableReading
+from ledger.text.names import Namesakes, spelling
 
 ONE_DAY = timedelta(days=1)
 ELSEWHERE = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm"

@@ -59,11 +59,11 @@ from ledger.office.season_files.seasons import check_season
 from ledger.projections.directory import memberships
 from ledger.questions.organising.namesakes import names_in_use
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.damage import damage_typed
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.overruling import rulings_said
 from ledger.tables.printed_sums import LOOK_AGAIN, is_doubt
 from ledger.tables.self_scores import SELF_SCORES
+from ledger.text.damage import damage_typed
 
 _ORDER = {
     PurePath(name).stem: n for n, name in enumerate((SEASON, *(layout.file for layout in LAYOUTS)))

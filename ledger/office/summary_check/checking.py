@@ -11,14 +11,14 @@ from ledger.office.summary_check.sums import check_sums, total_of
 from ledger.office.summary_check.versions import check_changes
 from ledger.rulebook.regulation import Regulation
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.damage import no_value
 from ledger.tables.faults import FaultyFiles, FileFault, shown
 from ledger.tables.limits import MOST_ROWS_SHOWN, reading_in_time
-from ledger.tables.names import bare_name, spelling
 from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
-from ledger.tables.sheets import UnreadableFile
 from ledger.tables.summary.rows import NO_SUMMARY, ClusterSummary, SummaryRow, whole_summary
+from ledger.text.damage import no_value
+from ledger.text.names import bare_name, spelling
+from ledger.text.unreadable import UnreadableFile
 
 _SCHOOL = f"{spelling('trường')} "
 _NEEDED = "bảng mỗi dòng một đơn vị, có dòng tiêu đề, một cột tên và ít nhất một cột số"

@@ -7,8 +7,8 @@ from ledger.office.summary_check.findings import CheckedSummary, exactly
 from ledger.office.summary_check.sums import total_of
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
-from ledger.tables.names import bare_name
 from ledger.tables.summary.rows import SummaryRow, SummaryTable
+from ledger.text.names import bare_name
 
 _WORDS = {"award": "đề nghị khen thưởng", "grade": "xếp loại", "reason": "ghi chú"}
 

@@ -181,7 +181,8 @@ class PdfRevision:
                     self._digests[key] = self._digest(value.get_object())
                 return self._digests[key]
             case StreamObject() if value.get("/Subtype") == "/Image":
-                parts = b"image", self._digest({**value}), value._data  # noqa: SLF001 — decoding a scan is slow
+                # The base class gives the bytes as they are packed; decoding a scan is slow.
+                parts = b"image", self._digest({**value}), StreamObject.get_data(value)
             case StreamObject():
                 entries = {key: one for key, one in value.items() if key not in _PACKING}
                 parts = b"stream", self._digest(entries), value.get_data()

@@ -8,7 +8,7 @@ from ledger.aggregates.unit import UnitDissolved, UnitRegistered
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import councils_served, standing_bodies
-from ledger.tables.names import Namesakes
+from ledger.text.names import Namesakes
 
 _IN_USE = {
     "unit": """

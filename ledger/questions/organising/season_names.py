@@ -1,12 +1,12 @@
 """Query: the names by which the files of a season call its units (tên trong năm thi đua)."""
 
 from collections.abc import Iterable
+from datetime import date
 
 from ledger.aggregates.season import Season
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_in_season
-from ledger.tables.candidates import years_of
-from ledger.tables.names import SeasonNames
+from ledger.text.names import SeasonNames
 
 
 def season_names(ledger: Ledger, season: str, units: Iterable[str]) -> SeasonNames:
@@ -30,6 +30,11 @@ def season_years(ledger: Ledger, season: str) -> tuple[int, ...]:
     """Return the years that the titles of a season's files may name."""
     year = _season(ledger, season)
     return years_of(year.starts_on, year.ends_on)
+
+
+def years_of(starts_on: date | None, ends_on: date | None) -> tuple[int, ...]:
+    """Return the years of a season; none if its days are not known."""
+    return tuple(range(starts_on.year, ends_on.year + 1)) if starts_on and ends_on else ()
 
 
 def _season(ledger: Ledger, season: str) -> Season:

@@ -15,12 +15,10 @@ from ledger.kernel import patterns as re
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.candidates import NO, YES, choose, column_of, with_chosen_columns
 from ledger.tables.cells import BadCell, any_figure, points, words
-from ledger.tables.damage import no_value
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import Layout
 from ledger.tables.headings import is_figure, is_total, plain
 from ledger.tables.meant_rows import meant_rows, with_merged
-from ledger.tables.names import unit_named
 from ledger.tables.paper_head import is_signing
 from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, letters
 from ledger.tables.shorthand import AWARD_BEGINS, is_none
@@ -39,6 +37,8 @@ from ledger.tables.summary.columns import (
 from ledger.tables.summary.contents import MISSING, decimal_mark
 from ledger.tables.summary.stacked import stacked_tables
 from ledger.tables.table import TableReading, cell_at
+from ledger.text.damage import no_value
+from ledger.text.names import unit_named
 
 SAYS = (
     "là bảng tổng hợp của cụm, khối: mỗi dòng một đơn vị, điểm theo nhóm, nên không phải là điểm "

@@ -18,17 +18,18 @@ from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, r
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import regulation
 from ledger.rulebook.total_line import TOTAL_LINE
-from ledger.tables import Answers, UnreadableFile, open_sheets
+from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
 from ledger.tables.arithmetic import AS_WRITTEN
 from ledger.tables.faults import FileFault, questions_of
 from ledger.tables.left_out import row_words
-from ledger.tables.names import spelling
 from ledger.tables.overruling import overruled
 from ledger.tables.printed_sums import figure
 from ledger.tables.sheets import letters
 from ledger.tables.table import ask_for_missing, cell_at, read_sheets
 from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED
+from ledger.text.names import spelling
+from ledger.text.unreadable import UnreadableFile
 from tests.tables.generated.drafts import (
     MISTYPED,
     TABLES,

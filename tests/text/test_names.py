@@ -1,13 +1,10 @@
-"""Marks belong to a name, in every file that names a unit."""
+"""Marks belong to a name, wherever a text names a unit."""
 
 import unicodedata
 
 import pytest
 
-from ledger.tables import open_sheets
-from ledger.tables.issued import Issued
-from ledger.tables.names import SeasonNames, suggestion, unit_in_head, unit_named
-from ledger.tables.score_forms import find_self_scores
+from ledger.text.names import SeasonNames, suggestion, unit_in_head, unit_named
 
 UNITS = {
     "A": "UBND phường Mẫu Thành",
@@ -73,15 +70,6 @@ def test_a_name_that_two_units_had_in_one_season_is_only_suggested():
 )
 def test_the_head_of_a_form_names_a_unit_by_its_whole_name(head, title, code):
     assert unit_in_head([head], title, UNITS) == code
-
-
-def test_rows_of_a_name_with_other_marks_are_refused_with_a_suggestion():
-    sheets = open_sheets("diem.csv", "unit;code;points\nUBND phường Mẫu Thạnh;I.1;200\n".encode())
-    table = find_self_scores(sheets, Issued(UNITS, lambda _: []))
-    assert [fault.message.partition(", hoặc chọn --choose")[0] for fault in table.faults] == [
-        "«UBND phường Mẫu Thạnh» không đúng tên nào trong danh sách; chấp nhận: "
-        "«UBND phường Mẫu Thành» (mã A), nếu đúng là đơn vị này"
-    ]
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ import pytest
 
 from bench.calls import counting
 from ledger.kernel.values import numbers_cited
-from ledger.tables.cited_papers import read_note
+from ledger.text.cited_papers import read_note
 
 
 def said(note):

@@ -4,7 +4,7 @@ from itertools import product
 
 import pytest
 
-from ledger.tables.names import Namesakes
+from ledger.text.names import Namesakes
 
 SAME = [
     ("Tổ dân phố số 5", "TDP số 5"),

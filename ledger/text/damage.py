@@ -11,7 +11,7 @@ import unicodedata
 
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
-from ledger.tables.syllables import is_syllable, marked_words
+from ledger.text.syllables import is_syllable, marked_words
 
 SAVE_RIGHTLY = both(
     "lưu lại từ tệp gốc thành «CSV UTF-8» hoặc sổ tính .xlsx",
