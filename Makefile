@@ -76,15 +76,15 @@ newest: setup ## run «make test» and the ordinary PostgreSQL tests with the ne
 	$(MAKE) test PYTEST=.venv-newest/bin/pytest QUICK="($(QUICK)) or (database and not resting)"
 
 signals: setup ## measure the signals on twenty invented seasons, honest and with planted cases, and search for acts that change awards
-	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/audit/signals/test_planted.py tests/audit/signals/test_dishonest.py -k "twenty or whole"
+	VERIFY_LEDGERS=$(VERIFY_LEDGERS) $(PYTEST) -qs tests/inspection/signals/test_planted.py tests/inspection/signals/test_dishonest.py -k "twenty or whole"
 
 tables: setup ## read 2,250 generated tables and check 500 summaries (xlsx, docx, CSV), some with planted faults
 	$(PYTHON) -m tests.tables.generated
 
 bench: setup ## count statements, rows and calls against bench/counts.toml, and compare times with an earlier release
 	test -d $(AGAINST) || git clone -q --no-checkout . $(AGAINST)
-	git -C $(AGAINST) cat-file -e 57c0499f || git -C $(AGAINST) fetch -q
-	git -C $(AGAINST) checkout -q 57c0499f
+	git -C $(AGAINST) cat-file -e ac080052 || git -C $(AGAINST) fetch -q
+	git -C $(AGAINST) checkout -q ac080052
 	$(MAKE) -C $(AGAINST) setup
 	$(PYTHON) -m bench --against $(AGAINST)
 

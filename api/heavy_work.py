@@ -23,9 +23,9 @@ from starlette.routing import Route
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from api.problems import NotServed
+from ledger.desk.drafts.uploads import READING_TURN
 from ledger.journal.writers import IDLE_THREAD
 from ledger.kernel import patterns as re
-from ledger.office.desk.uploads import READING_TURN
 
 WAIT_SECONDS = 30
 """The longest wait for a turn; a proxy gives up on a request after a minute."""

@@ -39,14 +39,14 @@ from api.sign_in.keys import OLD_KEYS
 from api.switchboard.application import Switchboard, limits_of
 from api.workers import Reported, Workers, handed_over, taken_socket
 from ledger.exports.reporting.keeping import ReportKeeper
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.server.replication import waits_limited
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import in_chosen_language, marked
 from ledger.kernel.system_errors import why
 from ledger.ledger import Ledger
 from ledger.log.running import Running
-from ledger.office.desk.delivery import Delivering
+from ledger.mail.delivery import Delivering
 from ledger.operations.background_verification import BackgroundVerification
 from ledger.operations.bootstrap import (
     Addresses,

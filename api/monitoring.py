@@ -22,7 +22,7 @@ from api.sign_in.identity import Caller, Identity, NotLinked
 from api.sign_in.keys import KeysAway
 from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.ledger import DATABASE_AWAY
 from ledger.questions.organising.accounts import administers
 

@@ -15,21 +15,22 @@ from api.metrics import Metrics
 from api.sign_in.identity import Identity, identity
 from api.sign_in.keys import KeysAway
 from api.tracebacks import written
+from ledger.accounts import person_choice
 from ledger.acts.administering.log import begin_by_itself
 from ledger.audit.evidence.findings import TAMPERED
 from ledger.audit.verification import Request
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
+from ledger.journal.checking.verdict import with_advice
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.postgres import MendFirst, ServerUnavailable
-from ledger.journal.verdict import with_advice
 from ledger.kernel.bilingual import both, english_of, joined
 from ledger.kernel.chosen_language import marked, message_of
 from ledger.kernel.system_errors import given_back, in_words
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.guard import LastEntryDiffers
 from ledger.log.running import RunningLog
-from ledger.office.desk import delivery, person_choice
-from ledger.office.desk.delivery import Mail, MailUnusable
+from ledger.mail import delivery
+from ledger.mail.delivery import Mail, MailUnusable
 from ledger.operations.bootstrap import (
     POOL_SIZE,
     Addresses,

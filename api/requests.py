@@ -25,7 +25,7 @@ from api.problems import RETRY_AFTER_SECONDS, problem, respond
 from api.sign_in.guard import SAFE
 from api.sign_in.keys import KeysAway
 from api.tracebacks import place, written
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel import patterns as re
 from ledger.kernel.chosen_language import message_of
 from ledger.kernel.values import VIETNAM

@@ -20,8 +20,8 @@ from urllib.parse import urlencode
 
 from api.sign_in.sessions import COOKIE
 from bench.bare import bare_seconds
+from bench.moved import sessions
 from bench.season import YEAR, Served, leaves, person, served
-from ledger.office.desk import sessions
 
 _BARE_LOOPS = 80
 _IDLE = 4.0

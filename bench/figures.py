@@ -11,7 +11,7 @@ from bench.office import CLUSTER_OF
 from bench.questions import Asked, asking, of_season
 from bench.serving import MANY, engine, load
 from bench.stage import Invented, Stage
-from ledger.audit.signals.query import signals
+from ledger.public import signals
 from ledger.questions.working_year.calendar import findings_of_season
 
 Work = Callable[[Stage], Steps]

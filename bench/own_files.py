@@ -7,12 +7,11 @@ from functools import partial
 from pathlib import Path
 
 from bench.counting import Steps
+from bench.moved import season_files, whole_file
 from bench.season import STANDING
 from bench.signing import KEYS
 from bench.stage import Stage
 from ledger.ledger import Ledger
-from ledger.office.filling.whole_file import WholeFile
-from ledger.office.season_files import init, season_load
 from ledger.operations.bootstrap import open_ledger
 
 _EXAMPLE = Path(__file__).resolve().parents[1] / "examples/season"
@@ -40,16 +39,16 @@ def loading(size: int, stage: Stage) -> Steps:
         papers += [(name, _copied(_EXAMPLE / "papers" / name, some)) for some in each]
 
     def record(ledger: Ledger, files: Path) -> None:
-        season_load(ledger, files, by=STANDING)
+        season_files.season_load(ledger, files, by=STANDING)
         for name, content in papers:
-            if not WholeFile(name, content).record(ledger, STANDING):
+            if not whole_file.WholeFile(name, content).record(ledger, STANDING):
                 raise AssertionError(f"{name} was not recorded")
 
     while True:
         with stage.copy() as new, closing(open_ledger(new.owner, KEYS)) as ledger:
             for file in _EXAMPLE.glob("*.*"):
                 (new.directory / file.name).write_bytes(_copied(file, clusters))
-            init(
+            season_files.init(
                 ledger, person=STANDING.person, body=STANDING.body, from_day=date(2024, 1, 1),
                 is_clerk=True, bodies=_BODIES,
             )  # fmt: skip

@@ -30,12 +30,12 @@ import psycopg
 from bench.clients import Address, Answered, answered, expect, request
 from bench.ground import run_directory
 from bench.memory import held_kib
+from bench.moved import sessions
 from bench.season import running
 from ledger import demo
 from ledger.demo.places import SEASON
 from ledger.journal.server.embedded import embedded
 from ledger.journal.server.postmaster import Postmaster
-from ledger.office.desk import sessions
 from ledger.operations.bootstrap import addresses, keyring, open_log
 from ledger.operations.bootstrap.opening import configured
 from ledger.operations.bootstrap.reports import report_keeper

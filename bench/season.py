@@ -14,11 +14,11 @@ from typing import NamedTuple
 
 from api.sign_in.demo_issuer import demo_issuer
 from bench.clients import Address
+from bench.moved import season_files
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.office.season_files import init, season_load
 from ledger.operations.bootstrap import addresses, keyring, open_ledger, promises
 from ledger.settings import Settings
 
@@ -96,13 +96,13 @@ def running(
 
 def open_season(ledger: Ledger, units: int) -> list[str]:
     """Record a season with its people in an empty ledger; return the codes of its units."""
-    init(ledger, person=ADMIN.person, body=ADMIN.body, from_day=_FIRST)
+    season_files.init(ledger, person=ADMIN.person, body=ADMIN.body, from_day=_FIRST)
     roles = [(STANDING.person, STANDING.body, Role.STANDING_BODY)]
     codes = [f"P{n:04d}" for n in range(1, units + 1)]
     grant(ledger, roles)
     with tempfile.TemporaryDirectory() as directory:
         write_files(Path(directory), codes)
-        season_load(ledger, Path(directory), by=STANDING)
+        season_files.season_load(ledger, Path(directory), by=STANDING)
     put(
         ledger,
         "body.register",

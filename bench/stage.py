@@ -10,10 +10,11 @@ from typing import Literal
 import psycopg
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
-from bench import office, read_check, season
+from bench import office, season
 from bench.ground import Ground, another
 from bench.history import settle, store
 from bench.invented.ledgers import InventedLedgers
+from bench.moved import checked_reads
 from bench.office import Size
 from bench.signing import KEY
 from ledger.journal.event_rows import last_position
@@ -80,7 +81,7 @@ class Stage:
 
 def forget_events() -> None:
     """Empty this process's caches of decoded events and folded states."""
-    read_check.forget_events()
+    checked_reads.forget_events()
     _FOLDED.clear()
 
 

@@ -12,10 +12,11 @@ from typing import Any, NamedTuple, Self, TypeVar
 from psycopg import Connection
 
 from ledger.aggregates.criteria import CriteriaSetIssued
-from ledger.journal import document_files
 from ledger.journal.application import LedgerApplication, bound
-from ledger.journal.certificates import Certificates
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.beside import document_files
+from ledger.journal.beside.certificates import Certificates
+from ledger.journal.beside.names import StoredName, names
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.clock import Clocks
 from ledger.journal.event_rows import MOMENT
 from ledger.journal.history_marks import OfThisHistory
@@ -23,7 +24,6 @@ from ledger.journal.inserting import Command
 from ledger.journal.journal import Cut, Journal, fingerprint
 from ledger.journal.kept import Kept
 from ledger.journal.mapper import Mandate, canonical
-from ledger.journal.names import StoredName, names
 from ledger.journal.reads import ANY, all_under, note
 from ledger.journal.reckoning import Reckoning
 from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder

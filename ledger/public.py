@@ -16,11 +16,13 @@ from ledger.acts import act as acts
 from ledger.acts import submitting
 from ledger.audit.evidence.findings import BundleFindings
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
-from ledger.audit.signals.query import signals
 from ledger.audit.verification import VerificationResult, verify_ledger
+from ledger.desk.signing.papers import with_outdated
+from ledger.importing.season_files.founding import init
+from ledger.inspection.signals.query import signals
 from ledger.journal.application import LedgerApplication
 from ledger.journal.batches import Batch, BatchProjection, BatchRunner, BatchView
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.clock import ClockWrong
 from ledger.journal.journal import Receipt
 from ledger.journal.notifications import HistoryChanged
@@ -41,8 +43,6 @@ from ledger.kernel.refusals import (
 )
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
-from ledger.office.desk.papers import with_outdated
-from ledger.office.season_files.founding import init
 from ledger.operations import bootstrap
 from ledger.operations.bootstrap.opening import addresses, configured
 from ledger.operations.bootstrap.read_check import configured_read_check

@@ -16,8 +16,8 @@ from contextlib import closing
 from datetime import date
 
 from ledger.acts.act import ACTIONS
+from ledger.importing.season_files import init
 from ledger.journal.journal import Receipt
-from ledger.office.season_files import init
 from ledger.rulebook.tariffs import TARIFF_LINE
 from tests.acts.conftest import Office, actor
 from tests.conftest import Stand, built

@@ -23,14 +23,8 @@ from api.desk.forms.sent import Sent
 from api.desk.hats import Hat
 from api.desk.previews import ShownPreview, back_to, said_about
 from api.pages.rendering import Page, render
-from ledger.exports.workbooks.sheet import XLSX
-from ledger.kernel.actors import Role
-from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
-from ledger.kernel.values import position_written
-from ledger.ledger import Ledger
-from ledger.office.desk import shared, uploads
-from ledger.office.desk.form_fields import FormField
-from ledger.office.desk.office_files import (
+from ledger.desk.drafts import shared, uploads
+from ledger.desk.drafts.office_files import (
     FORM,
     KEPT_DAYS,
     OfficeFile,
@@ -38,16 +32,22 @@ from ledger.office.desk.office_files import (
     office_file,
     remove_file,
 )
-from ledger.office.desk.overtaking import changes_since
-from ledger.office.filling.filled_form import DEFAULT
-from ledger.office.filling.inbox import GLANCE, read_with, tell_waiting
-from ledger.office.filling.recognising import UNITS
-from ledger.office.filling.table_papers import KEEPS, keeping_offer
+from ledger.desk.drafts.overtaking import changes_since
+from ledger.desk.forms.form_fields import FormField
+from ledger.exports.workbooks.sheet import XLSX
+from ledger.importing.documents.filled_form import DEFAULT
+from ledger.importing.documents.inbox import GLANCE, read_with, tell_waiting
+from ledger.importing.documents.recognising import UNITS
+from ledger.importing.documents.table_papers import KEEPS, keeping_offer
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
+from ledger.kernel.values import position_written
+from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
 from ledger.tables.answers import Answers, Preview, answered
 from ledger.tables.candidates import NO, YES, name_asked
 from ledger.tables.faults import FileFault
-from ledger.tables.limits import MEGABYTE, MOST_BYTES, reading_in_time
+from ledger.tables.files.limits import MEGABYTE, MOST_BYTES, reading_in_time
 from ledger.tables.noted import with_notes
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]

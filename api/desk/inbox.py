@@ -16,14 +16,11 @@ from api.desk.office_files import Received
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import is_open
-from ledger.kernel.refusals import Invalid, Unknown
-from ledger.ledger import Ledger
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.office_files import explain, office_file, remove_file, take_file_as
-from ledger.office.desk.represented import represented
-from ledger.office.filling import proposals, ratings, reprimands, reviews
-from ledger.office.filling.council_minutes import is_minutes, ruling_on, vote_on_ruling
-from ledger.office.filling.inbox import (
+from ledger.desk.drafts.office_files import explain, office_file, remove_file, take_file_as
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.represented import represented
+from ledger.importing.documents import proposals, ratings, reprimands
+from ledger.importing.documents.inbox import (
     GLANCE,
     DroppedFile,
     drop_files,
@@ -31,9 +28,10 @@ from ledger.office.filling.inbox import (
     paragraphs,
     waiting_files,
 )
-from ledger.office.filling.letter_fields import quoted, ruled_points, suggested_fields
-from ledger.office.filling.letters import disagreement_begun
-from ledger.office.filling.recognising import (
+from ledger.importing.documents.letter_fields import quoted, ruled_points, suggested_fields
+from ledger.importing.documents.letters import disagreement_begun
+from ledger.importing.documents.minutes.council_minutes import is_minutes, ruling_on, vote_on_ruling
+from ledger.importing.documents.recognising import (
     DISAGREEMENT,
     HOLDS,
     LETTERS,
@@ -42,8 +40,11 @@ from ledger.office.filling.recognising import (
     UNITS,
     FileGlance,
 )
-from ledger.office.filling.self_scores import ONE
-from ledger.office.filling.table_papers import as_letter, from_heads
+from ledger.importing.documents.scores import reviews
+from ledger.importing.documents.scores.self_scores import ONE
+from ledger.importing.documents.table_papers import as_letter, from_heads
+from ledger.kernel.refusals import Invalid, Unknown
+from ledger.ledger import Ledger
 from ledger.questions.organising.directory import council_of, names_now
 
 router = page_router("/desk/{hat}")

@@ -22,14 +22,14 @@ from api.desk.hats import Hat, Worn
 from api.desk.understood_file import UnderstoodFile, file_kind
 from api.pages.rendering import ENVIRONMENT, Page, render
 from api.problems import NotServed
+from ledger.desk.drafts.office_files import keep_file
+from ledger.desk.forms.choices import Choices
 from ledger.exports.workbooks.sheet import workbook
+from ledger.importing.documents import KINDS, FileKind
+from ledger.importing.documents.inbox import sheets_or_fault
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.office_files import keep_file
-from ledger.office.filling import KINDS, FileKind
-from ledger.office.filling.inbox import sheets_or_fault
 from ledger.questions.organising.directory import names_now
-from ledger.tables.limits import MEGABYTE, MOST_BYTES
+from ledger.tables.files.limits import MEGABYTE, MOST_BYTES
 
 ENVIRONMENT.globals["filled_from_files"] = KINDS
 

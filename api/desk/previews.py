@@ -6,18 +6,18 @@ from typing import NamedTuple, TypeVar
 from urllib.parse import urlencode
 
 from api.desk.forms.sent import Sent
+from ledger.importing.documents.filled_form import DEFAULT
 from ledger.kernel import patterns as re
 from ledger.kernel.values import position_written
-from ledger.office.filling.filled_form import DEFAULT
 from ledger.tables.answers import Preview, answers_in
 from ledger.tables.candidates import YES
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, questions_of, shown
+from ledger.tables.files.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.grids import IGNORED, ROW_ROLES
 from ledger.tables.headings import plain
 from ledger.tables.overruling import EMPTIED, not_followed, rulings_said
 from ledger.tables.questions import NAMES, RULING, TICKS, FileQuestion
-from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.table import cell_at
 
 T = TypeVar("T")

@@ -18,14 +18,9 @@ from api.desk.forms.sent import Sent
 from api.desk.forms.sheets import SHEETS, action_for
 from api.desk.forms.slips import action_of
 from api.desk.forms.trying import tried
-from ledger.kernel import patterns as re
-from ledger.kernel.refusals import Unknown
-from ledger.ledger import Ledger
-from ledger.office.desk import forms, shared, uploads
-from ledger.office.desk.days import DAY, overdue
-from ledger.office.desk.form_fields import FormField
-from ledger.office.desk.forms import Form, Typed, with_values
-from ledger.office.desk.office_files import (
+from ledger.desk.drafts import forms, shared, uploads
+from ledger.desk.drafts.forms import Form, Typed, with_values
+from ledger.desk.drafts.office_files import (
     FORM,
     PLANNED,
     SUPPOSED,
@@ -33,20 +28,18 @@ from ledger.office.desk.office_files import (
     explain,
     release_files,
 )
-from ledger.office.filling import (
-    IGNORED,
-    KINDS,
-    FileKind,
-    FilledForm,
-    proposals,
-    reviews,
-    self_scores,
-)
-from ledger.office.filling.assumptions import assumptions
-from ledger.office.filling.recognising import FileGlance
-from ledger.office.filling.refilling import rows_changed, without_changes
-from ledger.office.filling.table_papers import KEEPS, as_paper
-from ledger.office.filling.understanding import NO_DAY, UnderstoodTable, with_reason
+from ledger.desk.forms.days import DAY, overdue
+from ledger.desk.forms.form_fields import FormField
+from ledger.importing.documents import IGNORED, KINDS, FileKind, FilledForm, proposals
+from ledger.importing.documents.assumptions import assumptions
+from ledger.importing.documents.recognising import FileGlance
+from ledger.importing.documents.refilling import rows_changed, without_changes
+from ledger.importing.documents.scores import reviews, self_scores
+from ledger.importing.documents.table_papers import KEEPS, as_paper
+from ledger.importing.documents.understanding import NO_DAY, UnderstoodTable, with_reason
+from ledger.kernel import patterns as re
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FileFault

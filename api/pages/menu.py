@@ -7,10 +7,10 @@ from typing import NamedTuple
 from starlette.requests import Request
 
 from api.sign_in.identity import Caller
+from ledger.inspection.case_files.cases import INSPECTING
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.office.case_files.cases import INSPECTING
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import directory, season_in_words
 from ledger.questions.organising.officials import official_names

@@ -14,11 +14,11 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.guard import allows
 from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import Scope
+from ledger.desk.correcting.mending import body_yet_to_object
+from ledger.desk.forms.next_steps import event_subject
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.ledger import Ledger
-from ledger.office.desk.mending import body_yet_to_object
-from ledger.office.desk.next_steps import event_subject
 from ledger.questions.organising.directory import council_of, names_now, standing_bodies
 from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
 from ledger.questions.owed.terms import Debt

@@ -9,8 +9,8 @@ from starlette.responses import Response
 from api.asking import Asked, page_router
 from api.downloads import download
 from api.pages.rendering import Page, render
+from ledger.desk.forms.adoptions import regulations_named
 from ledger.kernel.values import Code
-from ledger.office.desk.adoptions import regulations_named
 from ledger.questions.organising.directory import directory, names_now
 from ledger.questions.organising.regulation_change import rules_compared, wording_compared
 from ledger.questions.organising.regulations import regulation_list, regulation_view

@@ -35,10 +35,25 @@ from ledger.aggregates.award.terms import body_name
 from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.paper import paper_code
 from ledger.aggregates.reprimand import batch_named
-from ledger.audit.signals.overriding import EFFECT_KINDS
+from ledger.desk.correcting.corrected import corrections_said, replacement
+from ledger.desk.correcting.mending import (
+    COMPUTED,
+    entry_of,
+    is_locked_for,
+    may_only_void,
+    meant_by,
+    origin_of,
+    role_to_mend,
+    role_to_restore,
+    undone_by,
+)
+from ledger.desk.drafts.overtaking import overtaking_changes
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.exports.documents.period_facts import why_no_report
-from ledger.journal.checked_reads import Damaged
+from ledger.importing.documents.inbox import DroppedFile, waiting_files
+from ledger.inspection.case_files.cases import inspecting_as
+from ledger.inspection.signals.overriding import EFFECT_KINDS
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import EnteredInError
@@ -54,21 +69,6 @@ from ledger.kernel.values import (
     viet_whole,
 )
 from ledger.ledger import Ledger
-from ledger.office.case_files.cases import inspecting_as
-from ledger.office.desk.corrected import corrections_said, replacement
-from ledger.office.desk.mending import (
-    COMPUTED,
-    entry_of,
-    is_locked_for,
-    may_only_void,
-    meant_by,
-    origin_of,
-    role_to_mend,
-    role_to_restore,
-    undone_by,
-)
-from ledger.office.desk.overtaking import overtaking_changes
-from ledger.office.filling.inbox import DroppedFile, waiting_files
 from ledger.proofs.paper_signatures.verdicts import FAULTY, PAPER_VERDICTS
 from ledger.questions.answer import CutTold, EventTold
 from ledger.questions.cuts import IsoDay, WrittenMoment

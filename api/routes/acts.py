@@ -30,6 +30,7 @@ from api.samples import samples_of
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.submitting import put
+from ledger.desk.signing.papers import with_outdated
 from ledger.journal.journal import Receipt
 from ledger.kernel.bilingual import english_of
 from ledger.kernel.events import AnyRecorded
@@ -38,7 +39,6 @@ from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.log.view import Proven
-from ledger.office.desk.papers import with_outdated
 from ledger.proofs.signing.promises import PromisesBroken
 from ledger.questions.inspecting.proof import ProofTold, awaited
 

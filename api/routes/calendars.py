@@ -12,8 +12,8 @@ from api.contract import READ, errors, headers
 from api.routes.units import Cluster, Season, Unit
 from ledger.acts.policy import may_read
 from ledger.aggregates.calendar_feed import SECRET_LENGTH
-from ledger.audit.signals.override_list import OverrideFilter, OverridesView, overrides
-from ledger.audit.signals.query import SignalsView, signals
+from ledger.inspection.signals.override_list import OverrideFilter, OverridesView, overrides
+from ledger.inspection.signals.query import SignalsView, signals
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
 from ledger.questions.awarding.outcome_changes import OutcomeChanges, outcome_changes

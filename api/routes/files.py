@@ -11,9 +11,9 @@ from api.bodies import content, expect_type
 from api.contract import errors, headers
 from api.problems import NotServed
 from ledger.acts.policy import acts_as
+from ledger.desk.drafts.paper_files import FILE_BYTES, KINDS, ZIP, is_of_kind
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import Value
-from ledger.office.desk.paper_files import FILE_BYTES, KINDS, ZIP, is_of_kind
 from ledger.questions.inspecting.signatures import SignaturesView, file_signatures
 from ledger.questions.inspecting.withheld_files import expect_not_withheld
 

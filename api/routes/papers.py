@@ -14,6 +14,8 @@ from api.bodies import Route, strict_json
 from api.contract import READ, Responses, errors, headers
 from api.downloads import dated_name, download
 from api.routes.units import Cluster, Season
+from ledger.desk.signing import letterheads, paper_drafts, papers
+from ledger.desk.signing.papers import IssuedPaper
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.folder import ZIP, meeting_folder, plain_name
 from ledger.exports.documents.kinds import PaperKind
@@ -28,8 +30,6 @@ from ledger.kernel.fields import Called
 from ledger.kernel.refusals import LedgerError, Refused
 from ledger.kernel.values import Code, PastDay, Sha256, Text, Value
 from ledger.ledger import Ledger
-from ledger.office.desk import letterheads, paper_drafts, papers
-from ledger.office.desk.papers import IssuedPaper
 
 Format = Literal["pdf", "docx"]
 

@@ -15,8 +15,8 @@ from urllib.parse import urlsplit
 from starlette.datastructures import Headers
 from starlette.requests import Request
 
+from ledger.accounts import person_choice
 from ledger.ledger import Ledger
-from ledger.office.desk import person_choice
 
 _BY_PROXIES = frozenset(
     {

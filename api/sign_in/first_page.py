@@ -18,13 +18,13 @@ from api.pages.rendering import Page, render
 from api.sign_in.entrance import enter
 from api.sign_in.identity import Identity
 from api.sign_in.passwords import Typed, faults_of
+from ledger.accounts import local_accounts
+from ledger.importing.enrolment.officials import checked_name
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Conflict, Faults, Refused, Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk import local_accounts
-from ledger.office.enrolment.officials import checked_name
 from ledger.operations.first_start.address import PATH, forget_used, opens
 from ledger.operations.first_start.first_sign_in import admitted_by, end_address
 from ledger.operations.first_start.office_founding import found_office

@@ -25,10 +25,10 @@ from api.sign_in.keys import KeysAway
 from api.sign_in.programs import CHALLENGE, navigates, offers_acting_pass, pass_in, pass_opens
 from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
+from ledger.accounts.passes.secret import PREFIX, admitted
 from ledger.acts.policy import may_read
 from ledger.kernel.actors import PASS_IN_USE, ActingPass
 from ledger.ledger import DATABASE_AWAY, Ledger
-from ledger.office.reading_passes.secret import PREFIX, admitted
 
 OPEN = frozenset(
     {"/", "/sign-in", "/healthz", "/readyz", "/openapi.json", "/docs", "/v1/assessments"}

@@ -16,11 +16,11 @@ from api.sign_in.keys import keys_at
 from api.sign_in.provider import Provider
 from api.sign_in.sessions import BrowserSessions
 from api.sign_in.tokens import Issuer, Keys, Unauthenticated, proven
+from ledger.accounts.local_accounts import LOCAL
 from ledger.kernel.actors import ActingPass
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import marked
 from ledger.ledger import Ledger
-from ledger.office.desk.local_accounts import LOCAL
 from ledger.questions.organising import accounts
 from ledger.settings import Settings
 

@@ -14,10 +14,10 @@ from api.bodies import Route
 from api.pages.rendering import Page, render
 from api.sign_in.cookies import own_cookies
 from api.sign_in.sessions import session_id
+from ledger.accounts import sessions
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.office.desk import sessions
 from ledger.questions.organising.present_roles import at_work
 
 router = APIRouter(prefix="/sessions", include_in_schema=False, route_class=Route)

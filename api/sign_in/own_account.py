@@ -12,11 +12,12 @@ from api.pages.qr_codes import qr_picture
 from api.pages.rendering import Page, render
 from api.sign_in.entrance import enter
 from api.sign_in.passwords import Typed, faults_of
+from ledger.accounts import local_accounts, one_time_codes
+from ledger.accounts.guesses import TooSoon
+from ledger.accounts.passes.overview import own_passes, revoke_own
 from ledger.kernel.refusals import Refused
 from ledger.ledger import Ledger
-from ledger.office.desk import letters, local_accounts, one_time_codes
-from ledger.office.desk.guesses import TooSoon
-from ledger.office.reading_passes.overview import own_passes, revoke_own
+from ledger.mail import letters
 
 router = APIRouter(prefix="/account", include_in_schema=False, route_class=Route)
 

@@ -18,8 +18,8 @@ from api.sign_in.cookies import OWN, over_tls, own_cookies
 from api.sign_in.entrance import CALLBACK, LEFT, callback, enter, own_path
 from api.sign_in.identity import Identity
 from api.sign_in.provider import Attempt, NotSignedIn, Provider, ProviderAway
+from ledger.accounts import local_accounts
 from ledger.ledger import Ledger
-from ledger.office.desk import local_accounts
 from ledger.questions.organising.directory import directory, names_now, people
 
 router = APIRouter(prefix="/sign-in", include_in_schema=False)

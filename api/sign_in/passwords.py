@@ -15,10 +15,10 @@ from api.bodies import Route
 from api.pages.rendering import Page, render
 from api.sign_in.cookies import over_tls
 from api.sign_in.entrance import enter, own_path
+from ledger.accounts import local_accounts
+from ledger.accounts.guesses import KNOWN_DAYS, TooSoon
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
-from ledger.office.desk import local_accounts
-from ledger.office.desk.guesses import KNOWN_DAYS, TooSoon
 from ledger.questions.organising.officials import official_called
 
 router = APIRouter(prefix="/sign-in", include_in_schema=False, route_class=Route)

@@ -8,8 +8,8 @@ from base64 import b64decode
 
 from starlette.requests import Request
 
+from ledger.accounts.passes.secret import PREFIX
 from ledger.kernel import patterns as re
-from ledger.office.reading_passes.secret import PREFIX
 
 CHALLENGE = 'Basic realm="thidua"'
 """Excel and Power BI can keep a password, but not a bearer token."""

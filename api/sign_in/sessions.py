@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 
 from api.sign_in.cookies import OWN
+from ledger.accounts import sessions
+from ledger.accounts.sessions import Holder
 from ledger.ledger import Ledger
-from ledger.office.desk import sessions
-from ledger.office.desk.sessions import Holder
 
 COOKIE = "thidua-session"
 SECURE_COOKIE = f"{OWN}{COOKIE}"

@@ -11,7 +11,7 @@ from starlette.responses import Response
 from api.asking import Asked
 from api.pages.rendering import Page, render
 from ledger.kernel.refusals import Unknown
-from ledger.office.desk import letters
+from ledger.mail import letters
 
 router = APIRouter(prefix=letters.STOP_PATH, include_in_schema=False)
 

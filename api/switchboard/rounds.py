@@ -26,7 +26,7 @@ from api.switchboard.ledgers import (
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.running import RunningLog
-from ledger.office.desk.delivery import post
+from ledger.mail.delivery import post
 from ledger.operations.bootstrap import (
     CannotRun,
     keyring,

@@ -20,6 +20,7 @@ from bench.invented.honest import (
     file_of,
     rosters,
 )
+from bench.moved import season_files
 from bench.season import ADMIN, STANDING, person, write_table
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
@@ -29,7 +30,6 @@ from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.office.season_files import init, season_load
 from ledger.rulebook.regulation import regulation
 
 _OFFICE = Actor(person="van-phong", body="VP", role=Role.OFFICE)
@@ -44,7 +44,7 @@ _REASON = "Theo minh chứng đã đối chiếu"
 def found(owner: Ledger, sizes: Sequence[int], season: str = SEASON) -> None:
     """Record what all seasons of these sizes share: units, criteria, people, files, quotas."""
     clusters, first = rosters(sizes), date(int(season), 1, 1)
-    init(owner, person=ADMIN.person, body=ADMIN.body, from_day=first)
+    season_files.init(owner, person=ADMIN.person, body=ADMIN.body, from_day=first)
     _grant(owner, STANDING, season)
     _load(owner, clusters, season, season)
     for by in (_OFFICE, _DISTRICT):
@@ -298,4 +298,4 @@ def _load(owner: Ledger, clusters: dict[str, list[str]], season: str, founded: s
         Path(directory, "season.toml").write_text(toml, "utf-8")
         for (name, head), rows in tables.items():
             write_table(Path(directory, f"{name}.csv"), head, rows)
-        season_load(owner, Path(directory), by=STANDING)
+        season_files.season_load(owner, Path(directory), by=STANDING)

@@ -21,7 +21,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import is_early, lines_set
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.season import Season, SeasonOpened
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.bilingual import both

@@ -3,7 +3,7 @@
     AccountLinked -> AccountUnlinked
 
 An account's identity (issuer and subject) must be erasable, so it is stored in a table outside the
-journal (`ledger.journal.accounts`). Events hold only its "mark": a hash salted with bytes from that
+journal (`ledger.journal.beside.accounts`). Events hold only its "mark": a hash salted from that
 row. A forged or changed row is therefore detected, and erasing the row leaves nothing that
 identifies the account.
 Stream: `account/<person>`.

@@ -2,7 +2,7 @@
 
     PersonNamed | NameErased
 
-Names must be erasable, so they are stored outside the journal (`ledger.journal.names`). The
+Names must be erasable, so they are stored outside the journal (`ledger.journal.beside.names`). The
 person's code is in the erasable part of these events, as in all other events. Erasure is final, and
 requires a law, a reason and a document. Stream: `name-register/<council>`.
 """

@@ -1,1 +1,1 @@
-"""Tools for inspectors: warning signals, evidence bundles, and verification of a ledger."""
+"""Prove that a ledger is unchanged: its verification, and evidence bundles for outsiders."""

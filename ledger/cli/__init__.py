@@ -98,11 +98,11 @@ def _why_not_run(error: Exception) -> str | None:
     Return None for any other exception, which indicates a bug.
     """
     # These load the whole ledger, which not every command needs.
-    from ledger.journal.checked_reads import Damaged  # noqa: PLC0415
+    from ledger.journal.checking.checked_reads import Damaged  # noqa: PLC0415
+    from ledger.journal.checking.verdict import with_advice  # noqa: PLC0415
     from ledger.journal.clock import ClockWrong  # noqa: PLC0415
     from ledger.journal.migrations import EditedMigration  # noqa: PLC0415
     from ledger.journal.server.embedded import ServerUnavailable  # noqa: PLC0415
-    from ledger.journal.verdict import with_advice  # noqa: PLC0415
     from ledger.journal.writers import Busy  # noqa: PLC0415
     from ledger.ledger import DATABASE_AWAY  # noqa: PLC0415
     from ledger.operations.bootstrap import CannotRun, KeyUnusable  # noqa: PLC0415

@@ -17,6 +17,9 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.typed_fields import path_from
 from ledger.cli.console import text_of
 from ledger.cli.writing import paper_file, submit, with_files
+from ledger.desk.drafts.paper_files import SentFile
+from ledger.importing.documents import proposals
+from ledger.importing.documents.recognising import FileGlance
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import voided
@@ -24,9 +27,6 @@ from ledger.kernel.json_input import FaultyInput, judged
 from ledger.kernel.refusals import Invalid, KeyReused, Refused
 from ledger.kernel.system_errors import is_there
 from ledger.ledger import Ledger
-from ledger.office.desk.paper_files import SentFile
-from ledger.office.filling import proposals
-from ledger.office.filling.recognising import FileGlance
 
 TURN = FileGlance(kind=proposals.BALLOT).turn
 """Its place among files: after what sets scores and ratings, before the steps to an award."""

@@ -10,14 +10,14 @@ import typer
 from ledger.cli.console import complain, content_of, say
 from ledger.cli.output_files import Replace, write_files
 from ledger.cli.screen import All, is_brief, show
+from ledger.importing.summary_check.awards import typed_award, typed_rules
+from ledger.importing.summary_check.checking import check_files, conclusion, extent
+from ledger.importing.summary_check.findings import REMARKS, CheckedSummary, notes_on
 from ledger.kernel.refusals import Invalid, Unknown
-from ledger.office.summary_check.awards import typed_award, typed_rules
-from ledger.office.summary_check.checking import check_files, conclusion, extent
-from ledger.office.summary_check.findings import REMARKS, CheckedSummary, notes_on
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
 from ledger.tables.answers import Answers, parse_choices
-from ledger.tables.limits import READ_BYTES
+from ledger.tables.files.limits import READ_BYTES
 
 _UNREADABLE = 2
 

@@ -48,12 +48,12 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
     replace: Replace = False,
 ) -> None:
     """Ghi dự thảo một văn bản, biểu mẫu ra tệp PDF hoặc Word."""
+    from ledger.desk.signing.paper_drafts import citing, drafted_as  # noqa: PLC0415
+    from ledger.desk.signing.papers import drawing  # noqa: PLC0415 — other commands need no office files
     from ledger.exports.documents.drawing import WantedPaper  # noqa: PLC0415
     from ledger.exports.documents.folder import plain_name  # noqa: PLC0415
     from ledger.exports.documents.printing import printed  # noqa: PLC0415
     from ledger.exports.documents.word import written  # noqa: PLC0415
-    from ledger.office.desk.paper_drafts import citing, drafted_as  # noqa: PLC0415
-    from ledger.office.desk.papers import drawing  # noqa: PLC0415 — other commands need no office files
 
     if word and not kind.trait.word:
         raise Refused(f"{kind.trait.viet} chỉ có bản PDF")
@@ -89,8 +89,8 @@ def meeting_papers_command(
     replace: Replace = False,
 ) -> None:
     """Ghi cả bộ hồ sơ họp của một cụm, khối ra một tệp zip."""
+    from ledger.desk.signing.papers import drawing  # noqa: PLC0415 — other commands need no office files
     from ledger.exports.documents.folder import meeting_folder, plain_name  # noqa: PLC0415
-    from ledger.office.desk.papers import drawing  # noqa: PLC0415 — other commands need no office files
 
     with opened() as ledger:
         drawn = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))

@@ -120,7 +120,7 @@ def day(given: datetime | None) -> date | None:
 
 def actor(given: str, ledger: Ledger | None = None) -> Actor:
     """Return the actor in `--as`, by code or by a login of the ledger. BadParameter."""
-    from ledger.office.desk.local_accounts import person_called  # noqa: PLC0415 — it loads acts
+    from ledger.accounts.local_accounts import person_called  # noqa: PLC0415 — it loads acts
 
     parts = given.rsplit(":", 2)
     roles = [role.value for role in Role]

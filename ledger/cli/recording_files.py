@@ -16,17 +16,17 @@ from ledger.cli.opening import As, actor, opened, recording
 from ledger.cli.pasting import again_with, pasteable
 from ledger.cli.screen import All, is_brief, wrapped
 from ledger.cli.writing import name_and_value, paper_file, say_receipt
+from ledger.desk.forms.form_fields import FormField
+from ledger.importing.documents.plan import REASON, SEVERAL
+from ledger.importing.documents.recognising import HOLDS
+from ledger.importing.documents.table_papers import KEEPS
+from ledger.importing.documents.whole_file import WholeFile
 from ledger.journal.journal import Receipt
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
-from ledger.office.desk.form_fields import FormField
-from ledger.office.filling.plan import REASON, SEVERAL
-from ledger.office.filling.recognising import HOLDS
-from ledger.office.filling.table_papers import KEEPS
-from ledger.office.filling.whole_file import WholeFile
-from ledger.tables.limits import READ_BYTES, reading_in_time
+from ledger.tables.files.limits import READ_BYTES, reading_in_time
 
 _FIGURE = re.compile(r"[\d.,]+")
 _OF_UNIT = re.compile(r"-[A-Z\d].*")

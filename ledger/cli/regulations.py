@@ -37,7 +37,7 @@ from ledger.regulation_files.flaws import RegulationFault
 from ledger.regulation_files.published import publish, withdraw
 from ledger.rulebook.regulation import SHIPPED, from_text, regulation
 from ledger.settings import Settings
-from ledger.tables.limits import READ_BYTES
+from ledger.tables.files.limits import READ_BYTES
 
 commands = typer.Typer(help="Quy định của cơ quan: chép, kiểm tra, ban hành.", no_args_is_help=True)
 _Id = Annotated[str, typer.Argument(metavar="MÃ", help="Mã quy định.")]

@@ -27,8 +27,8 @@ from ledger.cli.evidence import (
 from ledger.cli.output_files import Replace, expect_free, write_files
 from ledger.cli.screen import All, is_brief, say_lines
 from ledger.english.phrases import phrase
+from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
 from ledger.journal.server.embedded import ServerUnavailable
-from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
 from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language, marked, message_of
 from ledger.kernel.system_errors import in_words

@@ -32,14 +32,18 @@ from ledger.cli.console import (
     text_of,
     tr,
 )
-from ledger.cli.first_sign_in import how_to_sign_in
+from ledger.cli.inspecting.wording import Wording, called, listed
 from ledger.cli.language import is_english
 from ledger.cli.opening import As, Json, actor, day, opened, recording
+from ledger.cli.operating.first_sign_in import how_to_sign_in
 from ledger.cli.output_files import write_files
 from ledger.cli.pasting import pasteable
-from ledger.cli.wording import Wording, called, listed
 from ledger.demo import write_example
+from ledger.desk.drafts.paper_files import FILE_BYTES, SentFile
+from ledger.desk.signing.papers import with_outdated
 from ledger.english.phrases import phrase
+from ledger.importing.season_files import season_load
+from ledger.importing.season_files.comparing import compare_summary
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both, joined
@@ -49,15 +53,11 @@ from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, judged
 from ledger.kernel.refusals import Invalid, LedgerError, NotAllowed
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
-from ledger.office.desk.paper_files import FILE_BYTES, SentFile
-from ledger.office.desk.papers import with_outdated
-from ledger.office.season_files import season_load
-from ledger.office.season_files.comparing import compare_summary
 from ledger.questions.answer import Answer, CutTold, event_view
 from ledger.questions.organising.clauses import cite_refusal
 from ledger.settings import Settings
 from ledger.tables.answers import Answers, parse_choices
-from ledger.tables.limits import READ_BYTES
+from ledger.tables.files.limits import READ_BYTES
 
 Decimal = Annotated[
     Literal[",", "."] | None,

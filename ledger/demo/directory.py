@@ -6,10 +6,10 @@ from pathlib import Path
 
 from ledger.demo.figures import self_scored
 from ledger.demo.places import ALL, CLUSTERS, COUNCIL, DECISION, SEASON
+from ledger.importing.season_files.files import SEASON as SEASON_TOML
+from ledger.importing.season_files.files import read_files
+from ledger.importing.season_files.sheets_to_fill import to_fill
 from ledger.kernel.csv_cells import csv_lines
-from ledger.office.season_files.files import SEASON as SEASON_TOML
-from ledger.office.season_files.files import read_files
-from ledger.office.season_files.sheets_to_fill import to_fill
 
 EXAMPLE = Path(__file__).with_name("example")
 FLAT_EXAMPLE = Path(__file__).with_name("flat_example")

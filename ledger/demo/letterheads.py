@@ -2,9 +2,9 @@
 
 from ledger.demo.persons import DISTRICT, SECRETARY, lead
 from ledger.demo.places import ALL, COUNCIL
+from ledger.desk.signing import letterheads
 from ledger.exports.documents.office import OfficeSettings
 from ledger.ledger import Ledger
-from ledger.office.desk import letterheads
 
 _SIGNERS = (
     "Lê Minh Mẫu", "Trần Thu Mẫu", "Phạm Hà Mẫu", "Đỗ Quang Mẫu", "Vũ Lan Mẫu", "Bùi An Mẫu",

@@ -17,6 +17,7 @@ from collections.abc import Callable
 from datetime import date, timedelta
 from typing import Literal, NamedTuple
 
+from ledger.accounts.person_choice import kept_on_trial
 from ledger.acts.policy import LEDGER_INIT
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.season import Season
@@ -38,10 +39,9 @@ from ledger.demo.persons import ADMIN, STANDING
 from ledger.demo.places import COUNCIL, RUNNING, SEASON
 from ledger.demo.running_rules import FIRST_DAY_AGO, REGULATION, span
 from ledger.demo.steps import PREFIX, RUNNING_STEPS, STEPS, DemoSeeder, Step
+from ledger.importing.season_files import init
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk.person_choice import kept_on_trial
-from ledger.office.season_files import init
 
 FOUNDED = date(2024, 1, 1)
 COUNCIL_NAME = "Hội đồng Thi đua - Khen thưởng quận Mẫu"

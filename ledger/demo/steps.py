@@ -14,13 +14,13 @@ from ledger.acts.policy import require, resolve
 from ledger.acts.submitting import put
 from ledger.demo.office_hours import office_time
 from ledger.demo.places import SEASON
+from ledger.importing.season_files.plan import Plan
 from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import Event, State
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
-from ledger.office.season_files.plan import Plan
 
 PREFIX = "demo"
 

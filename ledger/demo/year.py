@@ -11,8 +11,8 @@ from ledger.demo.directory import write
 from ledger.demo.persons import ADMIN, CLERK, OF_OFFICES, OF_UNITS, OFFICER, OFFICES, PARTY
 from ledger.demo.places import ALL, CLUSTERS, SEASON, UNIT_NAMES, Member
 from ledger.demo.steps import Decision, DemoSeeder, on, paper
+from ledger.importing.season_files import season_load
 from ledger.kernel.actors import Actor
-from ledger.office.season_files import season_load
 
 # January: offices, files, persons, party organisations
 

@@ -12,8 +12,8 @@ from typing import Any, NamedTuple
 from psycopg import Connection, Cursor
 
 from ledger.aggregates.log import STREAM, AppKeyRecovered
-from ledger.journal.checked_reads import CheckedReads
-from ledger.journal.known_keys import KeysMoved, KeyUnknown, KnownSigner, signer
+from ledger.journal.checking.checked_reads import CheckedReads
+from ledger.journal.checking.known_keys import KeysMoved, KeyUnknown, KnownSigner, signer
 from ledger.journal.mapper import Stored
 from ledger.journal.statements import Write, columns, inserted
 from ledger.kernel.events import AnyRecorded

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection
 
-from ledger.journal.accounts import IssuerAccount, all_accounts, erased
+from ledger.journal.beside.accounts import IssuerAccount, all_accounts, erased
 from ledger.journal.server.connecting import connect
 
 REWRITTEN = (

@@ -26,7 +26,7 @@ from warnings import warn
 
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.name_register import NameRegister
-from ledger.journal.deletions import DELETION_MARK, Deletions
+from ledger.journal.checking.deletions import DELETION_MARK, Deletions
 from ledger.journal.reads import ANY, all_under, changed_by, note, traced
 from ledger.journal.reckoning import ReckonedMemory
 from ledger.journal.recorder import LedgerRecorder

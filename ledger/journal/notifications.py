@@ -13,7 +13,7 @@ from eventsourcing.persistence import InterfaceError, Notification, OperationalE
 from eventsourcing.postgres import PostgresApplicationRecorder, PostgresDatastore
 from psycopg.rows import tuple_row
 
-from ledger.journal.checked_reads import CheckedReads
+from ledger.journal.checking.checked_reads import CheckedReads
 from ledger.journal.event_rows import PLAIN
 from ledger.journal.history_marks import mark_at, same_history
 from ledger.journal.mapper import UPCASTERS

@@ -65,7 +65,7 @@ class CodeOf:
     """Marks a code field with the kinds of entities it refers to, so that forms can list them."""
 
     def __init__(self, *kinds: str) -> None:
-        """Store the entity kinds, such as `unit`. `ledger.office.desk.choices` defines them all."""
+        """Store the entity kinds, such as `unit`. `ledger.desk.forms.choices` defines them all."""
         self.kinds = kinds
 
 

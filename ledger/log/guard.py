@@ -14,10 +14,10 @@ from typing import NamedTuple
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
+from ledger.journal.checking.verdict import WHAT_TO_DO
 from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.journal.server.connecting import expect_primary
-from ledger.journal.verdict import WHAT_TO_DO
 from ledger.kernel.bilingual import both
 from ledger.kernel.system_errors import is_there
 from ledger.log.advice import ALARMS

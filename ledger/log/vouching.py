@@ -16,7 +16,7 @@ from typing import Any
 from psycopg import Connection
 from psycopg.rows import tuple_row
 
-from ledger.journal.checked_reads import OutsideEvidence
+from ledger.journal.checking.checked_reads import OutsideEvidence
 from ledger.journal.log_history import successors
 from ledger.log.announced import with_announced
 from ledger.log.entry_checks import Trust

@@ -18,9 +18,9 @@ from pathlib import Path
 from subprocess import PIPE, Popen
 from typing import Self
 
+from ledger.journal.checking.verdict import VerdictFile
 from ledger.journal.migrations import shipped, unfinished
 from ledger.journal.server.connecting import connect
-from ledger.journal.verdict import VerdictFile
 from ledger.operations.bootstrap import speaking_of, warn
 from ledger.operations.bootstrap.verdicts import NotVerified, verify_unattended
 from ledger.operations.troubles import trouble_of

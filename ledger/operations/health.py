@@ -26,11 +26,11 @@ from typing import Any, TypeVar
 
 import psycopg
 
-from ledger.journal.checked_reads import CheckedReads
+from ledger.journal.checking.checked_reads import CheckedReads
+from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
 from ledger.journal.clock import ClockWatch, ClockWrong
 from ledger.journal.server.replication import is_not_replicated
 from ledger.journal.server.standbys import missing_standby
-from ledger.journal.verdict import WHAT_TO_DO, VerdictFile
 from ledger.kernel.patience import within
 from ledger.kernel.system_errors import NO_ROOM, is_there
 from ledger.kernel.values import VIETNAM

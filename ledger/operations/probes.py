@@ -16,9 +16,9 @@ from typing import Any
 import psycopg
 from psycopg.conninfo import conninfo_to_dict, timeout_from_conninfo
 
+from ledger.journal.checking.known_keys import KeyUnknown
 from ledger.journal.clock import ClockWatch, ClockWrong
 from ledger.journal.entries import SignedEntries
-from ledger.journal.known_keys import KeyUnknown
 from ledger.journal.server.addresses import for_role, servers_of
 from ledger.journal.server.connecting import cause, connect, only_reads, reason, refusal
 from ledger.journal.server.passwords import kept

@@ -18,12 +18,12 @@ from typing import Any, NamedTuple
 from psycopg import Connection, DataError, IntegrityError
 
 from ledger.aggregates.erasure_register import ErasureOrdered
-from ledger.journal.checked_reads import CheckedReads, Damaged
-from ledger.journal.damage_scan import all_damage, damaged_events
+from ledger.journal.checking.checked_reads import CheckedReads, Damaged
+from ledger.journal.checking.damage_scan import all_damage, damaged_events
+from ledger.journal.checking.verdict import VerdictLine
 from ledger.journal.erasure import erase_again
 from ledger.journal.event_rows import PLAIN, WHOLE, WITH_ENTRIES
 from ledger.journal.server.connecting import connect
-from ledger.journal.verdict import VerdictLine
 from ledger.kernel import durable
 from ledger.kernel.bilingual import both, english_of, prefer_english
 from ledger.log.alarm import CannotRun

@@ -19,9 +19,9 @@ from psycopg.rows import TupleRow
 from ledger.acts.policy import LOG_SUCCEED, Scope, require
 from ledger.aggregates.log import STREAM, Behind, Log
 from ledger.english.phrases import phrase
+from ledger.journal.checking.known_keys import KeyUnknown
 from ledger.journal.event_rows import last_position
 from ledger.journal.journal import Mandate, Receipt
-from ledger.journal.known_keys import KeyUnknown
 from ledger.journal.log_history import log_state
 from ledger.kernel import durable
 from ledger.kernel.actors import Actor

@@ -4,12 +4,12 @@ import re
 
 import psycopg
 
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
+from ledger.journal.checking.verdict import WHAT_TO_DO
 from ledger.journal.clock import ClockWrong
 from ledger.journal.migrations import EditedMigration
 from ledger.journal.server.connecting import cause
 from ledger.journal.server.programs import ServerUnavailable
-from ledger.journal.verdict import WHAT_TO_DO
 from ledger.kernel.system_errors import in_words
 from ledger.log.alarm import CannotRun
 from ledger.proofs.merkle.reading import MerkleError

@@ -29,7 +29,7 @@ from ledger.aggregates.party_rating import PartyRating, Status
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT, TAKES
 from ledger.aggregates.season import Season
-from ledger.journal.deletions import DELETION_MARK
+from ledger.journal.checking.deletions import DELETION_MARK
 from ledger.journal.event_rows import BEGINNING
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded, State

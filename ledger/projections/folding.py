@@ -18,7 +18,7 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL
 
-from ledger.journal.checked_reads import CheckedReads, Histories
+from ledger.journal.checking.checked_reads import CheckedReads, Histories
 from ledger.journal.event_rows import WITH_ENTRIES
 from ledger.journal.server.connecting import connect
 from ledger.projections.projection import Projection, RowBuilder, Rows, Table, in_memory, kind_of

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 
 from ledger.aggregates.season import Season
-from ledger.journal.checked_reads import CheckedReads, Histories
+from ledger.journal.checking.checked_reads import CheckedReads, Histories
 from ledger.journal.event_rows import WITH_ENTRIES
 from ledger.journal.journal import Cut
 from ledger.journal.statements import columns

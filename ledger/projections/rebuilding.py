@@ -27,8 +27,8 @@ from psycopg import Connection, Cursor
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL, Identifier
 
-from ledger.journal.checked_reads import CheckedReads, Damaged
-from ledger.journal.damage_scan import damaged_events, in_one_message
+from ledger.journal.checking.checked_reads import CheckedReads, Damaged
+from ledger.journal.checking.damage_scan import damaged_events, in_one_message
 from ledger.journal.event_rows import WITH_ENTRIES, last_position
 from ledger.journal.server.connecting import connect
 from ledger.kernel.bilingual import both, extended

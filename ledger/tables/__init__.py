@@ -31,9 +31,9 @@ are not read.
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import Column, FileRow, FileTable, Layout
-from ledger.tables.opening import open_sheets
+from ledger.tables.files.opening import open_sheets
+from ledger.tables.files.sheets import Sheet, SheetRow, Sheets
 from ledger.tables.questions import FileQuestion
-from ledger.tables.sheets import Sheet, SheetRow, Sheets
 from ledger.tables.table import read_table
 
 __all__ = [

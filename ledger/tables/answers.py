@@ -7,9 +7,9 @@ from typing import NamedTuple
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Invalid
 from ledger.tables.faults import FileFault
+from ledger.tables.files.sheets import Sheet
 from ledger.tables.grids import SheetGrid
 from ledger.tables.questions import CHOICE, QUESTIONS, RULING, RowConfirmation
-from ledger.tables.sheets import Sheet
 
 
 @dataclass(eq=False)

@@ -8,9 +8,9 @@ from typing import Any, NamedTuple
 from ledger.kernel.bilingual import both
 from ledger.tables.cells import Reader
 from ledger.tables.faults import FileFault, questions_of
+from ledger.tables.files.sheets import Sheet, letters
 from ledger.tables.headings import Header, header_of
 from ledger.tables.questions import FileQuestion
-from ledger.tables.sheets import Sheet, letters
 from ledger.text.unreadable import UnreadableFile
 
 

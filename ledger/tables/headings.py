@@ -8,8 +8,8 @@ from typing import Literal, NamedTuple
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both, joined
 from ledger.tables.cells import words
+from ledger.tables.files.sheets import Cell, Sheet, SheetRow, letters
 from ledger.tables.grids import IGNORED
-from ledger.tables.sheets import Cell, Sheet, SheetRow, letters
 
 _Accepted = Mapping[str, tuple[int, str]]
 """The rank and the column of each known heading."""

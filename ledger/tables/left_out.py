@@ -17,6 +17,7 @@ from ledger.tables.candidates import NO, FileReading, at_header, choose, column_
 from ledger.tables.cells import BadCell, Reader, a_code, a_criterion, a_day, a_text, entered, words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import Column, Layout
+from ledger.tables.files.sheets import Sheet, SheetRow, letters, width_of
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
     YEARLY,
@@ -27,7 +28,6 @@ from ledger.tables.headings import (
     plain,
     show_header,
 )
-from ledger.tables.sheets import Sheet, SheetRow, letters, width_of
 from ledger.text.names import unit_named
 
 _QUOTED = 12

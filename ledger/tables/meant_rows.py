@@ -13,11 +13,11 @@ from ledger.tables.candidates import NO, YES, FileReading, at_header, choose, co
 from ledger.tables.cells import AS_TEXT, MADE_A_DAY, changed_by_spreadsheet, words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import TablePart, fault_at
+from ledger.tables.files.sheets import Cell, Sheet, SheetRow, letters
 from ledger.tables.headings import YEARLY, Header, plain
 from ledger.tables.left_out import row_words, rows_left_out
 from ledger.tables.paper_head import other_year, years_in
-from ledger.tables.printed_sums import LOOK_AGAIN, on_line
-from ledger.tables.sheets import Cell, Sheet, SheetRow, letters
+from ledger.tables.scores.printed_sums import LOOK_AGAIN, on_line
 from ledger.tables.shorthand import is_ditto
 
 NONE_OF_SEASON = both(

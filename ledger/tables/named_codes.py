@@ -7,7 +7,7 @@ from functools import wraps
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.cells import BadCell, NearName, Reader, a_code, words
 from ledger.tables.file_table import Layout
-from ledger.tables.sheets import Cell
+from ledger.tables.files.sheets import Cell
 from ledger.text.names import suggestion, unit_named
 
 

@@ -21,10 +21,10 @@ from openpyxl.utils.datetime import to_excel
 
 from ledger.kernel import patterns as re
 from ledger.tables.faults import FileFault
-from ledger.tables.limits import MEGABYTE
-from ledger.tables.opening import WORKBOOKS, open_sheets
-from ledger.tables.sheets import width_of
-from ledger.tables.workbooks import ZIP
+from ledger.tables.files.limits import MEGABYTE
+from ledger.tables.files.opening import WORKBOOKS, open_sheets
+from ledger.tables.files.sheets import width_of
+from ledger.tables.files.workbooks import ZIP
 
 AUTHOR = "Sổ cái thi đua"
 KEPT_UP_TO = 3 * MEGABYTE

@@ -13,10 +13,10 @@ from ledger.kernel import patterns as re
 from ledger.tables.answers import Answers, Preview
 from ledger.tables.cells import words
 from ledger.tables.faults import FileFault, shown
+from ledger.tables.files.sheets import Sheet, SheetRow, Sheets, letters
 from ledger.tables.grids import IGNORED, ROW_ROLES, SheetGrid
 from ledger.tables.personal import looks_personal
 from ledger.tables.questions import RULING
-from ledger.tables.sheets import Sheet, SheetRow, Sheets, letters
 
 EMPTIED = "(trống)"
 """The ruling on a cell that is to be read as blank."""

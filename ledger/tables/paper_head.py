@@ -9,8 +9,8 @@ from unicodedata import normalize
 from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day
 from ledger.tables.cells import typed_day, words
+from ledger.tables.files.sheets import Cell, Sheet, SheetRow
 from ledger.tables.headings import LOOKED_AT, Header, is_figure, plain
-from ledger.tables.sheets import Cell, Sheet, SheetRow
 from ledger.text.names import Namesakes, is_collective, unit_in_head, unit_named
 
 _DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")

@@ -23,8 +23,8 @@ from ledger.tables.headings import find_header, plain
 from ledger.tables.occasions import Occasion, occasion
 from ledger.tables.outsiders import OUTSIDE, listed_unit
 from ledger.tables.paper_head import is_signing, paper_head
-from ledger.tables.printed_sums import LOOK_AGAIN
-from ledger.tables.prose import SOURCE
+from ledger.tables.prose_lists.prose import SOURCE
+from ledger.tables.scores.printed_sums import LOOK_AGAIN
 from ledger.tables.shorthand import AWARD_BEGINS, is_none, several
 from ledger.tables.table import RowReading, SheetLayout, TableReading
 from ledger.text.names import (

@@ -3,7 +3,7 @@
 from unicodedata import normalize
 
 from ledger.kernel import patterns as re
-from ledger.tables.sheets import Cell
+from ledger.tables.files.sheets import Cell
 
 _DITTO = re.compile(
     r"(?i)[-–—_.( ]*(?:n[./]? ?t|(?:nh[uư]|giống) (?:dòng )?tr[eê]n|[\"“”〃″]+|''|//)[-–—_.) ]*"

@@ -54,6 +54,8 @@ from ledger.tables.file_table import (
     fault_at,
     unreadable_table,
 )
+from ledger.tables.files.opening import open_sheets
+from ledger.tables.files.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
     LOOKED_AT,
@@ -79,12 +81,10 @@ from ledger.tables.left_out import (
     with_unread_asked,
 )
 from ledger.tables.meant_rows import AS_WRITTEN, NONE_OF_SEASON, meant_rows
-from ledger.tables.opening import open_sheets
 from ledger.tables.overruling import overruled
 from ledger.tables.paper_head import is_signing
-from ledger.tables.printed_sums import LOOK_AGAIN, figure
 from ledger.tables.questions import QUESTIONS, FileQuestion, Key
-from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets
+from ledger.tables.scores.printed_sums import LOOK_AGAIN, figure
 from ledger.tables.shorthand import is_ditto, is_none
 from ledger.text.damage import damage, no_value
 from ledger.text.unreadable import UnreadableFile

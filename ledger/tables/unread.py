@@ -9,10 +9,10 @@ from collections.abc import Iterator
 from ledger.kernel import patterns as re
 from ledger.tables.answers import Preview
 from ledger.tables.cells import words
+from ledger.tables.files.sheets import Sheet, letters
 from ledger.tables.headings import plain
-from ledger.tables.printed_forms import MARKS
-from ledger.tables.self_scores import FORM
-from ledger.tables.sheets import Sheet, letters
+from ledger.tables.scores.printed_forms import MARKS
+from ledger.tables.scores.self_scores import FORM
 
 _NUMBERING_OR_POINTS = re.compile(r"\W*(?:(?:\d{1,3}|[IVX]+|\w)(?:[.,]\d{1,2})*|1[.,]?000)?\W*")
 """A cell such as «12», «II.1», «a)» or «-2,5», which says nothing about a person."""

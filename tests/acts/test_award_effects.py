@@ -14,7 +14,7 @@ from ledger.questions.supposing.what_if import what_if
 from tests.acts.conftest import CITY, DISTRICT, INSPECTOR, PAPER, A
 from tests.acts.late_clerk import SENT, B, Clerk, Paper, december
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 
 
 def typed(office, papers):

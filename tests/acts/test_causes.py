@@ -30,7 +30,7 @@ from tests.acts.late_clerk import SENT, B, Clerk, Paper, december
 from tests.acts.typed_year import TypedYear
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.conftest import standing
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.season.laws import named_acts_decide
 from tests.season.statements import deciding_steps_decided, paper_rows
 

@@ -4,9 +4,9 @@ from datetime import date
 
 from api.desk.forms.sent import read_as
 from ledger.acts.act import ACTIONS
-from ledger.audit.signals.query import signals
+from ledger.desk.forms.form_fields import Filled
+from ledger.inspection.signals.query import signals
 from ledger.kernel.refusals import Refused
-from ledger.office.desk.form_fields import Filled
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.working_year.calendar import findings_of_season

@@ -9,9 +9,9 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.copied_texts import missed_copies
+from ledger.desk.drafts.office_files import keep_file
 from ledger.journal import erasure
 from ledger.journal.server.embedded import embedded
-from ledger.office.desk.office_files import keep_file
 from ledger.settings import Settings
 from tests import server
 from tests.acts.conftest import COUNCIL, INSPECTOR, OFFICE, PAPER, STANDING, A, founded, peopled
@@ -26,7 +26,7 @@ NOT_TYPED = {
         "app-key.replace log.confirm-clock log.app-key-recovered log.app-key-replaced"
         " log.clock-confirmed log.successor-begun role.administrator-appointed"
     ),
-    "comes from a file; tests/office/desk/test_beside_tables.py": "overruling.noted",
+    "comes from a file; tests/desk/test_beside_tables.py": "overruling.noted",
     "only the desk adds it to an act": "inquiry.reason-volunteered",
 }
 """Acts and topics without a word, by the reason."""

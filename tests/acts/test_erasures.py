@@ -7,7 +7,7 @@ import pytest
 
 from ledger.aggregates.erasure_register import ErasureOrdered, ErasureRegister
 from ledger.audit.verification import Discrepancy, what_is_erased
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.erasure import Erased, reapply
 from ledger.journal.reckoning import reckoned
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown

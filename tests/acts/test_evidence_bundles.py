@@ -15,7 +15,7 @@ from ledger.audit.evidence.manifest import WHOLE
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.audit.evidence.zip import unpacked
 from ledger.audit.verification import check_bundles
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.proofs.merkle.reading import MerkleError
 from tests.acts.conftest import (

@@ -8,8 +8,8 @@ from api.desk.forms.places import chosen
 from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows, is_open
+from ledger.desk.forms.choices import Choices
 from ledger.kernel.refusals import NotAllowed, WrongStage
-from ledger.office.desk.choices import Choices
 from tests.acts.conftest import (
     ADMIN,
     CITY,

@@ -6,8 +6,8 @@ from datetime import date, timedelta
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.cli.wording import Wording
-from ledger.cli.yearly import findings_layout
+from ledger.cli.inspecting.wording import Wording
+from ledger.cli.inspecting.yearly import findings_layout
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import VIETNAM
 from ledger.questions.working_year.calendar import (

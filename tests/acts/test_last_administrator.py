@@ -7,11 +7,11 @@ from functools import partial
 import pytest
 from eventsourcing.persistence import ProgrammingError
 
+from ledger.accounts import local_accounts
 from ledger.aggregates.role_binding import AdministratorAppointed, RoleBinding
+from ledger.importing.season_files.founding import appoint_administrator
 from ledger.journal.journal import Mandate
 from ledger.kernel.refusals import LedgerError, NotAllowed, Refused
-from ledger.office.desk import local_accounts
-from ledger.office.season_files.founding import appoint_administrator
 from ledger.questions.organising.accounts import accounts_of
 from tests.acts.conftest import ADMIN, FIRST, PAPER, STANDING, actor, together
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture

@@ -11,7 +11,7 @@ import pytest
 
 from bench.calls import counting
 from ledger.aggregates.scorecard import CardStage, Layer, ReviewCompleted, ReviewOpened
-from ledger.audit.signals.query import signals
+from ledger.inspection.signals.query import signals
 from ledger.kernel.refusals import Conflict, Refused, WrongStage
 from ledger.projections.versions import is_inserted
 from ledger.questions.answer import event_view

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from ledger.cli import awards
+from ledger.cli.inspecting import awards
 from ledger.kernel.values import viet
 from ledger.projections.awards import AWARD, AwardDraft
 from ledger.projections.projection import in_memory

@@ -5,11 +5,11 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.name_register import ERASED, NameErased, NameRegister, PersonNamed
+from ledger.desk.drafts import forms
 from ledger.exports.reporting.feed_requests import FeedRequest, read_page
-from ledger.journal.names import StoredName
+from ledger.journal.beside.names import StoredName
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import DocumentRef
-from ledger.office.desk import forms
 from ledger.questions.inspecting.history import event, events, history
 from ledger.questions.organising.officials import official_called
 from ledger.questions.organising.persons import NOBODY, names_of, seer

@@ -14,7 +14,7 @@ from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import ranked, standings
 from ledger.rulebook.regulation import regulation
 from tests.acts.conftest import COUNCIL, CRITERIA, DISTRICT, HEAD, PAPER, UNITS, A, Office, member
-from tests.office.summary_check.summaries import passed
+from tests.importing.summary_check.summaries import passed
 
 B, C = UNITS[3:5]
 FULL = {"I.1": "400", "I.2": "175", "I.3": "75", "II.1": "180", "II.4": "20", "III.1": "150"}

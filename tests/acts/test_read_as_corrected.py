@@ -9,11 +9,11 @@ from pydantic_core import to_jsonable_python
 
 from ledger.audit.evidence.awards import case_of
 from ledger.audit.evidence.card import card_of
-from ledger.audit.signals.query import signals
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.documents.parts import Notes
+from ledger.inspection.signals.query import signals
 from ledger.projections.eligibility import case, known_now
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.outcome_changes import outcome_changes

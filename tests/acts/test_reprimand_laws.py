@@ -8,7 +8,7 @@ from datetime import date
 
 import pytest
 
-from ledger.audit.signals.record import cluster_record
+from ledger.inspection.signals.record import cluster_record
 from ledger.questions.owed.debts import debts
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.double_effect import double_effect

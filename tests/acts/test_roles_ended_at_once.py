@@ -3,9 +3,9 @@
 import pytest
 from starlette.testclient import TestClient
 
+from ledger.accounts.passes.secret import issue_acting
 from ledger.acts.correcting.replaying import Past, reproduced
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.office.reading_passes.secret import issue_acting
 from tests.acts.conftest import ADMIN, FIRST, STANDING, actor
 from tests.pages.conftest import application
 

@@ -14,7 +14,7 @@ from ledger.questions.supposing.foreseen import awards_moved
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from tests.acts.conftest import COUNCIL, DISTRICT, HEAD, PAPER, STANDING, UNITS, A, member
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 
 B, C, D = UNITS[3:6]
 FLAG, MERIT, LOCAL = "CITY_FLAG", "CITY_MERIT", "LOCAL_MERIT"

@@ -9,13 +9,13 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.spellings import name_given
 from ledger.aggregates import KINDS
 from ledger.audit.evidence.bundle import bundle
+from ledger.desk.forms.choices import Choices
+from ledger.desk.signing import papers
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.printing import printed
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.office.desk import papers
-from ledger.office.desk.choices import Choices
 from ledger.questions.inspecting.search import search
 from ledger.questions.organising.body import body
 from ledger.questions.organising.directory import names_over_time

@@ -7,7 +7,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.policy import TABLE
-from ledger.audit.signals.query import signals
+from ledger.inspection.signals.query import signals
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.projections.papers import paper_code

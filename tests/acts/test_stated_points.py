@@ -8,7 +8,7 @@ import pytest
 
 from ledger.aggregates.scorecard import Layer
 from ledger.aggregates.scorecard.movements import keeps_stated
-from ledger.audit.signals.record import season_record
+from ledger.inspection.signals.record import season_record
 from ledger.kernel.refusals import Refused
 from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.working_year.calendar import findings_of_season

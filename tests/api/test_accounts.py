@@ -8,7 +8,7 @@ import pytest
 from api.sign_in.tokens import Issuer
 from ledger.acts.act import ACTIONS, PRIVATE
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.journal.accounts import all_accounts
+from ledger.journal.beside.accounts import all_accounts
 from ledger.journal.erasure import reapply
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role

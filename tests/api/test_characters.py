@@ -4,10 +4,10 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.app import create_app
+from ledger.accounts import sessions
 from ledger.aggregates.unit import Unit
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
-from ledger.office.desk import sessions
 from ledger.operations.bootstrap import rebuild
 from tests.api.office import FIRST, TODAY
 from tests.api.test_accounts import ADMIN, office, signed_in  # noqa: F401 — a fixture

@@ -10,7 +10,7 @@ from api.sign_in.cookies import own_cookies
 from api.sign_in.entrance import callback
 from api.sign_in.identity import Identity, identity
 from api.sign_in.sessions import BrowserSessions
-from ledger.office.desk import person_choice
+from ledger.accounts import person_choice
 from tests.api.test_identity import ISSUER, settings
 
 HERE = "http://127.0.0.1:8000"

@@ -10,10 +10,10 @@ from pathlib import Path
 import duckdb
 import pytest
 
+from ledger.accounts.passes.secret import issue
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
-from ledger.office.reading_passes.secret import issue
 from ledger.questions.reporting.feed_definitions import catalogue
 from ledger.questions.reporting.feeds import feed
 from tests.api.office import ADJUSTED, CARD, FIRST, HEAD

@@ -10,7 +10,7 @@ import pytest
 from docx import Document
 from openpyxl import Workbook
 
-from ledger.office.desk.paper_files import FILE_BYTES, KINDS
+from ledger.desk.drafts.paper_files import FILE_BYTES, KINDS
 from tests.api.office import ADJUSTED, CARD, HEAD, LINES, UNIT
 from tests.api.test_acts import problem
 

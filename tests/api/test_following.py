@@ -22,7 +22,7 @@ from api import heavy_work
 from api.routes import events as routes
 from bench.calls import counting
 from ledger.aggregates.unit import Unit
-from ledger.journal.checked_reads import forget_events
+from ledger.journal.checking.checked_reads import forget_events
 from ledger.journal.journal import Act
 from ledger.journal.mapper import Mandate, decode_whole
 from ledger.kernel.events import TOPICS

@@ -12,7 +12,7 @@ from datetime import date
 import httpx2
 import pytest
 
-from ledger.office.reading_passes.secret import issue_acting
+from ledger.accounts.passes.secret import issue_acting
 from ledger.public import Actor, Role
 from tests.api.office import ADJUSTED, CARD, HEAD, TODAY
 from tests.operations.running import PATIENCE_SECONDS, PROGRAM, running

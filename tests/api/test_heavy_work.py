@@ -13,10 +13,10 @@ from api import heavy_work
 from api.desk.forms.replanning import outdated_preview
 from api.heavy_work import FILES, PASSWORDS, WorkQueue, only_waiting, queue_of
 from api.problems import NotServed
-from ledger.office.desk import uploads
-from ledger.office.filling import inbox
-from ledger.office.filling.table_papers import as_letter
-from ledger.tables.opening import open_sheets
+from ledger.desk.drafts import uploads
+from ledger.importing.documents import inbox
+from ledger.importing.documents.table_papers import as_letter
+from ledger.tables.files.opening import open_sheets
 from tests.pages.conftest import application
 
 HEAVY = {

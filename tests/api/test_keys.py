@@ -3,7 +3,7 @@
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.office.desk import papers
+from ledger.desk.signing import papers
 from tests.api.office import ADJUSTED, CARD, HEAD
 
 MINUTES = "/v1/seasons/2024/papers/minutes/C1/issues"

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from api.samples import FOUNDED_BY
-from ledger.office.season_files.founding import init
+from ledger.importing.season_files.founding import init
 from tests.api.office import Web
 from tests.opening import open_ledger
 

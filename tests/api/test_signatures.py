@@ -7,8 +7,8 @@ import pytest
 
 from api import desk, pages
 from ledger.demo.authority import painted_over
-from ledger.journal import certificates
-from ledger.journal.certificates import Certificates
+from ledger.journal.beside import certificates
+from ledger.journal.beside.certificates import Certificates
 from ledger.proofs.paper_signatures.reader import pdf_reader
 from tests.api.office import ADJUSTED, CARD, HEAD, UNIT, Web, application
 from tests.api.test_disputes import RAISED

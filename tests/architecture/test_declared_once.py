@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
+from ledger import desk
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import MATTERS
 from ledger.acts.policy import TABLE
 from ledger.aggregates import KINDS
 from ledger.audit.evidence.single import single_file
 from ledger.kernel.events import TOPICS
-from ledger.office import desk
 from tests.architecture.parsed import nodes_of, tree_of
 
 ROOT = Path(__file__).parents[2]

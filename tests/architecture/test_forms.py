@@ -5,9 +5,9 @@ from pydantic import BaseModel
 
 from api.desk.forms.subjects import subject_of
 from ledger.acts.act import ACTIONS
+from ledger.desk.forms.fields import variants
 from ledger.kernel.fields import NEW_CODE, marks_of, names_something, plain, words_of
 from ledger.kernel.values import Code
-from ledger.office.desk.fields import variants
 
 TYPED = {
     "criteria.code", "criteria.parent",  # the table's own numbering, as on paper

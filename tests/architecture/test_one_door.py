@@ -20,7 +20,7 @@ ALLOWED = {
     "ledger/acts/rehearsal.py:record",
     "ledger/acts/series.py:record",
     # Founding
-    "ledger/office/season_files/founding.py:init",
+    "ledger/importing/season_files/founding.py:init",
     "ledger/operations/first_start/office_founding.py:found_office",
     # The log's upkeep
     "ledger/acts/administering/log.py:begin_log",

@@ -2,8 +2,8 @@
 
 import re
 
-from ledger.cli import awards, disputes, events, explaining, standings
-from ledger.cli.wording import Wording
+from ledger.cli.inspecting import awards, disputes, events, explaining, standings
+from ledger.cli.inspecting.wording import Wording
 from ledger.kernel.chosen_language import speaking
 from ledger.ledger import Ledger
 

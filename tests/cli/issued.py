@@ -7,8 +7,8 @@ from types import SimpleNamespace
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.office.desk import sessions
-from tests.office.desk.conftest import Browser, application
+from ledger.accounts import sessions
+from tests.desk.conftest import Browser, application
 from tests.pages.clerk import Clerk
 
 SEASON = Path(__file__).parents[1] / "format_7/season"

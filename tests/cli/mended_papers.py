@@ -10,10 +10,11 @@ from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CriterionAdjusted, ScoresAgreed
+from ledger.importing.documents import KINDS, proposals, ratings, reprimands
+from ledger.importing.documents.scores import reviews
+from ledger.importing.season_files import init, season_load
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import standing
-from ledger.office.filling import KINDS, proposals, ratings, reprimands, reviews
-from ledger.office.season_files import init, season_load
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.scoring.standings import standings
@@ -113,7 +114,7 @@ class KeptPaper(NamedTuple):
     answers: dict[str, str] = {}  # noqa: RUF012
 
     def content(self, _end=None):
-        (file,) = (CLONE / "tests/office/season_files/kept").glob(f"{self.folder}*/{self.name}")
+        (file,) = (CLONE / "tests/importing/season_files/kept").glob(f"{self.folder}*/{self.name}")
         return file.read_bytes()
 
 

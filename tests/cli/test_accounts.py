@@ -4,10 +4,10 @@ import json
 
 import pytest
 
+from ledger.accounts.local_accounts import invited
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
-from ledger.office.desk.local_accounts import invited
 from tests.api.office import FIRST
 
 ADMIN = ("--as", "p-admin:TT:ADMIN")

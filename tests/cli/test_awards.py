@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.aggregates.year import DocumentAdopted
-from ledger.cli import awards, feeds
+from ledger.cli.inspecting import awards, feeds
 from ledger.exports.reporting.feed_requests import FeedRequest
 from ledger.kernel.values import DocumentRef
 from ledger.questions.awarding.award_register import AwardTold, QuotaTold

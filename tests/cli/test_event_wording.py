@@ -5,7 +5,7 @@ import re
 import pytest
 
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
-from ledger.cli.wording import Wording, listed
+from ledger.cli.inspecting.wording import Wording, listed
 from ledger.kernel.chosen_language import speaking
 from ledger.kernel.events import TOPICS
 from ledger.kernel.fields import values_in

@@ -8,7 +8,7 @@ import pytest
 
 from tests.cli.issued import finish, paper
 
-KEPT = Path(__file__).parents[1] / "office/season_files/kept"
+KEPT = Path(__file__).parents[1] / "importing/season_files/kept"
 SECTIONS = KEPT / "W02-quyet-dinh-nhieu-muc"
 GRADED = KEPT / "W06-ubnd-xep-loai"
 LISTS = KEPT / "W08-danh-sach-nhu-ban-hanh"

@@ -8,9 +8,9 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.importing.flat_files.comparing import RowComparison
+from ledger.importing.flat_files.loading import IMPORTER, FlatLoad
 from ledger.kernel.events import standing
-from ledger.office.flat_files.comparing import RowComparison
-from ledger.office.flat_files.loading import IMPORTER, FlatLoad
 from ledger.tables.answers import Answers
 from tests.cli.flat_years import december, loader, results
 

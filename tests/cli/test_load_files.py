@@ -9,7 +9,7 @@ import pytest
 import xlsxwriter
 
 from ledger.demo.directory import write_example
-from ledger.office.flat_files.folder import LAYOUTS, read_folder
+from ledger.importing.flat_files.folder import LAYOUTS, read_folder
 from ledger.tables.answers import NOTHING_ANSWERED
 from tests.cli.flat_years import loader, results
 from tests.cli.readme import OWN_DATA, is_shown, readme_sessions

@@ -5,7 +5,7 @@ import re
 import pytest
 import xlsxwriter
 
-from ledger.office.summary_check.checking import check_files
+from ledger.importing.summary_check.checking import check_files
 from ledger.questions.awarding.award_register import award_register
 from tests.cli.flat_years import loader, results
 

@@ -8,7 +8,7 @@ from random import Random
 import pytest
 import xlsxwriter
 
-from ledger.office.flat_files.folder import read_folder
+from ledger.importing.flat_files.folder import read_folder
 from ledger.questions.awarding.award_register import award_register
 from ledger.tables.answers import Answers
 from tests.cli.flat_years import Year, loader, results

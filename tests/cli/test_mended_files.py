@@ -11,11 +11,12 @@ from zlib import crc32
 import pytest
 
 from bench.calls import counting
+from ledger.desk.drafts import shared
+from ledger.importing.documents import KINDS, proposals
+from ledger.importing.documents.scores import self_scores, verifications
+from ledger.importing.documents.whole_file import WholeFile
 from ledger.kernel import patterns
 from ledger.kernel.refusals import Invalid, NotAllowed, Refused
-from ledger.office.desk import shared
-from ledger.office.filling import KINDS, proposals, self_scores, verifications
-from ledger.office.filling.whole_file import WholeFile
 from ledger.tables import cells
 from tests.cli.issued import AS, dropped, signed_in
 from tests.cli.mended_papers import (

@@ -6,9 +6,9 @@ from ledger.aggregates.award import AwardNominated
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.scorecard import CriterionAdjusted, ReprimandApplied
+from ledger.importing.documents.minutes.council_minutes import ruling_on, vote_on_ruling
+from ledger.importing.documents.minutes.nominees import nominees_in
 from ledger.kernel.events import standing
-from ledger.office.filling.council_minutes import ruling_on, vote_on_ruling
-from ledger.office.filling.nominees import nominees_in
 from tests.cli import issued
 from tests.cli.issued import AS
 

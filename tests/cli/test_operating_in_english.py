@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 from psycopg import connect
 
-from ledger.cli import restore_dialogue
+from ledger.cli.operating import restore_dialogue
 from tests import server
 from tests.cli.english import vietnamese_lines
 from tests.operations.backup.conftest import thidua  # noqa: F401 — a fixture

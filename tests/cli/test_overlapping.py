@@ -5,8 +5,8 @@ import errno
 import pytest
 
 from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.importing.documents.whole_file import WholeFile
 from ledger.journal.recorder import LedgerRecorder
-from ledger.office.filling.whole_file import WholeFile
 from tests.cli.issued import AS, District, dropped, signed_in
 from tests.cli.mended_papers import CLERK
 

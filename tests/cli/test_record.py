@@ -14,14 +14,14 @@ import pytest
 from openpyxl.comments import Comment
 from starlette.testclient import TestClient
 
+from ledger.accounts import sessions
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel import patterns
-from ledger.office.desk import sessions
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.calendar import duties_of_cluster, findings_of_season
 from tests.cli.readme import readme_commands
 from tests.conftest import standing
-from tests.office.desk.conftest import Browser, application
+from tests.desk.conftest import Browser, application
 from tests.pages.clerk import Clerk
 from tests.server import CLONE
 

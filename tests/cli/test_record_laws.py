@@ -7,8 +7,8 @@ from threading import Barrier
 
 import pytest
 
+from ledger.importing.documents.whole_file import WholeFile
 from ledger.kernel.refusals import Invalid, Refused
-from ledger.office.filling.whole_file import WholeFile
 from ledger.questions.scoring.reprimands import reprimands
 from tests.cli import mended_papers as sample
 from tests.cli.issued import dropped, signed_in

@@ -12,9 +12,9 @@ from openpyxl import Workbook
 
 from bench.calls import counting
 from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.importing.documents.whole_file import WholeFile
 from ledger.kernel.json_input import LIST_ENTRIES
 from ledger.kernel.refusals import Invalid
-from ledger.office.filling.whole_file import WholeFile
 from ledger.questions.scoring.standings import standings
 from tests.cli.issued import AS
 from tests.cli.mended_papers import CLERK, CUC, DAO, MAI, REVIEW, SEN, found

@@ -10,7 +10,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import Layer, Scorecard, SelfScoreSubmitted
-from ledger.office.filling.whole_file import WholeFile
+from ledger.importing.documents.whole_file import WholeFile
 from ledger.questions.scoring.standings import standings
 from tests.cli.issued import AS, dropped, signed_in
 from tests.cli.mended_papers import CLERK, CUC, DAO, LINES, OWN, REPRIMANDS, REVIEW, found

@@ -5,9 +5,9 @@ import re
 
 import pytest
 
-from ledger.audit.signals.query import signals
+from ledger.inspection.case_files.pinning import finding_as_signal
+from ledger.inspection.signals.query import signals
 from ledger.kernel.bilingual import prefer_english
-from ledger.office.case_files.pinning import finding_as_signal
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import HEAD, PAPER, A, Office, with_office
 from tests.conftest import standing

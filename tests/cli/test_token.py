@@ -5,7 +5,7 @@ import sys
 import pytest
 
 from ledger import cli
-from ledger.office.desk.local_accounts import LOCAL
+from ledger.accounts.local_accounts import LOCAL
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from hashlib import sha256
 import pytest
 from pydantic import BaseModel
 
-from ledger.office.filling.understanding import ISSUED
+from ledger.importing.documents.understanding import ISSUED
 from ledger.questions.organising.directory import names_now
 from ledger.rulebook.regulation import AWARDS, PARTY_LEVELS
 from tests.cli.issued import finish, paper

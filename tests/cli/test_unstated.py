@@ -10,9 +10,9 @@ from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import ScoresAgreed
+from ledger.desk.correcting.wrong_entry import REASON
+from ledger.importing.documents.minutes.attendance import roll_in
 from ledger.kernel.events import standing
-from ledger.office.desk.wrong_entry import REASON
-from ledger.office.filling.attendance import roll_in
 from ledger.questions.working_year.calendar import calendar
 from tests.cli import issued
 from tests.cli.issued import AS

@@ -6,8 +6,8 @@ import sys
 import pytest
 
 from ledger import cli
+from ledger.importing.season_files.files import read_files
 from ledger.kernel.system_errors import why
-from ledger.office.season_files.files import read_files
 
 ENGLISH = (
     "Usage", "Options", "Commands", "Arguments", "Show this", "required", "default", "Invalid",

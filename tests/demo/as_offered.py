@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from starlette.testclient import TestClient
 
+from ledger.accounts import sessions
 from ledger.kernel.values import viet_day
-from ledger.office.desk import sessions
 from tests.pages.conftest import HTML
 from tests.pages.reading import Node, Read
 

@@ -15,7 +15,7 @@ from ledger.demo.persons import ADMIN, OF_OFFICES, OF_UNITS, Person
 from ledger.demo.places import ALL, STORY
 from ledger.kernel.fields import example_of
 from ledger.questions.organising.directory import directory
-from tests.office.desk.test_fields import typed
+from tests.desk.test_fields import typed
 from tests.pages.conftest import HTML
 from tests.pages.reading import Node, Read
 

@@ -12,9 +12,9 @@ from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.documents.printing import printed
 from ledger.exports.reporting.feed_requests import SERVED, FeedRequest, read_whole
-from ledger.office.case_files import cases, pinning
-from ledger.office.case_files.reading import case_file
-from ledger.office.case_reports.report_paper import report_paper
+from ledger.inspection.case_files import cases, pinning
+from ledger.inspection.case_files.reading import case_file
+from ledger.inspection.case_reports.report_paper import report_paper
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.empty_places import empty_places
 from ledger.questions.reporting.feeds import whole_feed

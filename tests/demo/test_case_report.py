@@ -15,17 +15,17 @@ from starlette.testclient import TestClient
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
-from ledger.audit.signals.query import signals
 from ledger.demo.persons import INSPECTOR, INSPECTORATE, lead
 from ledger.demo.places import RUNNING, UNIT_NAMES
-from ledger.office.case_files.cases import open_case
-from ledger.office.case_files.pinning import ToPin, pin
-from ledger.office.case_files.reading import case_file
-from ledger.office.case_files.remarks import close_signal, write_note
-from ledger.office.case_reports.sections import COMPUTED
+from ledger.inspection.case_files.cases import open_case
+from ledger.inspection.case_files.pinning import ToPin, pin
+from ledger.inspection.case_files.reading import case_file
+from ledger.inspection.case_files.remarks import close_signal, write_note
+from ledger.inspection.case_reports.sections import COMPUTED
+from ledger.inspection.signals.query import signals
 from tests.audit.evidence.published import Log
 from tests.demo.whole import demo_application, whole_demo
-from tests.office.case_files.linking import link_question
+from tests.inspection.case_files.linking import link_question
 
 pytestmark = pytest.mark.slow
 

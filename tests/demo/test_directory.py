@@ -7,9 +7,9 @@ from ledger.aggregates.role_binding import RoleBinding
 from ledger.demo import persons, seed_state, write
 from ledger.demo.figures import self_scored
 from ledger.demo.places import ALL, CLUSTERS, STORY
+from ledger.importing.season_files import init, season_load
 from ledger.journal.journal import Mandate
 from ledger.kernel.actors import Actor, Role
-from ledger.office.season_files import init, season_load
 from tests.opening import open_ledger
 
 FILES = ("season.toml", "units.csv", "clusters.csv", "leaders.csv", "criteria.csv")

@@ -8,11 +8,11 @@ import typst
 
 from ledger import public
 from ledger.aggregates.meeting import Meeting
-from ledger.audit.signals.query import signals
 from ledger.demo.places import RUNNING
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
+from ledger.inspection.signals.query import signals
 from ledger.kernel.values import viet_day
 from ledger.questions.disagreements.dispute import hearing_file
 from tests.demo.whole import demo_application, whole_demo

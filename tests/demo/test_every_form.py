@@ -3,12 +3,12 @@
 import pytest
 from starlette.testclient import TestClient
 
+from ledger.accounts import sessions
 from ledger.acts.scope import named_by_stream
 from ledger.demo.persons import ADMIN, CLERK, OF_OFFICES, OF_UNITS
 from ledger.kernel.events import standing
-from ledger.office.desk import sessions
 from tests.demo.whole import demo_application, whole_demo
-from tests.office.desk.mistakes import resent
+from tests.desk.mistakes import resent
 from tests.pages.conftest import HTML, Visit
 from tests.pages.reading import Read
 

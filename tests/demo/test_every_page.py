@@ -9,10 +9,10 @@ import pytest
 
 from ledger.demo.persons import INSPECTOR
 from ledger.demo.places import RUNNING, STORY
+from ledger.inspection.case_files import cases, pinning, questioning, remarks
 from ledger.journal.journal import Journal
 from ledger.journal.reckoning import Reckoning
 from ledger.ledger import Ledger
-from ledger.office.case_files import cases, pinning, questioning, remarks
 from tests.demo.every_page import Crawl, Seen, every_page
 from tests.demo.whole import demo_application, whole_demo
 from tests.demo.wording import Proofreader, passages

@@ -10,10 +10,10 @@ from openpyxl import load_workbook
 from starlette.testclient import TestClient
 
 from ledger import public
-from ledger.audit.signals.override_list import OverrideFilter, overrides
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
+from ledger.inspection.signals.override_list import OverrideFilter, overrides
 from ledger.questions.inspecting.event_list import Wanted, whole_list
 from ledger.questions.scoring.season_overview import changes_after_notice
 from tests import server

@@ -3,9 +3,9 @@
 import pytest
 from starlette.testclient import TestClient
 
+from ledger.accounts import sessions
 from ledger.demo.persons import INSPECTOR
 from ledger.demo.places import RUNNING
-from ledger.office.desk import sessions
 from tests.demo.whole import demo_application, whole_demo
 
 pytestmark = pytest.mark.slow

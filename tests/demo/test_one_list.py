@@ -5,10 +5,10 @@ import json
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.audit.scrutiny.matters import matters_said, season_matters
-from ledger.office.case_files.cases import cases_of
-from ledger.office.case_files.pinning import STORED_SIGNAL, signals_of
-from ledger.office.case_files.reading import case_file
+from ledger.inspection.case_files.cases import cases_of
+from ledger.inspection.case_files.pinning import STORED_SIGNAL, signals_of
+from ledger.inspection.case_files.reading import case_file
+from ledger.inspection.scrutiny.matters import matters_said, season_matters
 from ledger.questions.organising.directory import names_in_season
 from tests.demo.whole import demo_application, whole_demo
 from tests.pages.conftest import Visit

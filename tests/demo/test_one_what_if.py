@@ -9,9 +9,9 @@ from starlette.testclient import TestClient
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.statement import statement
-from ledger.audit.scrutiny.matters import season_matters
-from ledger.audit.signals.query import signals
 from ledger.cli.briefs import short_signals
+from ledger.inspection.scrutiny.matters import season_matters
+from ledger.inspection.signals.query import signals
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Refused
 from ledger.projections.cluster_result import cluster_result

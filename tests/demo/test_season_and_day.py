@@ -11,7 +11,7 @@ from starlette.testclient import TestClient
 
 from ledger.demo.persons import INSPECTOR, OF_OFFICES
 from ledger.demo.places import RUNNING
-from ledger.office.case_files import cases, pinning
+from ledger.inspection.case_files import cases, pinning
 from tests.demo.every_page import Crawl
 from tests.demo.whole import demo_application, whole_demo
 from tests.pages.conftest import HTML, Visit

@@ -9,11 +9,11 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
 from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import CriterionAdjusted, Layer, Scorecard, ScoresAgreed
-from ledger.audit.signals.query import signals, signals_raised
 from ledger.demo.persons import CLERK, OFFICER, lead, member
 from ledger.demo.places import RUNNING
 from ledger.demo.running import OFFICES
 from ledger.demo.story import HEAD, A, D, E
+from ledger.inspection.signals.query import signals, signals_raised
 from tests.demo.whole import whole_demo
 
 PAPER = {"printed": "Biên bản số 5/BB"}

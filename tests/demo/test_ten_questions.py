@@ -10,17 +10,17 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.pages.rendering import ENVIRONMENT
-from ledger.audit.signals import catalogue
-from ledger.audit.signals.query import signals
-from ledger.audit.signals.view import SignalKind
 from ledger.exports.workbooks.results import cluster_results, season_results
+from ledger.inspection.signals import catalogue
+from ledger.inspection.signals.query import signals
+from ledger.inspection.signals.view import SignalKind
 from ledger.questions.inspecting.event_list import Wanted, whole_list
 from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import directory
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.demo.whole import demo_application, whole_demo
-from tests.office.summary_check.summaries import passed
+from tests.importing.summary_check.summaries import passed
 from tests.pages.conftest import Visit
 from tests.pages.test_event_list import listed, pages_from
 

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 import pytest
 from psycopg.conninfo import conninfo_to_dict
 
-from ledger.journal.verdict import FILE_NAME, VerdictFile
+from ledger.journal.checking.verdict import FILE_NAME, VerdictFile
 from tests import server
 from tests.forgery.reading import Reader
 from tests.format_1.conftest import Stored

@@ -12,12 +12,12 @@ from fastapi.dependencies.utils import get_flat_params
 from fastapi.routing import APIRoute
 from starlette.testclient import TestClient
 
+from ledger.accounts import sessions
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.reporting.feed_requests import SERVED
 from ledger.exports.season_reports.query import REPORTS
-from ledger.journal.checked_reads import forget_events
+from ledger.journal.checking.checked_reads import forget_events
 from ledger.kernel.events import _FOLDED
-from ledger.office.desk import sessions
 from ledger.public import put
 from tests.acts.conftest import HEAD, INSPECTOR
 from tests.forgery.forgeries import FILE

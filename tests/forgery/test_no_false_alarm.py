@@ -5,9 +5,9 @@ import shutil
 import psycopg
 import pytest
 
-from ledger.journal.checked_reads import UnknownSigner
-from ledger.journal.damage_scan import all_damage
-from ledger.journal.verdict import FILE_NAME
+from ledger.journal.checking.checked_reads import UnknownSigner
+from ledger.journal.checking.damage_scan import all_damage
+from ledger.journal.checking.verdict import FILE_NAME
 from ledger.operations.backup.files import unpack
 from ledger.operations.bootstrap import prepare
 from ledger.operations.bootstrap.read_check import configured_read_check

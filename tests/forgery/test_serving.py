@@ -10,8 +10,8 @@ import pytest
 
 from ledger.aggregates.log import AppKeyRecovered
 from ledger.aggregates.unit import Unit
-from ledger.journal.verdict import VerdictFile, VerdictLine
-from ledger.office.season_files.founding import init
+from ledger.importing.season_files.founding import init
+from ledger.journal.checking.verdict import VerdictFile, VerdictLine
 from ledger.operations.bootstrap import keyring
 from ledger.operations.bootstrap.opening import configured
 from ledger.proofs.merkle.tree import leaf_hash
@@ -294,7 +294,7 @@ def test_only_the_checker_and_the_verifier_decode_stored_events():
     files = [file for package in ("ledger", "api") for file in (CLONE / package).rglob("*.py")]
     found = {str(file.relative_to(CLONE)) for file in files if decodes(file)}
     assert {file for file in found if not file.startswith("ledger/audit/verification/")} == {
-        "ledger/journal/checked_reads.py",
+        "ledger/journal/checking/checked_reads.py",
         "ledger/journal/application.py",  # what the recorder has checked
         "ledger/journal/log_history.py",  # these two find the keys and the log to check against
         "ledger/log/announced.py",

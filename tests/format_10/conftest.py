@@ -1,6 +1,6 @@
 """A ledger as release 0.10.0 (`ac080052`) left it: format 10, which every later release opens whole.
 
-That release recorded 110 events of the invented office of `tests/office/desk/matters.py`, with its
+That release recorded 110 events of the invented office of `tests/desk/matters.py`, with its
 clock set to 2025-01-15. The last ones are:
 
     101       the head cuts I.1 of PX07, and cites a file
@@ -21,7 +21,7 @@ from pathlib import Path
 import psycopg
 import pytest
 
-from ledger.office.desk import local_accounts, one_time_codes
+from ledger.accounts import local_accounts, one_time_codes
 from tests.format_2.conftest import opened, own, stored, upgraded  # noqa: F401 — fixtures
 from tests.operations.backup.conftest import elsewhere, log_round, thidua  # noqa: F401 — fixtures
 

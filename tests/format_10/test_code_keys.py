@@ -5,7 +5,7 @@ import shutil
 import psycopg
 import pytest
 
-from ledger.office.desk import local_accounts
+from ledger.accounts import local_accounts
 from ledger.operations.backup.restoring import checked
 from ledger.proofs.signing.keys import Keyring
 from ledger.public import put

@@ -7,10 +7,11 @@ from hashlib import sha256
 
 from starlette.testclient import TestClient
 
+from ledger.accounts import local_accounts
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.single import single_file
-from ledger.office.case_files.reading import case_file
-from ledger.office.desk import local_accounts, papers
+from ledger.desk.signing import papers
+from ledger.inspection.case_files.reading import case_file
 from ledger.public import put
 from tests.acts.conftest import INSPECTOR, STANDING
 from tests.exports.reporting.reading import copied, fed

@@ -22,13 +22,13 @@ from psycopg.errors import DuplicateObject, UniqueViolation
 from starlette.testclient import TestClient
 
 from ledger import cli
-from ledger.office.desk import sessions
+from ledger.accounts import sessions
 from ledger.operations import bootstrap
 from ledger.operations.backup.files import unpack
 from ledger.settings import Settings
 from tests import server
+from tests.desk.test_recording import Browser
 from tests.format_1.conftest import Stored
-from tests.office.desk.test_recording import Browser
 from tests.operations.backup.conftest import elsewhere, log_round, thidua  # noqa: F401 — fixtures
 from tests.pages.conftest import application
 

@@ -4,11 +4,13 @@ from hashlib import sha256
 
 import pytest
 
-from ledger.office.desk import letters, local_accounts, papers
-from ledger.office.desk.letterheads import letterhead
+from ledger.accounts import local_accounts
+from ledger.desk.signing import papers
+from ledger.desk.signing.letterheads import letterhead
+from ledger.mail import letters
 from ledger.operations import bootstrap
+from tests.desk.test_recording import confirm
 from tests.format_2.conftest import HEAD, opened, seated
-from tests.office.desk.test_recording import confirm
 from tests.operations.backup.conftest import answer
 from tests.pages.conftest import application
 

@@ -6,16 +6,18 @@ from hashlib import sha256
 import pytest
 
 from ledger.aggregates.season import Season
+from ledger.desk.signing import papers
+from ledger.desk.signing.letterheads import letterhead
+from ledger.inspection.case_files.cases import cases_of
+from ledger.inspection.case_files.reading import case_file
+from ledger.inspection.case_files.remarks import write_note
 from ledger.kernel.events import EnteredInError
-from ledger.office.case_files.cases import cases_of
-from ledger.office.case_files.reading import case_file
-from ledger.office.case_files.remarks import write_note
-from ledger.office.desk import papers
-from ledger.office.desk.letterheads import letterhead
 from ledger.operations import bootstrap
 from ledger.questions.awarding.grades import cluster_grades
+from tests.accounts.passes.test_reading_passes import bearer, program
 from tests.acts.conftest import INSPECTOR, INSPECTORATE, STANDING, Office
 from tests.conftest import Stand
+from tests.desk.test_recording import confirm
 from tests.exports.reporting.reading import copied, fed
 from tests.format_2.conftest import opened, seated
 from tests.format_3.conftest import (
@@ -28,8 +30,6 @@ from tests.format_3.conftest import (
     SHARED_DRAFT,
     TODAY,
 )
-from tests.office.desk.test_recording import confirm
-from tests.office.reading_passes.test_reading_passes import bearer, program
 from tests.pages.conftest import application
 
 LOG = "thidua.example.vn/so"

@@ -29,11 +29,11 @@ from pathlib import Path
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.office.desk import local_accounts
+from ledger.accounts import local_accounts
 from ledger.questions.reporting.feeds import FEEDS
 from tests.acts.conftest import INSPECTOR, OWN, STANDING
+from tests.desk.test_recording import confirm
 from tests.format_2.conftest import kept, opened, seated, stored, upgraded  # noqa: F401 — fixtures
-from tests.office.desk.test_recording import confirm
 from tests.operations.backup.conftest import log_round, thidua  # noqa: F401 — fixtures
 from tests.pages.conftest import application
 

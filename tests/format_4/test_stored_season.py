@@ -4,10 +4,10 @@ from hashlib import sha256
 
 import psycopg
 
+from ledger.desk.signing import papers
+from ledger.desk.signing.letterheads import letterhead
+from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.events import EnteredInError
-from ledger.office.case_files.reading import case_file
-from ledger.office.desk import papers
-from ledger.office.desk.letterheads import letterhead
 from ledger.questions.disagreements.roll_call import roll_calls
 from ledger.questions.organising.persons import Seer
 from tests.acts.conftest import INSPECTOR, STANDING

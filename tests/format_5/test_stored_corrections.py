@@ -3,10 +3,10 @@
 from decimal import Decimal
 from hashlib import sha256
 
+from ledger.desk.signing import papers
+from ledger.desk.signing.letterheads import letterhead
+from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.events import voided
-from ledger.office.case_files.reading import case_file
-from ledger.office.desk import papers
-from ledger.office.desk.letterheads import letterhead
 from tests.acts.conftest import INSPECTOR
 from tests.exports.reporting.reading import copied, fed
 from tests.format_4.conftest import changed_answers, feed_after_signing_in

@@ -6,10 +6,10 @@ import pytest
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.guidance import Guidance
+from ledger.desk.signing import papers
+from ledger.desk.signing.letterheads import letterhead
+from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.events import standing, voided
-from ledger.office.case_files.reading import case_file
-from ledger.office.desk import papers
-from ledger.office.desk.letterheads import letterhead
 from ledger.questions.awarding.eligibility import eligibility
 from tests.acts.conftest import INSPECTOR, STANDING
 from tests.acts.dated_papers import open_findings

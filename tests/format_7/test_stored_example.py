@@ -8,8 +8,8 @@ from starlette.testclient import TestClient
 
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.single import single_file
-from ledger.office.case_files.reading import case_file
-from ledger.office.desk import papers
+from ledger.desk.signing import papers
+from ledger.inspection.case_files.reading import case_file
 from ledger.public import Actor, Role, put, standings
 from tests.exports.reporting.reading import copied, fed
 from tests.format_2.conftest import opened, seated

@@ -11,9 +11,9 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.guidance import Guidance
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.single import single_file
+from ledger.desk.signing import papers
+from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.events import voided
-from ledger.office.case_files.reading import case_file
-from ledger.office.desk import papers
 from ledger.public import Actor, Role, put, standings
 from tests.exports.reporting.reading import copied, fed
 from tests.format_2.conftest import opened, seated

@@ -1,6 +1,6 @@
 """A ledger as release 0.9.0 (`57c0499f`) left it: format 9, which every later release opens whole.
 
-That release recorded 119 events of the invented office of `tests/office/desk/matters.py`, with its
+That release recorded 119 events of the invented office of `tests/desk/matters.py`, with its
 clock set to 2025-01-15. The last ones are:
 
     103-106   the head cuts I.1 of PX07 on 09/12; a late paper of 06/12 is inserted before that

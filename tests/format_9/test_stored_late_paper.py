@@ -10,9 +10,9 @@ from starlette.testclient import TestClient
 from ledger.aggregates.award import Award
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.single import single_file
+from ledger.desk.signing import papers
+from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.events import voided
-from ledger.office.case_files.reading import case_file
-from ledger.office.desk import papers
 from ledger.public import put
 from tests.acts.conftest import INSPECTOR, STANDING
 from tests.exports.reporting.reading import copied, fed

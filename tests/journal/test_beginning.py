@@ -13,6 +13,7 @@ from ledger.acts.submitting import put
 from ledger.aggregates.unit import Unit
 from ledger.audit.verification import SIGNED
 from ledger.exports.reporting.feed_requests import FeedRequest, read_page
+from ledger.importing.season_files import init
 from ledger.journal.journal import NOT_BEGUN, Act
 from ledger.journal.migrations import migrate, shipped
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
@@ -21,7 +22,6 @@ from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.values import viet_moment
 from ledger.ledger import Ledger
 from ledger.log.view import LogView
-from ledger.office.season_files import init
 from ledger.operations.bootstrap import ensure_read_models
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.writing import ReadModelsInStep

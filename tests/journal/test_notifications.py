@@ -17,7 +17,7 @@ from psycopg.conninfo import conninfo_to_dict
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
 from ledger.journal import mapper, notifications
-from ledger.journal.checked_reads import CheckedReads, forget_events
+from ledger.journal.checking.checked_reads import CheckedReads, forget_events
 from ledger.journal.notifications import HistoryChanged
 from ledger.kernel.events import TOPICS, Chronicle
 from tests.journal.putting import CARD, UNDER, adjust, open_review, rename, submit

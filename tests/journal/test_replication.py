@@ -17,17 +17,18 @@ from starlette.testclient import TestClient
 
 from api.app import create_app
 from api.switchboard.application import Switchboard
+from ledger.accounts import sessions
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.unit import Unit
+from ledger.inspection.case_files.cases import open_case
 from ledger.journal.reckoning import reckoned
 from ledger.journal.recorder import DATABASE_AWAY
 from ledger.journal.server import replication
 from ledger.journal.server.replication import NotReplicated, is_not_replicated
 from ledger.kernel.refusals import Unknown
-from ledger.office.case_files.cases import open_case
-from ledger.office.desk import letters, sessions
-from ledger.office.desk.delivery import Mail, MailFile, deliver
+from ledger.mail import letters
+from ledger.mail.delivery import Mail, MailFile, deliver
 from ledger.operations.bootstrap import prepare
 from ledger.proofs.signing.promises import Promises, last_promised
 from ledger.questions.inspecting.log_root import log_root

@@ -25,6 +25,9 @@ TEXTS = [
     normalize("NFD", "Ủy ban nhân dân phường Mẫu Đào, cụm trưởng"),
     "25 m² ½ tổng_điểm¹ 97,5\x1fđiểm [a] {e} Straße STRASSE",
 ]
+READERS_OF_TEXT = [
+    "tables", "text", "importing", "desk", "accounts", "mail", "inspection", "aggregates", "questions",
+]  # fmt: skip
 
 
 def results(pattern, text):
@@ -125,9 +128,7 @@ def test_a_replacing_function_is_called_once_for_each_match_and_is_not_timed(mon
 
 
 @pytest.mark.parametrize("module", ["re", "regex"])
-@pytest.mark.parametrize(
-    "folder", ["api", "ledger/tables", "ledger/office", "ledger/aggregates", "ledger/questions"]
-)
+@pytest.mark.parametrize("folder", ["api", *(f"ledger/{name}" for name in READERS_OF_TEXT)])
 def test_the_linter_refuses_patterns_without_a_limit(folder, module):
     linted = subprocess.run(
         [sys.executable, "-m", "ruff", "check", "--stdin-filename", f"{folder}/new.py"],

@@ -3,9 +3,9 @@
 import json
 from email.message import EmailMessage
 
-from ledger.journal.verdict import FILE_NAME, VerdictFile, VerdictLine
+from ledger.journal.checking.verdict import FILE_NAME, VerdictFile, VerdictLine
 from ledger.log.alarm import Alarm, raise_alarm
-from ledger.office.desk.delivery import MailFile
+from ledger.mail.delivery import MailFile
 
 TORN = b'{"at":"2024-12-30T08:00:00Z","kind":"fai'
 

@@ -12,6 +12,7 @@ from ledger.aggregates.unit import Unit
 from ledger.audit.evidence.checkpoint_checks import Bound
 from ledger.audit.evidence.times import ClockSteps
 from ledger.audit.verification import Request, verify_ledger
+from ledger.desk.drafts.forms import CLEAR
 from ledger.journal import clock
 from ledger.journal.clock import Clocks, ClockWrong
 from ledger.log.beginning import policy_file
@@ -19,7 +20,6 @@ from ledger.log.running import Running
 from ledger.log.serving import witness_app
 from ledger.log.timestamps import StampAway
 from ledger.log.witness import Witness
-from ledger.office.desk.forms import CLEAR
 from tests.failover.cluster import until
 from tests.journal.putting import PAPER, UNDER, rename
 from tests.log.logged import LOG, WITNESS, as_superuser

@@ -51,9 +51,9 @@ def test_checking_a_table_loads_neither_the_ledger_nor_another_command():
 
 
 def test_explaining_loads_no_act_no_signal_and_no_reader_of_files():
-    code = "import sys, ledger.cli.explaining; print(*sys.modules)"
+    code = "import sys, ledger.cli.inspecting.explaining; print(*sys.modules)"
     modules = set(subprocess.check_output([sys.executable, "-c", code], text=True).split())
-    assert not modules & {"ledger.acts", "ledger.audit.signals", "ledger.tables", "fastapi"}
+    assert not modules & {"ledger.acts", "ledger.inspection.signals", "ledger.tables", "fastapi"}
     assert len(modules) < 950
 
 

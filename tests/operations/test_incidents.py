@@ -17,8 +17,8 @@ from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg.sql import SQL, Identifier
 
 from api.main import THREADS
+from ledger.importing.season_files import init
 from ledger.journal.server.embedded import Server
-from ledger.office.season_files import init
 from ledger.operations.bootstrap import prepare
 from ledger.proofs.signing.promises import RECORD_BYTES
 from ledger.settings import Settings

@@ -5,7 +5,7 @@ import secrets
 import httpx2
 import pytest
 
-from ledger.office.season_files import init
+from ledger.importing.season_files import init
 from ledger.proofs.signing.keys import APP, LOG, WITNESS, Keyring
 from tests.opening import KEY, open_ledger
 from tests.operations.running import running

@@ -11,9 +11,9 @@ import psycopg
 import pytest
 
 from ledger import cli
+from ledger.importing.season_files import init
 from ledger.journal.server.passwords import Login, keep
 from ledger.log.alarm import CannotRun
-from ledger.office.season_files import init
 from ledger.operations import bootstrap
 from ledger.operations.bootstrap import addresses, keyring
 from ledger.proofs.signing.keys import Keyring

@@ -19,9 +19,9 @@ from api.pages.inspecting import proving
 from api.sign_in.identity import identity
 from api.sign_in.provider import HINT_LENGTH
 from api.sign_in.sessions import SECURE_COOKIE
-from ledger.office.desk.paper_files import FILE_BYTES
+from ledger.desk.drafts.paper_files import FILE_BYTES
 from ledger.projections.definition import MAKES_ROWS
-from ledger.tables.limits import MEGABYTE, MOST_BYTES
+from ledger.tables.files.limits import MEGABYTE, MOST_BYTES
 from tests.api.test_identity import settings
 from tests.operations.test_deploying import (  # noqa: F401 — a fixture among them
     DEPLOY,

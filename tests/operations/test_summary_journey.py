@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from tests.office.summary_check.summaries import S02
+from tests.importing.summary_check.summaries import S02
 from tests.operations.test_clerk_alone import Clerk
 from tests.operations.test_office_journey import found_office, started
 from tests.pages.test_browser import browser

@@ -20,7 +20,7 @@ __all__ = ["browser"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 MOST_CLICKS = 80
-FILES = Path(__file__).parents[1] / "office/season_files/kept/S04-mot-nam-cua-khoi"
+FILES = Path(__file__).parents[1] / "importing/season_files/kept/S04-mot-nam-cua-khoi"
 SEASON, ON = "/v1/seasons/2026", "Đưa vào phiếu"
 HEAD, OBJECTING, OFFICE = "SO-TAI-CHINH", "SO-TU-PHAP", "VAN-PHONG-UBND-TINH"
 LATE, BARRED, LAST = "SO-KHOA-HOC-VA-CONG-NGHE", "THANH-TRA-TINH", "SO-NOI-VU"

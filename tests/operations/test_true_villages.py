@@ -24,7 +24,7 @@ __all__ = ["browser"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 MOST_CLICKS = 120
-FILES = Path(__file__).parents[1] / "office/season_files/kept/S06-mot-nam-cua-khoi-thon"
+FILES = Path(__file__).parents[1] / "importing/season_files/kept/S06-mot-nam-cua-khoi-thon"
 SEASON, BLOCK, ON = "/v1/seasons/2026", "KHOI-THI-DUA-SO-2", "Đưa vào phiếu"
 AWARD = "Giấy khen"
 RESULTS = {

@@ -30,7 +30,7 @@ __all__ = ["browser"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 MOST_CLICKS = 110
-FILES = Path(__file__).parents[1] / "office/season_files/kept/S03-mot-nam-cua-xa"
+FILES = Path(__file__).parents[1] / "importing/season_files/kept/S03-mot-nam-cua-xa"
 SEASON = f"/v1/seasons/{YEAR}"
 SCORES = UNITS["TRUONG"] | UNITS["THON"]
 NAMES = {unit: name for unit, (name, *_) in SCORES.items()}

@@ -9,7 +9,7 @@ from pathlib import Path
 import httpx2
 import pytest
 
-from ledger.office.season_files import init
+from ledger.importing.season_files import init
 from tests.opening import open_ledger
 from tests.operations.running import running
 

@@ -21,7 +21,7 @@ __all__ = ["browser"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 MOST_CLICKS, MOST_RECORDINGS = 90, 20
-FILES = Path(__file__).parents[1] / "office/season_files/kept/S01-mot-nam-cua-phuong"
+FILES = Path(__file__).parents[1] / "importing/season_files/kept/S01-mot-nam-cua-phuong"
 YEAR = 2026
 BLOCKS = ("KHOI-CAC-PHONG-CHUYEN-MON", "KHOI-CAC-TRUONG-HOC", "KHOI-CAC-TO-DAN-PHO")
 ON = "Đưa vào phiếu"

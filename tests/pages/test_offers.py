@@ -5,10 +5,10 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from ledger.acts.act import ACTIONS
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.form_fields import Filled, every
 from ledger.kernel.actors import Actor, Role
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.fields import drawn
-from ledger.office.desk.form_fields import Filled, every
 
 CARD = "/seasons/2024/units/PB/scorecard"
 DESK = "/desk/PNV:STANDING_BODY"

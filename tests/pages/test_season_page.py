@@ -8,7 +8,7 @@ import pytest
 
 from api.pages.scoring.dots import dot_chart, thresholds
 from api.pages.scoring.season_summary import heading, slowest_first, steps_of
-from ledger.office.summary_check.awards import TypedAward, typed_rules
+from ledger.importing.summary_check.awards import TypedAward, typed_rules
 from ledger.questions.scoring.season_overview import ClusterOverview
 from ledger.questions.scoring.standings import Standing
 from ledger.rulebook.regulation import from_text, regulation

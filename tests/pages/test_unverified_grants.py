@@ -4,14 +4,14 @@ import re
 
 import pytest
 
+from ledger.desk.signing import papers
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import PERIODIC_REPORTS
-from ledger.office.desk import papers
 from ledger.questions.awarding.eligibility import eligibility, is_unverified
 from ledger.questions.awarding.unit_result import unit_result
 from tests.acts.conftest import STANDING, UNITS, A, office, template
 from tests.cli.conftest import thidua
-from tests.office.desk.conftest import at_desk
+from tests.desk.conftest import at_desk
 
 __all__ = ["at_desk", "office", "template", "thidua"]
 

@@ -12,7 +12,7 @@ from ledger.aggregates.award import procedure_events as steps
 from ledger.aggregates.conduct import InspectionOpened, ShortcomingFound
 from ledger.aggregates.guidance import AnnualGuidanceIssued, QuotaTieDecided
 from ledger.aggregates.party_rating import PartyRatingRecorded
-from ledger.audit.signals.award_against_rules import award_against_rules
+from ledger.inspection.signals.award_against_rules import award_against_rules
 from ledger.questions.answer import CutTold
 from ledger.questions.awarding.award_register import quotas_and_awards
 from ledger.questions.awarding.unit_result import result_in
@@ -21,7 +21,7 @@ from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.findings import findings
 from ledger.rulebook.case import Facts, Inspection
 from ledger.rulebook.eligibility import assess
-from tests.audit.signals.seasons import LAST, PAPER, Played
+from tests.inspection.signals.seasons import LAST, PAPER, Played
 from tests.rulebook import oracle
 
 Case = namedtuple("Case", "total rating trouble", defaults=["EXCELLENT", None])  # noqa: PYI024

@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from ledger.aggregates.cluster import MemberLeft
-from ledger.audit.signals.crossed import crossed
+from ledger.inspection.signals.crossed import crossed
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.award_state import award_state, state_pairs
 from ledger.questions.awarding.deciding_acts import deciding_acts, has_gained
@@ -15,7 +15,7 @@ from ledger.questions.awarding.effect_table import effect_table
 from ledger.questions.awarding.outcomes import compared_outcomes
 from ledger.questions.supposing.effect import effect
 from ledger.rulebook.regulation import regulation
-from tests.audit.signals.seasons import LAST, NOTICE_DAY, PAPER
+from tests.inspection.signals.seasons import LAST, NOTICE_DAY, PAPER
 from tests.questions.few_papers import Case, FewPapers, invented
 from tests.season.answers import has_place
 

@@ -10,7 +10,7 @@ from ledger.aggregates.award.terms import GROUNDS
 from ledger.kernel.events import EnteredInError
 from ledger.rulebook.awarding import STEP_NAMES
 from ledger.rulebook.regulation import SHIPPED, from_text, regulation
-from tests.audit.signals.seasons import LAST, PAPER
+from tests.inspection.signals.seasons import LAST, PAPER
 from tests.questions.few_papers import GRANT, Case, FewPapers, invented
 from tests.regulations.ward import PROVINCE, SCHOOLS, WARD
 

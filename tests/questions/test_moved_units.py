@@ -5,7 +5,7 @@ from datetime import date
 from ledger.aggregates.cluster import ClusterEstablished, MemberAdmitted, MemberLeft
 from ledger.questions.working_year.calendar import _finding_view
 from ledger.rulebook.regulation import regulation
-from tests.audit.signals.seasons import FIRST, PAPER
+from tests.inspection.signals.seasons import FIRST, PAPER
 from tests.questions.few_papers import Case, FewPapers
 
 FLAG = "CITY_FLAG"

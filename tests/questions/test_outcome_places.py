@@ -11,7 +11,7 @@ from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome
 from ledger.rulebook.regulation import from_text, regulation
-from tests.audit.signals.seasons import FIRST, PAPER, Played
+from tests.inspection.signals.seasons import FIRST, PAPER, Played
 from tests.questions.test_outcomes import deciding, histories, void
 from tests.regulations.ward import PROVINCE, SCHOOLS, WARD
 

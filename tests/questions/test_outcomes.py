@@ -18,7 +18,7 @@ from ledger.questions.awarding.outcomes import (
 )
 from ledger.questions.awarding.result_steps import _costly
 from ledger.rulebook.regulation import from_text, regulation
-from tests.audit.signals.seasons import FIRST, LAST, PAPER, Played
+from tests.inspection.signals.seasons import FIRST, LAST, PAPER, Played
 from tests.regulations.ward import WARD
 
 

@@ -16,7 +16,7 @@ from ledger.aggregates.award import (
 from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.conduct import ShortcomingFound
 from ledger.aggregates.party_rating import PartyRatingRecorded
-from ledger.audit.signals.award_against_rules import award_against_rules
+from ledger.inspection.signals.award_against_rules import award_against_rules
 from ledger.ledger import AsOf
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.eligibility import case
@@ -32,7 +32,7 @@ from ledger.questions.supposing.shifts import allotment
 from ledger.questions.working_year.findings.awards import over_quota
 from ledger.regulation_files.summary import summary
 from ledger.rulebook.regulation import from_text, regulation
-from tests.audit.signals.seasons import LAST, PAPER, REVIEW_DAY, Played
+from tests.inspection.signals.seasons import LAST, PAPER, REVIEW_DAY, Played
 from tests.regulations.ward import WARD
 
 FLAG, MERIT, LOCAL = "CITY_FLAG", "CITY_MERIT", "LOCAL_MERIT"

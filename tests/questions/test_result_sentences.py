@@ -15,7 +15,7 @@ from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
 from ledger.questions.awarding.place_views import places_of_awards, places_of_units
 from ledger.rulebook.regulation import regulation
-from tests.audit.signals.seasons import LAST, PAPER
+from tests.inspection.signals.seasons import LAST, PAPER
 from tests.questions.few_papers import Case, FewPapers
 
 RULES = regulation()

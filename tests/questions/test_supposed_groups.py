@@ -8,10 +8,10 @@ from random import Random
 import pytest
 
 from ledger.aggregates.scorecard import Layer
-from ledger.audit.scrutiny.comparisons import change_grid
-from ledger.audit.scrutiny.matters import season_matters
-from ledger.audit.signals.query import signals
-from ledger.audit.signals.record import cluster_record
+from ledger.inspection.scrutiny.comparisons import change_grid
+from ledger.inspection.scrutiny.matters import season_matters
+from ledger.inspection.signals.query import signals
+from ledger.inspection.signals.record import cluster_record
 from ledger.kernel.refusals import OutOfRange
 from ledger.questions.owed.debts import debts
 from ledger.questions.supposing.effect import effect

@@ -10,7 +10,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.requests import request_of, typed_into
 from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
 from ledger.aggregates.scorecard import CriterionAdjusted, Layer, Scorecard
-from ledger.audit.signals.query import signals
+from ledger.inspection.signals.query import signals
 from ledger.questions.answer import event_view
 from ledger.questions.plain_words import plainly
 from ledger.rulebook.tariffs import TARIFF_LINE

@@ -16,19 +16,21 @@ from zipfile import ZipFile
 
 from starlette.testclient import TestClient
 
+from ledger.accounts import sessions
 from ledger.acts.act import ACTIONS
 from ledger.acts.judging import Sound, judging
 from ledger.acts.submitting import put
 from ledger.cli.console import refusal_lines
+from ledger.desk.signing import papers
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
 from ledger.exports.documents.word import written
+from ledger.importing.season_files import init
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.values import VIETNAM, viet_day
-from ledger.office.desk import letters, papers, sessions
-from ledger.office.desk.reminders import queue_due
-from ledger.office.season_files import init
+from ledger.mail import letters
+from ledger.mail.reminders import queue_due
 from ledger.questions.organising.clauses import cite_refusal
 from ledger.rulebook.regulation import SHIPPED, Regulation
 from tests.acts.conftest import Office, actor

@@ -4,9 +4,9 @@ from ledger.questions.awarding.award_register import award_register
 from ledger.questions.working_year.calendar import findings_of_cluster
 from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import PAPER, STANDING, A
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
-from tests.office.desk.test_inbox import dropped
-from tests.office.desk.test_office_files import workbook
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.test_inbox import dropped
+from tests.desk.test_office_files import workbook
 from tests.regulations.test_awards import BY_PLACE, B, C, nominate, scored, waiting
 from tests.regulations.test_by_place import levels
 from tests.regulations.ward import SEASON, under

@@ -29,8 +29,8 @@ from tests.acts.conftest import (
     lines,
     member,
 )
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.exports.documents.test_papers import texts
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.ward import SEASON, WARD, under
 
 B, C = UNITS[3:5]

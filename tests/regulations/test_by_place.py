@@ -3,8 +3,8 @@
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.acts.conftest import COUNCIL, DISTRICT, HEAD, PAPER, STANDING, UNITS
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
-from tests.office.desk.test_recording import confirm
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.test_recording import confirm
 from tests.regulations.test_awards import BY_PLACE, CONFERENCE, nominate, proposal, scored
 from tests.regulations.ward import SEASON, WARD, under
 

@@ -32,7 +32,7 @@ from tests.acts.conftest import (
 )
 from tests.audit.evidence.published import Log
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_places import BY_PLACE
 from tests.regulations.test_scales import proven
 from tests.regulations.test_small_seasons import CAN_THO, HUNDRED, points, send

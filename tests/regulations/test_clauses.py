@@ -4,10 +4,10 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.problems import of_answer
+from ledger.accounts import sessions
 from ledger.cli.console import refusal_lines
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
-from ledger.office.desk import sessions
 from ledger.questions.organising.clauses import cite_refusal
 from ledger.rulebook.regulation import from_text, regulation
 from tests.acts.conftest import HEAD, A, lines, member

@@ -8,8 +8,8 @@ import pytest
 from api.desk.correcting.refilling import refilled
 from ledger.acts.act import ACTIONS
 from ledger.acts.rights import FOR_ANYBODY
+from ledger.desk.forms.choices import Choices
 from ledger.kernel.refusals import Refused
-from ledger.office.desk.choices import Choices
 from tests.acts.conftest import CRITERIA, DEPUTY, HEAD, PAPER, STANDING, UNITS
 from tests.regulations.ward import SEASON, WARD, under
 

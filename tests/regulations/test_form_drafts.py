@@ -10,10 +10,10 @@ from typing import get_args
 import pytest
 
 from api.desk.regulation_form.editing import _outcomes
-from ledger.office.regulation_drafts.citations import clause_id, split_letter
-from ledger.office.regulation_drafts.draft import PASTED, Draft
-from ledger.office.regulation_drafts.outline import AWARDS, TOPICS
-from ledger.office.regulation_drafts.written import WrittenDraft
+from ledger.desk.regulation_drafts.citations import clause_id, split_letter
+from ledger.desk.regulation_drafts.draft import PASTED, Draft
+from ledger.desk.regulation_drafts.outline import AWARDS, TOPICS
+from ledger.desk.regulation_drafts.written import WrittenDraft
 from ledger.regulation_files.copies import copy_of
 from ledger.regulation_files.summary import summary
 from ledger.rulebook.regulation import Duty, from_text, regulation

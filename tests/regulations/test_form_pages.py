@@ -4,11 +4,11 @@ from hashlib import sha256
 
 import pytest
 
-from ledger.office.desk import sessions
+from ledger.accounts import sessions
 from tests.acts.conftest import ADMIN, HEAD, PAPER, STANDING
-from tests.office.desk.conftest import at_desk
-from tests.office.desk.test_hearing_sheet import twice
-from tests.office.desk.test_recording import DESK, PDF, Browser, confirm
+from tests.desk.conftest import at_desk
+from tests.desk.test_hearing_sheet import twice
+from tests.desk.test_recording import DESK, PDF, Browser, confirm
 from tests.pages.conftest import HTML
 from tests.pages.reading import Read
 from tests.regulations.ward import PROVINCE, WARD, under

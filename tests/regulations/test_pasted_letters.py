@@ -5,9 +5,9 @@ from collections import Counter
 
 import pytest
 
-from ledger.office.regulation_drafts.citations import clause_id, split_letter
-from ledger.office.regulation_drafts.draft import LEFT_OUT, PASTED, Draft
-from ledger.office.regulation_drafts.written import WrittenDraft
+from ledger.desk.regulation_drafts.citations import clause_id, split_letter
+from ledger.desk.regulation_drafts.draft import LEFT_OUT, PASTED, Draft
+from ledger.desk.regulation_drafts.written import WrittenDraft
 from ledger.rulebook.regulation import regulation
 from tests.regulations.ward import PROVINCE
 

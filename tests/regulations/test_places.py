@@ -18,7 +18,7 @@ from ledger.questions.supposing.what_if import what_if
 from ledger.rulebook.regulation import from_text
 from tests.acts.conftest import ADMIN, COUNCIL, HEAD, PAPER, STANDING, UNITS, member
 from tests.cli.english import in_english, vietnamese_in
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_small_seasons import paper
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, under
 

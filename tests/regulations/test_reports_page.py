@@ -8,9 +8,9 @@ import pytest
 from openpyxl import load_workbook
 from starlette.testclient import TestClient
 
-from ledger.office.reading_passes.secret import issue
+from ledger.accounts.passes.secret import issue
 from tests.acts.conftest import ADMIN, COUNCIL, HEAD, UNITS, lines, member
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_small_office_pages import PRIZES
 from tests.regulations.test_small_seasons import C1, HUNDRED, send
 from tests.regulations.ward import SEASON, under

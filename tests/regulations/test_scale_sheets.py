@@ -5,10 +5,10 @@ from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.questions.scoring.scorecard import scorecard
 from tests.acts.conftest import HEAD, A, member
+from tests.desk.conftest import at_desk
+from tests.desk.test_office_files import into_form, load, workbook
+from tests.desk.test_recording import confirm
 from tests.exports.documents.test_papers import texts
-from tests.office.desk.conftest import at_desk
-from tests.office.desk.test_office_files import into_form, load, workbook
-from tests.office.desk.test_recording import confirm
 from tests.regulations.ward import PROVINCE, SEASON, under
 
 __all__ = ["at_desk"]

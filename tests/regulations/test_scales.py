@@ -12,6 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from starlette.testclient import TestClient
 
+from ledger.accounts import sessions
 from ledger.aggregates.criteria import CriteriaDraft, CriteriaSet, Criterion
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.card import ReplayedCard
@@ -21,9 +22,8 @@ from ledger.exports.workbooks.results import cluster_results
 from ledger.exports.workbooks.rule_formulas import points_formula, total_formula
 from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
 from ledger.exports.workbooks.sheet import workbook
+from ledger.importing.season_files.rules import a_rule
 from ledger.kernel.refusals import Refused
-from ledger.office.desk import sessions
-from ledger.office.season_files.rules import a_rule
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import standings
@@ -31,12 +31,12 @@ from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import from_text, regulation
 from ledger.rulebook.scale import Rescaling, Scale
-from ledger.tables.issued import Issued
-from ledger.tables.opening import open_sheets
-from ledger.tables.score_forms import find_self_scores
+from ledger.tables.files.opening import open_sheets
+from ledger.tables.scores.issued import Issued
+from ledger.tables.scores.score_forms import find_self_scores
 from tests.acts.conftest import ADMIN, HEAD, INSPECTOR, PAPER, STANDING, UNITS, member
 from tests.audit.evidence.published import Log
-from tests.office.summary_check.summaries import passed
+from tests.importing.summary_check.summaries import passed
 from tests.pages.conftest import application
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, WARD, under
 from tests.spreadsheet import Computed, worked_out

@@ -9,7 +9,7 @@ from ledger.questions.disagreements.dispute import dispute as disagreement
 from ledger.questions.working_year.calendar import findings_of_season
 from ledger.questions.working_year.turns import turns
 from tests.acts.conftest import ADMIN, COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, member
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.test_small_seasons import C1, HUNDRED, send
 from tests.regulations.ward import SEASON, WARD, under
 

@@ -11,8 +11,8 @@ from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.workbooks.results import cluster_results
+from ledger.importing.season_files.recording import season_load
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.office.season_files.recording import season_load
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.grades import cluster_grades
 from ledger.questions.disagreements.dispute_list import disputes
@@ -36,7 +36,7 @@ from tests.acts.conftest import (
     lines,
     member,
 )
-from tests.office.desk.conftest import at_desk  # noqa: F401 — a fixture
+from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.regulations.ward import PROVINCE, SCHOOLS, SEASON, WARD, Ward, under
 
 B, C = UNITS[3:5]

@@ -15,8 +15,8 @@ from ledger.questions.organising.taking_over import offered_regulations
 from ledger.regulation_files.published import Publication, publish
 from ledger.rulebook.regulation import from_text
 from tests.acts.conftest import ADMIN, PAPER, STANDING
-from tests.office.desk.conftest import at_desk
-from tests.office.desk.test_recording import confirm
+from tests.desk.conftest import at_desk
+from tests.desk.test_recording import confirm
 from tests.regulations.test_form_pages import START, press
 from tests.regulations.ward import WARD
 

@@ -10,8 +10,8 @@ from ledger.questions.working_year.calendar import findings_of_unit
 from ledger.rulebook.regulation import from_text
 from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, OFFICE, PAPER, STANDING, UNITS, A, member
-from tests.office.desk.conftest import at_desk
-from tests.office.desk.test_recording import confirm
+from tests.desk.conftest import at_desk
+from tests.desk.test_recording import confirm
 from tests.regulations.ward import SEASON, WARD, under
 
 __all__ = ["at_desk"]

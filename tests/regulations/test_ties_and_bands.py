@@ -2,9 +2,9 @@
 
 import pytest
 
+from ledger.desk.regulation_drafts.draft import Draft
+from ledger.desk.regulation_drafts.written import WrittenDraft
 from ledger.kernel.refusals import Refused
-from ledger.office.regulation_drafts.draft import Draft
-from ledger.office.regulation_drafts.written import WrittenDraft
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.scoring.standings import standings
 from ledger.regulation_files.check import check

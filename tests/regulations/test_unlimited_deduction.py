@@ -7,7 +7,7 @@ import openpyxl
 from ledger.aggregates.criteria import Criterion
 from ledger.exports.workbooks.results import cluster_results
 from tests.acts.conftest import UNITS, member
-from tests.office.summary_check.summaries import passed
+from tests.importing.summary_check.summaries import passed
 from tests.regulations.ward import SCHOOLS, SEASON, under
 
 

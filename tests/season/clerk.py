@@ -20,16 +20,16 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.rehearsal import NotRehearsed, rehearse
 from ledger.acts.steps import present_scopes, rights_among
 from ledger.aggregates.scorecard.stages import only_council_changes
+from ledger.desk.drafts.forms import Form
+from ledger.desk.forms.batch_place import place_for
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.form_fields import GIVEN, Filled, FormField
 from ledger.kernel.actors import Actor
 from ledger.kernel.fields import example_of
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk.batch_place import place_for
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.fields import drawn
-from ledger.office.desk.form_fields import GIVEN, Filled, FormField
-from ledger.office.desk.forms import Form
 from ledger.questions.organising.directory import people
 from ledger.questions.organising.present_roles import at_work
 from ledger.rulebook.steps import has_meeting

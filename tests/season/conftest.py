@@ -11,8 +11,8 @@ import pytest
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
 from ledger.acts.organising import new_codes
+from ledger.importing.season_files.founding import init
 from ledger.ledger import Ledger
-from ledger.office.season_files.founding import init
 from tests import server
 from tests.demo.whole import with_demo
 from tests.opening import check_ledger, open_ledger

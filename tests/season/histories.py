@@ -17,7 +17,7 @@ from itertools import count
 
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
-from ledger.audit.signals.query import signals
+from ledger.inspection.signals.query import signals
 from ledger.journal.journal import Cut
 from ledger.kernel.events import EnteredInError, standing
 from ledger.kernel.refusals import Unknown

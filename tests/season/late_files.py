@@ -12,11 +12,11 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import TAKES
 from ledger.aggregates.season import Season
+from ledger.importing.season_files import season_load
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
-from ledger.office.season_files import season_load
 
 CLERK = Actor(person="p-PNV", body="PNV", role="STANDING_BODY")
 UNIT, NAME, PAPER = "MUON", "Trạm Khuyến nông Đến Muộn", "Quyết định số 9999/QĐ-UBND"

@@ -45,19 +45,19 @@ from ledger.aggregates.objection import Objections
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import ResultNotified, Scorecard
 from ledger.aggregates.unit import Unit, UnitRegistered
-from ledger.audit.signals.query import signals
+from ledger.desk.drafts.forms import Form
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.season_reports.query import REPORTS, season_report
 from ledger.exports.workbooks.results import STANDINGS
+from ledger.inspection.signals.query import signals
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, standing, voided
 from ledger.kernel.fields import EVENT, fields_with
 from ledger.kernel.refusals import LedgerError, NotAllowed, WrongStage
 from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.ledger import Ledger
-from ledger.office.desk.forms import Form
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import has_left
 from ledger.questions.awarding.award_register import AWARD_STATUSES, award_register

@@ -5,7 +5,7 @@ from datetime import timedelta
 from decimal import Decimal
 from typing import Any
 
-from ledger.office.enrolment.unit_changes import units_listed
+from ledger.importing.enrolment.unit_changes import units_listed
 from ledger.questions.organising.directory import season_listed, units_in_season
 from tests.season.clerk import roles_today
 from tests.season.laws import clusters_of

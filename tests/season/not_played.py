@@ -4,10 +4,12 @@ Who may put the others is said in `oracle_rights.WHO`.
 """
 
 SIGNS_IN = "who signs in how is no fact of a season; tests/api/test_accounts.py"
-READS = "which program may read is no fact of a season; tests/office/reading_passes"
+READS = "which program may read is no fact of a season; tests/accounts/passes"
 SHARES = "who gets the reports is no fact of a season; tests/operations/hosting/test_oversight.py"
 PROVES = "what the ledger proves of itself; tests/log, tests/format_1"
-BEGINS = "done by a command of its own; tests/journal/test_beginning.py, tests/office/season_files"
+BEGINS = (
+    "done by a command of its own; tests/journal/test_beginning.py, tests/importing/season_files"
+)
 
 MEETS = "does what several acts of the season do, as one; tests/acts/test_cluster_meetings.py"
 MANY = "does what the act on one card does, for many; tests/acts/test_whole_cluster.py"
@@ -16,7 +18,7 @@ BY_ONE_PAPER = "does what the act on one award does, for many; tests/acts/test_a
 
 ASKS = "moves no figure and no verdict; tests/acts/test_inquiries.py"
 
-FROM_PAPERS = "moves no figure and no verdict; tests/office/desk/test_unit_years.py"
+FROM_PAPERS = "moves no figure and no verdict; tests/desk/test_unit_years.py"
 
 OWN_RULES = "no shipped regulation has it; tests/regulations/test_small_seasons.py"
 
@@ -119,19 +121,19 @@ NOT_PLAYED: dict[str, tuple[tuple[str, ...], str]] = {
     ),
     "party-rating.record-units": (
         ("PARTY_ORG_COMMITTEE", "PARTY_INSPECTION", "PARTY_COMMITTEE", "STANDING_BODY"),
-        "registers, covers and rates as the acts for each do; tests/office/desk/test_ratings_by_unit.py",
+        "registers, covers and rates as the acts for each do; tests/desk/test_ratings_by_unit.py",
     ),
     "regulation.issue": (("ADMIN", "STANDING_BODY"), OWN_RULES),
     "results.cancel": (("STANDING_BODY",), FROM_PAPERS),
     "results.record": (("STANDING_BODY",), FROM_PAPERS),
     "scorecard.enter": (
         ("HEAD", "DEPUTY"),
-        "walked without the oracle; tests/office/desk/test_unsent.py",
+        "walked without the oracle; tests/desk/test_unsent.py",
     ),
     "season.load": (("STANDING_BODY",), BEGINS),
     "season.open-next": (
         ("STANDING_BODY",),
-        "does what several acts of the season do, as one; tests/office/desk/test_next_season.py",
+        "does what several acts of the season do, as one; tests/desk/test_next_season.py",
     ),
 }
 """The roles that may put each act, and the reason."""

@@ -13,6 +13,8 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.judging import rehearsing
 from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.importing.enrolment.unit_changes import ListTerms, UnitChanges
+from ledger.importing.enrolment.unit_list import read_unit_list
 from ledger.journal.journal import Act, Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Chronicle, EnteredInError, voided
@@ -20,8 +22,6 @@ from ledger.kernel.fields import EVENT, fields_with
 from ledger.kernel.refusals import Conflict, LedgerError, NotAllowed, Stale, Unknown
 from ledger.kernel.values import LAST_POSITION, Value
 from ledger.ledger import Ledger
-from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges
-from ledger.office.enrolment.unit_list import read_unit_list
 from ledger.projections.versions import is_inserted
 from ledger.tables.answers import NOTHING_ANSWERED
 from tests.season import oracle_answers, oracle_procedure

@@ -16,6 +16,7 @@ from fastapi.routing import APIRoute
 from starlette.testclient import TestClient
 
 from api.desk.forms.sheets import SHEETS
+from ledger.accounts import sessions
 from ledger.acts.act import ACTIONS
 from ledger.acts.policy import may_read
 from ledger.acts.steps import present_scopes, rights_among
@@ -23,12 +24,11 @@ from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.reporting.feed_requests import SERVED, FeedRequest, read_whole, resume_after
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.exports.season_reports.query import REPORTS
+from ledger.importing.documents import KINDS
 from ledger.journal.kept import Kept
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import STREAMS, TOPICS, AnyRecorded
 from ledger.ledger import Ledger
-from ledger.office.desk import sessions
-from ledger.office.filling import KINDS
 from ledger.questions.answer import Answer
 from ledger.questions.organising.directory import people
 from ledger.questions.reporting.feeds import FEEDS

@@ -5,8 +5,8 @@ from decimal import Decimal
 
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import movements
-from ledger.cli.explaining import explanation_lines
-from ledger.cli.wording import Wording
+from ledger.cli.inspecting.explaining import explanation_lines
+from ledger.cli.inspecting.wording import Wording
 from ledger.exports.documents.result_statement import steps_table
 from ledger.kernel.refusals import Refused
 from ledger.projections.cluster_result import cluster_result

@@ -9,11 +9,11 @@ from ledger.acts.scope import Scope
 from ledger.acts.series import ActSeries
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.audit.signals.query import signals
+from ledger.importing.season_files import season_load
+from ledger.inspection.signals.query import signals
 from ledger.journal.journal import Act, Mandate
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import DocumentRef
-from ledger.office.season_files import season_load
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.season import world
 from tests.season.late_files import ACHIEVED, CLERK, by_acts, by_files, with_grants, write_files

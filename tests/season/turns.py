@@ -10,9 +10,9 @@ from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
+from ledger.desk.forms.open_matters import takes
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import successors
-from ledger.office.desk.open_matters import takes
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.organising.directory import standing_bodies
 from ledger.questions.owed.debts import debts

@@ -8,8 +8,8 @@ from starlette.testclient import TestClient
 from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
+from ledger.accounts.local_accounts import local_accounts
 from ledger.kernel.refusals import Conflict, Refused
-from ledger.office.desk.local_accounts import local_accounts
 from ledger.operations.first_start.address import new_address
 from ledger.operations.first_start.office_founding import found_office
 from ledger.operations.first_start.usual_bodies import OFFICE_KINDS, proposed_names

@@ -10,9 +10,9 @@ from starlette.testclient import TestClient
 from api.app import create_app
 from api.sign_in.identity import identity
 from ledger import demo
+from ledger.accounts import local_accounts
 from ledger.demo.seeding import COUNCIL_NAME
-from ledger.office.desk import local_accounts
-from ledger.office.season_files import init
+from ledger.importing.season_files import init
 from ledger.operations.first_start.address import PATH
 from ledger.operations.first_start.first_sign_in import renew_address
 from tests import server

@@ -8,16 +8,16 @@ from starlette.testclient import TestClient
 from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
+from ledger.accounts import local_accounts
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.aggregates.body import BodyKind
 from ledger.kernel.actors import Actor, Role
-from ledger.office.desk import local_accounts
 from ledger.operations.first_start.address import new_address
 from ledger.operations.first_start.checklist import checklist
 from ledger.questions.organising.accounts import opens_by_code
 from ledger.questions.organising.directory import bodies_of_kinds, people
-from tests.office.desk.test_ward_journey import FOUNDED
+from tests.desk.test_ward_journey import FOUNDED
 from tests.pages.clerk import Clerk
 from tests.pages.conftest import HTML
 

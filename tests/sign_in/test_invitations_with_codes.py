@@ -5,8 +5,8 @@ import time
 import psycopg
 import pytest
 
+from ledger.accounts import guesses, local_accounts, one_time_codes
 from ledger.kernel.refusals import Refused
-from ledger.office.desk import guesses, local_accounts, one_time_codes
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.pages.reading import Read
 from tests.sign_in.conftest import ADMIN

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 import pytest
 import uvicorn
 
-from ledger.office.desk import local_accounts, one_time_codes
+from ledger.accounts import local_accounts, one_time_codes
 from tests.pages.axe import violations
 from tests.pages.clicks import clicks_wait_for_the_whole_page, from_menu
 from tests.pages.test_browser import CHROMIUM, QUIET

@@ -5,11 +5,11 @@ import threading
 import psycopg
 import pytest
 
+from ledger.accounts import guesses, local_accounts, one_time_codes, passwords, sessions
+from ledger.accounts.guesses import TooSoon
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
-from ledger.office.desk import guesses, local_accounts, one_time_codes, passwords, sessions
-from ledger.office.desk.guesses import TooSoon
 from tests.sign_in.conftest import ADMIN
 
 PASSWORD = "trời hôm nay nhiều mây"

@@ -1,8 +1,8 @@
 """New people on an office's ledger: invited later and together, and led to their first work."""
 
-from ledger.office.desk import sessions
+from ledger.accounts import sessions
 from ledger.operations.first_start.address import new_address
-from tests.office.enrolment.test_enrolling import code_of
+from tests.importing.enrolment.test_enrolling import code_of
 from tests.pages.conftest import HTML
 from tests.sign_in.test_first_start import ME, OWN, clerk
 

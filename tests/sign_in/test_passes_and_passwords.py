@@ -2,9 +2,9 @@
 
 import pytest
 
+from ledger.accounts import local_accounts
+from ledger.accounts.passes.secret import issue_acting
 from ledger.kernel.actors import Actor, Role
-from ledger.office.desk import local_accounts
-from ledger.office.reading_passes.secret import issue_acting
 from tests.pages.conftest import begin_session
 from tests.pages.reading import Read
 from tests.sign_in.conftest import ADMIN

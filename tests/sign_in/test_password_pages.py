@@ -2,8 +2,8 @@
 
 import pytest
 
-from ledger.office.desk import local_accounts, one_time_codes, sessions
-from ledger.office.desk.guesses import FREE
+from ledger.accounts import local_accounts, one_time_codes, sessions
+from ledger.accounts.guesses import FREE
 from tests.pages.conftest import as_demo
 from tests.pages.reading import Read
 from tests.sign_in.conftest import ADMIN

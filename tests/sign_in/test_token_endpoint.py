@@ -12,7 +12,7 @@ import pytest
 
 from api.incidents import Incidents, reporting_to
 from api.sign_in.provider import Attempt, NotSignedIn, Provider, ProviderAway
-from tests.letters.mail_server import certified
+from tests.mail.mail_server import certified
 
 EXPIRED = 400, {"error": "invalid_grant"}
 """What a provider says only after it has accepted the client."""

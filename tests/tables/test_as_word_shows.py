@@ -11,8 +11,8 @@ import xlsxwriter
 from lxml import html
 
 from ledger.tables import open_sheets
-from ledger.tables.word_tables import read_word
-from tests.office.season_files.test_issued_tables import tree
+from ledger.tables.files.word_tables import read_word
+from tests.importing.season_files.test_issued_tables import tree
 from tests.tables.test_shown_cells import packed
 from tests.tables.test_word_tables import HEADER, cells
 

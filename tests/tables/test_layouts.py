@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 import xlsxwriter
 
-from ledger.office.season_files.files import CRITERIA, UNITS, criterion_of
+from ledger.importing.season_files.files import CRITERIA, UNITS, criterion_of
 from ledger.tables import Answers, open_sheets, read_table
-from ledger.tables.issued import Issued
-from ledger.tables.score_forms import find_self_scores
+from ledger.tables.scores.issued import Issued
+from ledger.tables.scores.score_forms import find_self_scores
 from ledger.tables.summary.rows import read_summary
 
 CLEAN = Path(__file__).parents[1] / "office" / "season_files" / "kept" / "F00-doi-chung"

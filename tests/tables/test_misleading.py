@@ -6,8 +6,8 @@ The right figures are those of `kept/F00-doi-chung`, 928,50 points in all.
 import pytest
 
 from ledger.tables import Answers, open_sheets
-from ledger.tables.score_forms import find_self_scores
-from tests.office.desk.test_office_files import workbook
+from ledger.tables.scores.score_forms import find_self_scores
+from tests.desk.test_office_files import workbook
 from tests.tables.test_layouts import ISSUED, KNOWN, POINTS
 
 OF_2024 = KNOWN._replace(years=(2024,))

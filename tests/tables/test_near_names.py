@@ -1,8 +1,8 @@
 """A table that names a unit with other marks is not read as that unit's."""
 
 from ledger.tables import open_sheets
-from ledger.tables.issued import Issued
-from ledger.tables.score_forms import find_self_scores
+from ledger.tables.scores.issued import Issued
+from ledger.tables.scores.score_forms import find_self_scores
 
 UNITS = {"A": "UBND phường Mẫu Thành", "B": "UBND phường Mẫu Bình", "C": "UBND phường Thanh An"}
 

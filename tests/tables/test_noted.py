@@ -7,7 +7,7 @@ import openpyxl
 import pytest
 import xlsxwriter
 
-from ledger.office.season_files.files import UNITS
+from ledger.importing.season_files.files import UNITS
 from ledger.tables import read_table
 from ledger.tables.faults import FileFault
 from ledger.tables.noted import APART, with_notes

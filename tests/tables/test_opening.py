@@ -8,9 +8,10 @@ from pathlib import Path
 import pytest
 import xlsxwriter
 
-from ledger.tables import Answers, Column, Layout, limits, open_sheets, read_table
+from ledger.tables import Answers, Column, Layout, open_sheets, read_table
 from ledger.tables.cells import a_code, a_day, a_text, measured, points
-from ledger.tables.limits import MOST_BYTES
+from ledger.tables.files import limits
+from ledger.tables.files.limits import MOST_BYTES
 from ledger.text.unreadable import UnreadableFile
 
 SAVED = Path(__file__).with_name("saved")

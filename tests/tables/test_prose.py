@@ -5,11 +5,11 @@ import io
 import docx
 import pytest
 
-from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.office.filling.recognising import glance_at
+from ledger.importing.documents.recognising import glance_at
+from ledger.importing.enrolment.unit_list import read_unit_list
 from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
-from ledger.tables.prose_check import check_prose
+from ledger.tables.prose_lists.prose_check import check_prose
 from tests.tables.papers_in_prose import paper
 from tests.tables.proposal_lists import read_proposals
 

@@ -7,9 +7,9 @@ from time import thread_time
 
 import pytest
 
-from ledger.office.filling.recognising import glance_at
+from ledger.importing.documents.recognising import glance_at
 from ledger.tables import Answers, open_sheets
-from ledger.tables.prose_confirming import confirmed
+from ledger.tables.prose_lists.prose_confirming import confirmed
 from tests.tables.papers_in_prose import paper
 
 NAMES = (

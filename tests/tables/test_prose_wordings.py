@@ -2,10 +2,10 @@
 
 import pytest
 
-from ledger.office.enrolment.unit_list import read_unit_list
+from ledger.importing.enrolment.unit_list import read_unit_list
 from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
-from ledger.tables.prose_confirming import confirmed
+from ledger.tables.prose_lists.prose_confirming import confirmed
 from ledger.text.names import unit_named
 from tests.tables.papers_in_prose import paper
 

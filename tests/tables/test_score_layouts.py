@@ -5,17 +5,17 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.office.filling.cards import COLUMNS, read_cards
-from ledger.office.filling.recognising import glance_at
-from ledger.office.season_files.numbering import Numbering
+from ledger.importing.documents.recognising import glance_at
+from ledger.importing.documents.scores.cards import COLUMNS, read_cards
+from ledger.importing.season_files.numbering import Numbering
 from ledger.tables import Answers, Sheet, SheetRow, Sheets
 from ledger.tables.answers import Preview
 from ledger.tables.headings import RowNumber
 from ledger.tables.overruling import overruled
-from ledger.tables.printed_sums import is_doubt
-from ledger.tables.row_reasons import reasons_by_unit
+from ledger.tables.scores.printed_sums import is_doubt
+from ledger.tables.scores.row_reasons import reasons_by_unit
+from ledger.tables.scores.unit_columns import OWN, REPEATED, REVIEWED
 from ledger.tables.table import read_sheets
-from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED
 from tests.tables.generated.drafts import Item
 from tests.tables.generated.verdicts import season_of
 

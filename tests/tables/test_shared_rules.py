@@ -6,11 +6,12 @@ from types import SimpleNamespace
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.office.filling import KINDS, FilledForm, cards, ratings, reprimands, results
-from ledger.office.filling.row_limits import check_row_limits
-from ledger.office.season_files.files import UNITS
-from ledger.office.season_files.issued_criteria import (
+from ledger.importing.documents import KINDS, FilledForm, ratings, reprimands, results
+from ledger.importing.documents.row_limits import check_row_limits
+from ledger.importing.documents.scores import cards
+from ledger.importing.enrolment.unit_list import read_unit_list
+from ledger.importing.season_files.files import UNITS
+from ledger.importing.season_files.issued_criteria import (
     COLUMNS,
     criteria_rows,
     lacking,
@@ -19,7 +20,7 @@ from ledger.office.season_files.issued_criteria import (
 from ledger.tables import Answers, Sheet, SheetRow, Sheets, read_table
 from ledger.tables.answers import Preview
 from ledger.tables.overruling import overruled
-from ledger.tables.printed_sums import is_doubt
+from ledger.tables.scores.printed_sums import is_doubt
 from ledger.tables.table import ask_for_missing, read_sheets
 from tests.tables.generated.drafts import Item
 from tests.tables.generated.verdicts import season_of

@@ -6,7 +6,7 @@ from itertools import zip_longest
 import docx
 import pytest
 
-from ledger.tables.opening import open_sheets
+from ledger.tables.files.opening import open_sheets
 from ledger.tables.paper_head import paper_head
 from tests.tables.papers_in_prose import MOTTO
 

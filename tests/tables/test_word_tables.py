@@ -7,7 +7,7 @@ import docx
 import pytest
 
 from ledger.tables import open_sheets
-from ledger.tables.word_tables import MOST_MARKUP, MOST_TAGS
+from ledger.tables.files.word_tables import MOST_MARKUP, MOST_TAGS
 from ledger.text.unreadable import UnreadableFile
 
 HEADER = ("STT", "Nội dung", "Điểm chuẩn")
@@ -139,6 +139,6 @@ def test_what_cannot_be_read_is_named_with_the_way_out(make, says, way_out):
 
 
 def test_reading_ends_when_its_time_is_used_up(monkeypatch):
-    monkeypatch.setattr("ledger.tables.word_tables.SECONDS", -1)
+    monkeypatch.setattr("ledger.tables.files.word_tables.SECONDS", -1)
     with pytest.raises(UnreadableFile, match="quá dài"):
         open_sheets("a.docx", package("<p/><tbl/>"))

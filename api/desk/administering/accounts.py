@@ -13,12 +13,12 @@ from api.desk.administering.roles import people_by_name
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from api.sign_in.identity import Identity
+from ledger.accounts import local_accounts
+from ledger.accounts.local_accounts import LocalAccount
+from ledger.importing.enrolment.officials import Enrolled
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.ledger import Ledger
-from ledger.office.desk import local_accounts
-from ledger.office.desk.local_accounts import LocalAccount
-from ledger.office.enrolment.officials import Enrolled
 from ledger.questions.organising.accounts import linked_accounts, started_by_page
 from ledger.questions.organising.directory import RoleListed, names_now
 from ledger.questions.organising.officials import official_called

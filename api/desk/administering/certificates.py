@@ -11,10 +11,10 @@ from api.asking import Asked, page_router
 from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
+from ledger.desk.signing.trust_list import confirm_root, remove_item, trust_lines
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
 from ledger.ledger import Ledger
-from ledger.office.desk.trust_list import confirm_root, remove_item, trust_lines
 from ledger.proofs.paper_signatures.trust import (
     ENDINGS,
     NAMED_ROOTS,

@@ -12,9 +12,9 @@ from api.pages.qr_codes import qr_picture
 from api.pages.rendering import Page, render
 from api.pages.starting.preparations import next_preparation
 from api.sign_in.identity import Identity
+from ledger.accounts.local_accounts import unreachable
+from ledger.importing.enrolment.officials import Enrolled, Inviting
 from ledger.ledger import Ledger
-from ledger.office.desk.local_accounts import unreachable
-from ledger.office.enrolment.officials import Enrolled, Inviting
 from ledger.questions.organising.directory import names_now
 from ledger.questions.organising.present_roles import at_work
 

@@ -14,11 +14,7 @@ from api.desk.forms.sheets import action_for
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.aggregates.role_binding import LEADS, Held
-from ledger.kernel.actors import Role
-from ledger.kernel.refusals import Conflict, Refused, Unknown
-from ledger.kernel.values import viet_day
-from ledger.ledger import Ledger
-from ledger.office.enrolment.officials import (
+from ledger.importing.enrolment.officials import (
     Enrolling,
     Newcomer,
     enrol,
@@ -26,6 +22,10 @@ from ledger.office.enrolment.officials import (
     places_for,
     to_hand_over,
 )
+from ledger.kernel.actors import Role
+from ledger.kernel.refusals import Conflict, Refused, Unknown
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
 from ledger.questions.organising.accounts import is_known
 from ledger.questions.organising.directory import names_now, people
 from ledger.questions.organising.officials import official_called

@@ -13,20 +13,20 @@ from api.bodies import Route
 from api.desk.forms.sent import SentForm, read_as
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
+from ledger.accounts.passes.overview import listed, own_passes, revoke_own
+from ledger.accounts.passes.secret import USUAL_LIFE, NewPass, issue, issue_acting
 from ledger.acts.act import ACTIONS
 from ledger.acts.administering.report_sharing import shares_reports
 from ledger.acts.submitting import put
 from ledger.aggregates.reading_pass import LastDay, PassName, PassNumber
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.filled import names_of_faults
+from ledger.desk.forms.form_fields import Filled
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.values import Value, viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk.fields import drawn
-from ledger.office.desk.filled import names_of_faults
-from ledger.office.desk.form_fields import Filled
-from ledger.office.reading_passes.overview import listed, own_passes, revoke_own
-from ledger.office.reading_passes.secret import USUAL_LIFE, NewPass, issue, issue_acting
 from ledger.questions.organising.directory import names_now
 from ledger.questions.organising.present_roles import at_work
 

@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from ledger.desk.forms.form_fields import Filled
 from ledger.kernel.values import position_written
 from ledger.ledger import Ledger
-from ledger.office.desk.form_fields import Filled
 from ledger.questions.awarding.award_candidates import AwardCandidate, candidates
 from ledger.questions.awarding.award_register import award_register
 from ledger.rulebook.ballots import votes_needed

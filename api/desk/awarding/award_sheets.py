@@ -21,18 +21,18 @@ from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import Form, kept_until, with_values
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.fields import drawn, elsewhere
+from ledger.desk.forms.form_fields import Filled, FormField, every
+from ledger.desk.forms.line_names import LineNames
+from ledger.desk.forms.rows import FILL
 from ledger.exports.documents.upward_proposal import granted_above
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import plain, words_of
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import shared
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.fields import drawn, elsewhere
-from ledger.office.desk.form_fields import Filled, FormField, every
-from ledger.office.desk.forms import Form, kept_until, with_values
-from ledger.office.desk.line_names import LineNames
-from ledger.office.desk.rows import FILL
 from ledger.questions.awarding.award_candidates import AwardCandidate, candidates
 from ledger.questions.awarding.award_register import (
     AwardRegister,

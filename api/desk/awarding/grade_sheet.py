@@ -15,15 +15,15 @@ from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.awarding.grades import GradeLine
 from ledger.acts.steps import scopes_of
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import Form, Typed, kept_until
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.form_fields import GIVEN, Filled, FormField
+from ledger.desk.forms.line_names import LineNames
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import shared
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
-from ledger.office.desk.form_fields import GIVEN, Filled, FormField
-from ledger.office.desk.forms import Form, Typed, kept_until
-from ledger.office.desk.line_names import LineNames
 from ledger.questions.awarding.grades import GradedUnit, cluster_grades
 from ledger.questions.organising.directory import names_in_season
 

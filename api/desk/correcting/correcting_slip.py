@@ -16,16 +16,8 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.in_place import TO_THE_COUNCIL, entry_at
 from ledger.acts.correcting.stated_points import KEEP_STATED
 from ledger.aggregates.scorecard import SelfScoreSubmitted
-from ledger.kernel.values import viet_day
-from ledger.ledger import Ledger
-from ledger.office.desk.choices import ChoiceGroup, Choices
-from ledger.office.desk.days import DAY, is_dated_by_paper
-from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
-from ledger.office.desk.form_fields import Filled, FormField
-from ledger.office.desk.forms import Form
-from ledger.office.desk.mending import main_event
-from ledger.office.desk.proposals import without_what_stands
-from ledger.office.desk.wrong_entry import (
+from ledger.desk.correcting.mending import main_event
+from ledger.desk.correcting.wrong_entry import (
     KEEP_FILES,
     KEEP_SIZE,
     POSITION,
@@ -35,6 +27,14 @@ from ledger.office.desk.wrong_entry import (
     is_entry_replaced,
     wrong_entry,
 )
+from ledger.desk.drafts.forms import Form
+from ledger.desk.forms.choices import ChoiceGroup, Choices
+from ledger.desk.forms.days import DAY, is_dated_by_paper
+from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.form_fields import Filled, FormField
+from ledger.desk.forms.proposals import without_what_stands
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
 from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.scoring.reprimands import forwarded_at

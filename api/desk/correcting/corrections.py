@@ -28,21 +28,8 @@ from ledger.acts.scope import named_by_stream
 from ledger.aggregates.award import AwardReviewFlagged
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
-from ledger.audit.scrutiny.same_matters import not_among
-from ledger.audit.signals.override_list import OverrideView, overrides_foreseen
-from ledger.audit.signals.query import signals_raised
-from ledger.kernel.actors import Actor
-from ledger.kernel.events import (
-    AnyRecorded,
-    EnteredInError,
-)
-from ledger.kernel.refusals import LedgerError, Refused
-from ledger.kernel.values import LAST_POSITION, position_written, viet_day
-from ledger.ledger import Ledger
-from ledger.office.desk.corrected import replacement
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, Typed, already_recorded, new_id
-from ledger.office.desk.mending import (
+from ledger.desk.correcting.corrected import replacement
+from ledger.desk.correcting.mending import (
     act_around,
     acts_to_mend,
     correcting_role,
@@ -52,9 +39,22 @@ from ledger.office.desk.mending import (
     still_misspelt,
     voiding_of,
 )
-from ledger.office.desk.office_files import file_at_hand, unfinished_file
-from ledger.office.desk.overtaking import changes_to_entry
-from ledger.office.desk.wrong_entry import POSITION, REASON, WHOLE
+from ledger.desk.correcting.wrong_entry import POSITION, REASON, WHOLE
+from ledger.desk.drafts.forms import Form, Typed, already_recorded, new_id
+from ledger.desk.drafts.office_files import file_at_hand, unfinished_file
+from ledger.desk.drafts.overtaking import changes_to_entry
+from ledger.desk.forms.form_fields import Filled
+from ledger.inspection.scrutiny.same_matters import not_among
+from ledger.inspection.signals.override_list import OverrideView, overrides_foreseen
+from ledger.inspection.signals.query import signals_raised
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import (
+    AnyRecorded,
+    EnteredInError,
+)
+from ledger.kernel.refusals import LedgerError, Refused
+from ledger.kernel.values import LAST_POSITION, position_written, viet_day
+from ledger.ledger import Ledger
 from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import NamesView, names_now, names_over_time
 from ledger.questions.plain_words import for_officials

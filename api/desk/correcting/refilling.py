@@ -19,17 +19,17 @@ from ledger.acts.rights import LEADS
 from ledger.acts.scope import scope_of
 from ledger.acts.standing_in import OWN_PAPERS, entered_rights, rights_of
 from ledger.acts.steps import rights_in
+from ledger.desk.correcting.mending import entry_since
+from ledger.desk.correcting.wrong_entry import POSITION, WHOLE
+from ledger.desk.drafts.draft_rows import row_of
+from ledger.desk.drafts.forms import Form, Typed, with_values
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.days import without_days_derived
+from ledger.desk.forms.fields import SEEN
+from ledger.desk.forms.filled import typed_fields
+from ledger.desk.forms.represented import represented
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import without_days_derived
-from ledger.office.desk.draft_rows import row_of
-from ledger.office.desk.fields import SEEN
-from ledger.office.desk.filled import typed_fields
-from ledger.office.desk.forms import Form, Typed, with_values
-from ledger.office.desk.mending import entry_since
-from ledger.office.desk.represented import represented
-from ledger.office.desk.wrong_entry import POSITION, WHOLE
 from ledger.questions.awarding.party_basis import units_covered
 
 _Fields = dict[tuple[str, str], list[str]]

@@ -17,15 +17,15 @@ from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopened
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import CutAsked, Page, render
 from ledger.acts.act import ACTIONS
+from ledger.desk.drafts import shared
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.form_fields import Filled
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import Code, viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk import shared
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import Filled
 from ledger.projections.rosters import rosters
 from ledger.questions.disagreements.dispute_list import StateAsked, TurnAsked, disputes
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet

@@ -3,10 +3,10 @@
 from contextlib import suppress
 
 from ledger.aggregates.dispute.terms import OUTCOMES
+from ledger.desk.drafts.forms import Form, Typed
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import points, typed_points
 from ledger.ledger import Ledger
-from ledger.office.desk.forms import Form, Typed
 from ledger.questions.disagreements.ties import has_open_tie
 
 ENDING = "ending"

@@ -25,16 +25,16 @@ from api.pages.short_names import short_names
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import Dispute, DisputeStage
 from ledger.aggregates.dispute.terms import OUTCOMES, Opinion
+from ledger.desk.forms.choices import ChoiceGroup, Choices
+from ledger.desk.forms.fields import drawn, with_file_needed
+from ledger.desk.forms.form_fields import Filled, FormField
+from ledger.desk.forms.reprimand_fields import asked_together, of_raise, whose_points
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import TEXT_LENGTH, Code, DocumentRef, points, typed_points
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import ChoiceGroup, Choices
-from ledger.office.desk.fields import drawn, with_file_needed
-from ledger.office.desk.form_fields import Filled, FormField
-from ledger.office.desk.reprimand_fields import asked_together, of_raise, whose_points
 from ledger.projections.reprimand_citations import cites
 from ledger.questions.disagreements.dispute import voided_steps
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet

@@ -9,9 +9,9 @@ from api.desk.hats import Hat
 from api.pages.rendering import address, called
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import DisputeStage
+from ledger.desk.forms.open_matters import takes
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.office.desk.open_matters import takes
 from ledger.questions.disagreements.dispute import (
     DisputeProgress,
     dispute_progress,

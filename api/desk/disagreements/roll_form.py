@@ -5,10 +5,10 @@ from itertools import count
 from typing import NamedTuple
 
 from ledger.aggregates.meeting.terms import member_called, member_code
+from ledger.desk.drafts.forms import Typed
+from ledger.desk.forms.form_fields import Filled
 from ledger.kernel import patterns as re
 from ledger.ledger import Ledger
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Typed
 from ledger.questions.disagreements.roll_call import VIET_PRESENCE, RollCall
 
 HOLD = "meeting.hold"

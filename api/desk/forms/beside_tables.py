@@ -6,21 +6,21 @@ from api.desk.forms.sent import Sent
 from api.desk.forms.sheets import SHEETS
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS
+from ledger.desk.drafts import forms, uploads
+from ledger.desk.drafts.forms import Form
+from ledger.desk.drafts.office_files import explain, office_file
+from ledger.desk.drafts.paper_files import SentFile
+from ledger.desk.forms.days import DAY
+from ledger.desk.forms.form_fields import Filled
+from ledger.importing.documents import proposals, reprimands
+from ledger.importing.documents.inbox import DroppedFile, letters_cited, letters_miscited
+from ledger.importing.documents.minutes.council_minutes import attendance_in, day_held
+from ledger.importing.documents.recognising import DISAGREEMENT, POSITION
+from ledger.importing.documents.table_papers import KEEPS, as_letter
 from ledger.kernel import patterns as re
 from ledger.kernel.fields import plain
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk import forms, uploads
-from ledger.office.desk.days import DAY
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form
-from ledger.office.desk.office_files import explain, office_file
-from ledger.office.desk.paper_files import SentFile
-from ledger.office.filling import proposals, reprimands
-from ledger.office.filling.council_minutes import attendance_in, day_held
-from ledger.office.filling.inbox import DroppedFile, letters_cited, letters_miscited
-from ledger.office.filling.recognising import DISAGREEMENT, POSITION
-from ledger.office.filling.table_papers import KEEPS, as_letter
 from ledger.questions.organising.directory import council_of, names_now
 from ledger.questions.organising.issuers import issuer_name
 from ledger.tables.paper_head import TableHead

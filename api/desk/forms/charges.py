@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Scorecard
+from ledger.desk.forms.choices import Choices
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import viet_whole
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import Choices
 from ledger.questions.scoring.charges import charges_of
 from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands_in

@@ -2,13 +2,13 @@
 
 from collections.abc import Mapping
 
+from ledger.desk.drafts.forms import Typed, with_values
+from ledger.desk.drafts.uploads import Upload
+from ledger.desk.forms.form_fields import Filled
+from ledger.desk.forms.known_documents import known_documents
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Typed, with_values
-from ledger.office.desk.known_documents import known_documents
-from ledger.office.desk.uploads import Upload
 
 _DETAILS = ("printed", "number", "symbol", "issuer", "date", "subject", "sha256")
 

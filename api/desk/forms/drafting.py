@@ -10,14 +10,14 @@ from api.desk.forms.slips import slip
 from api.desk.forms.trying import tried
 from api.desk.hats import Hat
 from api.pages.rendering import ENVIRONMENT
+from ledger.desk.drafts import forms, uploads
+from ledger.desk.drafts.forms import Form, with_values
+from ledger.desk.forms.filled import typed_from
+from ledger.desk.forms.form_fields import Filled
+from ledger.desk.signing.paper_drafts import STAND_IN, Drafted, drafted, paper_field
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
-from ledger.office.desk import forms, uploads
-from ledger.office.desk.filled import typed_from
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, with_values
-from ledger.office.desk.paper_drafts import STAND_IN, Drafted, drafted, paper_field
 
 ENVIRONMENT.globals["paper_field"] = paper_field
 

@@ -4,14 +4,14 @@ from collections.abc import Callable, Sequence
 
 from api.desk.forms.trying import tried
 from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
-from ledger.audit.signals.query import signals_raised
-from ledger.audit.signals.view import SignalView
+from ledger.desk.drafts.forms import Form
+from ledger.desk.drafts.uploads import Upload
+from ledger.inspection.signals.query import signals_raised
+from ledger.inspection.signals.view import SignalView
 from ledger.journal.journal import Act
 from ledger.kernel.refusals import Conflict, Invalid
 from ledger.kernel.values import text
 from ledger.ledger import Ledger
-from ledger.office.desk.forms import Form
-from ledger.office.desk.uploads import Upload
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.text.damage import damage_typed
 

@@ -10,12 +10,12 @@ from dataclasses import replace
 from api.desk.disagreements.roll_form import typed_rows, with_free_members
 from ledger.acts.act import ACTIONS
 from ledger.acts.organising.new_codes import NewCodes
+from ledger.desk.drafts.forms import Form, Typed, with_values
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.form_fields import Filled, FormField, FormRow
+from ledger.desk.forms.meetings import is_anothers_meeting
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import Filled, FormField, FormRow
-from ledger.office.desk.forms import Form, Typed, with_values
-from ledger.office.desk.meetings import is_anothers_meeting
 from ledger.questions.organising.accounts import started_by_page
 from ledger.questions.organising.coming_season import free_season_code
 from ledger.questions.organising.directory import council_of, directory, first_entry_day

@@ -6,12 +6,12 @@ from api.desk.forms.sheets import as_stored
 from api.desk.forms.trying import tried
 from api.desk.hats import Hat
 from api.pages.rendering import address
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import Form
+from ledger.desk.drafts.office_files import office_file
+from ledger.desk.drafts.overtaking import overtaking_changes
+from ledger.desk.forms.form_fields import Filled
 from ledger.ledger import Ledger
-from ledger.office.desk import shared
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form
-from ledger.office.desk.office_files import office_file
-from ledger.office.desk.overtaking import overtaking_changes
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.plain_words import for_officials
 

@@ -20,13 +20,13 @@ from ledger.acts.scoring.verification import VerifiedLine
 from ledger.acts.scoring.whole_cluster import ScoredLine
 from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.reprimand import batch_named
+from ledger.desk.drafts.forms import Form
+from ledger.desk.forms.choices import WITHIN_UNIT, ChoiceGroup, Choices
+from ledger.desk.forms.days import with_day_explained
+from ledger.desk.forms.form_fields import Filled, FormField
 from ledger.kernel.actors import Actor
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf, marks_in, marks_of, plain
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import WITHIN_UNIT, ChoiceGroup, Choices
-from ledger.office.desk.days import with_day_explained
-from ledger.office.desk.form_fields import Filled, FormField
-from ledger.office.desk.forms import Form
 from ledger.questions.scoring.awaited_scores import stages_in
 
 NEW = "new."

@@ -50,30 +50,30 @@ from ledger.aggregates.dispute.hearing import CouncilBallotRecorded, flaw_words
 from ledger.aggregates.reprimand import ReprimandBatch, batch_named
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.season import RegulationAdopted
-from ledger.audit.scrutiny.same_matters import not_among
-from ledger.audit.signals.override_list import overrides_foreseen
-from ledger.audit.signals.query import signals_raised
+from ledger.desk.correcting.corrected import net_effect
+from ledger.desk.correcting.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
+from ledger.desk.drafts import forms, shared, uploads
+from ledger.desk.drafts.forms import Form, already_recorded, with_values
+from ledger.desk.drafts.office_files import supposed_in, unfinished_file
+from ledger.desk.forms.batch_place import place_for
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.form_fields import Filled
+from ledger.desk.forms.matter_fields import with_matter
+from ledger.desk.forms.paper_lines import details_read, lines_read
+from ledger.desk.forms.rows import DROP, list_of, with_rows
+from ledger.desk.forms.unproposed import with_reasons_moved
+from ledger.desk.signing.paper_drafts import changed_since, paper_field
+from ledger.desk.signing.papers import departures, outdated_among
+from ledger.importing.documents.inbox import days_before_season, other_units_named
+from ledger.importing.documents.overlaps import planned_at
+from ledger.importing.documents.resent.ratings import STEPS
+from ledger.inspection.scrutiny.same_matters import not_among
+from ledger.inspection.signals.override_list import overrides_foreseen
+from ledger.inspection.signals.query import signals_raised
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.refusals import LedgerError, Unknown
 from ledger.kernel.values import position_written, viet, viet_moment
 from ledger.ledger import Ledger
-from ledger.office.desk import forms, shared, uploads
-from ledger.office.desk.batch_place import place_for
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.corrected import net_effect
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, already_recorded, with_values
-from ledger.office.desk.matter_fields import with_matter
-from ledger.office.desk.office_files import supposed_in, unfinished_file
-from ledger.office.desk.paper_drafts import changed_since, paper_field
-from ledger.office.desk.paper_lines import details_read, lines_read
-from ledger.office.desk.papers import departures, outdated_among
-from ledger.office.desk.rows import DROP, list_of, with_rows
-from ledger.office.desk.unproposed import with_reasons_moved
-from ledger.office.desk.wrong_entry import KEEP_SIZE, is_correction, left_as_typed
-from ledger.office.filling.inbox import days_before_season, other_units_named
-from ledger.office.filling.overlaps import planned_at
-from ledger.office.filling.resent.ratings import STEPS
 from ledger.questions.answer import EventTold, event_view
 from ledger.questions.awarding.empty_places import places_left
 from ledger.questions.awarding.loose_ends import left_open

@@ -4,12 +4,12 @@ from collections.abc import Iterable
 
 from api.desk.hats import Hat
 from api.desk.understood_file import UnderstoodFile
+from ledger.desk.drafts.forms import Form
+from ledger.desk.drafts.office_files import FORM, PLANNED, TAKEN_BY, OfficeFile, files_in
+from ledger.desk.drafts.uploads import READING_TURN
+from ledger.importing.documents.overlaps import PLAN, PLANNED_AT
 from ledger.kernel.refusals import Conflict
 from ledger.ledger import Ledger
-from ledger.office.desk.forms import Form
-from ledger.office.desk.office_files import FORM, PLANNED, TAKEN_BY, OfficeFile, files_in
-from ledger.office.desk.uploads import READING_TURN
-from ledger.office.filling.overlaps import PLAN, PLANNED_AT
 
 
 def planned_files(ledger: Ledger, form: Form) -> list[OfficeFile]:

@@ -15,12 +15,12 @@ from starlette.requests import Request
 
 from api.bodies import limited_form, strict_json
 from api.problems import NotServed
+from ledger.desk.drafts.forms import Typed
+from ledger.desk.drafts.paper_files import FILE_BYTES, SentFile
+from ledger.desk.forms.filled import body_of, names_of_faults
+from ledger.desk.forms.form_fields import Filled
 from ledger.kernel import patterns as re
 from ledger.kernel.json_input import in_vietnamese
-from ledger.office.desk.filled import body_of, names_of_faults
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Typed
-from ledger.office.desk.paper_files import FILE_BYTES, SentFile
 
 SENT_BYTES = 5 * FILE_BYTES
 """The largest form that is read, with its files."""

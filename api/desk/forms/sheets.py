@@ -12,14 +12,14 @@ from starlette.responses import Response
 
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS, Action
+from ledger.desk.drafts import shared, uploads
+from ledger.desk.drafts.forms import Form, Typed
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.form_fields import Filled
+from ledger.desk.forms.proposals import proposed
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import NotAllowed
 from ledger.ledger import Ledger
-from ledger.office.desk import shared, uploads
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, Typed
-from ledger.office.desk.proposals import proposed
 from ledger.questions.organising.leadership import term_ahead
 
 

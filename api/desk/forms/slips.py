@@ -25,20 +25,20 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.rights import LEADS
 from ledger.aggregates.reading_pass import STREAM as PASSES
 from ledger.aggregates.reprimand import batch_named
+from ledger.desk.correcting.wrong_entry import REASON, is_correction
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import Form
+from ledger.desk.drafts.uploads import listed
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.days import overdue
+from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.form_fields import Filled, FormField
+from ledger.desk.forms.proposals import proposed, without_what_stands
+from ledger.desk.forms.verifying import cards_to_verify, without_tariff_line
+from ledger.importing.documents.inbox import waiting_files
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import position_written
 from ledger.ledger import Ledger
-from ledger.office.desk import shared
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import overdue
-from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
-from ledger.office.desk.form_fields import Filled, FormField
-from ledger.office.desk.forms import Form
-from ledger.office.desk.proposals import proposed, without_what_stands
-from ledger.office.desk.uploads import listed
-from ledger.office.desk.verifying import cards_to_verify, without_tariff_line
-from ledger.office.desk.wrong_entry import REASON, is_correction
-from ledger.office.filling.inbox import waiting_files
 from ledger.questions.inspecting.inquiries import InquiryView, inquiries
 from ledger.questions.organising.coming_season import opened_after
 from ledger.questions.organising.directory import names_now, names_over_time

@@ -9,13 +9,13 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.acts.guard import allows, is_open
 from ledger.acts.scope import Scope
 from ledger.acts.steps import is_asked, rights_among
-from ledger.journal.checked_reads import Damaged
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.known_place import STREAMS
+from ledger.desk.forms.open_matters import open_within, takes_any
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.actors import Role
 from ledger.kernel.values import fold_marks
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.known_place import STREAMS
-from ledger.office.desk.open_matters import open_within, takes_any
 
 _SUBJECTS: tuple[tuple[str, tuple[str, ...]], ...] = (
     (

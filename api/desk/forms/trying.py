@@ -16,27 +16,32 @@ from ledger.acts.default_day import paper_day, session_day
 from ledger.acts.partly_read import refused_besides
 from ledger.acts.rehearsal import NotRehearsed, Rehearsal, rehearse
 from ledger.aggregates.scorecard import CouncilScoreDetermined, SelfScored
-from ledger.kernel.json_input import in_vietnamese
-from ledger.kernel.refusals import Fault, LedgerError, NotAllowed, Refused, Unknown
-from ledger.kernel.values import viet_day
-from ledger.ledger import Ledger
-from ledger.office.desk.batch_place import place_for
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import (
+from ledger.desk.correcting.wrong_entry import (
+    WrongEntry,
+    is_correction,
+    is_entry_replaced,
+    wrong_entry,
+)
+from ledger.desk.drafts.forms import Form, Typed
+from ledger.desk.drafts.uploads import Upload
+from ledger.desk.forms.batch_place import place_for
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.days import (
     DAY,
     DaySaid,
     batches_of,
     day_said,
     with_paper_day,
 )
-from ledger.office.desk.fields import SEEN
-from ledger.office.desk.filled import body_of, left_empty, name_of, names_of_faults, of_other_kinds
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, Typed
-from ledger.office.desk.paper_lines import lines_read, with_details_read
-from ledger.office.desk.reprimand_fields import has_ticks, ticked_in_vain, with_whole_cuts
-from ledger.office.desk.uploads import Upload
-from ledger.office.desk.wrong_entry import WrongEntry, is_correction, is_entry_replaced, wrong_entry
+from ledger.desk.forms.fields import SEEN
+from ledger.desk.forms.filled import body_of, left_empty, name_of, names_of_faults, of_other_kinds
+from ledger.desk.forms.form_fields import Filled
+from ledger.desk.forms.paper_lines import lines_read, with_details_read
+from ledger.desk.forms.reprimand_fields import has_ticks, ticked_in_vain, with_whole_cuts
+from ledger.kernel.json_input import in_vietnamese
+from ledger.kernel.refusals import Fault, LedgerError, NotAllowed, Refused, Unknown
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
 
 
 class MovedFigure(NamedTuple):

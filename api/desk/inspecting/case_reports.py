@@ -15,20 +15,20 @@ from api.routes.log import read_log
 from ledger.exports.documents.parts import PrintedPaper
 from ledger.exports.documents.printing import PDF, printed
 from ledger.exports.documents.word import DOCX, written
-from ledger.kernel.actors import Actor, Role
-from ledger.kernel.refusals import NotAllowed
-from ledger.ledger import Ledger
-from ledger.office.case_files.cases import inspecting_as
-from ledger.office.case_files.contents import CaseFile
-from ledger.office.case_files.reading import case_file
-from ledger.office.case_reports.proof_archive import (
+from ledger.inspection.case_files.cases import inspecting_as
+from ledger.inspection.case_files.contents import CaseFile
+from ledger.inspection.case_files.reading import case_file
+from ledger.inspection.case_reports.proof_archive import (
     PURPOSE,
     make_bundles,
     proof_archive,
     proof_plan,
 )
-from ledger.office.case_reports.report_paper import report_paper
-from ledger.office.case_reports.sections import report_sections
+from ledger.inspection.case_reports.report_paper import report_paper
+from ledger.inspection.case_reports.sections import report_sections
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import NotAllowed
+from ledger.ledger import Ledger
 from ledger.questions.inspecting.proof import published_log
 from ledger.questions.organising.directory import names_in_season
 

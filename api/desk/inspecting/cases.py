@@ -12,12 +12,12 @@ from api.asking import Asked, By
 from api.desk.forms.sent import SentForm
 from api.pages.rendering import Page, render
 from api.problems import NotServed
+from ledger.inspection.case_files import cases, pinning, questioning, remarks
+from ledger.inspection.case_files.contents import CLOSED_AS, PinKind
+from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.refusals import Conflict, Invalid, LedgerError, Refused, Unknown
 from ledger.kernel.values import day, is_code, position_written
 from ledger.ledger import Ledger
-from ledger.office.case_files import cases, pinning, questioning, remarks
-from ledger.office.case_files.contents import CLOSED_AS, PinKind
-from ledger.office.case_files.reading import case_file
 from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import (
     directory,

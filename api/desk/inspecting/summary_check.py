@@ -14,25 +14,25 @@ from api.desk.office_files import Received
 from api.pages.menu import SUMMARY_CHECK, checking_role, desk
 from api.pages.rendering import Page, address, render
 from api.pages.scoring.dots import MANY, DotChart, dot_chart
+from ledger.desk.drafts.office_files import KEPT_DAYS, keep_file, office_file
+from ledger.desk.forms.choices import ChoiceGroup
+from ledger.desk.forms.form_fields import FormField
+from ledger.importing.documents.inbox import sheets_or_fault
+from ledger.importing.summary_check import sample
+from ledger.importing.summary_check.awards import TypedAward, typed_award, typed_rules
+from ledger.importing.summary_check.checking import check_files, conclusion, extent
+from ledger.importing.summary_check.findings import CheckedSummary, notes_on
+from ledger.importing.summary_check.order import by_cluster, grouped, ranked
+from ledger.importing.summary_check.sums import own_total
 from ledger.kernel.refusals import Invalid
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import ChoiceGroup
-from ledger.office.desk.form_fields import FormField
-from ledger.office.desk.office_files import KEPT_DAYS, keep_file, office_file
-from ledger.office.filling.inbox import sheets_or_fault
-from ledger.office.summary_check import sample
-from ledger.office.summary_check.awards import TypedAward, typed_award, typed_rules
-from ledger.office.summary_check.checking import check_files, conclusion, extent
-from ledger.office.summary_check.findings import CheckedSummary, notes_on
-from ledger.office.summary_check.order import by_cluster, grouped, ranked
-from ledger.office.summary_check.sums import own_total
 from ledger.questions.organising.directory import names_now
 from ledger.questions.organising.present_roles import at_work
 from ledger.questions.scoring.standings import Standing
 from ledger.rulebook.regulation import Regulation
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FaultyFiles, FileFault
-from ledger.tables.limits import MEGABYTE, MOST_BYTES
+from ledger.tables.files.limits import MEGABYTE, MOST_BYTES
 from ledger.tables.shorthand import AWARD_BEGINS, several
 
 router = page_router()

@@ -13,15 +13,15 @@ from api.desk.forms.sent import SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.inspecting.summary_check import KEEP, CheckedFile
 from api.pages.rendering import Page, address, render
-from ledger.journal.document_files import storing
+from ledger.accounts.person_choice import TRIAL
+from ledger.desk.drafts.forms import already_recorded
+from ledger.desk.drafts.office_files import explain, remove_file
+from ledger.importing.documents.summary_season import SummarySeason
+from ledger.importing.documents.table_papers import KEEPS, as_paper, keeping_offer
+from ledger.importing.summary_check.scores import unfit_for_cards
+from ledger.journal.beside.document_files import storing
 from ledger.kernel.refusals import Conflict, Unknown
 from ledger.ledger import Ledger
-from ledger.office.desk.forms import already_recorded
-from ledger.office.desk.office_files import explain, remove_file
-from ledger.office.desk.person_choice import TRIAL
-from ledger.office.filling.summary_season import SummarySeason
-from ledger.office.filling.table_papers import KEEPS, as_paper, keeping_offer
-from ledger.office.summary_check.scores import unfit_for_cards
 from ledger.questions.organising.directory import names_now
 from ledger.regulation_files.summary import summary
 from ledger.tables.overruling import rulings_said

@@ -19,17 +19,18 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.organising.next_season import NextCluster, NextMember, NextTable, proposed_row
 from ledger.acts.steps import scopes_of
 from ledger.aggregates.criteria import Criterion
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import Form, Typed
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.filled import typed_from
+from ledger.desk.forms.form_fields import GIVEN, Filled, FormField
+from ledger.desk.forms.rows import APART
+from ledger.desk.signing import letterheads
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import letterheads, shared
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
-from ledger.office.desk.filled import typed_from
-from ledger.office.desk.form_fields import GIVEN, Filled, FormField
-from ledger.office.desk.forms import Form, Typed
-from ledger.office.desk.rows import APART
 from ledger.questions.organising.coming_season import (
     ComingSeason,
     coming_season,

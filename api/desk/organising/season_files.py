@@ -27,18 +27,18 @@ from api.pages.rendering import Page, render
 from ledger.acts.judging import rehearsing
 from ledger.acts.policy import SEASON_LOAD
 from ledger.acts.rehearsal import marks_rehearsed, recording_as_seen
-from ledger.audit.signals.override_list import overrides_foreseen
+from ledger.desk.forms.form_fields import FormField
+from ledger.importing.season_files import FaultyFiles, FileFault, Loaded, season_load
+from ledger.importing.season_files.files import LAYOUTS, SEASON
+from ledger.importing.season_files.sheets_to_fill import SEASON_TO_FILL, TITLES, to_fill
+from ledger.inspection.signals.override_list import overrides_foreseen
 from ledger.ledger import Ledger
-from ledger.office.desk.form_fields import FormField
-from ledger.office.season_files import FaultyFiles, FileFault, Loaded, season_load
-from ledger.office.season_files.files import LAYOUTS, SEASON
-from ledger.office.season_files.sheets_to_fill import SEASON_TO_FILL, TITLES, to_fill
 from ledger.questions.organising.directory import names_now
 from ledger.questions.supposing.foreseen_findings import findings_caused
 from ledger.tables import FileQuestion, FileTable
 from ledger.tables.answers import Answers, Preview, answered
 from ledger.tables.faults import questions_of
-from ledger.tables.limits import check_unpacked
+from ledger.tables.files.limits import check_unpacked
 
 router = page_router("/desk/{hat}")
 

@@ -13,26 +13,26 @@ from api.desk.forms.sent import Sent, SentForm
 from api.desk.hats import Hat, Worn
 from api.desk.office_files import Received
 from api.downloads import download
+from ledger.desk.drafts import forms, uploads
+from ledger.desk.drafts.office_files import remove_file
+from ledger.desk.forms.choices import ChoiceGroup
+from ledger.desk.forms.form_fields import FormField
+from ledger.desk.forms.paper_lines import details_in
 from ledger.exports.workbooks.sheet import XLSX
-from ledger.journal.document_files import storing
+from ledger.importing.documents.recognising import UNITS
+from ledger.importing.documents.table_papers import as_paper, keeping_offer
+from ledger.importing.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
+from ledger.importing.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_list_template
+from ledger.journal.beside.document_files import storing
 from ledger.kernel.refusals import Conflict
 from ledger.kernel.values import viet_day
-from ledger.office.desk import forms, uploads
-from ledger.office.desk.choices import ChoiceGroup
-from ledger.office.desk.form_fields import FormField
-from ledger.office.desk.office_files import remove_file
-from ledger.office.desk.paper_lines import details_in
-from ledger.office.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
-from ledger.office.enrolment.unit_list import UNIT_LIST, read_unit_list, unit_list_template
-from ledger.office.filling.recognising import UNITS
-from ledger.office.filling.table_papers import as_paper, keeping_offer
 from ledger.questions.inspecting.signatures import signatures_of
 from ledger.questions.organising.directory import unit_names
 from ledger.tables.answers import Answers
 from ledger.tables.cells import BadCell, a_text, typed_day
 from ledger.tables.faults import FileFault
 from ledger.tables.paper_head import paper_head
-from ledger.tables.printed_sums import is_doubt
+from ledger.tables.scores.printed_sums import is_doubt
 
 router = page_router("/desk/{hat}")
 

@@ -1,1 +1,1 @@
-"""Pages for drafting a regulation (soạn quy định), backed by `ledger.office.regulation_drafts`."""
+"""Pages for drafting a regulation (soạn quy định), backed by `ledger.desk.regulation_drafts`."""

@@ -26,19 +26,19 @@ from api.desk.regulation_form.taking import (
 from api.pages.regulations import file_of
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
+from ledger.desk.drafts import forms, shared, uploads
+from ledger.desk.drafts.forms import Form
+from ledger.desk.forms.adoptions import regulations_named
+from ledger.desk.forms.choices import ChoiceGroup, Choices
+from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.form_fields import Filled, FormField
+from ledger.desk.regulation_drafts import short_way
+from ledger.desk.regulation_drafts.draft import KEEP, LEFT_OUT, PASTED, Draft
+from ledger.desk.regulation_drafts.entries import RuleEntry
+from ledger.desk.regulation_drafts.outline import CITATION, STEPS, TOPICS, FormTopic, Step
+from ledger.desk.regulation_drafts.written import TAKEN, UPLOADED, WrittenDraft
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
-from ledger.office.desk import forms, shared, uploads
-from ledger.office.desk.adoptions import regulations_named
-from ledger.office.desk.choices import ChoiceGroup, Choices
-from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
-from ledger.office.desk.form_fields import Filled, FormField
-from ledger.office.desk.forms import Form
-from ledger.office.regulation_drafts import short_way
-from ledger.office.regulation_drafts.draft import KEEP, LEFT_OUT, PASTED, Draft
-from ledger.office.regulation_drafts.entries import RuleEntry
-from ledger.office.regulation_drafts.outline import CITATION, STEPS, TOPICS, FormTopic, Step
-from ledger.office.regulation_drafts.written import TAKEN, UPLOADED, WrittenDraft
 from ledger.questions.organising.directory import names_now
 from ledger.questions.organising.taking_over import offered_regulations, regulation_ids
 from ledger.regulation_files.check import check

@@ -10,12 +10,12 @@ from api.desk.hats import Hat
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.organising.regulations import other_digest
+from ledger.desk.drafts.forms import Form, Typed
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
+from ledger.desk.forms.form_fields import Filled
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.fields import drawn, elsewhere, wrong_fields
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, Typed
 from ledger.questions.organising.directory import names_now
 from ledger.questions.organising.regulation_change import rules_compared, wording_compared
 from ledger.questions.organising.taking_over import proposed_names, publication_of

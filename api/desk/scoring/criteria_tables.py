@@ -19,15 +19,15 @@ from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import VIET_REWARDED, Criterion
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import Form, Typed, kept_until
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.days import overdue
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.form_fields import Filled
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Code, typed_points, viet
 from ledger.ledger import Ledger
-from ledger.office.desk import shared
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import overdue
-from ledger.office.desk.fields import drawn
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form, Typed, kept_until
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.criteria_source import criteria_source

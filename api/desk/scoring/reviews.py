@@ -21,16 +21,16 @@ from api.desk.scoring.typed_minutes import PATH, typing_page
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import CardStage
+from ledger.desk.drafts import reissues, shared
+from ledger.desk.drafts.forms import Form, Typed, kept_until
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.form_fields import GIVEN, Filled
+from ledger.desk.forms.line_names import LineNames
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, typed_points
 from ledger.ledger import Ledger
-from ledger.office.desk import reissues, shared
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.fields import drawn
-from ledger.office.desk.form_fields import GIVEN, Filled
-from ledger.office.desk.forms import Form, Typed, kept_until
-from ledger.office.desk.line_names import LineNames
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.cluster_review import Awaited, ClusterReview, cluster_review
 from ledger.rulebook.unitemised import ITEMISES

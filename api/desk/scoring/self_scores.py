@@ -16,17 +16,17 @@ from api.pages.rendering import Page, render
 from api.routes.workbooks import given_form
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import Criterion
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import Form, kept_until, with_values
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.days import DAY, overdue
+from ledger.desk.forms.fields import drawn, elsewhere
+from ledger.desk.forms.form_fields import GIVEN, Filled, FormField, FormRow, every
 from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
 from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Code, typed_points, with_point
 from ledger.ledger import Ledger
-from ledger.office.desk import shared
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.days import DAY, overdue
-from ledger.office.desk.fields import drawn, elsewhere
-from ledger.office.desk.form_fields import GIVEN, Filled, FormField, FormRow, every
-from ledger.office.desk.forms import Form, kept_until, with_values
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.scoring.self_scoring import self_scoring
 from ledger.rulebook.formulas import Measured

@@ -16,15 +16,21 @@ from api.desk.forms.sheets import begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
+from ledger.desk.drafts import forms, uploads
+from ledger.desk.drafts.forms import Form
+from ledger.desk.drafts.office_files import OfficeFile, explain, files_with, keep_file, office_file
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.form_fields import Filled
+from ledger.importing.documents.scores.reviews import ACT
+from ledger.importing.documents.scores.typed_table import (
+    CELLS,
+    PAPER,
+    open_cards,
+    shown_now,
+    typed_cards,
+)
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import forms, uploads
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.forms import Form
-from ledger.office.desk.office_files import OfficeFile, explain, files_with, keep_file, office_file
-from ledger.office.filling.reviews import ACT
-from ledger.office.filling.typed_table import CELLS, PAPER, open_cards, shown_now, typed_cards
 from ledger.questions.organising.directory import names_now
 
 router = page_router("/desk/{hat}")

@@ -16,11 +16,12 @@ from api.pages.starting.places import address_of, places
 from api.pages.starting.tasks import Task, agenda, of_duties, of_inquiries, of_objections, of_turns
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
+from ledger.desk.drafts import shared
+from ledger.desk.forms.next_steps import open_turns
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import letters, shared
-from ledger.office.desk.next_steps import open_turns
+from ledger.mail import letters
 from ledger.questions.answer import unknown_season
 from ledger.questions.organising.directory import council_of, names_in_season
 from ledger.questions.organising.present_roles import at_work, bygone_seasons

@@ -9,14 +9,14 @@ from api.asking import Asked, page_router
 from api.desk.forms.sent import SentForm, read_as
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.filled import as_typed
+from ledger.desk.forms.form_fields import Filled
+from ledger.desk.signing import letterheads
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel import patterns as re
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import letterheads
-from ledger.office.desk.fields import drawn
-from ledger.office.desk.filled import as_typed
-from ledger.office.desk.form_fields import Filled
 from ledger.questions.organising.directory import names_now
 
 router = page_router("/desk/{hat}/letterheads")

@@ -20,15 +20,15 @@ from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import SHARED_DAYS, Form, Typed
+from ledger.desk.forms.choices import ChoiceGroup, Choices
+from ledger.desk.forms.days import overdue
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.form_fields import GIVEN, Filled, FormField, every
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import Code, viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk import shared
-from ledger.office.desk.choices import ChoiceGroup, Choices
-from ledger.office.desk.days import overdue
-from ledger.office.desk.fields import drawn
-from ledger.office.desk.form_fields import GIVEN, Filled, FormField, every
-from ledger.office.desk.forms import SHARED_DAYS, Form, Typed
 from ledger.questions.organising.coming_season import a_year_later
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.working_year.cluster_meeting import (

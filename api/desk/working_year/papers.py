@@ -21,6 +21,13 @@ from api.desk.hats import Hat, Worn
 from api.pages.rendering import CutAsked, Page, render
 from api.routes.papers import Format, folder_file, paper_file
 from ledger.acts.steps import present_scopes
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import Form, new_id
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.form_fields import Filled, FormField
+from ledger.desk.signing import letterheads, paper_drafts, papers
+from ledger.desk.signing.paper_drafts import Drafted
+from ledger.desk.signing.papers import IssuedPaper
 from ledger.exports.documents.award_proposal import proposed
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind, kinds_about
@@ -29,12 +36,6 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import LedgerError, Refused, Unknown
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
-from ledger.office.desk import letterheads, paper_drafts, papers, shared
-from ledger.office.desk.fields import drawn
-from ledger.office.desk.form_fields import Filled, FormField
-from ledger.office.desk.forms import Form, new_id
-from ledger.office.desk.paper_drafts import Drafted
-from ledger.office.desk.papers import IssuedPaper
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.loose_ends import loose_ends

@@ -8,10 +8,10 @@ from api.desk.forms.on_page import PAGES, reopened
 from api.desk.forms.sheets import action_for
 from api.desk.hats import Worn
 from api.pages.rendering import Page, called, clause_said, render
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.form_fields import Filled
 from ledger.kernel.values import Code, counted, viet_day
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.fields import drawn
-from ledger.office.desk.form_fields import Filled
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_in_season
 from ledger.questions.plain_words import with_titles

@@ -17,7 +17,7 @@ from ledger.acts.overrulings import overruled_with
 from ledger.aggregates.dispute.terms import OUTSIDE_FACTS
 from ledger.aggregates.scorecard.movements import LineMovement, lines_set
 from ledger.audit.evidence.glossary import OPEN_NAMES
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.events import STREAMS, Event, viet_stream
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import LAST_POSITION, Code

@@ -13,10 +13,10 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
+from ledger.desk.forms.adoptions import regulations_named
 from ledger.kernel.refusals import Invalid, Refused
 from ledger.kernel.values import Code, Points, points, viet
 from ledger.ledger import Ledger
-from ledger.office.desk.adoptions import regulations_named
 from ledger.questions.answer import unknown_season
 from ledger.questions.disagreements.dispute import dispute as dispute_of
 from ledger.questions.disagreements.hearing_sheet import scored_line

@@ -22,7 +22,7 @@ from api.pages.scoring.standings_table import StandingsTable
 from api.pages.scoring.units import raising
 from api.pages.starting.places import next_season_link
 from api.pages.watching import watched
-from ledger.audit.scrutiny.matters import SeasonMatter, matters_said, season_matters
+from ledger.inspection.scrutiny.matters import SeasonMatter, matters_said, season_matters
 from ledger.journal.journal import Cut
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger

@@ -24,12 +24,12 @@ from api.pages.scoring.timeline import (
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.scorecard import SelfScoreSubmitted
-from ledger.journal.checked_reads import Damaged
+from ledger.desk.correcting.mending import undone_by
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import SCALE
 from ledger.ledger import Ledger
-from ledger.office.desk.mending import undone_by
 from ledger.projections.versions import as_corrected
 from ledger.questions.awarding.eligibility import Eligibility, EligibilityFinding, VerdictTold
 from ledger.questions.awarding.obstacles import AGAINST

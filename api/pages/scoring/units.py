@@ -27,13 +27,13 @@ from api.pages.scoring.unit_course import (
 )
 from api.pages.scrutiny.matter_rows import UnitMatters, unit_matters
 from ledger.aggregates.scorecard import Scorecard
-from ledger.journal.checked_reads import Damaged
+from ledger.inspection.case_files.cases import inspecting_as
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code, viet
 from ledger.ledger import Ledger
-from ledger.office.case_files.cases import inspecting_as
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.awarding.eligibility import Eligibility, eligibility
 from ledger.questions.awarding.unit_result import UnitResult, result_on_card, unit_result

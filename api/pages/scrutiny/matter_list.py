@@ -15,7 +15,7 @@ from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.scrutiny.matter_rows import matter_rows
 from api.pages.scrutiny.overview import other_seasons
 from api.pages.working_year.narrowing import Narrowed, NarrowedTo, findings_shown, page_of
-from ledger.audit.scrutiny.matters import (
+from ledger.inspection.scrutiny.matters import (
     FOLDS,
     TAGS,
     CheckRemark,
@@ -23,8 +23,12 @@ from ledger.audit.scrutiny.matters import (
     override_remark,
     season_matters,
 )
-from ledger.audit.signals.override_list import OverrideFilter, bodies_concerned, ranked_overrides
-from ledger.audit.signals.query import SignalsView
+from ledger.inspection.signals.override_list import (
+    OverrideFilter,
+    bodies_concerned,
+    ranked_overrides,
+)
+from ledger.inspection.signals.query import SignalsView
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code

@@ -7,13 +7,19 @@ from typing import NamedTuple
 
 from api.pages.offers import objecting_desks
 from api.pages.rendering import PageCut
-from ledger.audit.scrutiny.matters import FOLDS, TAGS, SeasonMatter, entered_late, season_matters
-from ledger.audit.signals.override_list import OverrideView, bodies_concerned, override_views
+from ledger.inspection.case_files.contents import ConcludedSignal
+from ledger.inspection.case_files.pinning import signals_of
+from ledger.inspection.case_files.reading import concluded_signals, pinned_subjects
+from ledger.inspection.scrutiny.matters import (
+    FOLDS,
+    TAGS,
+    SeasonMatter,
+    entered_late,
+    season_matters,
+)
+from ledger.inspection.signals.override_list import OverrideView, bodies_concerned, override_views
 from ledger.journal.reckoning import Reckoning
 from ledger.ledger import Ledger
-from ledger.office.case_files.contents import ConcludedSignal
-from ledger.office.case_files.pinning import signals_of
-from ledger.office.case_files.reading import concluded_signals, pinned_subjects
 from ledger.questions.organising.directory import names_in_season
 
 

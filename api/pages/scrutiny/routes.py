@@ -11,10 +11,10 @@ from api.asking import Asked, page_router
 from api.pages.rendering import CutAsked, Page, PageCut, render
 from api.pages.working_year.narrowing import NarrowedTo, page_of
 from ledger.aggregates.reprimand import ReprimandKind
-from ledger.audit.scrutiny import comparisons
-from ledger.audit.signals.changes import points_of
-from ledger.audit.signals.query import read_record, signals
-from ledger.audit.signals.record import SeasonRecord
+from ledger.inspection.scrutiny import comparisons
+from ledger.inspection.signals.changes import points_of
+from ledger.inspection.signals.query import read_record, signals
+from ledger.inspection.signals.record import SeasonRecord
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger

@@ -14,11 +14,11 @@ from api.pages.starting.tasks import page_of_debt
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import is_open
 from ledger.aggregates.scorecard import CardStage
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.next_steps import duty_step, open_turns, working_bodies
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.office.desk.choices import Choices
-from ledger.office.desk.next_steps import duty_step, open_turns, working_bodies
 from ledger.questions.awarding.party_basis import has_party_ratings
 from ledger.questions.disagreements.dispute import dispute_progress
 from ledger.questions.organising.accounts import started_by_page

@@ -15,11 +15,11 @@ from api.pages.starting.tasks import Task, of_duties, of_objections, of_turns, p
 from api.pages.working_year.narrowing import WAITING
 from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows
-from ledger.journal.checked_reads import Damaged
+from ledger.desk.forms.next_steps import duty_step, open_turns
+from ledger.inspection.case_files.cases import INSPECTING
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.office.case_files.cases import INSPECTING
-from ledger.office.desk.next_steps import duty_step, open_turns
 from ledger.questions.organising.coming_season import awaits_next
 from ledger.questions.organising.present_roles import AtWork, PresentRole, at_work, seasons_of
 from ledger.questions.scoring.card_page import recorded_of_unit

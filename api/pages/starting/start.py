@@ -30,17 +30,17 @@ from ledger.acts.correcting.objections import OBJECTING
 from ledger.acts.scope import Scope
 from ledger.acts.standing_in import REPRESENTABLE
 from ledger.acts.steps import rights_in
-from ledger.audit.scrutiny.matters import matters_said, season_matters
-from ledger.audit.signals.override_list import overrides_of_body, seasons_in_use
-from ledger.audit.signals.overriding import override_deed
-from ledger.journal.checked_reads import Damaged
+from ledger.desk.drafts import shared
+from ledger.importing.documents.inbox import waiting_files
+from ledger.inspection.case_files.cases import INSPECTING
+from ledger.inspection.case_files.pinning import signals_of
+from ledger.inspection.case_files.reading import concluded_signals, is_closed
+from ledger.inspection.scrutiny.matters import matters_said, season_matters
+from ledger.inspection.signals.override_list import overrides_of_body, seasons_in_use
+from ledger.inspection.signals.overriding import override_deed
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.office.case_files.cases import INSPECTING
-from ledger.office.case_files.pinning import signals_of
-from ledger.office.case_files.reading import concluded_signals, is_closed
-from ledger.office.desk import shared
-from ledger.office.filling.inbox import waiting_files
 from ledger.operations.backup.last_backup import last_backup
 from ledger.operations.first_start.address import is_awaited
 from ledger.questions.inspecting.entries import entered_for

@@ -11,10 +11,10 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.guard import allows
 from ledger.acts.scope import named_by_stream
 from ledger.aggregates.inquiry import days_late
+from ledger.desk.forms.next_steps import duty_step
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import viet_count
 from ledger.ledger import Ledger
-from ledger.office.desk.next_steps import duty_step
 from ledger.questions.inspecting.entries import contested
 from ledger.questions.inspecting.inquiries import unanswered
 from ledger.questions.organising.directory import season_in_words

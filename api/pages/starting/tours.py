@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 
 from starlette.requests import Request
 
-from ledger.audit.signals.query import signals
+from ledger.inspection.signals.query import signals
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger

@@ -3,8 +3,8 @@
 from api.pages.hat import Hat
 from api.pages.starting.awaited import Awaiting, keeps_small_office, papers_to_enter
 from api.pages.starting.places import address_of
+from ledger.desk.forms.next_steps import open_turns
 from ledger.ledger import Ledger
-from ledger.office.desk.next_steps import open_turns
 from ledger.questions.working_year.calendar import clusters_of
 
 

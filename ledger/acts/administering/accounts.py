@@ -13,7 +13,7 @@ from ledger.acts.act import PRIVATE, Desk, act
 from ledger.acts.administering.administrators import keep_administrator
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.account import Accounts
-from ledger.journal.accounts import IssuerAccount, erased, kept
+from ledger.journal.beside.accounts import IssuerAccount, erased, kept
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.fields import Called

@@ -9,7 +9,7 @@ from ledger.acts.policy import KEY_RECOVER, Scope, require
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.log import STREAM, AppKey, FirstDoubtful, LastDoubtful, Log
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.journal import code_keys
+from ledger.journal.beside import code_keys
 from ledger.journal.clock import SET_BACK
 from ledger.journal.journal import Act, Mandate, Receipt
 from ledger.journal.statements import Write

@@ -8,7 +8,7 @@ from ledger.acts.needed import Reason
 from ledger.acts.rights import LEADS, Right
 from ledger.acts.standing_in import REPRESENTABLE
 from ledger.aggregates.objection import Objections
-from ledger.audit.signals.override_list import bodies_concerned
+from ledger.inspection.signals.override_list import bodies_concerned
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import Called, CodeOf

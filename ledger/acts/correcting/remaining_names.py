@@ -16,7 +16,7 @@ from ledger.acts.correcting.erased_names import names_in
 from ledger.acts.policy import TABLE
 from ledger.acts.scope import scope_of
 from ledger.aggregates.name_register import NameRegister
-from ledger.journal.file_texts import texts_of
+from ledger.journal.beside.file_texts import texts_of
 from ledger.kernel import patterns as re
 from ledger.kernel.values import fold_marks
 from ledger.ledger import Ledger

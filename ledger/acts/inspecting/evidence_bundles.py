@@ -9,7 +9,7 @@ from ledger.aggregates.evidence_bundle import WITHOUT_REASONS, EvidenceBundles
 from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.evidence.bundle import ends
 from ledger.audit.evidence.selection import is_of_season, story_of, streams_shown
-from ledger.audit.signals.overriding import effects_of
+from ledger.inspection.signals.overriding import effects_of
 from ledger.journal.journal import Act, Cut, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused

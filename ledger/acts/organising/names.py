@@ -26,8 +26,8 @@ from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import Offering
 from ledger.acts.rights import STANDING_BODY
 from ledger.aggregates.name_register import ERASED, NameRegister
+from ledger.journal.beside.names import StoredName, named, titled
 from ledger.journal.journal import Act, Receipt
-from ledger.journal.names import StoredName, named, titled
 from ledger.journal.statements import Write
 from ledger.kernel.fields import NEW_CODE, Called
 from ledger.kernel.terms import CouncilCode, LegalBasis

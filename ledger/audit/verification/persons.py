@@ -11,7 +11,7 @@ from ledger.aggregates.account import AccountLinked
 from ledger.aggregates.name_register import NameErased
 from ledger.audit.verification.finding import Discrepancy
 from ledger.english.phrases import phrase
-from ledger.journal.accounts import all_accounts
+from ledger.journal.beside.accounts import all_accounts
 
 
 def check_names(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:

@@ -10,7 +10,7 @@ from psycopg.rows import TupleRow
 from psycopg.sql import SQL, Composed, Identifier
 
 from ledger.audit.verification.finding import Discrepancy
-from ledger.journal.checked_reads import Histories
+from ledger.journal.checking.checked_reads import Histories
 from ledger.journal.mapper import decode
 from ledger.journal.server.connecting import only_reads
 from ledger.kernel.bilingual import both

@@ -6,7 +6,7 @@ from datetime import date
 from typing import NamedTuple
 
 from ledger.exports.reporting.overrides_feed import OVERRIDES, override_rows
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Conflict, Faults, Refused, Unknown
 from ledger.ledger import Ledger

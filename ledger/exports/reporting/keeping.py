@@ -11,7 +11,7 @@ from psycopg.rows import DictRow
 from ledger.exports.reporting.layout import SCHEMA, extend
 from ledger.exports.reporting.projection import ReportsProjection
 from ledger.journal.batches import BatchRunner, BatchView
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.server.connecting import cause, only_reads, reason
 from ledger.journal.server.programs import MendFirst
 from ledger.ledger import DATABASE_AWAY, Ledger

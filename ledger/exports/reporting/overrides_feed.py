@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Iterator
 from datetime import date
 
-from ledger.audit.signals.override_list import OverrideFilter, overrides
-from ledger.audit.signals.overriding import EFFECT_KINDS
+from ledger.inspection.signals.override_list import OverrideFilter, overrides
+from ledger.inspection.signals.overriding import EFFECT_KINDS
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventTold, Moment

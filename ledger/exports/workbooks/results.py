@@ -10,11 +10,11 @@ from datetime import date
 from typing import NamedTuple
 
 from ledger.aggregates.award import Award
-from ledger.audit.signals.query import signals
 from ledger.exports.workbooks.book import Cell, Drawn
 from ledger.exports.workbooks.criteria_table import CriteriaTable
 from ledger.exports.workbooks.sheet import Tab, TabColumn, workbook
 from ledger.exports.workbooks.signal_rows import sheet_of_signals
+from ledger.inspection.signals.query import signals
 from ledger.journal.journal import Cut
 from ledger.kernel.values import viet, viet_day, viet_moment
 from ledger.ledger import Ledger

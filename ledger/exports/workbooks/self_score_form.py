@@ -1,7 +1,7 @@
 """The self-scoring form (phiếu tự chấm điểm) of a unit, to be filled in and read back.
 
 Only entry cells are open, and they accept what the criteria set accepts. A hidden sheet says for
-which unit, season and criteria the form is; `ledger.tables.printed_forms` reads it.
+which unit, season and criteria the form is; `ledger.tables.scores.printed_forms` reads it.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -42,8 +42,8 @@ from ledger.rulebook.formulas import (
 )
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import SHIPPED_SCALE
-from ledger.tables import self_scores
-from ledger.tables.printed_forms import MARKS
+from ledger.tables.scores import self_scores
+from ledger.tables.scores.printed_forms import MARKS
 
 HEAD = 5
 """The row of the headings; above them are title, unit, help, and how much is missing."""

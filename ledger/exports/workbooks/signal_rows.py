@@ -2,9 +2,9 @@
 
 from collections.abc import Mapping
 
-from ledger.audit.signals.query import SignalsView
-from ledger.audit.signals.view import STRENGTHS
 from ledger.exports.workbooks.sheet import Tab, TabColumn
+from ledger.inspection.signals.query import SignalsView
+from ledger.inspection.signals.view import STRENGTHS
 
 COLUMNS = (
     TabColumn("Thứ tự", 6), TabColumn("Đơn vị", 22), TabColumn("Cụm, khối", 22),

@@ -18,7 +18,7 @@ from pathlib import Path, PurePosixPath
 from typing import IO
 
 from ledger.english.phrases import phrase
-from ledger.journal import verdict
+from ledger.journal.checking import verdict
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun
 

@@ -11,7 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ledger.english.phrases import phrase
-from ledger.journal import verdict
+from ledger.journal.checking import verdict
 from ledger.kernel.durable import make_directory
 from ledger.kernel.system_errors import is_there
 from ledger.log.alarm import CannotRun

@@ -9,17 +9,17 @@ from psycopg.conninfo import conninfo_to_dict
 from ledger.english.phrases import phrase
 from ledger.exports.reporting.access import shared_readers
 from ledger.exports.reporting.layout import extend
-from ledger.journal import code_keys
-from ledger.journal.checked_reads import CheckedReads, Damaged
+from ledger.journal.beside import code_keys
+from ledger.journal.checking.checked_reads import CheckedReads, Damaged
+from ledger.journal.checking.known_keys import due
+from ledger.journal.checking.verdict import WHAT_TO_DO
 from ledger.journal.event_rows import last_position
-from ledger.journal.known_keys import due
 from ledger.journal.migrations import APP_ROLE, migrate, unfinished
 from ledger.journal.server.addresses import for_role
 from ledger.journal.server.connecting import connect, look, only_reads
 from ledger.journal.server.logins import PasswordUnknown, Service, renew_password, service_login
 from ledger.journal.server.postgres import ServerUnavailable, database, no_connection
 from ledger.journal.server.roles import elsewhere, role_of, serving
-from ledger.journal.verdict import WHAT_TO_DO
 from ledger.kernel.bilingual import both
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import appointed_at

@@ -8,8 +8,8 @@ import psycopg
 from psycopg.sql import SQL
 
 from ledger.english.phrases import phrase
+from ledger.journal.checking.known_keys import due, refuses_new
 from ledger.journal.entries import SignedEntries
-from ledger.journal.known_keys import due, refuses_new
 from ledger.journal.server.connecting import connect
 from ledger.journal.server.postgres import ServerUnavailable
 from ledger.kernel.refusals import LedgerError

@@ -8,9 +8,9 @@ from functools import partial
 from pathlib import Path
 from shlex import quote
 
+from ledger.journal.checking.verdict import with_advice
 from ledger.journal.entries import SignedEntries
 from ledger.journal.recorder import LedgerDatastore, LedgerRecorder
-from ledger.journal.verdict import with_advice
 from ledger.kernel.bilingual import both, extended
 from ledger.kernel.system_errors import is_there
 from ledger.kernel.values import VIETNAM

@@ -1,7 +1,7 @@
 """Give the check of reads what lies outside the database: log, public keys and verdict."""
 
-from ledger.journal.checked_reads import CheckedReads
-from ledger.journal.verdict import VerdictFile
+from ledger.journal.checking.checked_reads import CheckedReads
+from ledger.journal.checking.verdict import VerdictFile
 from ledger.log.succession import first_of
 from ledger.log.view import LogView
 from ledger.log.vouching import Vouching

@@ -11,12 +11,12 @@ from ledger.audit.verification import Discrepancy, Request, VerificationResult, 
 from ledger.audit.verification.finding import SIGNED, TIMES
 from ledger.audit.verification.verifier import NOT_REBUILT, UNCOMPARED, Report
 from ledger.english.phrases import phrase
-from ledger.journal.checked_reads import CheckedReads, UnknownSigner
-from ledger.journal.damage_scan import all_damage
-from ledger.journal.known_keys import signers
+from ledger.journal.checking.checked_reads import CheckedReads, UnknownSigner
+from ledger.journal.checking.damage_scan import all_damage
+from ledger.journal.checking.known_keys import signers
+from ledger.journal.checking.verdict import VerdictLine
 from ledger.journal.migrations import EditedMigration, unfinished
 from ledger.journal.server.connecting import connect
-from ledger.journal.verdict import VerdictLine
 from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.bootstrap.verification_request import verification_request
 from ledger.operations.troubles import trouble_of

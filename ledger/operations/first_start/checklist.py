@@ -9,9 +9,9 @@ from typing import Literal, NamedTuple
 
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaSet
+from ledger.desk.signing.letterheads import letterhead
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.office.desk.letterheads import letterhead
 from ledger.operations.backup.last_backup import last_backup
 from ledger.questions.organising.accounts import linked_accounts
 from ledger.questions.organising.directory import (

@@ -9,11 +9,11 @@ import secrets
 from hashlib import sha256
 from pathlib import Path
 
+from ledger.accounts import local_accounts
 from ledger.acts.administering.log import administrators
 from ledger.kernel import durable
 from ledger.kernel.actors import Actor
 from ledger.ledger import Ledger
-from ledger.office.desk import local_accounts
 from ledger.operations.first_start.address import PATH
 from ledger.questions.organising.accounts import accounts_of
 

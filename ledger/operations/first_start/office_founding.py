@@ -7,21 +7,21 @@ from collections.abc import Mapping
 from datetime import date
 from functools import partial
 
+from ledger.accounts import local_accounts
 from ledger.acts.organising.names import REGISTER
 from ledger.acts.organising.new_codes import person_code
 from ledger.aggregates.account import Accounts
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.council import Council
 from ledger.aggregates.name_register import NameRegister
+from ledger.importing.enrolment.officials import checked_name
+from ledger.importing.season_files.founding import first_acts, founding_plan, plan_office
+from ledger.journal.beside.names import named
 from ledger.journal.journal import Mandate
-from ledger.journal.names import named
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import Faults
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.office.desk import local_accounts
-from ledger.office.enrolment.officials import checked_name
-from ledger.office.season_files.founding import first_acts, founding_plan, plan_office
 from ledger.operations.first_start.usual_bodies import OfficeKind
 from ledger.questions.organising.accounts import STARTED, STREAM
 from ledger.tables.cells import typed_day

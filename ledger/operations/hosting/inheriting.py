@@ -11,10 +11,10 @@ from urllib.parse import urlsplit
 
 from pydantic import ValidationError
 
+from ledger.accounts.local_accounts import LOCAL
 from ledger.journal.server.addresses import for_database
 from ledger.kernel.json_input import field_name, in_vietnamese
 from ledger.log.alarm import CannotRun
-from ledger.office.desk.local_accounts import LOCAL
 from ledger.operations.hosting.listing import LISTING, Listing
 from ledger.settings import Settings
 

@@ -14,8 +14,8 @@ from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.meeting.terms import member_called
 from ledger.aggregates.name_register import ERASED
 from ledger.aggregates.season import Season
+from ledger.journal.beside.names import names_replaced
 from ledger.journal.journal import Cut
-from ledger.journal.names import names_replaced
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef

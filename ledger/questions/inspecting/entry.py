@@ -12,7 +12,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.events import ON_THE_SELF_SCORE
 from ledger.aggregates.year import ClusterYear
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.event_rows import PLAIN
 from ledger.journal.journal import Cut
 from ledger.kernel.bilingual import both

@@ -1,7 +1,7 @@
 """Overrides (ghi đè): acts that go over what another body did, or over what was settled.
 
 An override is a relation between events, whichever act recorded them. Any other change to a
-recorded fact is a plain correction. What either changed is asked in `audit/signals/overriding.py`.
+recorded fact is a plain correction. What either changed is asked by the signals of overrides.
 
 A signal for each known scheme would miss the next scheme, hence this general definition. Nothing
 is stored, so older ledgers show their overrides too. An event's class says whether it `settles`

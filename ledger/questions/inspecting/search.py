@@ -17,8 +17,8 @@ from typing import Any
 
 from psycopg import Connection
 
+from ledger.journal.beside.names import persons_named
 from ledger.journal.journal import Cut
-from ledger.journal.names import persons_named
 from ledger.kernel import patterns as re
 from ledger.kernel.events import STREAMS
 from ledger.kernel.refusals import Unknown

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from ledger.aggregates.account import Accounts
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.journal.accounts import IssuerAccount, accounts_about, all_accounts
+from ledger.journal.beside.accounts import IssuerAccount, accounts_about, all_accounts
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import code

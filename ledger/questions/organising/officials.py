@@ -6,7 +6,7 @@ from datetime import date
 from typing import NamedTuple
 
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.journal.names import persons_in_conduct
+from ledger.journal.beside.names import persons_in_conduct
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.values import on_one_line

@@ -2,8 +2,8 @@
 
 from ledger.aggregates.name_register import ERASED
 from ledger.aggregates.role_binding import RoleBinding
+from ledger.journal.beside.names import events_naming
 from ledger.journal.journal import Cut
-from ledger.journal.names import events_naming
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import code
 from ledger.ledger import Ledger

@@ -21,7 +21,7 @@ from psycopg import Connection, Cursor
 from psycopg.rows import dict_row
 from psycopg.sql import SQL, Identifier
 
-from ledger.journal.checked_reads import Damaged
+from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.journal import Cut
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Refused, Unknown

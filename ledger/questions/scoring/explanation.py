@@ -43,7 +43,7 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.aggregates.scorecard.movements import is_early, lines_set, movements
 from ledger.aggregates.scorecard.statement import POSTING_KINDS, Posting, PostingKind, statement
-from ledger.journal.checked_reads import Damaged, sound_histories
+from ledger.journal.checking.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel import patterns as re

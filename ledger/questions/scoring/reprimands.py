@@ -14,7 +14,7 @@ from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded,
 from ledger.aggregates.scorecard import ReprimandApplied, Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
-from ledger.journal.checked_reads import Damaged, sound_histories
+from ledger.journal.checking.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, standing

@@ -12,9 +12,9 @@ from ledger.kernel import patterns as re
 from ledger.tables.answers import Answers
 from ledger.tables.candidates import column_of
 from ledger.tables.cells import BadCell, points, words
+from ledger.tables.files.sheets import Cell, Sheet, SheetRow, letters, width_of
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import LOOKED_AT, Header, find_header, is_figure, plain, with_numbers
-from ledger.tables.sheets import Cell, Sheet, SheetRow, letters, width_of
 from ledger.tables.shorthand import AWARD_BEGINS
 from ledger.tables.summary.contents import corner_of, counts_places, has_figures
 

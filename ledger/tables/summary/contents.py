@@ -6,8 +6,8 @@ from statistics import median
 
 from ledger.kernel import patterns as re
 from ledger.tables.cells import words
+from ledger.tables.files.sheets import Sheet
 from ledger.tables.headings import LOOKED_AT, is_figure
-from ledger.tables.sheets import Sheet
 
 MISSING = re.compile(r"(?i)[-–—.…*x/ ]*|n[/.]?a\.?|nan|null")
 """How tables say that there is no figure."""

@@ -17,10 +17,10 @@ from ledger.tables.candidates import NO, YES, choose, column_of, with_chosen_col
 from ledger.tables.cells import BadCell, any_figure, points, words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import Layout
+from ledger.tables.files.sheets import Cell, Sheet, SheetRow, Sheets, letters
 from ledger.tables.headings import is_figure, is_total, plain
 from ledger.tables.meant_rows import meant_rows, with_merged
 from ledger.tables.paper_head import is_signing
-from ledger.tables.sheets import Cell, Sheet, SheetRow, Sheets, letters
 from ledger.tables.shorthand import AWARD_BEGINS, is_none
 from ledger.tables.summary.columns import (
     NUMBERING,

@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from ledger.tables.cells import words
+from ledger.tables.files.sheets import Sheet, SheetRow
 from ledger.tables.headings import is_figure, plain
-from ledger.tables.sheets import Sheet, SheetRow
 from ledger.tables.summary.columns import WHOLE_TABLE, summary_columns
 
 _FEWEST_HEADINGS = 3

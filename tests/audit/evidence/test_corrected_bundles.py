@@ -11,7 +11,7 @@ from tests.acts.late_clerk import Clerk, Paper, december
 from tests.acts.typed_year import B, TypedYear
 from tests.audit.evidence.published import Log
 from tests.audit.evidence.standalone import verified_alone
-from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
+from tests.desk.conftest import office, stand  # noqa: F401 — fixtures
 
 
 @pytest.fixture

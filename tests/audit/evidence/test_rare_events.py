@@ -2,14 +2,14 @@
 
 from contextvars import copy_context
 
+from ledger.accounts.passes.secret import issue_acting
 from ledger.audit.evidence.bundle import bundle
 from ledger.kernel.actors import PASS_IN_USE, ActingPass
-from ledger.office.reading_passes.secret import issue_acting
 from tests.acts.conftest import COUNCIL, INSPECTOR, PAPER, STANDING, A, member
 from tests.acts.test_corrections import as_administrator_too, first_of, take_back
 from tests.acts.test_evidence_bundles import ACT, MAKE, log, scored  # noqa: F401 — a fixture
 from tests.audit.evidence.standalone import verified_alone
-from tests.office.desk.conftest import office, stand  # noqa: F401 — fixtures
+from tests.desk.conftest import office, stand  # noqa: F401 — fixtures
 from tests.regulations.ward import WARD, under
 
 

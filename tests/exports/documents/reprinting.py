@@ -1,6 +1,6 @@
 """Printing an issued paper again, to show that the same events give the same bytes."""
 
-from ledger.office.desk import papers
+from ledger.desk.signing import papers
 
 
 def made_again(ledger, paper):

@@ -10,19 +10,19 @@ import docx
 import pytest
 
 from ledger.acts.act import ACTIONS
+from ledger.desk.signing import letterheads, papers
+from ledger.desk.signing.paper_drafts import STAND_IN, drafted, paper_field
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.office.desk import letterheads, papers
-from ledger.office.desk.paper_drafts import STAND_IN, drafted, paper_field
 from tests.acts.conftest import CITY, COUNCIL, DISTRICT, HEAD, OWN, STANDING, UNITS, A, member
 from tests.cli.conftest import thidua
+from tests.desk.conftest import at_desk, office, stand
+from tests.desk.test_hearing_sheet import B, disagree, heard, sit
+from tests.desk.test_recording import PDF, confirm
+from tests.desk.test_taking_back import as_shown
 from tests.exports.documents.test_papers import texts
-from tests.office.desk.conftest import at_desk, office, stand
-from tests.office.desk.test_hearing_sheet import B, disagree, heard, sit
-from tests.office.desk.test_recording import PDF, confirm
-from tests.office.desk.test_taking_back import as_shown
 from tests.pages.conftest import HTML
 from tests.regulations import test_small_seasons as small
 

@@ -5,10 +5,10 @@ import pytest
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.audit.evidence.zip import unpacked
+from ledger.desk.forms.known_documents import known_documents
+from ledger.desk.signing import papers
+from ledger.desk.signing.letterheads import letterhead
 from ledger.kernel.actors import Actor, Role
-from ledger.office.desk import papers
-from ledger.office.desk.known_documents import known_documents
-from ledger.office.desk.letterheads import letterhead
 from tests.api.conftest import (  # noqa: F401 — fixtures
     app,
     furnished,

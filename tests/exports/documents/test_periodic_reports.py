@@ -5,6 +5,7 @@ from hashlib import sha256
 
 import pytest
 
+from ledger.desk.signing import papers
 from ledger.exports.documents.drawing import WantedPaper
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.exports.documents.office import Particulars
@@ -12,7 +13,6 @@ from ledger.exports.documents.printing import printed
 from ledger.exports.documents.word import written
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import viet
-from ledger.office.desk import papers
 from ledger.questions.scoring.standings import standings
 from tests.acts.conftest import CITY, FIRST, HEAD, PAPER, STANDING, A, member, office, template
 from tests.exports.documents.reprinting import made_again

@@ -11,6 +11,8 @@ import pytest
 from docx.oxml.ns import qn
 from pypdf import PdfReader
 
+from ledger.desk.forms.known_documents import known_documents
+from ledger.desk.signing import letterheads, paper_drafts, papers
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
 from ledger.exports.documents.office import OfficeSettings, Particulars
@@ -18,8 +20,6 @@ from ledger.exports.documents.parts import Closing
 from ledger.exports.documents.printing import printed
 from ledger.exports.documents.word import written
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
-from ledger.office.desk import letterheads, paper_drafts, papers
-from ledger.office.desk.known_documents import known_documents
 from ledger.questions.awarding.unit_years import unit_years
 from tests.acts.conftest import (
     COUNCIL,
@@ -34,9 +34,9 @@ from tests.acts.conftest import (
 )
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.conftest import built, standing
+from tests.desk.conftest import at_desk, office  # noqa: F401 — fixtures
 from tests.exports.documents.reprinting import made_again
 from tests.exports.documents.test_papers import rows, texts
-from tests.office.desk.conftest import at_desk, office  # noqa: F401 — fixtures
 from tests.regulations.ward import SEASON, WARD, Ward, under
 
 B, C = UNITS[3:5]

@@ -11,11 +11,11 @@ import pytest
 from psycopg.conninfo import make_conninfo
 from starlette.testclient import TestClient
 
+from ledger.accounts.passes.secret import issue
 from ledger.demo.persons import ADMIN, STANDING
 from ledger.exports.reporting import access
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.kernel.actors import Actor, Role
-from ledger.office.reading_passes.secret import issue
 from ledger.questions.awarding.award_register import award_register
 from tests import server
 from tests.demo.whole import whole_demo

@@ -14,6 +14,7 @@ import psycopg
 import pytest
 from psycopg.conninfo import make_conninfo
 
+from ledger.accounts.passes.secret import issue
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.aggregates.complaint import Complaint
@@ -22,7 +23,6 @@ from ledger.demo.persons import ADMIN, CLERK, SECRETARY
 from ledger.exports.reporting import access
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.exports.season_reports.query import ReportBasis
-from ledger.office.reading_passes.secret import issue
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.obstacles import AGAINST
 from ledger.questions.awarding.unit_result import unit_result

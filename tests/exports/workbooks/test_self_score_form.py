@@ -12,9 +12,9 @@ from ledger.exports.workbooks.sheet import workbook
 from ledger.kernel.refusals import Refused
 from ledger.rulebook.formulas import Measured
 from ledger.rulebook.leaf import Leaf
-from ledger.tables.issued import Issued
-from ledger.tables.opening import open_sheets
-from ledger.tables.score_forms import find_self_scores
+from ledger.tables.files.opening import open_sheets
+from ledger.tables.scores.issued import Issued
+from ledger.tables.scores.score_forms import find_self_scores
 from tests.exports.workbooks.form import CRITERIA, FILLED, POINTS, form
 from tests.spreadsheet import worked_out
 

@@ -11,12 +11,12 @@ import psycopg
 import pytest
 from psycopg.sql import SQL, Identifier
 
+from ledger.accounts.local_accounts import accept, signed_in
+from ledger.accounts.passes.secret import admitted
 from ledger.journal.migrations import migrate
 from ledger.journal.server import logins, roles
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import Refused
-from ledger.office.desk.local_accounts import accept, signed_in
-from ledger.office.reading_passes.secret import admitted
 from ledger.operations import bootstrap
 from tests.opening import open_ledger
 from tests.operations.backup.conftest import NOT_MIGRATED, answer

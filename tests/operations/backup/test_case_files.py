@@ -3,12 +3,12 @@
 from contextlib import closing
 from zipfile import ZipFile
 
-from ledger.office.case_files.cases import open_case
-from ledger.office.case_files.pinning import ToPin, pin, signals_at
-from ledger.office.case_files.reading import case_file
-from ledger.office.case_files.remarks import close_signal, write_note
+from ledger.inspection.case_files.cases import open_case
+from ledger.inspection.case_files.pinning import ToPin, pin, signals_at
+from ledger.inspection.case_files.reading import case_file
+from ledger.inspection.case_files.remarks import close_signal, write_note
 from ledger.operations import bootstrap
-from tests.office.case_files.linking import link_question
+from tests.inspection.case_files.linking import link_question
 from tests.operations.backup.test_dump import dumped
 
 INSPECTOR = "p-giam-sat"

@@ -7,7 +7,7 @@ from contextlib import closing
 
 import pytest
 
-from ledger.office.desk.local_accounts import accept
+from ledger.accounts.local_accounts import accept
 from ledger.operations import bootstrap
 from ledger.proofs.signing.keys import Keyring
 

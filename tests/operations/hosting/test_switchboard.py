@@ -27,15 +27,15 @@ from api.sign_in.sessions import COOKIE
 from api.switchboard import rounds
 from api.switchboard.application import Switchboard
 from api.switchboard.ledgers import Limits
+from ledger.accounts.sessions import begin
+from ledger.importing.season_files import init
 from ledger.journal.server import connection_budget
 from ledger.journal.server.connecting import connect
 from ledger.journal.server.connection_budget import BUDGET
 from ledger.journal.server.pool import Pool
 from ledger.kernel.actors import Actor, Role
 from ledger.log.alarm import Alarm, raise_alarm
-from ledger.office.desk import letters, reminders
-from ledger.office.desk.sessions import begin
-from ledger.office.season_files import init
+from ledger.mail import letters, reminders
 from ledger.operations.bootstrap import (
     CannotRun,
     addresses,

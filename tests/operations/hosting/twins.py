@@ -9,14 +9,16 @@ from zipfile import ZipFile
 
 from api.desk.organising import season_files
 from api.sign_in.demo_issuer import NAME as ISSUER
+from ledger.accounts import local_accounts, sessions
+from ledger.accounts.passes.secret import issue, issue_acting
+from ledger.desk.drafts import forms
+from ledger.desk.drafts.office_files import keep_file
+from ledger.desk.regulation_drafts.draft import Draft
+from ledger.importing.documents.inbox import drop_files, waiting_files
+from ledger.inspection.case_files.cases import open_case
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
-from ledger.office.case_files.cases import open_case
-from ledger.office.desk import forms, letters, local_accounts, sessions
-from ledger.office.desk.office_files import keep_file
-from ledger.office.filling.inbox import drop_files, waiting_files
-from ledger.office.reading_passes.secret import issue, issue_acting
-from ledger.office.regulation_drafts.draft import Draft
+from ledger.mail import letters
 from ledger.operations.bootstrap import addresses, keyring, open_log
 from ledger.operations.bootstrap.opening import configured, today
 from ledger.projections.papers import paper_code

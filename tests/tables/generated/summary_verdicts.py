@@ -3,13 +3,13 @@
 import unicodedata
 from typing import NamedTuple
 
-from ledger.office.summary_check.awards import TypedAward, typed_rules
-from ledger.office.summary_check.checking import check_files
-from ledger.office.summary_check.findings import REMARKS
+from ledger.importing.summary_check.awards import TypedAward, typed_rules
+from ledger.importing.summary_check.checking import check_files
+from ledger.importing.summary_check.findings import REMARKS
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FaultyFiles
-from ledger.tables.opening import open_sheets
-from ledger.tables.sheets import letters
+from ledger.tables.files.opening import open_sheets
+from ledger.tables.files.sheets import letters
 from tests.tables.generated.summaries import Summary, drafted
 
 SUMMARIES = [range(first, 500, 21) for first in range(21)]

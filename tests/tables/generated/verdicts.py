@@ -8,26 +8,26 @@ from unicodedata import normalize
 
 from ledger.aggregates.criteria import Criterion
 from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.desk.forms.form_fields import Filled
+from ledger.desk.forms.known_place import CriteriaGroup, KnownPlace
+from ledger.importing import documents as filling
+from ledger.importing.documents.scores import cards, verifications
+from ledger.importing.enrolment.unit_list import read_unit_list
+from ledger.importing.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.kernel.actors import Role
-from ledger.office import filling
-from ledger.office.desk.form_fields import Filled
-from ledger.office.desk.known_place import CriteriaGroup, KnownPlace
-from ledger.office.enrolment.unit_list import read_unit_list
-from ledger.office.filling import cards, verifications
-from ledger.office.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import regulation
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
-from ledger.tables.arithmetic import AS_WRITTEN
 from ledger.tables.faults import FileFault, questions_of
+from ledger.tables.files.sheets import letters
 from ledger.tables.left_out import row_words
 from ledger.tables.overruling import overruled
-from ledger.tables.printed_sums import figure
-from ledger.tables.sheets import letters
+from ledger.tables.scores.arithmetic import AS_WRITTEN
+from ledger.tables.scores.printed_sums import figure
+from ledger.tables.scores.unit_columns import OWN, REPEATED, REVIEWED
 from ledger.tables.table import ask_for_missing, cell_at, read_sheets
-from ledger.tables.unit_columns import OWN, REPEATED, REVIEWED
 from ledger.text.names import spelling
 from ledger.text.unreadable import UnreadableFile
 from tests.tables.generated.drafts import (

@@ -9,7 +9,7 @@ from typing import Any, cast
 
 from psycopg import Connection
 
-from ledger.journal.checked_reads import CheckedReads, beside
+from ledger.journal.checking.checked_reads import CheckedReads, beside
 from ledger.journal.event_rows import PLAIN
 from ledger.journal.journal import Cut, Journal
 from ledger.journal.reckoning import Reckoning

@@ -1,0 +1,517 @@
+"""Local accounts (tài khoản tại chỗ): names and passwords that the ledger itself checks.
+
+An account begins with an invitation: an ADMIN links a new account to a person, as the journal
+records, and gives that person a link. Whoever opens it first chooses a name and a password. A lost
+password is a new invitation, which ends the account before it. One-time codes stay on, and the
+invitation asks for one, unless the ADMIN states that the telephone is lost.
+"""
+
+import secrets
+import time
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
+from hashlib import sha256
+from ipaddress import ip_address
+from typing import Any, NamedTuple
+from urllib.parse import urlsplit
+
+from psycopg.errors import UniqueViolation
+
+from ledger.accounts import guesses, mail_addresses, one_time_codes, passwords, sessions
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
+from ledger.english.phrases import phrase
+from ledger.journal.beside import code_keys
+from ledger.journal.beside.accounts import IssuerAccount
+from ledger.journal.statements import Write, columns
+from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import both
+from ledger.kernel.refusals import Faults
+from ledger.ledger import Ledger
+from ledger.questions.organising.accounts import (
+    account_of,
+    accounts_of,
+    ever_linked,
+    is_known,
+    linked_accounts,
+)
+
+LOCAL = "urn:thidua:local"
+"""The issuer of local accounts in the table of all accounts."""
+INVITED_DAYS = 7
+NAME_LENGTHS = range(3, 65)
+
+_COLUMNS = "id, name, password is not null, changed, invited_until, code_key is not null"
+_INVITE = (
+    "insert into ledger.local_accounts (id, invitation, code_key, code_step, invited_until)"  # noqa: S608 — constants
+    f" values (%s, %s, %s, %s, clock_timestamp() + interval '{INVITED_DAYS} days')"
+    " returning invited_until"
+)
+_SET_NAME = "update ledger.local_accounts set name = %s where id = %s"
+_CODES_OF = (
+    "select code_key, code_step from ledger.local_accounts"
+    " where id = any(%s) and code_key is not null order by code_step desc"
+)
+_LINK_ALL = (
+    "insert into ledger.accounts (issuer, subject, person, salt, email)"
+    " select * from unnest(%s::text[], %s::text[], %s::text[], %s::bytea[], %s::text[])"
+)
+_INVITE_ALL = (
+    "insert into ledger.local_accounts (invited_until, id, invitation)"
+    " select %s, * from unnest(%s::text[], %s::bytea[])"
+)
+_INVITED = (
+    f"select {_COLUMNS} from ledger.local_accounts"  # noqa: S608 — constants
+    " where invitation = %s and invited_until > clock_timestamp()"
+)
+_ACCEPT = (
+    "update ledger.local_accounts set name = %s, password = %s, changed = clock_timestamp(),"
+    " invitation = null, invited_until = null"
+    " where invitation = %s and invited_until > clock_timestamp() returning id"
+)
+_READY = "insert into ledger.local_accounts (id, name, password) values (%s, %s, %s)"
+_EMAIL = "update ledger.accounts set email = %s where issuer = %s and subject = %s"
+_EMAILS = "select subject, email from ledger.accounts where issuer = %s and email is not null"
+_EMAIL_OF = "select email from ledger.accounts where issuer = %s and person = %s"
+_BY_NAME = "select id, password, code_key from ledger.local_accounts where name = %s"
+_IN_USE = "select from ledger.local_accounts where password is not null limit 1"
+_USE_CODE = "update ledger.local_accounts set code_step = %s where id = %s and code_step < %s"
+_SET_PASSWORD = (
+    "update ledger.local_accounts set password = %s, changed = clock_timestamp() where id = %s"  # noqa: S105 — a statement
+)
+_SET_CODES = "update ledger.local_accounts set code_key = %s, code_step = %s where id = %s"
+
+_CODES_STAY = both(
+    "Mã xác thực vẫn bật: khi đặt mật khẩu phải nhập mã trên điện thoại.",
+    "One-time codes stay on: the invitation asks for one.",
+)
+_PHONE_LOST = both(
+    "Đã tắt mã xác thực vì mất điện thoại. Hãy bật lại ở trang «Tài khoản».",
+    "One-time codes are off, because the phone is lost. Switch them on again on the account page.",
+)
+_KEY_LOST = both(
+    "Đã tắt mã xác thực vì sổ mất khóa để kiểm tra mã. Hãy bật lại ở trang «Tài khoản».",
+    "One-time codes are off, because the application key that encrypted them is lost. Switch them "
+    "on again on the account page.",
+)
+
+
+class LocalAccount(NamedTuple):
+    """A local account as pages show it: never with what opens it."""
+
+    id: str
+    name: str | None
+    """None until the first invitation was used."""
+    ready: bool
+    """Whether a password was chosen."""
+    changed: datetime
+    invited_until: datetime | None
+    asks_codes: bool
+    """Whether one-time codes are asked for as well."""
+
+
+class SignedIn(NamedTuple):
+    """Who has signed in, and what their browser is to hold until the next time."""
+
+    person: str
+    browser: str
+
+
+class Invitation(NamedTuple):
+    """An invitation, whose secret is stored nowhere but in a letter that waits to be sent."""
+
+    person: str
+    secret: str
+    until: datetime
+    about_codes: str = ""
+    """What became of the person's one-time codes, as a sentence; empty if they had none."""
+
+    @property
+    def path(self) -> str:
+        """Return the path of the page that it opens."""
+        return f"/sign-in/invitations/{self.secret}"
+
+
+def invite(ledger: Ledger, person: str, *, by: Actor, phone_lost: bool = False) -> Invitation:
+    """Invite a person of the ledger to choose a name and a password.
+
+    The person's local account so far ends, and keeps its name and address for the next. It keeps
+    its one-time codes too, unless `phone_lost`, or the ledger can no longer check them. The first
+    account of a ledger also ends every session: until then, anybody may have been anybody.
+    NotAllowed: only an ADMIN may. Refused: the ledger knows no such person.
+    """
+    first, earlier, email = not ever_linked(ledger), own(ledger, person), email_of(ledger, person)
+    id = secrets.token_hex(16)  # noqa: A001 — the word that fits
+    # The link comes first, so that the last administrator is never without an account. One that an
+    # interrupted invitation left behind ends with the others.
+    ending = _ids_of(ledger, person)
+    _put(ledger, "account.link", person, by, account=id)
+    code_key, code_step = _stored_codes(ledger, ending)
+    about_codes = _CODES_STAY if code_key else ""
+    if code_key and (phone_lost or _decrypted(ledger, code_key) is None):
+        code_key, code_step, about_codes = None, 0, _PHONE_LOST if phone_lost else _KEY_LOST
+    secret = secrets.token_urlsafe(32)
+    # The new account has the codes before the old one ends, so a crash cannot switch them off.
+    with ledger.glancing() as connection:
+        connection.execute(_EMAIL, (email or None, LOCAL, id))
+        row = connection.execute(_INVITE, (id, _hash(secret), code_key, code_step)).fetchone()
+    if row is None:
+        raise RuntimeError("an invitation was not stored")
+    for account in ending:
+        _put(ledger, "account.unlink", person, by, account=account)
+    if earlier:
+        _execute(ledger, _SET_NAME, (earlier.name, id))
+    if first:
+        sessions.end_all(ledger)
+    return Invitation(person, secret, row[0], about_codes)
+
+
+def invitations_for(
+    accounts: Sequence[IssuerAccount], addresses: Mapping[str, str]
+) -> tuple[list[Invitation], list[Write]]:
+    """Return invitations to the accounts of new persons, and the rows to write with their links."""
+    until = datetime.now(UTC) + timedelta(days=INVITED_DAYS)
+    made = [Invitation(account.person, secrets.token_urlsafe(32), until) for account in accounts]
+    linked = columns((*account, addresses.get(account.person) or None) for account in accounts)
+    ids, hashes = [a.subject for a in accounts], [_hash(one.secret) for one in made]
+    return made, [(_LINK_ALL, linked), (_INVITE_ALL, (until, ids, hashes))]
+
+
+def unreachable(address: str) -> str:
+    """Return a warning if invitations to an address open on the server alone; else nothing.
+
+    >>> bool(unreachable("http://127.0.0.1:8000")), unreachable("https://thidua.example.vn")
+    (True, '')
+    """
+    host = urlsplit(address).hostname or ""
+    is_here = host == "localhost"
+    with suppress(ValueError):
+        is_here = ip_address(host).is_loopback or ip_address(host).is_unspecified
+    if not is_here:
+        return ""
+    return phrase(
+        "Điện thoại và máy khác chưa mở được lời mời, vì sổ đang ở địa chỉ {host}. Hãy nhờ người "
+        "cài sổ chạy lại sổ với THIDUA_PUBLIC_URL là địa chỉ mọi người dùng để vào sổ (không qua "
+        "máy chủ trung gian thì thêm HOST=0.0.0.0), rồi mới mời.",
+        host=host,
+    )
+
+
+def invited_person(ledger: Ledger, account: LocalAccount) -> str:
+    """Return whom an invitation is for; nobody if its account has ended."""
+    linked = account_of(ledger, LOCAL, account.id)
+    return linked.person if linked else ""
+
+
+def invited(ledger: Ledger, secret: str) -> LocalAccount | None:
+    """Return the account of an invitation; None if it was used, has ended, or never existed."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_INVITED, (_hash(secret),)).fetchone()
+    return LocalAccount(*row) if row and account_of(ledger, LOCAL, row[0]) else None
+
+
+def accept(
+    ledger: Ledger,
+    secret: str,
+    *,
+    name: str,
+    password: str,
+    again: str,
+    email: str = "",
+    code: str = "",
+    clock: Callable[[], float] = time.time,
+) -> str | None:
+    """Use an invitation and return its person; None if it was used meanwhile.
+
+    Refused: with everything that is wrong with the name, the password or the address; then, if the
+    one-time code is wrong. TooSoon: too many codes were tried.
+    """
+    faults, chosen, email = Faults(), known_as(name), email.strip()
+    _check_chosen(faults, chosen, password, again, email)
+    faults.refuse()
+    if (guest := invited(ledger, secret)) is None:
+        return None
+    code_key, _ = _stored_codes(ledger, [guest.id])
+    if code_key:
+        guesses.count(ledger, f"\n{guest.id}")  # apart from every name
+        step = _step_of(ledger, code_key, code, clock())
+        is_right = step is not None and _first_use(ledger, guest.id, step)
+        faults.check(is_right, "không đúng hoặc đã dùng: hãy nhập mã mới", field="code")
+        faults.refuse()
+    stored = passwords.hashed(password)
+    with ledger.glancing() as connection:
+        try:
+            row = connection.execute(_ACCEPT, (chosen, stored, _hash(secret))).fetchone()
+        except UniqueViolation:
+            faults.check(sound=False, says="đã có người dùng tên này", field="name")
+            faults.refuse()
+        if row is None:
+            return None
+        connection.execute(_EMAIL, (email or None, LOCAL, row[0]))
+    account = account_of(ledger, LOCAL, row[0])
+    return account.person if account else None
+
+
+def with_password(
+    faults: Faults, person: str, *, name: str, password: str, again: str, email: str
+) -> tuple[str, list[Write]]:
+    """Return a ready account: the mark for the event that links it, and the rows written with it.
+
+    Refused: with the faults given, and all that is wrong with the name, password or address.
+    """
+    chosen, email = known_as(name), email.strip()
+    _check_chosen(faults, chosen, password, again, email)
+    faults.refuse()
+    account = IssuerAccount.new(LOCAL, secrets.token_hex(16), person)
+    return account.mark, [
+        (_LINK_ALL, columns([(*account, email or None)])),
+        (_READY, (account.subject, chosen, passwords.hashed(password))),
+    ]
+
+
+def _check_chosen(faults: Faults, name: str, password: str, again: str, email: str) -> None:
+    faults.check(
+        len(name) in NAME_LENGTHS and name.isprintable(),
+        f"cần từ {NAME_LENGTHS[0]} đến {NAME_LENGTHS[-1]} ký tự",
+        field="name",
+    )
+    _check_email(faults, email)
+    passwords.check_new(faults, password, again, name)
+
+
+def signed_in(
+    ledger: Ledger,
+    name: str,
+    password: str,
+    code: str = "",
+    *,
+    browser: str = "",
+    clock: Callable[[], float] = time.time,
+) -> SignedIn | None:
+    """Return who signs in; None if name, password or code is wrong, never which.
+
+    `browser` is what a browser holds of its last sign-in. TooSoon: too many were tried.
+    """
+    known = known_as(name)
+    counted = guesses.counted_as(ledger, known, browser)
+    guesses.count(ledger, counted)
+    with ledger.glancing() as connection:
+        row = connection.execute(_BY_NAME, (known,)).fetchone()
+    id, stored, key = row or ("", None, None)  # noqa: A001 — the word that fits
+    right = passwords.matches(stored, password)
+    step = _step_of(ledger, key, code, clock()) if key else 0
+    if not right or step is None or (key and not _first_use(ledger, id, step)):
+        return None
+    account = account_of(ledger, LOCAL, id)
+    if account is None:
+        return None
+    guesses.forget(ledger, counted)
+    return SignedIn(account.person, guesses.know(ledger, id, browser))
+
+
+def person_called(ledger: Ledger, given: str) -> str:
+    """Return the person with a code or a login; the text itself if there is none.
+
+    A code comes first, because people choose their logins and might choose another's code.
+    """
+    if is_known(ledger, given):
+        return given
+    with ledger.glancing() as connection:
+        row = connection.execute(_BY_NAME, (known_as(given),)).fetchone()
+    account = account_of(ledger, LOCAL, row[0]) if row else None
+    return account.person if account else given
+
+
+def in_use(ledger: Ledger) -> bool:
+    """Return whether anybody can sign in with a password."""
+    with ledger.glancing() as connection:
+        return connection.execute(_IN_USE).rowcount > 0
+
+
+def own(ledger: Ledger, person: str) -> LocalAccount | None:
+    """Return a person's local account."""
+    found = _accounts(ledger, _ids_of(ledger, person))
+    return found[0] if found else None
+
+
+def _ids_of(ledger: Ledger, person: str) -> list[str]:
+    return [account.subject for account in accounts_of(ledger, person) if account.issuer == LOCAL]
+
+
+def local_accounts(ledger: Ledger) -> dict[str, LocalAccount]:
+    """Return every local account by its person."""
+    persons = {a.subject: a.person for a in linked_accounts(ledger) if a.issuer == LOCAL}
+    return {persons[account.id]: account for account in _accounts(ledger, [*persons])[::-1]}
+
+
+def change_password(ledger: Ledger, person: str, *, now: str, password: str, again: str) -> None:
+    """Change a person's password, and end all their sessions.
+
+    Refused: with everything that is wrong. TooSoon: too many were tried.
+    """
+    account, faults = _proven(ledger, person, now)
+    passwords.check_new(faults, password, again, account.name or "")
+    faults.refuse()
+    _execute(ledger, _SET_PASSWORD, (passwords.hashed(password), account.id))
+    sessions.end_all(ledger, person)
+
+
+def ask_codes(
+    ledger: Ledger,
+    person: str,
+    *,
+    now: str,
+    key: bytes,
+    code: str,
+    clock: Callable[[], float] = time.time,
+) -> None:
+    """Ask this person for one-time codes from now on, made with a key that their app has.
+
+    All their sessions end.
+
+    Refused: the password is wrong, or the app makes other codes. TooSoon: too many were tried.
+    """
+    account, faults = _proven(ledger, person, now)
+    step = one_time_codes.step_of(key, code, clock())
+    faults.check(
+        step is not None,
+        "không đúng: hãy xem lại khóa trong ứng dụng, và đồng hồ của điện thoại",
+        field="code",
+    )
+    faults.refuse()
+    encrypted = code_keys.encrypt(key, ledger.journal.recorder.hold_key())
+    _execute(ledger, _SET_CODES, (encrypted, step, account.id))
+    sessions.end_all(ledger, person)
+
+
+def ask_no_codes(ledger: Ledger, person: str, *, now: str) -> None:
+    """Ask this person for no more codes, and end all their sessions.
+
+    Refused: the password is wrong. TooSoon: too many were tried.
+    """
+    account, faults = _proven(ledger, person, now)
+    faults.refuse()
+    _execute(ledger, _SET_CODES, (None, 0, account.id))
+    sessions.end_all(ledger, person)
+
+
+def with_unreadable_codes(ledger: Ledger) -> set[str]:
+    """Return the ids of the accounts that a lost application key shuts until a new invitation."""
+    with ledger.glancing() as connection:
+        stored = code_keys.stored_keys(connection)
+    app_keys = ledger.journal.recorder.entries.available_keys()
+    return {account for account, key in stored.items() if not code_keys.decrypt(key, app_keys)}
+
+
+def email_of(ledger: Ledger, person: str) -> str:
+    """Return the address for letters to a person with a local account; empty if there is none."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_EMAIL_OF, (LOCAL, person)).fetchone()
+    return row[0] or "" if row else ""
+
+
+def emails(ledger: Ledger) -> dict[str, str]:
+    """Return the address for letters of each person who gave one."""
+    with ledger.glancing() as connection:
+        found = dict(connection.execute(_EMAILS, (LOCAL,)).fetchall())
+    linked = linked_accounts(ledger) if found else []
+    return {a.person: found[a.subject] for a in linked if a.issuer == LOCAL and a.subject in found}
+
+
+def change_email(ledger: Ledger, person: str, *, now: str, email: str) -> None:
+    """Change the address for letters, or remove it.
+
+    Refused: with everything that is wrong. TooSoon: too many passwords were tried.
+    """
+    account, faults = _proven(ledger, person, now)
+    _check_email(faults, email.strip())
+    faults.refuse()
+    _execute(ledger, _EMAIL, (email.strip() or None, LOCAL, account.id))
+
+
+def known_as(name: str) -> str:
+    """Return a name as it is stored, however it was typed.
+
+    >>> known_as("  Nguyen.Van.An ")
+    'nguyen.van.an'
+    """
+    return " ".join(passwords.plain(name).casefold().split())
+
+
+def is_email(text: str) -> bool:
+    """Tell whether a text is an address that letters from another machine can reach."""
+    return mail_addresses.is_mail_address(text) and "." in text.partition("@")[2]
+
+
+def _check_email(faults: Faults, email: str) -> None:
+    faults.check(
+        not email or is_email(email),
+        "cần một địa chỉ thư như nguyen.van.an@don-vi.vn: chữ không dấu, không có dấu cách, "
+        "không có dấu chấm ở cuối",
+        field="email",
+    )
+
+
+def _proven(ledger: Ledger, person: str, password: str) -> tuple[LocalAccount, Faults]:
+    """Return a person's account, and a fault if this is not its password."""
+    account, faults = own(ledger, person), Faults()
+    faults.check(account and account.ready, "anh/chị không có mật khẩu ở sổ cái này", field="now")
+    faults.refuse()
+    if account is None or account.name is None:
+        raise AssertionError("an account without a name has no password")
+    counted = f"{account.name}\n"  # apart from those who are not signed in
+    guesses.count(ledger, counted)
+    with ledger.glancing() as connection:
+        row = connection.execute(_BY_NAME, (account.name,)).fetchone()
+    right = passwords.matches(row[1] if row else None, password)
+    if right:
+        guesses.forget(ledger, counted)
+    faults.check(right, "không đúng", field="now")
+    return account, faults
+
+
+def _put(ledger: Ledger, act: str, person: str, by: Actor, **fields: str) -> None:
+    body = ACTIONS[act].body(identity_issuer=LOCAL, **fields)
+    put(ledger, act, {"person": person}, body, by=by)
+
+
+def _accounts(ledger: Ledger, ids: list[str]) -> list[LocalAccount]:
+    with ledger.glancing() as connection:
+        rows = connection.execute(
+            f"select {_COLUMNS} from ledger.local_accounts where id = any(%s)"  # noqa: S608 — constants
+            " order by name nulls last",  # an interrupted invitation leaves one without a name
+            (ids,),
+        ).fetchall()
+    return [LocalAccount(*row) for row in rows]
+
+
+def _stored_codes(ledger: Ledger, accounts: list[str]) -> tuple[bytes | None, int]:
+    """Return the encrypted key of these accounts' one-time codes, and the last step used."""
+    with ledger.glancing() as connection:
+        return connection.execute(_CODES_OF, (accounts,)).fetchone() or (None, 0)
+
+
+def _decrypted(ledger: Ledger, code_key: bytes) -> bytes | None:
+    return code_keys.decrypt(code_key, ledger.journal.recorder.entries.available_keys())
+
+
+def _step_of(ledger: Ledger, code_key: bytes, code: str, seconds: float) -> int | None:
+    """Return the time step of a typed code; None if it is wrong, or its key cannot be decrypted."""
+    key = _decrypted(ledger, code_key)
+    return one_time_codes.step_of(key, code, seconds) if key else None
+
+
+def _first_use(ledger: Ledger, id: str, step: int) -> bool:  # noqa: A002 — the word that fits
+    """Return whether a code, of which each is good once, was not used before; it is from now on."""
+    with ledger.glancing() as connection:
+        return connection.execute(_USE_CODE, (step, id, step)).rowcount == 1
+
+
+def _execute(ledger: Ledger, statement: str, values: tuple[Any, ...]) -> None:
+    with ledger.glancing() as connection:
+        connection.execute(statement, values)
+
+
+def _hash(secret: str) -> bytes:
+    return sha256(secret.encode()).digest()

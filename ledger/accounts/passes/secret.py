@@ -1,0 +1,115 @@
+"""The secret of a pass: made here, shown once, and recognised by its hash."""
+
+import secrets
+from datetime import date, timedelta
+from hashlib import sha256
+from typing import NamedTuple
+
+from ledger.accounts.passes.tenure import has_lapsed, held_since
+from ledger.acts.act import ACTIONS, Desk
+from ledger.acts.administering.reading_passes import NAME_TAKEN, passes_of
+from ledger.acts.scope import Scope
+from ledger.acts.submitting import put
+from ledger.aggregates.reading_pass import STREAM, PassIssued, ReadingPasses
+from ledger.english.phrases import phrase
+from ledger.journal.journal import Mandate
+from ledger.journal.server.replication import UNCONFIRMED
+from ledger.kernel import patterns as re
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both
+from ledger.kernel.events import Recorded
+from ledger.kernel.refusals import NotAllowed, Refused
+from ledger.ledger import Ledger
+
+PREFIX = "thidua_"
+"""Begins every secret. It tells a pass from an access token, and lets scanners find a lost one."""
+USUAL_LIFE = timedelta(days=365)
+_SECRET = re.compile(PREFIX + "[0-9a-f]{64}")
+_USED = f"""
+    insert into desk.pass_uses (number, used)
+    select %(number)s::integer, clock_timestamp() where {UNCONFIRMED} and not exists (
+        select from desk.pass_uses
+         where number = %(number)s and used > clock_timestamp() - interval '1 minute')
+    on conflict (number) do update set used = excluded.used
+"""  # noqa: S608 — constants
+"""Writes and locks nothing if a use was noted within the last minute."""
+
+
+class NewPass(NamedTuple):
+    """A pass that was just issued; its secret cannot be had again."""
+
+    issued: PassIssued
+    secret: str
+
+
+def issue(ledger: Ledger, name: str, until: date | None = None, *, by: Actor) -> NewPass:
+    """Issue a pass of 256 random bits, by default for a year. Raises what the act raises."""
+    secret = PREFIX + secrets.token_hex(32)
+    body = ACTIONS["reading-pass.issue"].body(
+        name=name, until=until or ledger.today() + USUAL_LIFE, pass_sha256=_hash(secret)
+    )
+    (recorded,) = put(ledger, "reading-pass.issue", {}, body, by=by).events
+    return NewPass(recorded.facts, secret)
+
+
+def issue_acting(
+    ledger: Ledger,
+    name: str,
+    until: date | None = None,
+    *,
+    by: Actor,
+    by_operator: bool = False,
+    on_trial: bool = False,
+) -> NewPass:
+    """Issue a pass that acts as `by`. It is not in the table of acts, so `/v1` has no route to it.
+
+    `on_trial`: the person was chosen without credentials. NotAllowed: the role is the
+    administrator's, or not held today. Refused: the name is in use, or the day is out of range.
+    """
+    today, secret = ledger.today(), PREFIX + secrets.token_hex(32)
+    if by.role is Role.ADMIN:
+        raise NotAllowed(phrase("không cấp khóa ghi sổ cho vai trò quản trị"))
+    if not held_since(ledger, by, today, ledger.journal.head()[0]):
+        raise NotAllowed(
+            phrase(
+                "hôm nay người này không giữ vai trò {role} của {body}",
+                role=both(by.role.viet, by.role.value),
+                body=by.body,
+            )
+        )
+    known = passes_of(ledger)
+    own = [r.facts.name for r in known.valid(today) if r.by == by and not has_lapsed(ledger, r)]
+    flags = {"acting": True, "by_operator": by_operator or None, "on_trial": on_trial or None}
+
+    def decide(passes: ReadingPasses) -> PassIssued:
+        new = passes.issue(_hash(secret), name=name, until=until or today + USUAL_LIFE, today=today)
+        if new.name in own:
+            raise Refused(NAME_TAKEN, field="name")
+        return new.model_copy(update=flags)
+
+    desk = Desk(ledger, Mandate(by=by, on=today), Scope())
+    receipt = desk.decide(ReadingPasses, STREAM, decide, relies_on={STREAM: known.version})
+    return NewPass(receipt.events[0].facts, secret)
+
+
+def admitted(
+    ledger: Ledger, secret: str, *, reading: bool, acting: bool
+) -> Recorded[PassIssued] | None:
+    """Return the valid pass with this secret, if its kind is accepted, and note its use."""
+    if not _SECRET.fullmatch(secret):
+        return None
+    today = ledger.today()
+    valid = ledger.kept.cached(
+        ("valid passes", today),
+        lambda: {r.facts.pass_sha256: r for r in passes_of(ledger).valid(today)},
+    )
+    issued = valid.get(_hash(secret))
+    if not issued or not (acting if issued.facts.acting else reading) or has_lapsed(ledger, issued):
+        return None
+    with ledger.glancing() as connection:
+        connection.execute(_USED, {"number": issued.facts.number})
+    return issued
+
+
+def _hash(secret: str) -> str:
+    return sha256(secret.encode()).hexdigest()

@@ -1,0 +1,57 @@
+"""What ends an acting pass before its last day, other than a revocation.
+
+The person must have held the role without a break since the pass was issued; getting it again does
+not revive the pass. For a head or deputy, the unit must also have led the cluster on each of those
+days. Unlinking any of the person's accounts ends the pass. One that was issued by a person chosen
+without credentials ends when that choice does.
+"""
+
+from datetime import date, timedelta
+
+from ledger.accounts import person_choice
+from ledger.acts.rights import LEADS, granted_role
+from ledger.aggregates.account import Accounts, AccountUnlinked
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.reading_pass import PassIssued
+from ledger.aggregates.role_binding import Held, RoleBinding
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import Recorded
+from ledger.ledger import Ledger
+from ledger.questions.organising.present_roles import at_work
+
+
+def has_lapsed(ledger: Ledger, issued: Recorded[PassIssued]) -> bool:
+    """Tell whether an acting pass has lost its role, an account of its person, or its trial."""
+    if not issued.facts.acting:
+        return False
+    accounts = ledger.journal.history(Accounts.stream_id(issued.by.person))
+    return (
+        any(isinstance(r.facts, AccountUnlinked) and r.position > issued.position for r in accounts)
+        or bool(issued.facts.on_trial and person_choice.has_ended(ledger))
+        or not held_since(ledger, issued.by, issued.on, issued.position)
+    )
+
+
+def held_since(ledger: Ledger, by: Actor, first_day: date, position: int) -> bool:
+    """Tell whether a role was held without a break from a day until today.
+
+    Every version of the person's roles since `position` must say so. Thus neither a backdated grant
+    nor an ending that is taken back revives a pass.
+    """
+    today, held = ledger.today(), Held(by.body, granted_role(by.role))
+    stream = RoleBinding.stream_id(by.person)
+    history = ledger.journal.history(stream)
+    for version in range(sum(r.position <= position for r in history), len(history) + 1):
+        bindings = RoleBinding.folded(stream, history[:version]).bindings
+        if not any(b.what == held and b.covers(first_day) and b.covers(today) for b in bindings):
+            return False
+    if by.role not in LEADS:
+        return True
+    days = [first_day + timedelta(n) for n in range((today - first_day).days + 1)]
+    for role in at_work(ledger, by.person, today).roles:
+        if (role.body, role.role) == (by.body, by.role) and role.cluster:
+            cluster = ledger.state(Cluster, role.cluster)
+            for season in role.seasons:
+                if all(cluster.holder(LEADS[by.role], day, season) == by.body for day in days):
+                    return True
+    return False

@@ -1,0 +1,139 @@
+"""Sessions of browsers: who is signed in. They are in the database, so all processes know them.
+
+The browser holds a random id; only its hash is stored.
+"""
+
+import secrets
+from datetime import datetime
+from hashlib import sha256
+from typing import NamedTuple
+
+from ledger.desk.drafts import forms
+from ledger.journal.server.replication import UNCONFIRMED
+from ledger.ledger import Ledger
+
+IDLE_HOURS = 2
+"""After so many hours without a request a session ends."""
+LIFE_HOURS = 12
+"""So long does a session last at most."""
+MOST = 10_000
+"""How many sessions there can be; the ones unused for longest end then."""
+SEEN_SECONDS = 60
+"""How often it is written at most that a session is in use."""
+_BROWSER_LENGTH = 200
+
+_OPEN = (
+    f"seen > clock_timestamp() - interval '{IDLE_HOURS} hours'"
+    f" and began > clock_timestamp() - interval '{LIFE_HOURS} hours'"
+)
+_BEGIN = (
+    "insert into desk.sessions (id, person, browser, chosen, id_token) values (%s, %s, %s, %s, %s)"
+)
+_CLEAR = (
+    f"delete from desk.sessions where not ({_OPEN})"  # noqa: S608 — constants
+    " or id in (select id from desk.sessions order by seen desc offset %s)"
+)
+_FOUND = (
+    f"select person, chosen, seen < clock_timestamp() - interval '{SEEN_SECONDS} seconds'"  # noqa: S608
+    f" from desk.sessions where id = %s and {_OPEN}"
+)
+_SEEN = f"update desk.sessions set seen = clock_timestamp() where id = %s and {UNCONFIRMED}"  # noqa: S608
+_END = "delete from desk.sessions where id = %s returning id_token"
+_END_ALL = "delete from desk.sessions where person = coalesce(%s, person)"
+_LISTED = (
+    "select encode(id, 'hex'), person, began, seen, browser from desk.sessions"  # noqa: S608
+    f" where {_OPEN} and person = coalesce(%s, person) order by seen desc"
+)
+
+
+class Holder(NamedTuple):
+    """Whose session it is; `chosen` if the person was chosen without credentials."""
+
+    person: str
+    chosen: bool
+
+
+class OpenSession(NamedTuple):
+    """An open session; `mark` names it without being of use to anybody else."""
+
+    mark: str
+    person: str
+    began: datetime
+    seen: datetime
+    browser: str
+
+
+def begin(
+    ledger: Ledger, person: str, browser: str = "", *, chosen: bool = False, id_token: str = ""
+) -> str:
+    """Return the id of a new session of a person, and remove those that have ended.
+
+    `id_token` is what the provider gave who signed them in, for signing out there as well.
+    """
+    id = secrets.token_urlsafe(32)  # noqa: A001 — the word that fits
+    with ledger.glancing() as connection:
+        connection.execute(forms.CLEAR)
+        connection.execute(_CLEAR, (MOST - 1,))
+        connection.execute(_BEGIN, (_hash(id), person, browser[:_BROWSER_LENGTH], chosen, id_token))
+    return id
+
+
+def person_of(ledger: Ledger, id: str) -> str | None:  # noqa: A002 — the word that fits
+    """Return the person of a session; None if it has ended or never existed."""
+    holder = holder_of(ledger, id)
+    return holder.person if holder else None
+
+
+def holder_of(ledger: Ledger, id: str) -> Holder | None:  # noqa: A002 — the word that fits
+    """Return whose session it is; None if it has ended or never existed."""
+    key = _hash(id)
+    with ledger.glancing() as connection:
+        found = connection.execute(_FOUND, (key,), prepare=True).fetchone()
+        if found is None:
+            return None
+        person, chosen, unseen = found
+        if unseen:
+            connection.execute(_SEEN, (key,))
+    return Holder(person, chosen)
+
+
+def end(ledger: Ledger, id: str) -> str:  # noqa: A002 — the word that fits
+    """End a session; return the provider's ID token that was kept with it, or an empty text."""
+    return _end(ledger, _hash(id))
+
+
+def end_marked(ledger: Ledger, mark: str, person: str | None = None) -> bool:
+    """End a listed session, of this person if one is given; say whether there was one."""
+    if not any(one.mark == mark for one in listed(ledger, person)):
+        return False
+    _end(ledger, bytes.fromhex(mark))
+    return True
+
+
+def end_all(ledger: Ledger, person: str | None = None) -> None:
+    """End every session, of this person if one is given."""
+    with ledger.glancing() as connection:
+        connection.execute(_END_ALL, (person,))
+
+
+def listed(ledger: Ledger, person: str | None = None) -> list[OpenSession]:
+    """Return the open sessions, of one person or of all; the last one used comes first."""
+    with ledger.glancing() as connection:
+        return [OpenSession(*row) for row in connection.execute(_LISTED, (person,))]
+
+
+def mark_of(id: str) -> str:  # noqa: A002 — the word that fits
+    """Return the mark by which a session is listed."""
+    return _hash(id).hex()
+
+
+def _end(ledger: Ledger, key: bytes) -> str:
+    with ledger.glancing() as connection:
+        found = connection.execute(_END, (key,)).fetchone()
+    if found is None:  # an earlier try may have ended it without the standbys' word
+        ledger.journal.wait_replicated()
+    return str(found[0]) if found else ""
+
+
+def _hash(id: str) -> bytes:  # noqa: A002 — the word that fits
+    return sha256(id.encode()).digest()

@@ -1,0 +1,1 @@
+"""The commands that answer questions. Each lays out its answer once, for both languages."""

@@ -1,0 +1,90 @@
+"""The command that lists award candidates, their progress, and what breaks the rules."""
+
+from collections import Counter
+from collections.abc import Iterator
+
+import typer
+
+from ledger.cli.console import say_json, tr
+from ledger.cli.inspecting.score_wording import award_lines, award_status, tie_text
+from ledger.cli.inspecting.wording import Wording, listed, named
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.screen import All, say_lines
+from ledger.questions.awarding.award_faults import TASK_TITLES, open_ends
+from ledger.questions.awarding.award_register import AwardRegister, QuotaTold, award_register
+from ledger.questions.awarding.loose_ends import loose_ends
+
+
+def register(app: typer.Typer) -> None:
+    """Add the command."""
+    app.command("awards")(awards_command)
+
+
+def awards_command(
+    season: Season,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    *,
+    whole: All = False,
+) -> None:
+    """Sổ khen thưởng của năm: số lượng, từng đơn vị được đề nghị gì, đến đâu, trái quy định gì."""
+    with opened() as ledger:
+        answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
+        if json:
+            say_json(answer)
+            return
+        say_lines(register_lines(Wording(ledger, answer, season), answer, whole=whole))
+
+
+def register_lines(words: Wording, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
+    """Yield a count of the awards, then quotas and awards: all, or those that need a look."""
+    at, awards = answer.as_of.position, answer.awards
+    ends = open_ends(
+        awards, loose_ends(words.ledger, answer.season, as_of=at, valid_on=answer.valid_on)
+    )
+    yield tr(
+        "Khen thưởng năm {season}: {count} trường hợp, chưa đúng quy định: {faulty}",
+        season=answer.season, count=len(awards), faulty=sum(bool(award.faults) for award in awards),
+    )  # fmt: skip
+    yield words.regulation()
+    for level in words.rules.in_order(award.level for award in awards):
+        counts = Counter(award_status(award) for award in awards if award.level == level)
+        statuses = (f"{count} {status}" for status, count in counts.most_common())
+        yield f"{words.rung(level)}: {', '.join(statuses)}"
+    if whole and (guidance := answer.guidance):
+        yield listed(
+            tr("Hướng dẫn hằng năm: {document}", document=guidance.document.printed),
+            guidance.dossier_deadline
+            and tr("hồ sơ gửi chậm nhất {day}", day=guidance.dossier_deadline),
+        )
+    yield ""
+    for quota in answer.structure:
+        if whole or quota.over or quota.tie == "OPEN":
+            yield f"· {quota.cluster}, {_quota(words, quota)}"
+    for award in awards:
+        tasks = dict.fromkeys(end.code for end in ends[award.unit, award.level])
+        if whole or award.faults or award.review_flagged or tasks:
+            first, *others = award_lines(words, award)
+            yield from (f"· {award.unit}, {first}", *others)
+            for code in tasks:
+                yield "    " + tr("Việc chưa xong: {task}", task=named(code, TASK_TITLES))
+    yield ""
+    if not whole:
+        yield tr("Xem mọi chỉ tiêu và trường hợp: thêm --all.")
+    yield from words.foot()
+
+
+def _quota(words: Wording, quota: QuotaTold) -> str:
+    room = tr(
+        "không nêu số lượng" if quota.quota is None else "số lượng {count}", count=quota.quota
+    )
+    return listed(
+        f"{words.rung(quota.level)}: {room}",
+        tr(
+            "suy tôn {nominated}, đề nghị {proposed}, đã tặng {granted}",
+            nominated=quota.nominated, proposed=quota.proposed, granted=quota.granted,
+        ),
+        quota.over and tr("vượt {count}", count=quota.over),
+        tie_text(quota),
+    )  # fmt: skip

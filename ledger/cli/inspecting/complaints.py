@@ -1,0 +1,59 @@
+"""The command that shows a complaint and its legal deadlines."""
+
+from collections.abc import Iterator
+from typing import Annotated
+
+import typer
+
+from ledger.cli.console import say_json, tr
+from ledger.cli.inspecting.wording import Wording, cited
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.screen import All, say_lines
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.questions.disagreements.complaint import ComplaintTold, complaint
+from ledger.questions.inspecting.attribution import with_objections
+
+
+def register(app: typer.Typer) -> None:
+    """Add the command."""
+    app.command("complaint")(complaint_command)
+
+
+def complaint_command(
+    season: Season,
+    code: Annotated[str, typer.Argument(metavar="KHIẾU_NẠI", help="Mã khiếu nại.")],
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    whole: All = False,
+) -> None:
+    """Một khiếu nại về khen thưởng: các việc đã làm và từng thời hạn của Luật Khiếu nại."""
+    with opened() as ledger:
+        answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
+        answer = with_objections(ledger, answer)
+        if json:
+            say_json(answer)
+        else:
+            say_lines(_complaint_lines(Wording(ledger, answer, season, whole=whole), answer))
+
+
+def _complaint_lines(words: Wording, answer: ComplaintTold) -> Iterator[str]:
+    """Yield a complaint's stage and matter, its deadlines, what is lacking, and its events."""
+    matter = answer.matter
+    yield f"{answer.complaint}: {tr(answer.stage_name)}"
+    yield tr(
+        "{complainant} khiếu nại quyết định khen thưởng về {unit}",
+        complainant=words.name(matter.complainant) if matter.complainant else tr("Một cá nhân"),
+        unit=words.name(matter.unit),
+    ) + cited(None, [matter.against])
+    yield ""
+    yield tr("Thời hạn tính đến hết ngày {day}:", day=answer.counted_on)
+    yield from (f"· {in_chosen_language(clock.says)}" for clock in answer.clocks)
+    yield from (tr("Lưu ý: {finding}", finding=finding) for finding in answer.findings)
+    for debt in answer.owed:
+        yield words.names.within(tr("Chưa xong: {debt}: {waits}", debt=debt.says, waits=debt.waits))
+    yield ""
+    for event in answer.events:
+        yield from words.event(event)
+    yield ""
+    yield from words.foot()

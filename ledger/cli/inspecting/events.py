@@ -1,0 +1,175 @@
+"""Commands that list events: of a unit, of a cluster's working year, or of the whole ledger."""
+
+from collections.abc import Iterator
+from json import dumps
+from typing import Annotated
+
+import typer
+
+from ledger.aggregates.meeting import MeetingKind
+from ledger.cli.console import say, say_json, tr
+from ledger.cli.inspecting.wording import (
+    Wording,
+    called,
+    day_named,
+    documents_named,
+    line_named,
+    listed,
+    named,
+    points,
+)
+from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.screen import All, say_lines
+from ledger.kernel.code_names import names_of
+from ledger.questions.inspecting.attribution import with_objections
+from ledger.questions.inspecting.history import (
+    PAGE_MAX,
+    EventPage,
+    EventWhole,
+    History,
+    event,
+    events,
+    history,
+)
+from ledger.questions.inspecting.proof import proof_words
+from ledger.questions.working_year.year import LISTS, YearTold, year
+from ledger.rulebook.total_line import TOTAL_LINE
+
+
+def register(app: typer.Typer) -> None:
+    """Add the commands."""
+    app.command("history")(history_command)
+    app.command("year")(year_command)
+    app.command("events")(events_command)
+    app.command("event")(event_command)
+
+
+def year_command(
+    season: Season,
+    cluster: Cluster,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    whole: All = False,
+) -> None:
+    """Năm hoạt động của cụm, khối: đã thông qua, đăng ký, báo cáo, tổ chức những gì."""
+    with opened() as ledger:
+        answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
+        answer = with_objections(ledger, answer)
+        if json:
+            say_json(answer)
+        else:
+            say_lines([*year_lines(Wording(ledger, answer, season, whole=whole), answer)])
+
+
+def year_lines(words: Wording, answer: YearTold) -> Iterator[str]:
+    """Yield what a cluster adopted, registered and reported, then each of its meetings."""
+    name = f"{answer.name} ({answer.cluster})"
+    yield from (tr("{name}, năm {season}", name=name, season=answer.season), "")
+    for subject in dict.fromkeys(LISTS.values()):
+        for entry in getattr(answer, subject):
+            yield from words.event(entry)
+    for meeting in answer.meetings:
+        held = tr("họp ngày {day}" if meeting.held_on else "chưa họp", day=meeting.held_on)
+        yield from ("", f"{meeting.meeting}: {named(meeting.kind, names_of(MeetingKind))}, {held}")
+        for entry in (*meeting.events, *meeting.outcomes):
+            yield from words.event(entry)
+    yield from ("", *words.foot())
+
+
+def history_command(
+    season: Season,
+    unit: Unit,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    whole: All = False,
+) -> None:
+    """Toàn bộ lịch sử của một đơn vị, từng sự kiện bằng lời."""
+    with opened() as ledger:
+        answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
+        answer = with_objections(ledger, answer)
+        if json:
+            say_json(answer)
+        else:
+            say_lines([*history_lines(Wording(ledger, answer, season, whole=whole), answer)])
+
+
+def history_lines(words: Wording, answer: History) -> Iterator[str]:
+    """Yield every event about a unit."""
+    yield from (tr("{name}, năm {season}", name=words.name(answer.unit), season=answer.season), "")
+    for entry in answer.entries:
+        moved = entry.after is not None and entry.before not in {None, entry.after}
+        line = line_named(entry.criterion or TOTAL_LINE)
+        figures = f"{line} {points(entry.before)} → {points(entry.after)}"
+        yield from words.event(entry, figures if moved else "")
+        if entry.corrected:
+            yield "    " + tr(
+                "Khi xét, tổng điểm bị ghi nhầm; đúng là {points}.", points=entry.corrected.points
+            )
+    yield from ("", *words.foot())
+
+
+def events_command(
+    after: Annotated[int, typer.Option(min=0, help="Sau vị trí này.")] = 0,
+    limit: Annotated[
+        int | None, typer.Option(min=1, max=PAGE_MAX, help="Để trống: 100 sự kiện.")
+    ] = None,
+    json: Json = False,
+    whole: All = False,
+) -> None:
+    """Các sự kiện của toàn sổ cái, theo thứ tự."""
+    with opened() as ledger:
+        answer = with_objections(ledger, events(ledger, after=after, limit=limit or 100))
+        if json:
+            say_json(answer)
+            return
+        say_lines([*_page_lines(Wording(ledger, answer, whole=whole), answer)])
+    if answer.next is not None and limit is None:
+        more = tr(
+            "sổ có {count} sự kiện; xem tiếp bằng --after {next}",
+            count=answer.as_of.position, next=answer.next,
+        )  # fmt: skip
+        say(more, err=True)
+
+
+def _page_lines(words: Wording, answer: EventPage) -> Iterator[str]:
+    """Yield one line for each event; the whole answer has its source below it."""
+    stored = words.ledger.journal.chosen([entry.position for entry in answer.events])
+    facts = {recorded.position: recorded.facts for recorded in stored}
+    for entry in answer.events:
+        details = listed(*words.facts(facts[entry.position]))
+        details = listed(details, documents_named(entry, besides=details))
+        void = entry.voided_by and tr("[vô hiệu theo sự kiện số {event}]", event=entry.voided_by)
+        what = listed(listed(called(entry), details, between=": "), void, between=" ")
+        yield f"{entry.position:>7}  {day_named(entry.on)}  {entry.stream}  {what}"
+        if words.whole:
+            yield from (f"{'':9}{line}" for line in words.source(entry))
+    yield from words.objections()
+
+
+def event_command(
+    position: Annotated[int, typer.Argument(metavar="SỐ", min=1)], json: Json = False
+) -> None:
+    """Một sự kiện với mọi dữ kiện của nó."""
+    with opened() as ledger:
+        answer = with_objections(ledger, event(ledger, position))
+        if json:
+            say_json(answer)
+        else:
+            say_lines([*_event_lines(Wording(ledger, answer, whole=True), answer)])
+
+
+def _event_lines(words: Wording, answer: EventWhole) -> Iterator[str]:
+    """Yield an event in words, then as it is stored, and how far it is proven."""
+    shown = answer.event
+    yield from (*words.event(shown), "")
+    yield tr(
+        "Chuỗi {stream}, phiên bản {version}, {topic}",
+        stream=shown.stream, version=shown.version, topic=shown.topic,
+    )  # fmt: skip
+    for field, value in answer.facts.items():
+        yield f"    {field}: {dumps(value, ensure_ascii=False)}"
+    yield ""
+    yield tr("Chứng thực: {proof}", proof=proof_words(words.ledger, shown.position))
+    yield from words.objections()

@@ -1,0 +1,302 @@
+"""The command that explains a figure step by step."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from fractions import Fraction
+from functools import partial
+from typing import Annotated
+
+import typer
+
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.dispute.terms import Kind
+from ledger.aggregates.scorecard.statement import POSTING_KINDS
+from ledger.cli.console import say_json, tr
+from ledger.cli.inspecting.result_lines import result_lines
+from ledger.cli.inspecting.score_wording import (
+    criterion_named,
+    due_lines,
+    open_review,
+    scale_lines,
+    stated_figure,
+    total_line,
+)
+from ledger.cli.inspecting.wording import (
+    Wording,
+    called,
+    cited,
+    day_named,
+    document_named,
+    line_named,
+    listed,
+    named,
+    points,
+    signed_points,
+)
+from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.screen import All, say_lines
+from ledger.journal.checking.checked_reads import Damaged
+from ledger.kernel.code_names import names_of
+from ledger.kernel.refusals import Unknown
+from ledger.log.view import Proven
+from ledger.questions.inspecting.attribution import with_objections
+from ledger.questions.inspecting.proof import ProofTold
+from ledger.questions.scoring.explanation import (
+    Explanation,
+    FigureStep,
+    LineExplained,
+    PostingView,
+    explanation,
+)
+from ledger.questions.scoring.reprimand_states import STATES, ReprimandTold
+from ledger.questions.scoring.reprimands import reprimands
+from ledger.rulebook.total_line import TOTAL_LINE
+
+
+def register(app: typer.Typer) -> None:
+    """Add the command."""
+    app.command("explain")(explain_command)
+
+
+def explain_command(
+    season: Season,
+    unit: Unit,
+    criterion: Annotated[str | None, typer.Argument(metavar="[TIÊU_CHÍ]")] = None,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    *,
+    whole: All = False,
+) -> None:
+    """Vì sao điểm này là như vậy: từng bước, ai, vai trò gì, văn bản nào, theo điều khoản nào."""
+    with opened() as ledger:
+        ask = partial(
+            explanation, ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on)
+        )
+        if criterion and criterion.upper() == "TOTAL":
+            # A real criterion wins; a card that states no total has only the sum to explain.
+            codes = {line.stated_as for line in ask().lines}
+            criterion = next((c for c in (criterion, "TOTAL", TOTAL_LINE) if c in codes), None)
+        answer = with_objections(ledger, ask(criterion))
+        if json:
+            say_json(answer)
+            return
+        words = Wording(ledger, answer, season, whole=whole)
+        say_lines(explanation_lines(words, answer, answer.lines[0] if criterion else None))
+
+
+def explanation_lines(
+    words: Wording, card: Explanation, line: LineExplained | None
+) -> Iterator[str]:
+    """Yield one `line` with every step, or the unit's result and what changed its total."""
+    papers: Sequence[ReprimandTold] = ()
+    with suppress(Unknown, Damaged):  # a void opening or a damaged batch; the card can be read
+        at, on = card.as_of.position, card.valid_on
+        papers = reprimands(words.ledger, card.season, unit=card.unit, as_of=at, valid_on=on).papers
+    changes = _Changes(words, card, papers)
+    if line:
+        yield _criterion(line)
+    total = card.figure is not None and tr(
+        "tổng {total}", total=words.total(card.figure, card.layer)
+    )
+    yield total_line(words, card.season, card.unit, total or "")
+    yield from open_review(words, card)
+    if card.postings and (running := card.postings[-1].total) != card.figure:
+        yield tr("Tính cả phần đang chấm dở: {points} điểm", points=running)
+    yield from scale_lines(words, card)
+    yield from () if line else result_lines(words, card)
+    with suppress(Damaged):
+        yield from _open_disagreements(words, card, line)
+    yield ""
+    yield from changes.of_criterion(line) if line else changes.of_total()
+    yield from due_lines(card)
+    for paper in papers:
+        if not line or any(cost.criterion == line.stated_as for cost in paper.lines):
+            yield _reprimand(paper)
+    yield from (_proof(card.proof), *words.foot())
+
+
+def _criterion(line: LineExplained) -> str:
+    has = tr("nhóm tiêu chí" if line.heading else "{points} điểm", points=points(line.latest))
+    if line.rest_of:
+        return tr("Phần chênh ở {figure}: {points}", figure=stated_figure(line.rest_of), points=has)
+    limit = tr(" (trừ tối đa {max})" if line.type == "penalty" else " (tối đa {max})", max=line.max)
+    return f"{criterion_named(line.criterion, line.name)}: {has}{limit * (line.max is not None)}"
+
+
+def _open_disagreements(
+    words: Wording, card: Explanation, line: LineExplained | None
+) -> Iterator[str]:
+    read = words.ledger.reckoning(words.cut)
+    for stream, past in read.histories(read.streams(Dispute.stream_prefix(card.season))).items():
+        dispute = Dispute.folded(stream, past)
+        if not (
+            (matter := dispute.matter) and (dispute.is_with_cluster or dispute.is_with_council)
+        ):
+            continue
+        is_on_line = not line or matter.criterion == line.stated_as
+        if is_on_line and card.unit == (matter.unit or matter.raised_by):
+            yield listed(
+                tr(
+                    "{code} chưa giải quyết xong: về {matter}",
+                    code=dispute.code(2),
+                    matter=named(matter.kind, names_of(Kind)),
+                ),
+                matter.criterion and tr("tiêu chí {code}", code=line_named(matter.criterion)),
+                matter.level and words.rung(matter.level),
+                dispute.claimed is not None and tr("đề nghị {points} điểm", points=dispute.claimed),
+                between=", ",
+            )
+
+
+@dataclass(frozen=True)
+class _Changes:
+    """Lays out the changes of a card's points; `papers` are the unit's reprimands."""
+
+    words: Wording
+    card: Explanation
+    papers: Sequence[ReprimandTold]
+
+    def of_criterion(self, line: LineExplained) -> Iterator[str]:
+        """Yield every event that set a criterion's points."""
+        for step in line.steps:
+            yield from self._step(step, _step_figures(step))
+        for posting in self.card.postings:
+            if posting.kind == "REMAINDER" and posting.criterion == line.stated_as:
+                yield from self._posting(posting, None)
+        yield ""
+
+    def of_total(self) -> Iterator[str]:
+        """Yield the postings that add up to the total, then the steps that do not count."""
+        card, whole, events, unchanged = self.card, self.words.whole, self.card.events(), 0
+        steps = {(s.position, s.criterion): s for line in card.lines for s in line.steps}
+        for posting in card.postings:
+            step = steps.get((posting.position, posting.criterion or ""))
+            if step and step.overruled_by and not posting.amount:
+                continue
+            if not (whole or posting.amount or posting.kind == "FIRST"):
+                unchanged += 1
+            elif posting.kind == "REMAINDER":
+                yield from self._posting(posting, None)
+            else:
+                yield from self._posting(posting, step or events[posting.position])
+        yield ""
+        for step in steps.values():
+            if step.overruled_by:
+                yield from self._step(step, f"{line_named(step.criterion)} {_step_figures(step)}")
+        for step in events.values():
+            if whole and step.voided_by:
+                yield from self._step(step, "")  # it may have set many criteria
+        if unchanged:
+            yield tr("Số bước không làm đổi điểm: {count}. Để xem, thêm --all.", count=unchanged)
+
+    def _posting(self, posting: PostingView, step: FigureStep | None) -> Iterator[str]:
+        """Yield one change of the total; a remainder has no `step`."""
+        figures = (
+            points(posting.amount) if posting.kind == "FIRST" else signed_points(posting.amount)
+        )
+        if code := posting.criterion:
+            is_stated = any(line.rest_of == code for line in self.card.lines)
+            name = (
+                stated_figure(code) if is_stated else criterion_named(code, posting.criterion_name)
+            )
+            figures = tr("{change} ở {criterion}", change=figures, criterion=name)
+        figures = listed(
+            figures,
+            posting.restates and tr("giữ nguyên {points}", points=posting.after),
+            posting.effect != posting.amount
+            and tr("tính vào tổng {change}", change=signed_points(posting.effect)),
+            posting.kind != "FIRST" and tr("tổng thành {points}", points=posting.total),
+            between=", ",
+        )
+        if step is None:
+            yield f"· {day_named(posting.on)}  {figures}: {named(posting.kind, POSTING_KINDS)}"
+            return
+        yield from self._step(step, figures, posting)
+        for later in (*posting.withdrawals, *posting.amendments):
+            what = called(later) + cited(None, [later.position])
+            yield "    " + tr("Sau đó, ngày {day}: {event}", day=later.on, event=what)
+
+    def _step(
+        self, step: FigureStep, figures: str, posting: PostingView | None = None
+    ) -> Iterator[str]:
+        yield from self.words.event(step, figures, [*_notes(step, posting)])
+        if step.computed and Fraction(step.computed.unrounded) != step.after:
+            yield "    " + tr("Giá trị chưa làm tròn: {value}", value=step.computed.unrounded)
+        if step.computed and (leader := step.computed.leader):
+            yield "    " + tr(
+                "Đơn vị dẫn đầu: {unit}, đạt {value}",
+                unit=self.words.name(leader.unit),
+                value=leader.measured,
+            )
+        # A step names a reprimand as it is printed, or only by its number.
+        documents = [paper.document for paper in self.papers]
+        subjects = {key: document_named(d) for d in documents for key in (d.number, d.printed)}
+        printed = dict.fromkeys(paper for cause in step.causes for paper in cause.reprimands)
+        if deducted := [subjects.get(key, key) for key in printed or step.cited_numbers]:
+            yield "    " + tr("Vì văn bản phê bình: {papers}", papers=listed(*deducted))
+        if step.causes:
+            causes = (tr("sự kiện {numbers}", numbers=cause.position) for cause in step.causes)
+            yield "    " + tr("Tiếp theo: {events}", events=listed(*causes))
+
+
+def _step_figures(step: FigureStep) -> str:
+    if step.restates:
+        return tr("giữ nguyên {points}", points=step.after)
+    return listed(
+        step.before is not None and points(step.before), points(step.after), between=" → "
+    )
+
+
+def _notes(step: FigureStep, posting: PostingView | None) -> Iterator[str]:
+    """Yield what a reader must know of a step beside its figures, or of one `posting` of it."""
+    if step.overruled_by and not (posting and posting.criterion is None):
+        yield tr(
+            "Điểm này không được tính, vì Hội đồng đã quyết định ở sự kiện {event}.",
+            event=step.overruled_by,
+        )
+    change = posting or step
+    if step.conflict and change.before is not None and change.after > change.before:
+        yield tr("Người ghi tự nâng điểm đơn vị mình.")
+    elif step.conflict:
+        yield tr("Người ghi tự chấm đơn vị mình.")
+    if change.restates and change.restates == change.criterion:
+        yield tr("Điểm tự chấm được sửa sai, điểm này giữ nguyên.")
+    elif change.restates:
+        yield tr("Phần thay đổi ở {code} đã tính trong điểm này.", code=change.restates)
+
+
+def _reprimand(paper: ReprimandTold) -> str:
+    least, most = paper.points_least, paper.points_most
+    return listed(
+        tr(
+            "Phê bình, nhắc nhở {paper}: {state}",
+            paper=document_named(paper.document),
+            state=named(paper.state, STATES),
+        ),
+        tr(
+            "điểm bị trừ: {lost}"
+            if least == most
+            else "điểm bị trừ: từ {least} đến {most}; sổ không xác định được",
+            lost=paper.points_lost,
+            least=least,
+            most=most,
+        ),
+        paper.points_returned and tr("đã trả lại: {points}", points=paper.points_returned),
+        paper.unpaid and tr("còn phải trừ: {points}", points=paper.unpaid),
+        paper.self_deducted
+        and tr("đơn vị đã tự trừ {points}, có thể vì văn bản này", points=paper.self_deducted),
+    )
+
+
+def _proof(proof: ProofTold) -> str:
+    if proof.stopped:
+        return tr("Việc chứng thực sổ ĐÃ DỪNG: hãy chạy «thidua verify».")
+    if proof.state is not Proven.WITNESSED:
+        return tr("Số liệu mới nhất chưa được chứng thực.")
+    others = [w.called or w.name for w in proof.witnesses if not (w.here or w.same_operator)]
+    return tr(
+        "Sổ đã được {witnesses} xác nhận." if others else "Sổ chưa có xác nhận độc lập.",
+        witnesses=others,
+    )

@@ -1,0 +1,130 @@
+"""The command `outcomes`: who gained and who lost, and by which papers."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Annotated
+
+import typer
+
+from ledger.cli.console import say_json, tr
+from ledger.cli.inspecting.wording import Wording, cited
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.screen import All, ShortAnswer
+from ledger.journal.cut import Cut
+from ledger.kernel.bilingual import both, joined
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.ledger import Ledger
+from ledger.questions.answer import views_at
+from ledger.questions.awarding.outcome_changes import (
+    CitedAct,
+    SeasonOutcomes,
+    UnitOutcomeChange,
+    baseline_named,
+    moved_said,
+    outcome_changes,
+    winners_and_losers,
+)
+from ledger.questions.awarding.outcomes import BaselineKind
+from ledger.questions.inspecting.attribution import concerning, objections_at, positions_in
+
+
+def register(app: typer.Typer) -> None:
+    """Add the command."""
+    app.command("outcomes")(outcomes_command)
+
+
+def outcomes_command(
+    season: Season,
+    cluster: Annotated[str | None, typer.Option("--cluster", help="Mã cụm, khối.")] = None,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    *,
+    since: Annotated[
+        BaselineKind | None,
+        typer.Option(
+            case_sensitive=False,
+            metavar="MỐC",
+            help="Bản rút gọn so với lúc có điểm lần đầu (FIRST_SCORE), thông báo kết quả (NOTICE)"
+            " hay thống nhất điểm (AGREEMENT).",
+        ),
+    ] = None,
+    whole: All = False,
+) -> None:
+    """Ai được, ai mất khen thưởng, xếp loại, do việc nào."""
+    at, on = moment(as_of), day(valid_on)
+    with opened() as ledger:
+        if json:
+            say_json(outcome_changes(ledger, season, as_of=at, valid_on=on, cluster=cluster))
+            return
+        asked = SeasonOutcomes(ledger, season, at, on, cluster)
+        _layout(ledger, asked, cluster, since or "FIRST_SCORE", whole=whole).print(whole=whole)
+
+
+def _layout(
+    ledger: Ledger, asked: SeasonOutcomes, cluster: str | None, since: BaselineKind, *, whole: bool
+) -> ShortAnswer:
+    """Return who gained and who lost, with every cause; `whole`: then every baseline and act."""
+    moved, rows = asked.rows(asked.moved(since)), []
+    at, on = asked.answer.as_of.position, asked.answer.valid_on
+    changed = (
+        outcome_changes(ledger, asked.season, as_of=at, valid_on=on, cluster=cluster).units
+        if whole
+        else ()
+    )
+    shown = {*positions_in(([row.deciding for row in moved], changed))}
+    objections = concerning(objections_at(ledger, Cut(at, on)), shown)
+    words = Wording(ledger, asked.answer.model_copy(update={"contested": objections}), asked.season)
+    effects = asked.table(moved).lines(words.names)
+    for rank, (row, effect) in enumerate(zip(moved, effects, strict=True), start=1):
+        causes = (line for act in row.deciding for line in _act_lines(words, act, act.claim.says))
+        rows.append("\n   ".join([f"{rank}. {in_chosen_language(effect)}", *causes]))
+    if whole:
+        rows.append(
+            "\n" * bool(rows)
+            + tr(
+                "Năm {season}, so với mọi mốc: {count} đơn vị có kết quả khác trước",
+                season=asked.season,
+                count=len(changed),
+            )
+        )
+        rows += ("\n  ".join(_unit_lines(words, unit)) for unit in changed)
+    head = [moved_said(len(moved), since), winners_and_losers(moved, words.names)]
+    return ShortAnswer(head, rows, [*words.foot()], noun=both("đơn vị", "on the list"))
+
+
+def _unit_lines(words: Wording, unit: UnitOutcomeChange) -> Iterator[str]:
+    yield f"{unit.name} ({unit.unit})"
+    for comparison in unit.comparisons:
+        yield tr(
+            "So với lúc {baseline}{event}: {changes}",
+            baseline=baseline_named(comparison.baseline),
+            event=cited(None, [comparison.position]),
+            changes=joined("; ", (difference.says for difference in comparison.differences)),
+        )
+        for cause in comparison.causes:
+            yield "  " + tr(
+                "Việc quyết định{events}. {claim}.",
+                events=cited(None, cause.decisive),
+                claim=cause.claim.says,
+            )
+    # A cause may be a paper that changed no outcome when it was entered.
+    shown = {event.position for act in unit.acts for event in act.telling}
+    for cause in (cause for comparison in unit.comparisons for cause in comparison.causes):
+        if not shown.issuperset(cause.decisive):
+            shown.update(cause.decisive)
+            yield from _act_lines(words, cause, cause.claim.says)
+    for act in unit.acts:
+        yield from _act_lines(words, act, tr("Hệ quả: {effect}", effect=act.effect))
+
+
+def _act_lines(words: Wording, act: CitedAct, effect: str) -> Iterator[str]:
+    """Yield the events of an act, each with its corrections, and then its effect."""
+    recorded = words.ledger.journal.chosen([event.position for event in act.telling])
+    versions = {view.position: view for view in views_at(words.ledger, recorded, words.cut)}
+    for event in act.telling:
+        version = versions[event.position]
+        is_correction = event.corrects and event.says != version.says
+        notes = [tr("Việc được xét ở đây là lần sửa sai.")] if is_correction else []
+        yield from words.event(replace(event, revisions=version.revisions), notes=notes)
+    yield f"  {in_chosen_language(effect)}."

@@ -1,0 +1,176 @@
+"""Commands on reprimands: each document's status, and its effect if it also lowered an award."""
+
+from collections.abc import Iterator
+from enum import StrEnum
+from typing import Annotated
+
+import typer
+
+from ledger.aggregates.reprimand import ReprimandKind
+from ledger.cli.console import say_json, tr
+from ledger.cli.inspecting.wording import (
+    Wording,
+    cited,
+    day_named,
+    document_named,
+    line_named,
+    listed,
+    named,
+    points,
+)
+from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.screen import say_lines
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.code_names import names_of
+from ledger.projections.reprimand_account import DEDUCTED_BY
+from ledger.questions.scoring.double_effect import DoubleEffect, double_effect
+from ledger.questions.scoring.reprimand_states import STATES, TURNS, PlaceTold, ReprimandTold
+from ledger.questions.scoring.reprimands import reprimands
+from ledger.rulebook.unitemised import group_of_rest
+
+
+class ShortcomingChoice(StrEnum):
+    """The shortcoming that the council would find."""
+
+    LIMITATION = "LIMITATION"
+    PUBLIC_INDIGNATION = "PUBLIC_INDIGNATION"
+
+
+def register(app: typer.Typer) -> None:
+    """Add the commands."""
+    app.command("reprimands")(reprimands_command)
+    app.command("double-effect")(double_effect_command)
+
+
+def reprimands_command(
+    season: Season,
+    cluster: Annotated[str | None, typer.Option(help="Chỉ một cụm, khối.")] = None,
+    unit: Annotated[str | None, typer.Option(help="Chỉ một đơn vị.")] = None,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+) -> None:
+    """Văn bản phê bình, nhắc nhở của năm: đã áp dụng, thu hồi chưa, ai phải xử lý."""
+    with opened() as ledger:
+        answer = reprimands(
+            ledger,
+            season,
+            cluster=cluster,
+            unit=unit,
+            as_of=moment(as_of),
+            valid_on=day(valid_on),
+        )
+        if json:
+            say_json(answer)
+            return
+        words = Wording(ledger, answer, season)
+        title = tr(
+            "Văn bản phê bình, nhắc nhở năm {season}, tính theo từng đơn vị: {count}",
+            season=season,
+            count=len(answer.papers),
+        )
+        papers = (line for paper in answer.papers for line in _paper_lines(words, paper, season))
+        say_lines([title, "", *papers, "", *words.foot()])
+
+
+def _paper_lines(words: Wording, paper: ReprimandTold, season: str) -> Iterator[str]:
+    """Yield a reprimand's state for one unit, and its details below that."""
+    issued = day_named(paper.document.date) if paper.document.date else "—"
+    yield f"· {issued}  {words.name(paper.unit)} ({paper.unit}), " + listed(
+        f"{document_named(paper.document)}: {named(paper.state, STATES)}",
+        paper.turn and tr("{body} xử lý", body=named(paper.turn, TURNS)),
+    )
+    yield from (f"    {detail}" for detail in _details(paper, season))
+
+
+def _details(paper: ReprimandTold, season: str) -> Iterator[str]:
+    yield listed(
+        named(paper.kind, names_of(ReprimandKind)),
+        _place(paper, season) + cited(None, [paper.forwarded]),
+        paper.belongs_to != season
+        and tr(
+            "thuộc năm {season}" if paper.belongs_to else "thuộc năm chưa mở",
+            season=paper.belongs_to,
+        ),
+    )
+    if paper.duplicate_of:
+        yield tr("trùng với {place}", place=_place(paper.duplicate_of, season))
+    if paper.lines:
+        yield in_chosen_language(paper.cost)
+    if applied := paper.application:
+        author = listed(
+            named(applied.by, DEDUCTED_BY), applied.by_note and tr("theo ghi chú"), between=", "
+        )
+        for line in applied.lines:
+            # A self-score sets a criterion's first points, so none were recorded before it.
+            before = "" if applied.by == "UNIT" else f"{points(line.before)} → "
+            code = line_named(group_of_rest(line.criterion) or line.criterion)
+            yield f"{code}: {before}{points(line.after)}; {author}{cited(None, [applied.position])}"
+    for again in paper.repeated:
+        yield listed(
+            tr("trừ điểm thêm lần nữa") + cited(None, [again.position]),
+            again.given_back and tr("đã trả lại điểm") + cited(None, [again.given_back]),
+        )
+    if paper.withdrawal:
+        yield listed(
+            tr("văn bản đã thu hồi") + cited(None, [paper.withdrawal]),
+            paper.answer and tr("đã xử lý điểm") + cited(None, [paper.answer]),
+        )
+
+
+def _place(place: PlaceTold, season: str) -> str:
+    """Return the codes of a batch and a paper as acts take them."""
+    return tr(
+        "đợt {batch}, mã {code}" if place.season == season
+        else "đợt {batch} của năm {season}, mã {code}",
+        batch=place.batch, season=place.season, code=place.code,
+    )  # fmt: skip
+
+
+def double_effect_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the command
+    season: Season,
+    unit: Unit,
+    batch: Annotated[str, typer.Argument(metavar="ĐỢT", help="Đợt chuyển văn bản.")],
+    document: Annotated[str, typer.Argument(metavar="MÃ_VĂN_BẢN", help="Mã trong đợt.")],
+    batch_season: Annotated[str | None, typer.Option(help="Năm thi đua của đợt.")] = None,
+    shortcoming: Annotated[
+        ShortcomingChoice, typer.Option(help="Loại kết luận.")
+    ] = ShortcomingChoice.LIMITATION,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+) -> None:
+    """Một văn bản đã trừ điểm mà còn hạ mức khen thưởng thì sao; không ghi gì."""
+    with opened() as ledger:
+        answer = double_effect(
+            ledger,
+            season,
+            unit,
+            batch,
+            document,
+            batch_season=batch_season,
+            shortcoming=shortcoming.value,
+            as_of=moment(as_of),
+            valid_on=day(valid_on),
+        )
+        if json:
+            say_json(answer)
+        else:
+            say_lines(_double_effect_lines(Wording(ledger, answer, season), answer))
+
+
+def _double_effect_lines(words: Wording, answer: DoubleEffect) -> Iterator[str]:
+    """Yield what a finding would add, the reprimand, and each award without and with it."""
+    yield f"{in_chosen_language(answer.says)}."
+    yield from _paper_lines(words, answer.paper, answer.season)
+    if answer.findings:
+        yield tr("Đã có kết luận dẫn văn bản này") + cited(None, answer.findings)
+    yield ""
+    for now, supposed in zip(answer.before.verdicts, answer.after.verdicts, strict=True):
+        yield tr(
+            "Nếu đề nghị {award}, được xét: {before} → {after}",
+            award=words.rung(now.requested),
+            before=words.rung(now.award),
+            after=words.rung(supposed.award),
+        )
+    yield from words.foot()

@@ -1,0 +1,148 @@
+"""What `explain` says of a unit's result: what it gets, and what keeps it from more."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from decimal import Decimal
+
+from ledger.cli.console import tr
+from ledger.cli.inspecting.score_wording import (
+    award_lines,
+    conflict_line,
+    grade_lines,
+    ground_lines,
+    provisional_mark,
+    tie_text,
+    verdict_line,
+)
+from ledger.cli.inspecting.wording import Wording, cited, listed, named, party_rating_said
+from ledger.english.phrases import phrase
+from ledger.journal.checking.checked_reads import Damaged
+from ledger.kernel.events import EnteredInError
+from ledger.kernel.refusals import Unknown
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.eligibility import eligibility
+from ledger.questions.awarding.obstacles import CENT, Obstacle
+from ledger.questions.awarding.unit_result import Rival, UnitResult, result_on_card
+from ledger.questions.owed.terms import DEBTS
+from ledger.questions.scoring.explanation import Explanation
+from ledger.questions.scoring.standings import standings
+
+_STOPS = {
+    "NOMINATION": phrase("đơn vị không được suy tôn mức này"),
+    "BALLOT": phrase("đơn vị không đủ phiếu"),
+    "PROPOSAL": phrase("đơn vị không được đề nghị mức này"),
+    "DECISION": phrase("không có quyết định còn hiệu lực tặng mức này"),
+}
+
+
+def result_lines(words: Wording, card: Explanation) -> list[str]:
+    """Return the unit's rank, award and party rating, or that damaged data hides them."""
+    try:
+        lines = [*_result(words, result_on_card(words.ledger, card))]
+    except Damaged:
+        lines = [tr("Chưa nêu được thứ hạng và kết quả, vì có dữ liệu liên quan đã bị sửa.")]
+    with suppress(Unknown, Damaged):
+        at, on = card.as_of.position, card.valid_on
+        case = eligibility(words.ledger, card.season, card.unit, as_of=at, valid_on=on)
+        lines += [party_rating_said(case.party_rating)] if case.party_rating else []
+    return lines
+
+
+def _result(words: Wording, result: UnitResult) -> Iterator[str]:
+    has_awards = words.rules.awards or result.granted  # else the result is the grade
+    gets = _award(words, result) if result.award else tr("không có khen thưởng")
+    wanted = words.rung(result.wanted)
+    yield listed(
+        tr("Đứng thứ {rank}" if result.rank else "Không được xếp hạng", rank=result.rank),
+        has_awards and gets + provisional_mark(is_provisional=result.provisional),
+        has_awards and result.rank and result.by_rules != result.award and tr(
+            "theo thứ hạng và số liệu hiện nay thì được xét {award}" if result.by_rules
+            else "theo thứ hạng và số liệu hiện nay thì chưa chắc có mức nào",
+            award=words.rung(result.by_rules),
+        ),
+    )  # fmt: skip
+    for obstacle in result.misses:
+        if shortfall := _shortfall(words, obstacle, result.total):
+            clause = next(iter(obstacle.clauses), None)
+            yield f"{wanted}: {shortfall}{cited(clause, rules=words.rules)}"
+    with suppress(Unknown):  # the season's opening is void, but the card can still be read
+        yield from _case(words, result)
+    if result.stopped_at and not result.obstacles:
+        yield f"{wanted}: {named(result.stopped_at, _STOPS)}"
+    if rivals := [_rival(words, rival) for rival in result.rivals]:
+        yield tr("Cùng xét {award}: {rivals}", award=wanted, rivals=listed(*rivals))
+    yield from _causes(words, result)
+    if result.open:
+        yield tr(
+            "Kết quả còn có thể đổi, vì còn chờ phân định, chờ thông tin hoặc có ý kiến khác nhau."
+        )
+    yield from map(conflict_line, result.conflicts)
+    for debt in result.owed:
+        yield tr("Việc chưa xong: {task}", task=named(debt.code, DEBTS) + cited(None, [debt.fact]))
+
+
+def _award(words: Wording, holder: UnitResult | Rival) -> str:
+    return tr(
+        "đã tặng: {awards}" if holder.granted else "được xét: {awards}",
+        awards=words.rung(holder.award),
+    )
+
+
+def _rival(words: Wording, rival: Rival) -> str:
+    award = _award(words, rival) if rival.award else tr("ngang điểm")
+    return f"{words.name(rival.unit)}, {words.total(rival.total, None)}, {award}"
+
+
+def _shortfall(words: Wording, obstacle: Obstacle, total: Decimal | None) -> str:
+    """Return how a unit lacks points or a place; nothing for another obstacle."""
+    if obstacle.needed is None or total is None:
+        return tr("cụm, khối không có suất cho đơn vị") if obstacle.fact == "quota" else ""
+    if obstacle.holder is None:
+        return tr(
+            "thiếu {gap} điểm so với mức {needed}",
+            gap=obstacle.needed - total,
+            needed=obstacle.needed,
+        )
+    gap = obstacle.needed - CENT - total
+    return tr(
+        "kém suất cuối ({unit}) {gap} điểm" if gap else "ngang điểm với suất cuối ({unit})",
+        gap=gap, unit=words.name(obstacle.holder),
+    )  # fmt: skip
+
+
+def _causes(words: Wording, result: UnitResult) -> Iterator[str]:
+    """Yield the events without which the unit would get more."""
+    journal = words.ledger.journal
+    for claim in dict.fromkeys(step.claim for step in result.steps if step.claim):
+        yield tr(
+            "Nếu không có {events}, đơn vị có thể được mức cao hơn." if claim.total is None
+            else "Nếu không có {events}, đơn vị có thể được mức cao hơn, với {total} điểm.",
+            events=cited(None, claim.without).strip(" ()"), total=claim.total,
+        )  # fmt: skip
+        for step in result.steps:
+            if step.claim == claim and not step.postings:  # the unit's own postings follow
+                yield from words.event(step.event)
+                if isinstance(error := journal.at(step.event.position).facts, EnteredInError):
+                    facts = listed(*words.facts(journal.at(error.position).facts))
+                    yield "    " + tr("Lần ghi nhầm có: {facts}", facts=facts)
+
+
+def _case(words: Wording, result: UnitResult) -> Iterator[str]:
+    """Yield a unit's grade, the grounds against it, its ties, and how far its awards have come."""
+    ledger, season, unit = words.ledger, result.season, result.unit
+    at, on = result.as_of.position, result.valid_on
+    case = eligibility(ledger, season, unit, as_of=at, valid_on=on)
+    yield from grade_lines(words, case)
+    lowest = case.verdicts[-1].requested if case.verdicts else None
+    for verdict in case.verdicts:
+        grounds = [finding for finding in verdict.findings if finding.ground != "SCORE"]
+        if grounds and verdict.requested in {result.wanted, result.award or lowest}:
+            yield verdict_line(words, verdict, case.lowered, settled=result.unverified)
+            yield from ground_lines(words, grounds)
+    if result.cluster:
+        for places in standings(ledger, season, result.cluster, as_of=at, valid_on=on).places:
+            if unit in places.tied:
+                yield f"{words.rung(places.level)}: {tie_text(places)}"
+    for award in award_register(ledger, season, as_of=at, valid_on=on).awards:
+        if award.unit == unit:
+            yield from award_lines(words, award)

@@ -1,0 +1,246 @@
+"""Lines that several answers about a unit share: its total, reprimands, verdicts and awards."""
+
+from collections.abc import Iterable, Iterator
+from decimal import Decimal
+
+from ledger.aggregates.award.procedure import FILE_STATES
+from ledger.cli.console import tr
+from ledger.cli.inspecting.wording import Wording, cited, listed, named, signed_points
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.questions.awarding.award_faults import FAULT_TITLES
+from ledger.questions.awarding.award_register import (
+    AWARD_STATUSES,
+    LAPSED,
+    MENDED,
+    AwardTold,
+    QuotaTold,
+)
+from ledger.questions.awarding.eligibility import (
+    Eligibility,
+    EligibilityFinding,
+    Lowered,
+    VerdictTold,
+    fits_lowered,
+)
+from ledger.questions.awarding.ground_conflicts import GroundConflict
+from ledger.questions.awarding.place_views import GradeOfUnit, PlacesOfAward
+from ledger.questions.scoring.explanation import Explanation
+from ledger.questions.scoring.scorecard import ScorecardTold
+from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, effects_under
+from ledger.rulebook.quota import TIES
+from ledger.rulebook.tariffs import TARIFF_LINE
+from ledger.rulebook.total_line import TOTAL_LINE
+
+BARS = {"EXCLUDED", "DEFERRED", "DOWNGRADED"}
+"""The headlines that hold against a unit whatever its rank."""
+_FAULTS = {
+    "AGAINST_RULES": phrase("không đủ điều kiện khen thưởng"),
+    MENDED: phrase("khi xét chưa đủ điều kiện, nay đã đủ"),
+    LAPSED: phrase("sau khi xét, nay không còn đủ điều kiện"),
+    "NO_STANDARDS": phrase("chưa ghi việc xét tiêu chuẩn theo luật"),
+    "NO_BALLOT": phrase("chưa ghi việc Hội đồng bỏ phiếu"),
+    "NOT_PUBLISHED": phrase("chưa ghi việc công khai"),
+    "STANDARDS_UNMET": phrase("không đạt tiêu chuẩn theo luật"),
+    "BALLOT_UNMET": phrase("không đủ phiếu ở Hội đồng"),
+    "CLUSTER_BALLOT_UNMET": phrase("không đủ phiếu ở cụm, khối"),
+    "OUTSIDE_PLACES": phrase("thứ hạng ở ngoài số được xét"),
+}
+"""The faults whose titles do not say enough."""
+
+
+def total_line(words: Wording, season: str, unit: str, total: str) -> str:
+    """Return the heading of an answer about a unit; `total` is empty if it has none."""
+    return tr(
+        "{unit}, năm {season}: {total}",
+        unit=words.name(unit), season=season, total=total or tr("chưa có tổng điểm"),
+    )  # fmt: skip
+
+
+def provisional_mark(*, is_provisional: bool) -> str:
+    """Return the mark of a result that can still change, after a space."""
+    return tr(" (tạm tính)") if is_provisional else ""
+
+
+def stated_figure(group: str) -> str:
+    """Return the name of a figure that a document states for a whole group, or for the total."""
+    if group == TOTAL_LINE:
+        return tr("tổng điểm (chưa chia theo tiêu chí)")
+    return tr("mục {group} (chưa chia theo tiêu chí)", group=group)
+
+
+def open_review(words: Wording, card: Explanation) -> Iterator[str]:
+    """Yield a line if a scorecard is under review or lacks points."""
+    own, lacking = card.totals.own, len(card.lacking)
+    if card.stage == "REVIEW" or lacking:
+        yield listed(
+            tr("Việc rà soát chưa xong" if card.stage == "REVIEW" else "Việc chấm điểm chưa xong"),
+            own is not None and tr("ban đầu {total}", total=words.total(own, "SELF")),
+            lacking and tr("điểm tạm tính, còn {count} tiêu chí chưa chấm", count=lacking),
+        )
+
+
+def scale_lines(words: Wording, card: Explanation | ScorecardTold) -> Iterator[str]:
+    """Yield how a total comes from a card's points, unless it is their plain sum."""
+    if card.reach:
+        yield tr("Tổng điểm quy đổi từ {reach} điểm áp dụng cho đơn vị.", reach=card.reach)
+    if (parts := card.parts) and card.card_scale:
+        yield tr("Thang {scale}", scale=card.card_scale.says)
+        rest = parts.unitemised and signed_points(parts.unitemised)
+        yield listed(
+            tr(
+                "Trong đó: điểm chuẩn {base}, thưởng {bonus}, trừ {penalty}",
+                base=parts.base,
+                bonus=parts.bonus,
+                penalty=parts.penalty,
+            ),
+            rest and tr("chưa chia theo tiêu chí {points}", points=rest),
+            between=", ",
+        )
+        yield from map(in_chosen_language, parts.limits)
+    if card.scale:
+        clause = cited(card.scale.clause, rules=words.rules)
+        yield tr("Tổng điểm bị giới hạn theo thang điểm{clause}.", clause=clause)
+
+
+def due_lines(card: Explanation | ScorecardTold) -> Iterator[str]:
+    """Yield what the formula of each locked criterion gives now."""
+    for line in card.lines:
+        if line.due is not None:
+            yield tr(
+                "Tiêu chí {code} tính lại là {due}, chờ Hội đồng quyết định.",
+                code=line.criterion,
+                due=line.due,
+            )
+
+
+def criterion_named(code: str, name: str | None) -> str:
+    """Return a criterion's code and name; the ledger's own lines have only a name."""
+    if code == TOTAL_LINE:
+        return tr("Tổng điểm (bảng không ghi từng tiêu chí)")
+    return tr("Điểm trừ theo quy định") if code == TARIFF_LINE else listed(code, name, between=" ")
+
+
+def grade_text(words: Wording, grade: GradeOfUnit) -> str:
+    """Return a grade, whether it is decided, and what the rules give if that is another."""
+    return listed(
+        words.rung(grade.grade),
+        tr(
+            "đã quyết định ở sự kiện {event}" if grade.decided else "chưa được quyết định",
+            event=grade.decided,
+        ),
+        grade.grade != grade.by_rules
+        and tr("theo quy định là {grade}", grade=words.rung(grade.by_rules)),
+        grade.pending and tr("còn chờ thông tin"),
+        between=", ",
+    )
+
+
+def grade_lines(words: Wording, case: Eligibility) -> Iterator[str]:
+    """Yield a unit's grade, and why it is no higher."""
+    if case.grade:
+        yield tr("Xếp loại: {grade}", grade=grade_text(words, case.grade))
+        yield from ground_lines(words, case.grade_findings)
+
+
+def headline_named(words: Wording, headline: str) -> str:
+    """Return a verdict's headline; an office's own regulation may lower by several levels."""
+    return named(headline, HEADLINES if words.rules.is_shipped else ANY_HEADLINES)
+
+
+def verdict_line(
+    words: Wording, verdict: VerdictTold, lowered: Lowered | None = None, *, settled: bool
+) -> str:
+    """Return the verdict on one award; `settled`: the points count as final."""
+    headline, unmet = headline_named(words, verdict.headline), named("NOT_ELIGIBLE", HEADLINES)
+    if fits_lowered(verdict, lowered):
+        headline = tr("được xét mức này, không hạ thêm")
+    elif not verdict.requested_met and verdict.headline == "ELIGIBLE":
+        headline = unmet
+    elif verdict.headline == "DOWNGRADED" and any(f.effect == "UNMET" for f in verdict.findings):
+        headline = tr("{unmet}, và {lowered}", unmet=unmet, lowered=headline)
+    if verdict.award not in {None, verdict.requested} and not fits_lowered(verdict, lowered):
+        headline += tr("; cao nhất là {award}", award=words.rung(verdict.award))
+    if verdict.provisional and not settled:
+        headline += tr(" (tạm tính: điểm chưa chốt)")
+    return f"{words.rung(verdict.requested)}: {headline}"
+
+
+def ground_lines(
+    words: Wording, findings: Iterable[EligibilityFinding], missed: Decimal | None = None
+) -> Iterator[str]:
+    """Yield the grounds of a verdict; `missed` is the threshold that the unit is below."""
+    for finding in findings:
+        effect = named(finding.effect, effects_under(words.rules))
+        about = "shortcoming" if finding.ground == "LIMITATION" else named(finding.ground)
+        # The rules describe a ground in the regulation's own words, which have no English.
+        ground = in_chosen_language(both(finding.says, about))
+        ground += f": {effect}"
+        if missed and (finding.ground, finding.effect) == ("SCORE", "UNMET"):
+            ground = tr("Điểm: {effect}; mức này cần {points} điểm", effect=effect, points=missed)
+        yield "    " + listed(
+            ground + cited(finding.clause, finding.positions, words.rules),
+            finding.double_effect
+            and tr(
+                "cùng sự việc đã bị trừ điểm{events}", events=cited(None, finding.double_effect)
+            ),
+        )
+
+
+def conflict_line(conflict: GroundConflict) -> str:
+    """Return what is unsettled about a ground."""
+    about = both(conflict.says, named(conflict.code) + cited(None, conflict.positions))
+    return tr("Căn cứ cần đối chiếu: {conflict}", conflict=about)
+
+
+def tie_text(row: PlacesOfAward | QuotaTold) -> str:
+    """Return the units that are tied for an award's last place; empty without a tie."""
+    return f"{named(row.tie, TIES)}: {', '.join(row.order or row.tied)}" if row.tied else ""
+
+
+def award_status(award: AwardTold) -> str:
+    """Return how far an award has come."""
+    has_ended = award.dropped or award.ended
+    return tr("không còn được suy tôn") if has_ended else named(award.status, AWARD_STATUSES)
+
+
+def fault_name(code: str) -> str:
+    """Return what the register holds against an award."""
+    return named(code, FAULT_TITLES | _FAULTS)
+
+
+def award_lines(words: Wording, award: AwardTold) -> Iterator[str]:
+    """Yield an award's status and points, then its faults and remarks."""
+    status, now = award_status(award), award.verdict_now
+    if award.dropped:
+        status += tr(", vì {ending}", ending=award.dropped)
+        status += (
+            f" ({headline_named(words, now.headline)})" if now and now.headline in BARS else ""
+        )
+    yield listed(
+        f"{words.rung(award.level)}: {status}",
+        tr("không có tổng điểm") if award.points is None else words.total(award.points, None),
+        award.points_moved
+        and tr(
+            "khi xét ngày {day} có {points}", points=award.points_then, day=award.points_then_on
+        ),
+        award.corrected and tr("số đó ghi nhầm, đúng là {points}", points=award.corrected.points),
+        award.points_moved
+        and award.moved_by
+        and tr("sự kiện {event} làm đổi tổng điểm", event=award.moved_by.position),
+        award.file
+        and tr(
+            "hồ sơ: {state}, muộn" if award.file_late else "hồ sơ: {state}",
+            state=named(award.file, FILE_STATES),
+        ),
+        award.review_flagged and tr("cần được xem xét lại"),
+    )
+    for fault in award.faults:
+        source = cited(fault.clause, fault.positions, words.rules)
+        yield "    " + tr("Chưa đúng quy định: {fault}", fault=fault_name(fault.code) + source)
+    if award.unrecorded:
+        steps = listed(*map(fault_name, award.unrecorded))
+        yield "    " + tr("Có thể chỉ là chưa ghi: {steps}", steps=steps)
+    for remark in award.remarks:
+        yield "    " + tr("Lưu ý: {remark}", remark=remark)

@@ -1,0 +1,115 @@
+"""The command that lists what an inspector should look at in a season."""
+
+from collections.abc import Iterator, Sequence
+from typing import Annotated
+
+import typer
+
+from ledger.cli.console import say_json, tr
+from ledger.cli.inspecting.wording import Wording, cited, listed, named
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
+from ledger.cli.screen import All, ShortAnswer
+from ledger.inspection.scrutiny.matters import SeasonMatter, matters_said, season_matters
+from ledger.inspection.signals.query import SignalsView, signals
+from ledger.inspection.signals.view import STRENGTHS, SignalView
+from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.questions.plain_words import for_officials
+
+
+def register(app: typer.Typer) -> None:
+    """Add the command."""
+    app.command("signals")(signals_command)
+
+
+def signals_command(
+    season: Season,
+    cluster: Annotated[str | None, typer.Option("--cluster", help="Mã cụm, khối.")] = None,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    *,
+    whole: All = False,
+) -> None:
+    """Những dấu hiệu nên kiểm tra trong năm, quan trọng nhất xếp trước."""
+    at, on = moment(as_of), day(valid_on)
+    with opened() as ledger:
+        answer = signals(ledger, season, as_of=at, valid_on=on, cluster=cluster)
+        if json:
+            say_json(answer)
+            return
+        matters = season_matters(ledger, season, at, on).listed(cluster)
+        _layout(Wording(ledger, answer, season), answer, matters, whole=whole).print(whole=whole)
+
+
+def _layout(
+    words: Wording, answer: SignalsView, matters: list[SeasonMatter], *, whole: bool
+) -> ShortAnswer:
+    """Return the inspectors' list; `whole`: with every signal, and its innocent explanation."""
+    rows = [
+        f"{rank}. " + "\n   ".join(_matter_lines(words, matter, whole=whole))
+        for rank, matter in enumerate(matters, start=1)
+    ]
+    keys = {signal.key for matter in matters for signal in matter.of("signal")}
+    if whole and (others := [signal for signal in answer.signals if signal.key not in keys]):
+        rows.append("\n" * bool(rows) + tr("Dấu hiệu khác: {count}", count=len(others)))
+        rows += ("\n".join(_signal_lines(words, signal)) for signal in others)
+    scope = listed(
+        answer.cluster and words.name(answer.cluster),
+        tr(
+            "Năm {season}, xét ngày {day}; số dấu hiệu: {count}",
+            season=answer.season,
+            day=answer.on,
+            count=len(answer.signals),
+        ),
+        between=". ",
+    )
+    caveat = tr(
+        "Việc cần xem chưa phải là kết luận vi phạm."
+        if matters
+        else "Sổ chỉ xét được những gì đã ghi."
+    )
+    head = [matters_said(len(matters)), scope, words.regulation()]
+    foot = [caveat, *words.foot()]
+    return ShortAnswer(head, rows, foot, noun=tr("việc cần xem"), abridged=bool(answer.signals))
+
+
+def _matter_lines(words: Wording, matter: SeasonMatter, *, whole: bool) -> Iterator[str]:
+    lead = matter.lead
+    positions = [lead.item.position] if lead.source == "cancellation" else lead.item.positions
+    says = with_names(words, matter.says, matter.cluster)
+    yield f"{in_chosen_language(lead.title)}: {says}{_where(lead.units, positions)}"
+    if effect := matter.effect_line(words.names):
+        yield with_names(words, effect, matter.cluster)
+    if whole and lead.source == "signal":
+        yield from _assessment(words, lead.item, with_stake=not lead.item.table)
+    for signal in matter.of("signal") if whole else ():
+        if signal is not lead.item:
+            yield from _signal_lines(words, signal)
+
+
+def _signal_lines(words: Wording, signal: SignalView) -> Iterator[str]:
+    says = with_names(words, signal.says, signal.cluster)
+    yield f"· {in_chosen_language(signal.title)}: {says}{_where(signal.units, signal.positions)}"
+    yield from (f"  {line}" for line in _assessment(words, signal))
+
+
+def _where(units: Sequence[str], positions: Sequence[int]) -> str:
+    """Return the codes of units and the events, which other commands take."""
+    return f" [{', '.join(units)}]" * bool(units) + cited(None, positions)
+
+
+def _assessment(words: Wording, signal: SignalView, *, with_stake: bool = True) -> Iterator[str]:
+    if with_stake and signal.at_stake:
+        yield f"{with_names(words, signal.at_stake, signal.cluster).removesuffix('.')}."
+    yield tr(
+        "Dấu hiệu {strength}. Có thể có lý do chính đáng: {explanation}",
+        strength=named(signal.strength, STRENGTHS),
+        explanation=signal.rule_out,
+    )
+
+
+def with_names(words: Wording, text: str, cluster: str = "") -> str:
+    """Return a sentence in the chosen language, with names in place of codes."""
+    vietnamese = for_officials(text, words.names, about=[cluster])
+    return in_chosen_language(both(vietnamese, words.names.within(prefer_english(text))))

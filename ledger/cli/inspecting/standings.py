@@ -1,0 +1,304 @@
+"""Commands that show a unit's scorecard, its cluster's standings and what it may be awarded."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from decimal import Decimal
+
+import typer
+
+from ledger.cli.console import say_json, tr
+from ledger.cli.inspecting.score_wording import (
+    BARS,
+    conflict_line,
+    due_lines,
+    grade_lines,
+    grade_text,
+    ground_lines,
+    headline_named,
+    open_review,
+    provisional_mark,
+    scale_lines,
+    stated_figure,
+    tie_text,
+    total_line,
+    verdict_line,
+)
+from ledger.cli.inspecting.wording import (
+    Wording,
+    cited,
+    document_named,
+    line_named,
+    listed,
+    named,
+    party_rating_said,
+)
+from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.screen import say_lines
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.refusals import Unknown
+from ledger.projections.card_score import LAYER_FIELDS
+from ledger.projections.rosters import has_left
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.eligibility import (
+    Eligibility,
+    Lowered,
+    VerdictTold,
+    eligibility,
+    is_unverified,
+)
+from ledger.questions.awarding.party_basis import PartyBases
+from ledger.questions.awarding.place_views import PlacesOfAward
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.scoring.reprimands import unapplied_reprimands
+from ledger.questions.scoring.scorecard import LayerPoints, ScorecardTold, scorecard
+from ledger.questions.scoring.standings import Standing, Standings, standings
+from ledger.rulebook.steps import layers_under, stages_under
+
+
+def register(app: typer.Typer) -> None:
+    """Add the commands."""
+    app.command("scorecard")(scorecard_command)
+    app.command("standings")(standings_command)
+    app.command("eligibility")(eligibility_command)
+
+
+def scorecard_command(
+    season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
+) -> None:
+    """Phiếu chấm điểm của một đơn vị, theo từng lớp điểm."""
+    with opened() as ledger:
+        answer = scorecard(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
+        if json:
+            say_json(answer)
+            return
+        say_lines(_scorecard_lines(Wording(ledger, answer, season), answer))
+
+
+def _scorecard_lines(words: Wording, card: ScorecardTold) -> Iterator[str]:
+    """Yield a card's criteria and totals, in the layers that its regulation has."""
+    rules, scoring = words.rules, words.rules.scoring
+    yield total_line(words, card.season, card.unit, named(card.stage, stages_under(rules)))
+    titles = {
+        "SELF": tr("Tự chấm" if scoring.self else "Điểm ban đầu"),
+        "REVIEW": tr("Cụm" if scoring.review else "Thường trực chấm"),
+        "AGREED": tr("Thống nhất"),
+        "COUNCIL": tr("Hội đồng" if rules.is_shipped else "Điểm sau cùng"),
+    }
+    reviewed = any(line.review not in {None, line.own} for line in card.lines)
+    widths = {n: max(len(titles[n]) + 2, 10) for n in layers_under(scoring, reviewed=reviewed)}
+
+    def row(label: str, layers: LayerPoints) -> str:
+        figures = (f"{_cell(getattr(layers, LAYER_FIELDS[n])):>{widths[n]}}" for n in widths)
+        return f"{label:<22}{''.join(figures)}"
+
+    heading = tr("Tiêu chí").ljust(12) + tr("Tối đa").rjust(10)
+    yield heading + "".join(titles[layer].rjust(width) for layer, width in widths.items())
+    for line in card.lines:
+        label = f"{line_named(line.criterion):<12}{_cell(line.max):>10}"
+        if line.rest_of:
+            yield f"{row('', line)}  {stated_figure(line.rest_of)}"
+        else:
+            yield f"{label}  {line.name}" if line.heading else row(label, line)
+    yield row(tr("Tổng"), card.totals)
+    if card.sums and card.reach:
+        yield row(tr("Trước quy đổi"), card.sums)
+    if card.uncut:
+        yield row(tr("Chưa giới hạn"), card.uncut)
+    yield from scale_lines(words, card)
+    if card.lacking:
+        yield tr("Còn thiếu điểm: {criteria}", criteria=card.lacking)
+    yield from (*due_lines(card), "", *words.foot())
+
+
+def _cell(figure: Decimal | None) -> str:
+    return tr("{figure}", figure=figure)
+
+
+def standings_command(
+    season: Season,
+    cluster: Cluster,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+) -> None:
+    """Xếp hạng các đơn vị của một cụm, khối."""
+    with opened() as ledger:
+        answer = standings(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
+        if json:
+            say_json(answer)
+            return
+        say_lines(_standings_lines(Wording(ledger, answer, season), answer))
+
+
+def _standings_lines(words: Wording, answer: Standings) -> Iterator[str]:
+    ledger, season, at, on = words.ledger, answer.season, words.cut.position, words.cut.valid_on
+    yield tr("{name} ({code}), năm {season}", name=answer.name, code=answer.cluster, season=season)
+    yield from (words.regulation(), "")
+    awards = award_register(ledger, season, as_of=at, valid_on=on).awards
+    flagged = [(award.unit, award.level) for award in awards if award.review_flagged]
+    bars = {
+        row.unit: _bar(words, eligibility(ledger, season, row.unit, as_of=at, valid_on=on))
+        for row in answer.rows
+        if row.rank
+    }
+    yield from ranking_lines(words, answer.rows, answer.places, bars, flagged)
+    if answer.scale:
+        yield tr(
+            "Xếp hạng theo tổng đã giới hạn{clause}." if words.rules.scale.ranked == "CAPPED"
+            else "Xếp hạng theo tổng trước khi giới hạn{clause}.",
+            clause=cited(answer.scale.clause, rules=words.rules),
+        )  # fmt: skip
+    yield from words.foot()
+
+
+def ranking_lines(
+    words: Wording,
+    rows: Sequence[Standing],
+    places: Sequence[PlacesOfAward],
+    bars: Mapping[str, str] | None = None,
+    flagged: Sequence[tuple[str, str]] = (),
+) -> Iterator[str]:
+    """Yield a cluster's units by rank, then to whom the rules give each award.
+
+    `bars` says by unit what keeps it from awards. `flagged` has the unit and level of each award
+    that is flagged for review.
+    """
+    for row in rows:
+        granted = [
+            words.rung(level) + tr(" (cần xem xét lại)") * ((row.unit, level) in flagged)
+            for level in row.granted
+        ]
+        yield f"{row.rank or '–':>4}  " + listed(
+            f"{row.name} ({row.unit}): {words.total(row.figure, row.layer)}",
+            row.uncut is not None and tr("trước khi giới hạn {points}", points=row.uncut),
+            row.percent is not None
+            and tr("xếp theo {percent} % của {points}", percent=row.percent, points=row.out_of),
+            row.stage == "REVIEW" and tr("việc rà soát chưa xong"),
+            row.lacking and tr("tạm tính, còn thiếu {count} tiêu chí", count=row.lacking),
+            row.left_on and tr("rời ngày {day}", day=row.left_on),
+            row.grade and tr("xếp loại: {grade}", grade=grade_text(words, row.grade)),
+            bars and bars.get(row.unit),
+            granted and tr("đã tặng: {awards}", awards=granted),
+        )
+    yield ""
+    is_open = any(row.place and row.place.provisional for row in rows)
+    for award in places:
+        nobody = tr("chưa có đơn vị nào" if is_open or award.tie == "OPEN" else "không đơn vị nào")
+        number = "" if award.number is None else tr(", số suất: {count}", count=award.number)
+        yield listed(
+            words.rung(award.level) + number,
+            tr("theo quy định: {units}", units=award.inside or nobody)
+            + provisional_mark(is_provisional=is_open),
+            award.unasked and tr("số suất không có đơn vị được xét: {count}", count=award.unasked),
+            tie_text(award),
+        )
+
+
+def _bar(words: Wording, case: Eligibility) -> str:
+    """Return that a unit is excluded, deferred or lowered, whatever its rank; else nothing."""
+    if case.lowered:
+        return _lowering(words, case.lowered)
+    headlines = {verdict.headline for verdict in case.verdicts} - {"NOT_ELIGIBLE"}
+    return (
+        headline_named(words, headlines.pop()) if len(headlines) == 1 and headlines < BARS else ""
+    )
+
+
+def _lowering(words: Wording, lowered: Lowered) -> str:
+    nominated, award = words.rung(lowered.nominated), words.rung(lowered.award)
+    return tr("được suy tôn {nominated}, hạ còn {award}", nominated=nominated, award=award)
+
+
+def eligibility_command(
+    season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
+) -> None:
+    """Đơn vị có thể được đề nghị khen thưởng gì, vì những căn cứ nào."""
+    with opened() as ledger:
+        answer = eligibility(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
+        if json:
+            say_json(answer)
+            return
+        words = Wording(ledger, answer, season)
+        say_lines([*_eligibility_lines(words, answer), *words.foot()])
+
+
+def _eligibility_lines(words: Wording, case: Eligibility) -> Iterator[str]:
+    """Yield what the verdicts on a unit rest on, then the verdicts."""
+    ledger, season, unit = words.ledger, case.season, case.unit
+    at, on = words.cut.position, words.cut.valid_on
+    total = "" if case.points is None else words.total(case.points, case.layer)
+    yield total_line(words, season, unit, total)
+    if case.points is None or case.lacking:
+        with suppress(Unknown):  # it has no scorecard
+            yield from open_review(words, explanation(ledger, season, unit, as_of=at, valid_on=on))
+    if has_left(ledger.reckoning(words.cut), season, unit):
+        yield tr("Đơn vị đã rời cụm, khối nên không được xếp hạng, bình xét.")
+        return
+    if settled := is_unverified(ledger, case):
+        yield tr("Điểm này chưa ghi nhận thẩm định.")
+    if words.rules.party_levels:
+        yield party_rating_said(case.party_rating)
+    if case.party_basis:
+        yield "    " + in_chosen_language(
+            PartyBases(ledger, season, words.cut).of(unit, words.rules)
+        )
+    for paper in unapplied_reprimands(ledger, season, unit, as_of=at, valid_on=on):
+        yield tr(
+            "Văn bản phê bình chưa tính vào điểm: {paper}", paper=document_named(paper.document)
+        )
+    yield from (words.regulation(), "", *grade_lines(words, case))
+    yield from _verdict_lines(words, case, settled=settled)
+    for referral in case.referred:
+        yield tr(
+            "Ở {dispute}, Hội đồng đề nghị {body} xem lại sự kiện {event}; hiện vẫn tính.",
+            dispute=referral.dispute, body=words.name(referral.body), event=referral.position,
+        )  # fmt: skip
+    yield from (*map(conflict_line, case.conflicts), "")
+
+
+def _verdict_lines(words: Wording, case: Eligibility, *, settled: bool) -> Iterator[str]:
+    if words.rules.awards and (place := case.place):
+        yield (
+            tr(
+                "Đứng thứ {rank}, được xét: {awards}"
+                if place.rank
+                else "Theo thứ hạng, được xét: {awards}",
+                rank=place.rank,
+                awards=[*map(words.rung, place.awards)] or tr("không có khen thưởng"),
+            )
+            + tr(", còn chờ phân định") * place.tied
+            + provisional_mark(is_provisional=place.provisional)
+        )
+    if case.lowered:
+        yield tr(
+            "Đơn vị {lowering}.",
+            lowering=_lowering(words, case.lowered) + cited(case.lowered.clause, rules=words.rules),
+        )
+    for verdict in case.verdicts:
+        yield verdict_line(words, verdict, case.lowered, settled=settled)
+        yield from ground_lines(words, verdict.findings, _missed_threshold(words, case, verdict))
+    for condition in case.confirmations:
+        states = {None: tr("chưa được xác nhận"), True: tr("có"), False: tr("không")}
+        yield tr(
+            "Thuộc trường hợp «{name}»{source}: {state}",
+            name=condition.name, state=states[condition.applies],
+            source=cited(condition.clause, condition.positions, words.rules),
+        )  # fmt: skip
+    if before := case.under_previous:
+        yield tr(
+            "Trước ngày {day}, theo quy định {regulation} thì:",
+            day=before.since,
+            regulation=before.regulation,
+        )
+        if before.grade:
+            yield "    " + tr("Xếp loại: {grade}", grade=grade_text(words, before.grade))
+        yield from (f"    {verdict_line(words, was, settled=settled)}" for was in before.verdicts)
+
+
+def _missed_threshold(words: Wording, case: Eligibility, verdict: VerdictTold) -> Decimal | None:
+    """Return the award's threshold if the unit is below it, and it is in the card's own points."""
+    rule = words.rules.award(verdict.requested)
+    if not rule or rule.threshold_percent or case.out_of not in {None, words.rules.scale.total}:
+        return None
+    mark = rule.threshold
+    return mark if mark is not None and case.points is not None and case.points < mark else None

@@ -1,0 +1,116 @@
+"""The command that computes what another decision would change."""
+
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from ledger.cli.console import (
+    model_in_file,
+    say_json,
+    tr,
+)
+from ledger.cli.inspecting.signals import with_names
+from ledger.cli.inspecting.standings import ranking_lines
+from ledger.cli.inspecting.wording import Wording, listed
+from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened
+from ledger.cli.screen import All, ShortAnswer
+from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.questions.answer import views_at
+from ledger.questions.supposing.left_out import Affected
+from ledger.questions.supposing.scenario import Scenario
+from ledger.questions.supposing.supposed_words import supposed_heading, supposed_table
+from ledger.questions.supposing.what_if import Supposition, what_if
+
+
+def register(app: typer.Typer) -> None:
+    """Add the command."""
+    app.command("what-if")(what_if_command)
+
+
+def what_if_command(
+    file: Annotated[
+        Path, typer.Argument(metavar="TỆP", allow_dash=True, help="Tệp JSON giả định, hoặc -.")
+    ],
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    *,
+    whole: All = False,
+) -> None:
+    """Nếu quyết định khác đi thì sao: điểm, điều kiện, xếp hạng trước và sau; không ghi gì."""
+    scenario = _at_cut(model_in_file(Scenario, file), as_of=moment(as_of), valid_on=day(valid_on))
+    with opened() as ledger:
+        answer = what_if(ledger, scenario)
+        if json:
+            say_json(answer)
+            return
+        _layout(Wording(ledger, answer, answer.season), answer, whole=whole).print(whole=whole)
+
+
+def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
+    """Return a scenario with the options' point in time; BadParameter if it names one itself."""
+    given = {name: value for name, value in cut.items() if value is not None}
+    if twice := [name for name in given if getattr(scenario, name) is not None]:
+        raise typer.BadParameter(tr("tệp giả định đã nêu {fields}", fields=twice))
+    return scenario.model_copy(update=given)
+
+
+def _layout(words: Wording, answer: Supposition, *, whole: bool) -> ShortAnswer:
+    """Return each unit that would differ; `whole`: then the affected events and the standings."""
+    table = supposed_table(answer, words.ledger.regulations)
+    rows = [f"· {with_names(words, line)}" for line in table.lines(words.names)]
+    counts = []
+    for events, heading in (
+        (answer.consequences, tr("Bỏ theo, vì tiếp theo những gì đã bỏ")),
+        (answer.resting, tr("Vẫn giữ, nhưng dựa trên điều theo giả định không có")),
+    ):
+        if events and whole:
+            rows += [
+                "\n" * bool(rows) + f"{heading}: {len(events)}",
+                *_affected_lines(words, events),
+            ]
+        elif events:
+            counts.append(f"{heading}: {len(events)}")
+    for cluster in answer.clusters if whole else ():
+        rows.append(
+            "\n" * bool(rows) + tr("Xếp hạng {cluster} sau giả định", cluster=cluster.cluster)
+        )
+        rows += ranking_lines(words, cluster.after, cluster.places_after)
+    head = [f"{in_chosen_language(supposed_heading(table))}.", *_other_regulations(words, answer)]
+    return ShortAnswer(head, rows, [*counts, *words.foot()], noun=both("đơn vị", "on the list"))
+
+
+def _other_regulations(words: Wording, answer: Supposition) -> Iterator[str]:
+    """Yield each regulation that the scenario applies in place of another."""
+
+    def name(code: str, status: str) -> str:
+        rules = words.ledger.regulations.by_id(code)
+        remarks = listed(
+            "an official text" if rules.paper and rules.is_shipped else "the office's own",
+            rules.paper and rules.paper.example and "an example, not a real document",
+            rules.paper and rules.paper.unwritten and "a template, as the office has no document",
+        )
+        remarks = "drafted for this ledger, not an official text" if rules.construction else remarks
+        remarks = listed(remarks, status != rules.status and "no longer in force on that day")
+        title = rules.id if rules.is_shipped else f"«{rules.title}»"
+        return f"{title} ({in_chosen_language(both(status, remarks))})"
+
+    for unit in {unit.after.regulation: unit for unit in answer.units}.values():
+        was, would = unit.before, unit.after
+        if was.regulation != would.regulation:
+            yield tr(
+                "Xét theo quy định {supposed} thay cho {actual}",
+                supposed=name(would.regulation, would.regulation_status),
+                actual=name(was.regulation, was.regulation_status),
+            )
+
+
+def _affected_lines(words: Wording, events: Sequence[Affected]) -> Iterator[str]:
+    recorded = words.ledger.journal.chosen([event.position for event in events])
+    views = {view.position: view for view in views_at(words.ledger, recorded, words.cut)}
+    for event in events:
+        yield from words.event(views[event.position])
+        yield f"    → {with_names(words, event.why)}"

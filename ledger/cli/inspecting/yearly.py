@@ -1,0 +1,240 @@
+"""Commands about the working year: its duties, their secret address, findings and signals."""
+
+import secrets
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from hashlib import sha256
+from typing import Annotated
+
+import typer
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
+from ledger.cli.console import say, say_file, say_json, tr
+from ledger.cli.inspecting.wording import Wording, cited, day_named, listed, named
+from ledger.cli.opening import (
+    As,
+    AsOf,
+    Cluster,
+    Json,
+    Season,
+    ValidOn,
+    actor,
+    day,
+    moment,
+    opened,
+    recording,
+)
+from ledger.cli.screen import All, ShortAnswer, say_lines
+from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.code_names import names_of
+from ledger.questions.organising.directory import season_in_words
+from ledger.questions.plain_words import for_officials
+from ledger.questions.quotations import in_figures
+from ledger.questions.working_year import calendar as calendars
+from ledger.questions.working_year.calendar import Calendar, DutyFinding, DutyTold, Findings
+from ledger.questions.working_year.finding_kinds import KINDS
+from ledger.questions.working_year.harm import (
+    by_harm,
+    findings_said,
+    first_to_see,
+    kind_of,
+    topic_name,
+    topic_of,
+)
+from ledger.questions.working_year.ics_feed import ics, ledger_mark
+from ledger.rulebook.regulation import Regulation
+from ledger.settings import Settings
+
+SECRET_BYTES = 32
+_FEW_FINDINGS = 5
+"""Up to so many findings are told one by one, even without `--all`."""
+
+
+def register(app: typer.Typer) -> None:
+    """Add the commands."""
+    app.command("calendar")(calendar_command)
+    app.command("findings")(findings_command)
+    app.command("calendar-address")(address_command)
+
+
+def calendar_command(
+    season: Season,
+    cluster: Cluster,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    ics_: Annotated[
+        bool, typer.Option("--ics", help="In lịch dạng iCalendar, cho chương trình lịch.")
+    ] = False,
+) -> None:
+    """Lịch nghĩa vụ của cụm, khối: hạn, trạng thái, trách nhiệm, việc nào đã đáp ứng."""
+    with opened() as ledger:
+        answer = calendars.calendar(
+            ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on)
+        )
+        rules = ledger.regulations.by_id(answer.regulation)
+        if ics_:
+            say_file(ics(answer, ledger_mark(ledger), rules).decode())
+        elif json:
+            say_json(answer)
+        else:
+            say_lines(_calendar_lines(Wording(ledger, answer, season), answer, rules))
+
+
+def _calendar_lines(words: Wording, answer: Calendar, rules: Regulation) -> Iterator[str]:
+    yield listed(
+        _scope(words, answer, f"{answer.name} ({answer.cluster})"),
+        answer.conference_on and tr("hội nghị tổng kết {day}", day=answer.conference_on),
+        answer.ended_on and tr("giải thể sau ngày {day}", day=answer.ended_on),
+    )
+    yield from (words.regulation(), "")
+    yield from (_duty_row(duty, rules) for duty in answer.duties)
+    yield from ("", *words.foot())
+
+
+def _duty_row(duty: DutyTold, rules: Regulation) -> str:
+    role = in_chosen_language(
+        both(duty.owed_by.role_name, named(duty.owed_by.role, names_of(Role)))
+    )
+    facts = listed(
+        tr("{duty} của {unit}: {state}" if duty.unit else "{duty}: {state}",
+           duty=duty.name, unit=duty.unit, state=duty.state_said),
+        duty.done_on and not duty.day_assumed and tr("làm ngày {day}", day=duty.done_on),
+        duty.note and in_chosen_language(duty.note),
+        tr("việc của {body}", body=listed(role, duty.owed_by.code, between=" ")),
+    )  # fmt: skip
+    due = day_named(duty.due) if duty.due else "—"
+    return f"{due:>10}  {facts}{cited(rules.cite(duty.clause), duty.done_by)}"
+
+
+def _scope(words: Wording, answer: Calendar | Findings, place: str | None) -> str:
+    season = both(
+        season_in_words(words.ledger, answer.season, "năm" if place else "Năm"),
+        f"{'season' if place else 'Season'} {answer.season}",
+    )
+    scope = tr("{season}, xét ngày {day}", season=season, day=answer.on)
+    return listed(place, scope, between=", ")
+
+
+def findings_command(
+    season: Season,
+    cluster: Annotated[str | None, typer.Option("--cluster", help="Mã cụm, khối.")] = None,
+    unit: Annotated[str | None, typer.Option("--unit", help="Mã đơn vị.")] = None,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    *,
+    whole: All = False,
+) -> None:
+    """Những việc chưa đúng quy định trong năm, của một cụm, khối, hoặc của một đơn vị."""
+    at, on = moment(as_of), day(valid_on)
+    with opened() as ledger:
+        if cluster is not None:
+            answer = calendars.findings_of_cluster(ledger, season, cluster, as_of=at, valid_on=on)
+        elif unit is not None:
+            answer = calendars.findings_of_unit(ledger, season, unit, as_of=at, valid_on=on)
+        else:
+            answer = calendars.findings_of_season(ledger, season, as_of=at, valid_on=on)
+        if json:
+            say_json(answer)
+        else:
+            findings_layout(Wording(ledger, answer, season), answer, whole=whole).print(whole=whole)
+
+
+def findings_layout(words: Wording, answer: Findings, *, whole: bool) -> ShortAnswer:
+    """Return the most harmful findings by topic, a count by kind, and what is not recorded.
+
+    `whole`: with every topic and every finding.
+    """
+    rules = words.ledger.regulations.by_id(answer.regulation)
+    findings = calendars.borne_out(answer.findings)
+    topics = {} if whole else first_to_see(findings)
+    for finding in by_harm(findings) if whole else ():
+        topics.setdefault(topic_of(finding), []).append(finding)
+    one_by_one = whole or sum(map(len, topics.values())) <= _FEW_FINDINGS
+    rows = []
+    for code, alike in topics.items():
+        places = _places(words, (finding.unit or finding.cluster for finding in alike))
+        topic = listed(in_chosen_language(topic_name(code) or code), places, between=": ")
+        lines = [f"{in_chosen_language(in_figures(len(alike))):>4}  {topic}"]
+        lines += (_finding_row(words, finding, rules) for finding in alike if one_by_one)
+        rows.append("\n".join(lines))
+    counts = Counter(kind_of(finding).code for finding in findings)
+    kinds = (
+        tr("{kind} {count}", kind=kind.name, count=in_figures(counts[kind.code])).lower()
+        for kind in KINDS
+        if counts[kind.code]
+    )
+    summary = tr(
+        "Tất cả {count} phát hiện, đã khắc phục {cured}. Theo loại: {kinds}.",
+        count=in_figures(len(findings)), kinds=listed(*kinds),
+        cured=in_figures(sum(finding.cured_on is not None for finding in findings)),
+    )  # fmt: skip
+    steps = calendars.unrecorded_steps(answer.findings)
+    unrecorded = [
+        tr("{cluster}. {steps}.", cluster=words.name(code) or tr("Các cụm, khối"), steps=says)
+        for code, says in steps.items()
+    ]
+    if duties := calendars.unrecorded_duties_said(answer.unrecorded_duties):
+        unrecorded.append(f"{in_chosen_language(duties)}.")
+    heading = findings_said(findings)
+    if unrecorded and not findings:
+        heading = tr("{heading}, ngoài những việc chưa ghi", heading=heading)
+    scope = _scope(words, answer, _places(words, [answer.cluster or answer.unit]))
+    foot = [summary if findings else "", *unrecorded, *words.foot()]
+    return ShortAnswer(
+        [heading, scope, words.regulation()], rows, foot, noun=tr("nhóm phát hiện"),
+        abridged=bool(rows),
+    )  # fmt: skip
+
+
+def _finding_row(words: Wording, finding: DutyFinding, rules: Regulation) -> str:
+    says = both(
+        for_officials(finding.says, words.names), words.names.within(prefer_english(finding.says))
+    )
+    unit = finding.unit and words.name(finding.unit)
+    facts = listed(
+        in_chosen_language(says) + cited(rules.cite(finding.clause), finding.positions),
+        finding.rule and tr("cách hiểu {rule}", rule=finding.rule),
+        finding.cured_on
+        and tr("đã khắc phục ngày {day}", day=finding.cured_on) + cited(None, finding.cured_by),
+    )
+    about = unit if unit and unit not in facts else ""
+    place = listed(finding.cluster or tr("các cụm, khối"), about, between=", ")
+    return f"      · {day_named(finding.arose_on)}  {place}: {facts}"
+
+
+def _places(words: Wording, codes: Iterable[str | None]) -> str:
+    """Return the names of one or two places; of more, the first and a count."""
+    places = [words.name(code) for code in dict.fromkeys(codes) if code]
+    if places[2:]:
+        return tr("{first} và {count} nơi khác", first=places[0], count=len(places) - 1)
+    return ", ".join(places)
+
+
+def address_command(
+    season: Season,
+    cluster: Cluster,
+    by: As,
+    label: Annotated[str | None, typer.Option(help="Ghi chú: lịch này ai dùng.")] = None,
+    at: Annotated[
+        str, typer.Option("--at", help="Địa chỉ gốc của sổ cái; bỏ trống là THIDUA_PUBLIC_URL.")
+    ] = "",
+) -> None:
+    """Cấp địa chỉ bí mật để theo dõi lịch nghĩa vụ bằng chương trình lịch.
+
+    Mã bí mật chỉ in ra một lần ở đây; sổ cái chỉ giữ mã băm của nó. Thu hồi bằng việc
+    calendar.revoke-address với mã băm được in ra.
+    """
+    secret = secrets.token_urlsafe(SECRET_BYTES)
+    mark = sha256(secret.encode()).hexdigest()
+    action = ACTIONS["calendar.issue-address"]
+    body = action.body.model_validate({"secret_sha256": mark, "label": label})
+    with recording() as ledger:
+        put(ledger, action.name, {"season": season, "cluster": cluster}, body, by=actor(by, ledger))
+    at = at or Settings().public_url or ""
+    say(f"{at.rstrip('/')}/calendars/{season}/{cluster}/{secret}.ics")
+    say(f"Mã băm, dùng khi thu hồi: {mark}")

@@ -1,0 +1,1 @@
+"""The commands of whoever runs a ledger, or many."""

@@ -1,0 +1,343 @@
+"""Commands for the owner of the database and the operator of the service.
+
+Migrate, erasure, init, appoint-admin, start, serve, token.
+"""
+
+import sys
+from contextlib import closing, suppress
+from datetime import date, datetime
+from shlex import quote
+from typing import Annotated
+
+import typer
+
+from ledger import demo
+from ledger.accounts.local_accounts import LOCAL
+from ledger.acts.correcting.copied_texts import missed_copies
+from ledger.aggregates.body import BodyKind
+from ledger.aggregates.council import Level
+from ledger.cli.console import say
+from ledger.cli.opening import day, recording
+from ledger.cli.operating.first_sign_in import address_lines, how_to_sign_in
+from ledger.cli.pasting import pasteable
+from ledger.cli.writing import name_and_value, role
+from ledger.demo.seeding import share_loaded
+from ledger.english.phrases import phrase
+from ledger.importing.season_files import init
+from ledger.importing.season_files.founding import appoint_administrator
+from ledger.journal.erasure import reapply
+from ledger.kernel.bilingual import both, joined, prefer_english
+from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.values import DocumentRef
+from ledger.ledger import DATABASE_AWAY, Ledger
+from ledger.operations.bootstrap import (
+    Addresses,
+    CannotRun,
+    addresses,
+    keyring,
+    open_ledger,
+    owned,
+    promises,
+    upgrade,
+)
+from ledger.operations.bootstrap.keys import has_brought_keys
+from ledger.operations.bootstrap.opening import configured
+from ledger.operations.database_checks import is_office, refuse_many
+from ledger.operations.first_start.address import forget_used, new_address
+from ledger.proofs.signing.keys import origin_of
+from ledger.questions.organising.accounts import started_by_page
+from ledger.settings import FIRST_START, Settings, office_data_directory
+
+erasure = typer.Typer(help="Lệnh xóa theo luật.", no_args_is_help=True)
+_WORKER = (sys.executable, "-m", "ledger.cli.worker")
+
+
+def register(app: typer.Typer) -> None:
+    """Add the commands."""
+    app.command("migrate")(migrate_command)
+    app.add_typer(erasure, name="erasure")
+    app.command("init")(init_command)
+    role.command("appoint-admin")(appoint_command)
+    app.command("start")(start_command)
+    app.command("serve")(serve_command)
+    app.command("token")(token_command)
+
+
+def migrate_command(
+    new_password: Annotated[
+        bool,
+        typer.Option(
+            "--new-password",
+            help="Đặt mật khẩu mới cho vai trò của dịch vụ; dịch vụ đang chạy không phải dừng.",
+        ),
+    ] = False,
+) -> None:
+    """Đưa cơ sở dữ liệu lên cấu trúc mới nhất (theo địa chỉ của chủ sở hữu)."""
+    settings = Settings()
+    with owned(settings) as owner:
+        ran = upgrade(owner, settings, new_password=new_password)
+    if new_password:
+        say("đã đặt mật khẩu mới cho vai trò của dịch vụ")
+    for name in ran:
+        say(name)
+    say("cơ sở dữ liệu đã ở cấu trúc mới nhất")
+
+
+@erasure.command("reapply")
+def erasure_reapply() -> None:
+    """Thi hành lại mọi lệnh xóa, khóa và viết lại các bảng (theo địa chỉ của chủ sở hữu)."""
+    with addresses(Settings(), there=True) as where:
+        say("viết lại các bảng có thể có tên người; bảng đang viết bị khóa cả đọc và ghi", err=True)
+        unfinished = list[str]()
+        again = reapply(where.owner, unfinished.append)
+        with closing(open_ledger(where.owner, None, pool=1)) as ledger:
+            for says in missed_copies(ledger):
+                say(says)
+    say(f"đã xóa lại {again.parts} phần nội dung của sự kiện và {again.names} tên người")
+    if again.accounts:
+        say(f"đã xóa lại {again.accounts} tài khoản đăng nhập")
+    say(
+        "nhật ký WAL còn giữ phần đã xóa đến khi bị ghi đè, thường là trước khi ghi thêm đủ "
+        "max_wal_size (mặc định 1 GB); sổ ít việc thì có thể mất nhiều năm",
+        err=True,
+    )
+    if unfinished:
+        raise CannotRun(unfinished[0])
+
+
+def init_command(  # noqa: PLR0913, PLR0917 — its options
+    who: Annotated[str, typer.Argument(metavar="NGƯỜI:CƠ_QUAN")],
+    council: Annotated[str, typer.Option(help="Mã hội đồng.")] = "HDTDKT",
+    name: Annotated[str | None, typer.Option(help="Tên hội đồng.")] = None,
+    from_day: Annotated[
+        datetime | None, typer.Option("--from", formats=["%Y-%m-%d"], help="Từ ngày nào.")
+    ] = None,
+    level: Annotated[
+        Level, typer.Option(help="Cấp: COMMUNE (xã, phường), CITY (tỉnh), DISTRICT (huyện cũ).")
+    ] = "DISTRICT",
+    body_name: Annotated[str | None, typer.Option(help="Tên cơ quan thường trực.")] = None,
+    clerk: Annotated[bool, typer.Option("--clerk", help="Người đó làm cả Thường trực.")] = False,
+    others: Annotated[
+        list[str] | None,
+        typer.Option("--body", metavar="LOẠI=TÊN", help="Cơ quan khác, như OFFICE=Văn phòng."),
+    ] = None,
+    kept_from: Annotated[
+        datetime | None,
+        typer.Option(
+            formats=["%Y-%m-%d"],
+            help="Dùng sổ từ ngày nào; việc hết hạn trước đó mà chưa ghi không tính là quá hạn.",
+        ),
+    ] = None,
+) -> None:
+    """Mở sổ cái trống: hội đồng, cơ quan thường trực và người quản trị đầu tiên."""
+    person, body = _person_of_body(who)
+    bodies = dict(map(name_and_value, others or ()))
+    if len(bodies.keys() & {*BodyKind}) != len(others or ()):
+        raise typer.BadParameter(
+            both(
+                f"--body nhận mỗi loại một lần: {', '.join(BodyKind)}",
+                f"--body takes each kind once: {', '.join(BodyKind)}",
+            )
+        )
+    with recording(as_owner=True) as ledger:
+        receipt = init(
+            ledger,
+            person=person,
+            body=body,
+            council=council,
+            council_name=name,
+            body_name=body_name,
+            level=level,
+            from_day=day(from_day),
+            is_clerk=clerk,
+            bodies=bodies,
+            kept_from=day(kept_from),
+        )
+        signing_in = how_to_sign_in(ledger, Settings())
+    done = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"
+    says = f"{done}: {len(receipt.events)} sự kiện; {person} là quản trị của {body}"
+    founded = "was founded before" if receipt.again else "is founded"
+    say(both(says, f"The ledger {founded}; {person} is the administrator of {body}."))
+    for line in signing_in:
+        say(line)
+
+
+def appoint_command(
+    who: Annotated[str, typer.Argument(metavar="NGƯỜI:CƠ_QUAN")],
+    reason: Annotated[str, typer.Option(help="Vì sao không người quản trị nào giao được.")],
+    document: Annotated[str | None, typer.Option(help="Theo văn bản nào, như in trên đó.")] = None,
+) -> None:
+    """Chỉ định người quản trị mới (theo địa chỉ của chủ sở hữu); sổ ghi lại việc này."""
+    person, body = _person_of_body(who)
+    paper = DocumentRef(printed=document) if document else None
+    with recording(as_owner=True) as ledger:
+        done = appoint_administrator(
+            ledger, person=person, body=body, reason=reason, document=paper
+        )
+    event = done.events[0].position
+    say(
+        phrase(
+            "sự kiện số {event}: từ hôm nay {person} là quản trị của {body}",
+            event=event, person=person, body=body,
+        )
+    )  # fmt: skip
+    _say_how_to_enter(person, body)
+
+
+def _person_of_body(who: str) -> tuple[str, str]:
+    person, sign, body = who.partition(":")
+    if not sign or not person or not body:
+        raise typer.BadParameter(
+            both(f"«{who}» phải có dạng NGƯỜI:CƠ_QUAN", f"«{who}» must be PERSON:BODY.")
+        )
+    return person, body
+
+
+def _say_how_to_enter(person: str, body: str) -> None:
+    inviting = pasteable("account", "invite", person, "--as", f"{person}:{body}:ADMIN")
+    say(
+        both(
+            f"để người đó đăng nhập trên trang web: {inviting}",
+            f"To let that person sign in to the web pages: {inviting}",
+        )
+    )
+
+
+def start_command() -> None:
+    """Chạy sổ riêng của cơ quan, tách khỏi mùa mẫu; lần đầu in một địa chỉ để mở sổ."""
+    from api.main import serve  # noqa: PLC0415 — only this command needs the web
+
+    given = Settings()
+    named = given.database_url is not None or "data" in given.model_fields_set
+    data = given.data if named else office_data_directory()
+    settings = given.model_copy(
+        update={"data": data, "demo": False, "issuer": given.issuer or LOCAL}
+    )
+    # With an issuer or a public address no other command creates an embedded database.
+    creating = settings.model_copy(update={"issuer": None, "public_url": None})
+    with configured(creating, as_owner=True) as ledger:
+        found = demo.seed_state(ledger)
+    if found in {"BEGUN", "TOLD"}:
+        raise CannotRun(
+            "sổ này có mùa mẫu nên không dùng cho dữ liệu thật được: hãy bỏ THIDUA_DATA và "
+            "DATABASE_URL, hoặc cho chúng trỏ tới một nơi còn trống"
+        )
+    if found == "EMPTY":
+        (data / FIRST_START).touch(0o600)
+
+    def greeting(ledger: Ledger) -> str:
+        how = f"THIDUA_DATA={quote(str(data))} thidua" if named else "thidua --office"
+        kept = f"Dữ liệu nằm trong {data}; lệnh khác cho sổ này bắt đầu bằng «{how}»."
+        if ledger.journal.head()[0]:
+            forget_used(ledger, data)
+            usual = [f"Mở {settings.address} trong trình duyệt để đăng nhập."]
+            return joined("\n", [*(address_lines(ledger, settings) or usual), kept])
+        return (
+            "Sổ còn trống. Mở địa chỉ sau trong trình duyệt để lập sổ. Địa chỉ dùng một lần; đừng "
+            f"đưa cho ai:\n\n    {settings.address}{new_address(data)}\n\n{kept}"
+        )
+
+    raise typer.Exit(serve(settings, greet=greeting, worker=_WORKER))
+
+
+def serve_command() -> None:
+    """Chạy sổ cái tại HOST:PORT; thư mục mới và không có DATABASE_URL thì nạp mùa mẫu trước."""
+    from api.main import serve  # noqa: PLC0415 — only this command needs the web
+
+    settings = Settings()
+
+    def fill(where: Addresses, ledger: Ledger) -> None:
+        forget_used(ledger, settings.data)
+        if settings.database_url is not None and not settings.demo:
+            return
+        ready, origins = (
+            demo.seed_state(ledger),
+            {origin_of(app) for app in keyring(settings).known_apps()},
+        )
+        if ready not in {"EMPTY", "BEGUN"} or (ready == "EMPTY" and is_office(settings, origins)):
+            return
+        if ready == "EMPTY" and has_brought_keys(settings):
+            say(
+                both(
+                    "Không nạp mùa mẫu vì ở đây có sẵn khóa ký, có thể là của cơ quan. Muốn xem "
+                    "mùa "
+                    "mẫu, hãy dùng một thư mục dữ liệu mới (THIDUA_DATA), không kèm khóa.",
+                    "The demo is not loaded, because this directory has signing keys. For the "
+                    "demo, set THIDUA_DATA to a new directory.",
+                ),
+                err=True,
+            )
+            return
+        owner = open_ledger(where.owner, keyring(settings), pool=2, promises=promises(settings))
+        label = in_chosen_language(both("Đang nạp dữ liệu mẫu", "Loading the demo"))
+        bar = typer.progressbar(
+            length=100, label=label, fill_char="█", empty_char="░", show_eta=False, file=sys.stderr
+        )
+
+        def report(loading: date) -> None:
+            bar.update(round(100 * share_loaded(ledger, loading)) - bar.pos)
+
+        with closing(owner), bar:
+            demo.seed(ledger, owner, report)
+            bar.update(100 - bar.pos)
+
+    raise typer.Exit(serve(settings, fill, _greeting, demo.demo_only, _WORKER))
+
+
+def _greeting(ledger: Ledger) -> str:
+    """Return how to come in; a ledger that nobody can administer gets a one-time address."""
+    found = demo.seed_state(ledger)
+    if found == "EMPTY":
+        return both(
+            "Sổ trống: chưa có sự kiện nào. Mở sổ mới bằng «thidua init»; phục hồi một sổ đã có "
+            "thì dừng dịch vụ rồi chạy «thidua restore».",
+            "The ledger is empty. Fill it with «thidua load», or found it with «thidua init». To "
+            "restore a backup, stop the service and run «thidua restore».",
+        )
+    settings = Settings()
+    first_sign_in = address_lines(ledger, settings)
+    if first_sign_in or found != "TOLD":
+        where = settings.public_url or both("địa chỉ trên", "the address above")
+        usual = both(
+            f"Mở {where} trong trình duyệt để đăng nhập.",
+            f"Open {prefer_english(where)} in a browser to sign in.",
+        )
+        programs = both(
+            "Chương trình gọi API với khóa ghi sổ hoặc thẻ truy cập (Authorization: Bearer …) và "
+            "Acting-As: ĐƠN_VỊ:VAI_TRÒ.",
+            "Programs send an acting pass or a token (Authorization: Bearer …), and Acting-As: "
+            "BODY:ROLE.",
+        )
+        return joined("\n", [*(first_sign_in or [usual]), programs])
+    return both(
+        "Mở địa chỉ trên trong trình duyệt để xem dữ liệu mẫu. Dừng bằng Ctrl+C.\n"
+        "Gọi API như một người mẫu: «thidua token p-pa», xem docs/programmer/api.md.",
+        "Open the address above in a browser to see the demo. Stop with Ctrl+C.\n"
+        "To call the API as a demo person: «thidua token p-pa»; see docs/programmer/api.md.",
+    )
+
+
+def token_command(
+    person: Annotated[str, typer.Argument(metavar="NGƯỜI")],
+    others: Annotated[
+        list[str] | None, typer.Argument(metavar="[NGƯỜI]…", help="Thêm người: mỗi thẻ một dòng.")
+    ] = None,
+) -> None:
+    """In một thẻ truy cập của bản trình diễn cho một người."""
+    from api.main import DEMO_ONLY, demo_token  # noqa: PLC0415 — only this needs the web
+
+    settings = Settings()
+    refuse_many(settings)
+    tokens = [demo_token(settings, holder) for holder in (person, *(others or ()))]
+    started = is_own = False
+    if not settings.demo:
+        started = (settings.data / FIRST_START).exists()
+        # A token can be made before there is a ledger.
+        with suppress(CannotRun, *DATABASE_AWAY), configured(settings) as ledger:
+            started = started or started_by_page(ledger)
+            is_own = demo.seed_state(ledger) not in {"EMPTY", "BEGUN", "TOLD"}
+    if started or (is_own and settings.public_url):
+        raise CannotRun(DEMO_ONLY)
+    if is_own:  # `thidua serve` on this machine takes the token, `thidua start` does not
+        say(DEMO_ONLY, err=True)
+    say("\n".join(tokens))

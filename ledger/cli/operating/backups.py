@@ -1,0 +1,563 @@
+"""Commands that back up a whole ledger to one file, and restore it."""
+
+import os
+import shutil
+import stat
+import sys
+import tempfile
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager, nullcontext, suppress
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Annotated, BinaryIO
+
+import psycopg
+import typer
+
+from ledger.audit.evidence.findings import FORKED
+from ledger.cli.console import expect_writable, say, tr
+from ledger.cli.operating.restore_dialogue import (
+    AFTER_LOSS,
+    ask_keys,
+    ask_place,
+    ask_to_go_on,
+    how_to_open,
+    next_command,
+)
+from ledger.english.phrases import phrase
+from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
+from ledger.journal.server.closing import close, reopen
+from ledger.kernel.bilingual import both, joined
+from ledger.kernel.chosen_language import marked, message_of
+from ledger.kernel.durable import Differs, write_once
+from ledger.kernel.system_errors import is_there, why
+from ledger.log.alarm import CannotRun
+from ledger.log.beginning import policy_file
+from ledger.log.restored import restored
+from ledger.operations.backup.archive import (
+    BackupUnusable,
+    PublicKey,
+    Summary,
+    Written,
+    read_summary,
+)
+from ledger.operations.backup.last_backup import note_backup
+from ledger.operations.backup.restoring import (
+    Backup,
+    RestoreResult,
+    checked,
+    migrations_of,
+    restore,
+)
+from ledger.operations.backup.taking import LedgerPlace, new_file, take
+from ledger.operations.bootstrap import (
+    first_log,
+    keyring,
+    log_directory,
+    open_ledger,
+    owned,
+    prepare_restored,
+    signing_app,
+    warn,
+)
+from ledger.operations.bootstrap.keys import keys_on_trial
+from ledger.operations.bootstrap.log import missing_events
+from ledger.operations.bootstrap.verdicts import NotVerified, verify_unattended
+from ledger.operations.database_checks import recorded
+from ledger.operations.hosting.listing import LISTING
+from ledger.operations.hosting.outcomes import note_outcome
+from ledger.operations.successor_log import lost_keys
+from ledger.proofs.signing.keys import (
+    APP,
+    LOG,
+    WITNESS,
+    KeyMissing,
+    Keyring,
+    KeyUnusable,
+    origin_of,
+)
+from ledger.settings import Settings
+
+PIPE = Path("-")
+_LOG_ELSEWHERE = phrase(
+    "nhật ký không nằm trong bản sao lưu này. Nếu nó chạy ở máy khác, hãy chạy «thidua log run» ở "
+    "đó trước khi mở dịch vụ; nó từ chối nếu sổ thiếu điều đã ký, khi đó chạy «thidua log succeed» "
+    "ở máy đó. Nếu sổ cũ còn ghi sau lúc sao lưu, hãy thôi dùng nó và ghi lại những việc đó, kể cả "
+    "lệnh xóa"
+)
+File = Annotated[
+    Path, typer.Argument(metavar="TỆP", help="Tệp sao lưu; - là đầu ra, đầu vào chuẩn.")
+]
+Complete = Annotated[
+    bool,
+    typer.Option(
+        "--complete", help="Bạn chắc chắn sổ cũ đã dừng trước khi sao lưu và không ghi gì sau đó."
+    ),
+]
+WithoutKeys = Annotated[
+    bool, typer.Option("--without-keys", help="Chỉ để xem và kiểm chứng, hoặc khóa đã mất hẳn.")
+]
+
+
+def register(app: typer.Typer) -> None:
+    """Add the commands."""
+    app.command("backup")(backup_command)
+    app.command("restore")(restore_command)
+    app.command("reopen")(reopen_command)
+
+
+def backup_command(
+    file: File,
+    move: Annotated[
+        bool,
+        typer.Option(
+            "--move", help="Chuyển máy: đóng sổ này lại trước, để chỉ bản sao lưu được ghi tiếp."
+        ),
+    ] = False,
+    replace: Annotated[bool, typer.Option("--replace", help="Thay tệp đã có cùng tên.")] = False,
+) -> None:
+    """Sao lưu cả sổ vào một tệp, trong khi mọi người vẫn làm việc; khóa ký phải giữ riêng."""
+    if file != PIPE:
+        expect_writable(file, made=False)
+    settings = Settings()
+    keys = keyring(settings)
+    summary, done = back_up(settings, file, move=move, replace=replace)
+    to_people = file == PIPE
+    last = summary.position
+    written = f"{file}, {done.size} {tr('byte')}, SHA-256 {done.sha256}"
+    say(tr("đã sao lưu đến sự kiện số {n}: {file}", n=last, file=written), err=to_people)
+    say(_reminder(summary, keys), err=to_people)
+    if file != PIPE and file.stat().st_mode & 0o044:
+        say(tr("CHÚ Ý: đĩa này không giữ quyền của tệp, nên người khác cũng đọc được bản sao lưu"))
+    if move:
+        say(
+            tr(
+                "Sổ ở đây đã đóng: chỉ còn xem được. Phục hồi bản này ở nơi mới, đúng một nơi. Nếu "
+                "việc chuyển không thành: hủy bản sao lưu này rồi chạy «thidua reopen»"
+            ),
+            err=to_people,
+        )
+        for says in _to_settle(Settings()):
+            say(says, err=to_people)
+
+
+def _to_settle(settings: Settings) -> Iterator[str]:
+    """Yield what still ties a ledger to the place that it leaves."""
+    if settings.witness is not None:
+        yield phrase(
+            "Sổ vẫn cần nhân chứng của nơi này. Nếu nơi này thôi làm chứng, nơi mới phải chạy "
+            "«thidua log release-witness» sau khi phục hồi"
+        )
+    if settings.reports_url is not None:
+        yield phrase(
+            "Số liệu đã gửi còn ở kho báo cáo chung cho đến lệnh «thidua ledgers remove», hoặc "
+            "«thidua reports dismiss» của chủ kho"
+        )
+
+
+def back_up(
+    settings: Settings, file: Path, *, move: bool = False, replace: bool = False
+) -> tuple[Summary, Written]:
+    """Write a ledger's backup, and note that for its administrator and its operator.
+
+    The ledger is verified first. Unless it passes, no file is replaced, since that may be the last
+    true copy: the backup is written beside it, and then CannotRun is raised.
+    """
+    keys, wanted = keyring(settings), file
+    with owned(settings, there=True) as owner:
+        if missing := missing_events(settings, owner):
+            warn(phrase("CHÚ Ý: cơ sở dữ liệu đang thiếu {missing}", missing=missing))
+            if replace and (held := _events_in(file)) > (recorded(owner) or 0):
+                raise CannotRun(
+                    phrase(
+                        "không thay {file}: tệp đó có đến sự kiện số {held}, mà sổ đang thiếu "
+                        "{missing}. Hãy phục hồi từ tệp đó, hoặc sao lưu vào nơi khác",
+                        file=file,
+                        held=held,
+                        missing=missing,
+                    )
+                )
+        doubt, is_tampered = _verify(settings, owner)
+        if doubt and replace and file.is_file():
+            file = file.with_name(f"{file.name}.unverified-{datetime.now(UTC):%Y%m%dT%H%M%S}")
+        if folder := settings.certificates:
+            with closing(open_ledger(owner, None, pool=1, certificates=folder)) as ledger:
+                ledger.certificates.copy_folder()
+        with _closed(owner) if move else nullcontext(), _written(file, replace=replace) as written:
+            summary, done = take(
+                LedgerPlace(owner, settings.data, keys.folder, settings.shared),
+                written,
+                origin=_origin(keys),
+                keys=_signing(settings, owner, keys),
+                last=move,
+            )
+        if file != wanted or (is_tampered and not move):
+            kept = phrase("không thay {file}, mà ", file=wanted) if file != wanted else ""
+            done_so = phrase("{kept}đã ghi {file} làm chứng cứ", kept=kept, file=file)
+            says = phrase("Vì vậy {done}. Đừng xóa bản sao lưu cũ nào", done=done_so)
+            raise CannotRun(joined(". ", filter(None, [doubt, says])))
+        if doubt:
+            warn(phrase("CHÚ Ý: {doubt}", doubt=doubt))
+        try:
+            note_backup(owner, summary)
+        except psycopg.Error:  # as on a standby; the backup itself is good
+            warn(phrase("cơ sở dữ liệu không cho ghi, nên trang đầu không biết có bản sao lưu này"))
+    note_outcome(settings.data, "backup", f"{done.size} byte", good=True)
+    return summary, done
+
+
+def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
+    """Return why a ledger is not known to be sound, if so, and whether tampering was found."""
+    try:
+        result, tampering = verify_unattended(settings, owner)
+    except NotVerified as reason:
+        cause = message_of(reason)
+        return phrase("chưa kiểm chứng được sổ trước khi sao lưu: {reason}", reason=cause), False
+    if tampering or VerdictFile(settings.log_home).read().failures:
+        return phrase("sổ không qua kiểm chứng; {advice}", advice=WHAT_TO_DO), True
+    if result.code == FORKED and not missing_events(settings, owner):  # the caller tells of those
+        return phrase("sổ không còn là lịch sử mà nhật ký đã ký; xem «thidua verify»"), False
+    return None, False
+
+
+def _events_in(file: Path) -> int:
+    """Return the last position in a backup; 0 if the file is none."""
+    if file.is_file():
+        with suppress(BackupUnusable), file.open("rb") as opened:
+            return read_summary(opened).position
+    return 0
+
+
+def restore_command(
+    file: File,
+    complete: Complete = False,
+    without_keys: WithoutKeys = False,
+    check: Annotated[
+        bool, typer.Option("--check", help="Chỉ kiểm tra tệp đến byte cuối; không phục hồi gì.")
+    ] = False,
+    keys: Annotated[
+        Path | None,
+        typer.Option(
+            "--keys", exists=True, file_okay=False, metavar="THƯ_MỤC", help="Khóa ký đã cất riêng."
+        ),
+    ] = None,
+) -> None:
+    """Phục hồi cả sổ từ tệp sao lưu và khóa đã cất vào nơi còn trống; lệnh hỏi điều còn thiếu."""
+    restore_from(
+        Settings(), file, complete=complete, without_keys=without_keys, check=check,
+        saved_keys=keys, asks=sys.stdin.isatty() and sys.stdout.isatty(),
+    )  # fmt: skip
+
+
+def restore_from(
+    settings: Settings,
+    file: Path,
+    *,
+    complete: bool,
+    without_keys: bool,
+    check: bool = False,
+    saved_keys: Path | None = None,
+    asks: bool = False,
+) -> None:
+    """Restore a ledger to the place that the settings name, and say what is left to do.
+
+    `asks`: somebody is at a terminal, so after a loss the command asks and does what is left.
+    """
+    with open_backup(file) as opened, ExitStack() as held:
+        backup = checked(opened)
+        summary = backup.summary
+        migrations_of(summary)
+        made_at = datetime.fromisoformat(summary.made_at)
+        if check:
+            last = summary.position
+            say(tr("bản sao lưu nguyên vẹn: đến sự kiện số {n}, lúc {at}", n=last, at=made_at))
+            return
+        settings = ask_place(settings) if asks else settings
+        keys, asks = keyring(settings), asks and not (complete or without_keys)
+        lacking = _unmet(keys, backup)
+        waited = bool(lacking) and summary.origin in {*map(origin_of, keys.known_apps())}
+        if asks and lacking and not saved_keys:
+            saved_keys = ask_keys()
+            without_keys = saved_keys is None
+        with keys_on_trial(keys):
+            if is_there(settings.data / LISTING):
+                _expect_same_ledger(settings.data.name, keys, summary)
+            _bring_keys(saved_keys, keys, backup, without_keys=without_keys)
+            if backup.is_dump:  # which does not name its log
+                named = summary.model_copy(update={"origin": _origin(keys)})
+                backup = backup._replace(summary=named)
+            owner = held.enter_context(owned(settings, restores=True))
+            place = LedgerPlace(owner, settings.data, keys.folder, settings.shared)
+            if not ((asks or saved_keys) and _is_restored(settings, owner, summary, waited=waited)):
+                done = restore(place, backup, complete=complete or summary.last, report=_progress)
+                _progress(tr("xong"), end="\n")
+                _say_restored(done, summary.position, made_at)
+                if done.log_elsewhere and not restored(first_log(settings)):
+                    say(_LOG_ELSEWHERE)
+        # A dump names only the application's key.
+        lost = backup.is_dump and not settings.database_url and lost_keys(settings, keys)
+        _go_on(settings, owner, made_at, asks=asks, has_keys=not (lost or _unmet(keys, backup)))
+
+
+def _go_on(
+    settings: Settings, owner: str, made_at: datetime, *, asks: bool, has_keys: bool
+) -> None:
+    """Prepare a restored ledger for work; begin the successor log that it needs, or say how."""
+    left, mark = prepare_restored(owner, settings), restored(first_log(settings))
+    keyless = not has_keys and lost_keys(settings, keyring(settings)) - {APP}
+    behind = not left and (mark or keyless or missing_events(settings, owner))
+    if behind and asks:
+        ask_to_go_on(settings, owner, made_at, lost_key=not has_keys)
+        return
+    if mark:
+        say(mark.says())
+    if left:
+        says = phrase("Sổ đã phục hồi trọn vẹn; còn một việc trước khi mở dịch vụ")
+        raise CannotRun(joined(": ", [says, marked(left)]))
+    if not has_keys:
+        say(
+            tr("Tìm được khóa thì chạy lại kèm --keys THƯ_MỤC. Lệnh sau chỉ dùng khi khóa mất hẳn.")
+        )
+        say(next_command(settings, owner, AFTER_LOSS if behind else "keys recover"))
+    elif behind:
+        say(next_command(settings, owner))
+    if not settings.database_url:
+        say(how_to_open(settings, owner))
+
+
+def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_keys: bool) -> None:
+    """Copy saved keys in, if they are the backup's. KeyUnusable names each missing one."""
+    folder = source / "keys" if source and (source / "keys").is_dir() else source
+    saved = Keyring(folder, keys.given, keys.origin) if folder else keys
+    if (lacking := _unmet(saved, backup)) and not without_keys:
+        raise KeyUnusable(
+            phrase(
+                "thiếu khóa ký {lacking}. Chưa ghi gì; hãy chép khóa từ nơi giữ riêng vào đúng chỗ "
+                "rồi chạy lại, hoặc thêm --keys THƯ_MỤC. Chỉ cần xem và kiểm chứng, hoặc khóa đã "
+                "mất hẳn, thì thêm --without-keys",
+                lacking=lacking,
+            )
+        )
+    is_nameless = backup.is_dump and not any(backup.signers.values())  # a later key may be ours
+    if _are_foreign(keys, backup) and not (is_nameless and without_keys):
+        raise _other_keys(keys)
+    if folder and _are_foreign(saved, backup):
+        say(tr("không dùng khóa trong {folder}: đó là khóa của sổ khác", folder=folder))
+    elif folder:
+        try:
+            keys.copy_from(folder)
+        except Differs:
+            raise _other_keys(keys) from None
+    if not keys.known_apps():
+        keys.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+        apps = {k: f"{app.text()}\n".encode() for k, app in backup.signers.items() if app}
+        write_once({keys.folder / f"{APP}-{k}.vkey": vkey for k, vkey in apps.items()})
+        for key in (vkey.decode().strip() for vkey in apps.values()):
+            say(tr("khóa công khai lấy từ tệp này; hãy so với bản đã cất: {key}", key=key))
+
+
+def _other_keys(keys: Keyring) -> KeyUnusable:
+    return KeyUnusable(
+        phrase(
+            "trong {folder} đã có khóa khác, và khóa không bao giờ bị ghi đè. Chưa phục hồi gì. "
+            "Nếu đó là sổ trống vừa mở bằng «thidua start»: hãy dừng nó, đổi tên cả thư mục dữ "
+            "liệu của nó, rồi chạy lại",
+            folder=keys.folder,
+        )
+    )
+
+
+def _are_foreign(keys: Keyring, backup: Backup) -> bool:
+    """Say whether there are application keys, and all are another ledger's."""
+    apps, origin = keys.known_apps(), backup.summary.origin
+    origins = {origin, *(origin_of(app) for app in backup.signers.values() if app)}
+    is_own = any(app.key_id.hex() in backup.signers or origin_of(app) in origins for app in apps)
+    return bool(apps and (origin or backup.signers)) and not is_own
+
+
+def _is_restored(settings: Settings, owner: str, summary: Summary, *, waited: bool) -> bool:
+    """Say whether this backup is here already, and `waited` for keys or waits for its new log."""
+    mark = restored(first_log(settings))
+    is_same = mark.made_at == summary.made_at if mark else waited
+    return is_same and recorded(owner) == summary.position
+
+
+def _say_restored(done: RestoreResult, position: int, made_at: datetime) -> None:
+    """Say what was restored, and where it may differ from the ledger that was lost."""
+    say(
+        tr(
+            "đã phục hồi đến sự kiện số {position}, theo bản sao lưu lúc {at}; đã thi hành lại các "
+            "lệnh xóa có trong sổ: {parts} phần nội dung, {names} tên người, {accounts} tài khoản",
+            position=position,
+            at=made_at,
+            **done.erased._asdict(),
+        )
+    )
+    if any(done.erased):
+        say(tr("phần vừa xóa lại còn trong tệp dữ liệu cho đến khi chạy «thidua erasure reapply»"))
+    if done.absent:
+        say(
+            tr(
+                "CHÚ Ý: tệp này không có các bảng {tables}, nên nội dung của chúng KHÔNG được phục "
+                "hồi. Có bản sao lưu đầy đủ thì hãy phục hồi bản đó vào nơi khác",
+                tables=", ".join(done.absent),
+            )
+        )
+    if done.rights_in_doubt:
+        say(
+            tr(
+                "vai trò, mật khẩu, khóa đọc số liệu, khóa ghi sổ bị thu hồi sau lúc sao lưu nay "
+                "lại dùng được; trước khi mở dịch vụ, hãy thu hồi lại (xem «thidua role end», "
+                "«thidua reading-pass list», «thidua acting-pass list»)"
+            )
+        )
+    if done.kept_log:
+        say(tr("nhật ký có sẵn trong thư mục dữ liệu được giữ nguyên, không thay bằng bản sao lưu"))
+
+
+def reopen_command() -> None:
+    """Mở lại sổ đã đóng bằng «thidua backup --move», khi việc chuyển đi không thành."""
+    settings = Settings()
+    with owned(settings, there=True) as owner:
+        opened = reopen(owner)
+    if not opened:
+        say("sổ không đóng; không có gì thay đổi")
+        return
+    say("sổ đã mở lại, ghi tiếp được; hãy hủy bản sao lưu chuyển máy, không phục hồi nó ở đâu nữa")
+
+
+@contextmanager
+def _closed(owner: str) -> Iterator[None]:
+    """Close the ledger; open it again only if the block fails.
+
+    If the process is killed, the ledger stays closed. Then the same command continues, or `thidua
+    reopen` opens it.
+    """
+    closed = close(owner)
+    try:
+        yield
+    except BaseException:
+        if closed:
+            reopen(owner)
+        raise
+
+
+def _reminder(summary: Summary, keys: Keyring) -> str:
+    if not summary.keys:
+        return phrase("Ở đây không có khóa ký nào; khóa ở máy khác phải được sao lưu riêng")
+    names = ", ".join(f"{key.which}.key ({key.vkey.partition('+')[0]})" for key in summary.keys)
+    says = phrase(
+        "Khóa ký KHÔNG nằm trong tệp này. Muốn ghi tiếp sau khi phục hồi cần có: {names}. Hãy giữ "
+        "bản sao của các khóa đó ở nơi khác, tách khỏi bản sao lưu này",
+        names=names,
+    )
+    lost = [str(keys.file(key.which)) for key in _lacking(keys, summary)]
+    warning = phrase("{reminder}. CHÚ Ý: ở đây đang thiếu {files}", reminder=says, files=lost)
+    return warning if lost else says
+
+
+def _signing(settings: Settings, owner: str, keys: Keyring) -> tuple[PublicKey, ...]:
+    """Return the public keys that a restored ledger will need, even without private keys here.
+
+    Those of lost keys are known from other files: the public keys that were stored when they signed
+    here.
+    """
+    found = {key.which: key.vkey for key in _needed(keys)}
+    if (app := signing_app(owner, keys)) is not None:
+        found[APP] = app.text()
+    if is_there(policy_file(log_directory(settings))):  # otherwise they belong to another machine
+        for which in (LOG, WITNESS):
+            file = keys.folder / f"{which}.vkey"
+            if which not in found and is_there(file):
+                found[which] = file.read_text("utf-8").strip()
+    order = (APP, LOG, WITNESS)
+    return tuple(PublicKey(which=which, vkey=found[which]) for which in order if which in found)
+
+
+def _needed(keys: Keyring) -> tuple[PublicKey, ...]:
+    found = []
+    for which, given in ((APP, keys.app), (LOG, keys.log), (WITNESS, keys.witness)):
+        with suppress(KeyMissing):
+            found.append(PublicKey(which=which, vkey=given().vkey))
+    return tuple(found)
+
+
+def _expect_same_ledger(name: str, keys: Keyring, summary: Summary) -> None:
+    """Refuse another ledger's backup for one of many, whose keys and log must stay. CannotRun."""
+    here = {origin_of(app) for app in keys.known_apps()}
+    if here and summary.origin and summary.origin not in here:
+        raise CannotRun(
+            phrase(
+                "đây là bản sao lưu của một sổ khác: tệp thuộc nhật ký {origin}, còn khóa của sổ "
+                "«{name}» thuộc {own}. Chưa ghi gì; hãy chọn đúng tệp. Muốn nhận sổ kia dưới tên "
+                "này thì tên phải còn trống («thidua ledgers remove {name}»), và --keys phải là "
+                "khóa của sổ kia",
+                origin=summary.origin,
+                name=name,
+                own=min(here),
+            )
+        )
+
+
+def _unmet(keys: Keyring, backup: Backup) -> str:
+    """Name the keys that a backup needs and that are not here; empty if there is none.
+
+    The application's key may have been replaced since; the old one is stored next to the new one.
+    """
+    here = {key.which for key in _needed(keys)}
+    lacking = {k.which: "+".join(k.vkey.split("+")[:2]) for k in _lacking(keys, backup.summary)}
+    if backup.is_dump and (APP not in here or _are_foreign(keys, backup)):
+        lacking[APP] = ", ".join(sorted(backup.signers)) or phrase("ứng dụng")
+    files = []
+    for which, name in lacking.items():
+        other = phrase("; đang có một khóa khác") if which in here else ""
+        files.append(phrase("{file} (khóa {k}{other})", file=keys.file(which), k=name, other=other))
+    return joined(", ", files)
+
+
+def _lacking(keys: Keyring, summary: Summary) -> list[PublicKey]:
+    """Return the keys that a ledger needs and that are missing here."""
+    known = {key.vkey for key in _needed(keys)}
+    known |= {key.vkey for key in (*keys.former(), *keys.waiting())}
+    return [key for key in summary.keys if key.vkey not in known]
+
+
+def _origin(keys: Keyring) -> str | None:
+    return next((origin_of(app) for app in keys.known_apps()), None)
+
+
+@contextmanager
+def _written(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
+    if file == PIPE:
+        with suppress(OSError):  # the file is another account's, or its disk keeps no modes
+            if stat.S_ISREG(os.fstat(output := sys.stdout.fileno()).st_mode):
+                os.fchmod(output, 0o600)  # the shell made it, usually readable by everybody
+        yield sys.stdout.buffer
+        sys.stdout.buffer.flush()
+    else:
+        with new_file(file.absolute(), replace=replace) as opened:
+            yield opened
+
+
+@contextmanager
+def open_backup(file: Path) -> Iterator[BinaryIO]:
+    """Yield a backup; if it comes through a pipe, it is stored first and checked to its end."""
+    if file == PIPE:
+        with tempfile.TemporaryFile(prefix="thidua-") as kept:
+            shutil.copyfileobj(sys.stdin.buffer, kept, 1 << 20)
+            yield kept
+        return
+    try:
+        opened = file.open("rb")
+    except OSError as error:
+        raise CannotRun(
+            both(f"không đọc được {file}: {why(error)}", f"Cannot read {file}: {error.strerror}.")
+        ) from None
+    with opened:
+        yield opened
+
+
+def _progress(part: str, end: str = "") -> None:
+    if sys.stderr.isatty():
+        sys.stderr.write(f"\r{tr('đang phục hồi')} {part:<30}{end}")
+        sys.stderr.flush()

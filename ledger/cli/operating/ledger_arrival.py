@@ -1,0 +1,113 @@
+"""What the command line does for a ledger that is new here, has moved here, or is restored."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
+from pathlib import Path
+
+from ledger.cli.console import complain, say
+from ledger.cli.operating.backups import restore_from
+from ledger.journal.server.embedded import ServerUnavailable
+from ledger.ledger import DATABASE_AWAY
+from ledger.log.alarm import CannotRun
+from ledger.log.guard import LedgerBehind
+from ledger.log.restored import restored
+from ledger.operations.bootstrap import first_log, keyring
+from ledger.operations.bootstrap.log import missing_events, refuse_behind
+from ledger.operations.database_checks import recorded
+from ledger.operations.hosting.adding import add_ledger
+from ledger.operations.hosting.inheriting import VARIABLES
+from ledger.operations.hosting.listing import LISTING
+from ledger.operations.hosting.moving import bring_keys, database_again
+from ledger.operations.hosting.oversight import admit
+from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.state import state_of
+from ledger.operations.troubles import trouble_of
+from ledger.proofs.signing.keys import KeyUnusable
+from ledger.settings import Settings
+
+
+def restore_ledger(
+    opened: Register,
+    name: str,
+    file: Path,
+    *,
+    keys: Path | None = None,
+    host: str | None = None,
+    own: dict[str, str] | None = None,
+    complete: bool = False,
+    without_keys: bool = False,
+) -> None:
+    """Restore a listed ledger's database, or with `keys` take in a ledger that is not listed.
+
+    LedgerBehind: it is restored, but is known to lack events and so records nothing.
+    """
+
+    def restore(settings: Settings) -> None:
+        with _with_keys(opened, keys, settings) if keys else nullcontext():
+            restore_from(settings, file, complete=complete, without_keys=without_keys)
+
+    if name not in opened.names():
+        if keys is None:
+            raise CannotRun(f"chưa có sổ «{name}»: sổ chuyển đến cần --keys, thư mục khóa ký")
+        add_ledger(opened, name, host=host, own=own or {}, fill=restore)
+    elif keys is not None:
+        raise CannotRun(
+            f"đã có sổ «{name}», với khóa của nó: bỏ --keys để phục hồi chính sổ đó; muốn nhận "
+            f"sổ khác dưới tên này thì chạy «thidua ledgers remove {name}» trước"
+        )
+    else:
+        expect_as_listed(opened, name, host, own or {})
+        with database_again(opened, name) as settings:
+            if recorded(str(settings.database_url)):
+                raise CannotRun(
+                    f"sổ «{name}» còn cơ sở dữ liệu, và không bao giờ bị phục hồi đè lên. Chưa ghi "
+                    "gì; nếu nó đã hỏng, hãy đổi tên nó rồi chạy lại: ALTER DATABASE "
+                    f"{opened.listing(name).database} RENAME TO TÊN_KHÁC"
+                )
+            restore(settings)
+    settings = opened.settings_of(name)
+    way_on = (
+        f"Sổ «{name}» chỉ mở lại sau lệnh «thidua --ledger {name} log succeed --as "
+        "NGƯỜI:CƠ_QUAN:ADMIN --reason LÝ_DO --document VĂN_BẢN»"
+    )
+    if missing := missing_events(settings, str(settings.database_url)):
+        admit_new(opened, name)
+        state_of(opened, name)  # so that a running service watches it
+        raise LedgerBehind(f"đã phục hồi, nhưng thiếu {missing}. {way_on}")
+    if restored(first_log(settings)):
+        say(way_on)
+    elif not without_keys:  # a witness elsewhere may know more than the files here
+        refuse_behind(settings, str(settings.database_url), keyring(settings))
+
+
+@contextmanager
+def _with_keys(opened: Register, keys: Path, settings: Settings) -> Iterator[None]:
+    """Copy a ledger's keys in. An error about them names the source, since the copy is deleted."""
+    bring_keys(opened, keys, settings)
+    try:
+        yield
+    except KeyUnusable as error:
+        says = str(error).replace(str(keyring(settings).folder), str(keys))
+        says = says.replace("--without-keys", "--without-keys vào «thidua ledgers restore»")
+        raise KeyUnusable(f"{says}. Sổ đã thay khóa thì --keys phải là bản cất sau đó") from None
+
+
+def expect_as_listed(opened: Register, name: str, host: str | None, own: dict[str, str]) -> None:
+    """Raise CannotRun if a host or a setting is not the one in the ledger's listing."""
+    listing = opened.listing(name)
+    if (host and host.lower() != listing.host) or not own.items() <= listing.own.items():
+        raise CannotRun(
+            f"đã có sổ «{name}» tại {listing.host}; muốn đổi tên miền hay thiết lập của nó thì sửa "
+            f"tệp {opened.directory / name / LISTING}"
+        )
+
+
+def admit_new(opened: Register, name: str) -> None:
+    """Admit a ledger to the shared reporting database, if there is one; it stays if that fails."""
+    admitted = [each.name for each in opened.listings() if each.own.get(VARIABLES["reports_url"])]
+    if opened.service.reports_owner_url is not None or (admitted and name not in admitted):
+        try:
+            say(f"Sổ «{name}» {admit(opened, name)}.")
+        except (CannotRun, ServerUnavailable, *DATABASE_AWAY) as error:
+            why = opened.service.without_secrets(trouble_of(error))
+            complain(f"chưa vào được kho báo cáo ({why}): hãy chạy «thidua ledgers reports {name}»")

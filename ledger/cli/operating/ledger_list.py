@@ -1,0 +1,59 @@
+"""`thidua ledgers list`: the state of each ledger."""
+
+from collections.abc import Iterator
+from datetime import UTC, datetime
+
+import typer
+
+from ledger.cli.console import say
+from ledger.cli.operating.each_ledger import (
+    Names,
+    chosen_names,
+    existing_register,
+    sum_up,
+)
+from ledger.kernel.values import viet_moment
+from ledger.operations.hosting.needs import REMEDIES, needs_of
+from ledger.operations.hosting.outcomes import LastRun
+from ledger.operations.hosting.state import STAGES, LedgerState, states_of
+
+commands = typer.Typer()
+
+
+@commands.command("list")
+def list_command(names: Names = None) -> None:
+    """Liệt kê các sổ: tình trạng, lần sao lưu, kiểm chứng và làm chứng gần nhất."""
+    with existing_register() as opened:
+        chosen, failed = chosen_names(opened, names), []
+        for state in states_of(opened, chosen):
+            say("\n    ".join(_lines(state)))
+            needs = [*needs_of(state, datetime.now(UTC))]
+            for need in needs:
+                if not (remedy := REMEDIES[need.kind]).grave:
+                    cause = f": {need.says}" if need.kind == "REPORTS_STALE" else ""
+                    say(f"    CHÚ Ý: {remedy.says}{cause}")
+            if any(REMEDIES[need.kind].grave for need in needs):
+                failed.append(state.name)
+    sum_up(chosen, failed)
+
+
+def _lines(state: LedgerState) -> Iterator[str]:
+    yield "  ".join(filter(None, (state.name, state.address, state.stage and STAGES[state.stage])))
+    yield from (f"LỖI: {fault}" for fault in state.faults)
+    witness = "chưa có"
+    if cosigner := state.last_witness:
+        who = "tại chỗ" if cosigner.here else cosigner.called or cosigner.name
+        witness = f"{viet_moment(cosigner.at)}, {who}"
+    yield (
+        f"sao lưu: {_told(state.last_backup)} · kiểm chứng: {_told(state.last_verification)} · "
+        f"làm chứng: {witness}"
+    )
+
+
+def _told(outcome: LastRun | None) -> str:
+    if outcome is None:
+        return "chưa có"
+    if outcome.good:
+        return viet_moment(outcome.at)
+    before = f"; lần tốt gần nhất {viet_moment(outcome.last_good)}" if outcome.last_good else ""
+    return f"LỖI lúc {viet_moment(outcome.at)} ({outcome.says}{before})"

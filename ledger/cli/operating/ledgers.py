@@ -1,0 +1,192 @@
+"""`thidua ledgers`: the commands for the operator of many ledgers."""
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from ledger.cli.console import content_of, say
+from ledger.cli.operating import ledger_backups, ledger_list
+from ledger.cli.operating.backups import Complete, File, WithoutKeys
+from ledger.cli.operating.each_ledger import (
+    Names,
+    chosen_names,
+    existing_register,
+    for_each,
+    register_for,
+)
+from ledger.cli.operating.ledger_arrival import (
+    admit_new,
+    expect_as_listed,
+    restore_ledger,
+)
+from ledger.exports.reporting.access import NO_OWNER
+from ledger.log.alarm import CannotRun
+from ledger.log.appointment import Appointment
+from ledger.operations.bootstrap import ensure_read_models, keyring, owned, upgrade
+from ledger.operations.bootstrap.read_check import configured_read_check
+from ledger.operations.first_start.address import new_address
+from ledger.operations.hosting.adding import add_ledger
+from ledger.operations.hosting.inheriting import shared_secrets
+from ledger.operations.hosting.listing import LISTING, REMOVED
+from ledger.operations.hosting.moving import remove_ledger
+from ledger.operations.hosting.oversight import admit, appoint, have_witnessed
+from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.state import STAGES, state_of
+from ledger.settings import Settings
+
+__all__ = ["existing_register", "register"]
+
+ledgers = typer.Typer(help="Nhiều sổ trên một dịch vụ (THIDUA_LEDGERS).", no_args_is_help=True)
+ledgers.add_typer(ledger_list.commands)
+ledgers.add_typer(ledger_backups.commands)
+Name = Annotated[str, typer.Argument(metavar="TÊN", help="Tên sổ, như phuong-ha-dong.")]
+Host = Annotated[
+    str | None,
+    typer.Option(metavar="TÊN_MIỀN", help="Bỏ trống: TÊN, rồi tên miền trong THIDUA_PUBLIC_URL."),
+]
+Own = Annotated[
+    list[str] | None,
+    typer.Option("--set", metavar="BIẾN=GIÁ_TRỊ", help="Thiết lập riêng, như THIDUA_MAIL_FROM=…"),
+]
+
+
+def register(app: typer.Typer) -> None:
+    """Add the commands."""
+    app.add_typer(ledgers, name="ledgers")
+
+
+@ledgers.command("add")
+def add_command(name: Name, host: Host = None, own: Own = None) -> None:
+    """Lập một sổ mới và in địa chỉ dùng một lần cho người quản trị đầu tiên của nó.
+
+    Chạy lại khi sổ còn trống thì in địa chỉ mới; địa chỉ cũ hết dùng được.
+    """
+    given = _own(own)
+    with register_for(name, host) as opened:
+        if name in opened.names():
+            expect_as_listed(opened, name, host, given)
+            state = state_of(opened, name)
+            if state.stage != "EMPTY":
+                how = "; ".join(state.faults) if state.stage is None else STAGES[state.stage]
+                raise CannotRun(f"đã có sổ «{name}» ({how}): hãy chọn tên khác")
+            settings = opened.settings_of(name)
+            say(f"Sổ «{name}» đã có và còn trống; địa chỉ in lần trước hết dùng được.")
+        else:
+            settings = add_ledger(opened, name, host=host, own=given)
+            say(f"Đã lập sổ «{name}», nhật ký {keyring(settings).app().origin}.")
+        say(
+            "Trao địa chỉ sau cho người quản trị đầu tiên của sổ. Địa chỉ dùng một lần; đừng đưa "
+            f"cho ai khác:\n\n    {settings.address}{new_address(settings.data)}\n"
+        )
+        _say_what_to_keep(opened, name)
+        admit_new(opened, name)
+
+
+def _own(given: list[str] | None) -> dict[str, str]:
+    parts = [each.partition("=") for each in given or []]
+    if not all(variable and sign for variable, sign, _ in parts):
+        raise typer.BadParameter("--set phải có dạng BIẾN=GIÁ_TRỊ")
+    return {variable: value for variable, _, value in parts}
+
+
+def _say_what_to_keep(opened: Register, name: str) -> None:
+    settings = opened.settings_of(name)
+    say(
+        f"Hãy cất khóa ({keyring(settings).folder}) bằng «thidua ledgers save-keys THƯ_MỤC». "
+        f"Lệnh khác cho sổ này bắt đầu bằng «thidua --ledger {name}»."
+    )
+    if shared := shared_secrets(opened.service, settings):
+        say(f"Sổ này dùng chung với các sổ khác: {', '.join(shared)}.")
+
+
+@ledgers.command("migrate")
+def migrate_command(names: Names = None) -> None:
+    """Đưa cơ sở dữ liệu và bảng đọc của các sổ lên cấu trúc mới nhất."""
+
+    def migrate(settings: Settings) -> tuple[bool, str]:
+        with owned(settings, there=True) as owner:
+            ran = upgrade(owner, settings)
+            # Or the ledger's first visitor would wait for it.
+            ensure_read_models(owner, configured_read_check(settings))
+        return True, f"đã chạy {', '.join(ran)}" if ran else "đã ở cấu trúc mới nhất"
+
+    with existing_register() as opened:
+        for_each(opened, chosen_names(opened, names), migrate)
+
+
+@ledgers.command("witness")
+def witness_command(
+    invitation: Annotated[
+        Path,
+        typer.Argument(
+            metavar="LỜI_MỜI", help="Tệp do «thidua witness --invite» in; - là đầu vào chuẩn."
+        ),
+    ],
+) -> None:
+    """Đặt một nhân chứng cho mọi sổ, kể cả các sổ lập sau; không phải khởi động lại dịch vụ."""
+    appointment = Appointment.parse(content_of(invitation), str(invitation))
+    with existing_register() as opened:
+        appoint(opened, appointment)
+        whose = "độc lập với" if appointment.independent else "cũng là"
+        say(f"Nhân chứng của {appointment.called}; các trang ghi đó {whose} nơi vận hành sổ.")
+        for_each(opened, opened.names(), lambda settings: (True, have_witnessed(settings)))
+
+
+@ledgers.command("reports")
+def reports_command(names: Names = None) -> None:
+    """Cho các sổ chỗ trong kho báo cáo chung; sổ nào đồng ý thì số liệu của sổ đó mới sang."""
+    with existing_register() as opened:
+        if opened.service.reports_owner_url is None:
+            raise CannotRun(NO_OWNER)
+        for_each(opened, chosen_names(opened, names), lambda s: (True, admit(opened, s.data.name)))
+
+
+@ledgers.command("restore")
+def restore_command(
+    name: Name,
+    file: File,
+    keys: Annotated[
+        Path | None,
+        typer.Option(
+            metavar="THƯ_MỤC", exists=True, file_okay=False, help="Khóa ký của sổ chuyển đến."
+        ),
+    ] = None,
+    host: Host = None,
+    own: Own = None,
+    complete: Complete = False,
+    without_keys: WithoutKeys = False,
+) -> None:
+    """Nhận một sổ chuyển đến từ tệp sao lưu của nó, hoặc phục hồi một sổ đã mất cơ sở dữ liệu."""
+    given = _own(own)
+    with register_for(name, host) as opened:
+        restore_ledger(
+            opened,
+            name,
+            file,
+            keys=keys,
+            host=host,
+            own=given,
+            complete=complete,
+            without_keys=without_keys,
+        )
+        say(f"Sổ «{name}» ở địa chỉ {opened.settings_of(name).address}")
+        _say_what_to_keep(opened, name)
+        admit_new(opened, name)
+
+
+@ledgers.command("remove")
+def remove_command(
+    name: Name,
+    anyway: Annotated[
+        bool, typer.Option("--anyway", help="Kể cả khi sổ đang dùng hoặc bị hỏng.")
+    ] = False,
+) -> None:
+    """Đưa một sổ đã chuyển đi, hoặc còn trống, ra khỏi danh sách và kho báo cáo chung."""
+    with existing_register() as opened:
+        for note in remove_ledger(opened, name, anyway=anyway):
+            say(note)
+    say(
+        f"Đã đưa sổ «{name}» ra khỏi danh sách. Cơ sở dữ liệu, khóa và nhật ký của nó còn nguyên; "
+        f"muốn đưa trở lại thì đổi tên {opened.directory / name / REMOVED} thành {LISTING}."
+    )

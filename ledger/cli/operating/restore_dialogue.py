@@ -1,0 +1,167 @@
+"""What `thidua restore` asks on a terminal, and the command that it prints in place of that."""
+
+import shlex
+from contextlib import closing, suppress
+from datetime import datetime
+from pathlib import Path
+
+import typer
+
+from ledger import demo
+from ledger.accounts.local_accounts import known_as, local_accounts, person_called
+from ledger.acts.administering.log import administrators
+from ledger.cli.console import say, tr
+from ledger.cli.language import is_english
+from ledger.cli.operating.first_sign_in import how_to_sign_in
+from ledger.cli.operating.log import say_new_key
+from ledger.cli.pasting import pasteable, program_name
+from ledger.english.phrases import phrase
+from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import joined
+from ledger.kernel.chosen_language import as_recorded
+from ledger.kernel.system_errors import is_there
+from ledger.kernel.values import DocumentRef
+from ledger.operations.bootstrap import addresses, keyring, open_ledger
+from ledger.operations.hosting.listing import LISTING
+from ledger.operations.successor_log import succeed
+from ledger.settings import Settings, office_data_directory
+
+AFTER_LOSS = "log succeed --lost-key"
+_REASON = phrase("Phục hồi sổ từ bản sao lưu")
+_NO_PAPER = phrase("Bản sao lưu, không có văn bản riêng")
+_AGREES = dict.fromkeys(("có", "co", "c", "yes", "y"), True)
+_AGREES |= dict.fromkeys(("không", "khong", "k", "no", "n"), False)
+
+
+def ask_place(settings: Settings) -> Settings:
+    """Return the settings to restore with. If they name no place, `start` would look elsewhere."""
+    named = settings.database_url is not None or "data" in settings.model_fields_set
+    if named or not _agrees(tr("Đây là sổ của cơ quan, vẫn mở bằng «thidua start»?")):
+        return settings
+    return settings.model_copy(update={"data": office_data_directory()})
+
+
+def ask_keys() -> Path | None:
+    """Return the folder of the saved keys, quoted or not; None: they are lost."""
+    while True:
+        typed = _ask(tr("Thư mục khóa (keys) đã cất riêng nằm ở đâu? (Mất hẳn thì gõ «mất»)"))
+        if known_as(typed) in {"mất", "mat", "lost"}:
+            return None
+        readings = [typed]
+        with suppress(ValueError):
+            readings.append(" ".join(shlex.split(typed)))
+        for reading in readings:
+            with suppress(RuntimeError):  # an unknown ~user
+                if (folder := Path(reading).expanduser()).is_dir():
+                    return folder
+        say(tr("Không có thư mục đó. Hãy gõ lại, hoặc bấm Ctrl+C để thôi."))
+
+
+def ask_to_go_on(
+    settings: Settings, owner: str, made_at: datetime, *, lost_key: bool = False
+) -> None:
+    """Say what may be lost, and begin the successor log in the name of an administrator."""
+    say(
+        tr(
+            "\nNhững gì ghi sau {at} không có trong bản này: phải ghi lại theo văn bản, trước hết "
+            "là các lệnh xóa theo luật.\nSổ chỉ được ghi ở một nơi. Nếu chỉ thử phục hồi, hoặc máy "
+            "cũ còn chạy được (khi đó dùng «thidua backup TỆP --move» ở máy cũ), hãy trả lời "
+            "«không».",
+            at=made_at,
+        )
+    )
+    admins, begun = _administrators(owner), None
+    try:
+        if not admins or not _agrees(tr("Từ nay ghi tiếp sổ ở máy này?")):
+            return
+        by = _ask_who(admins)
+        reason = _ask(tr("Vì sao phải phục hồi?"), as_recorded(_REASON))
+        paper = DocumentRef(printed=_ask(tr("Theo văn bản nào?"), as_recorded(_NO_PAPER)))
+        with addresses(settings, there=True) as where:
+            keys = keyring(settings)
+            begun = succeed(
+                settings, where, keys, by=by, reason=reason, document=paper, lost_key=lost_key
+            )
+    finally:
+        if begun is None:
+            again = tr("Chạy lại lệnh vừa rồi để trả lời lại.")
+            say(f"\n{tr('Sổ đã phục hồi nhưng chưa ghi tiếp được.')} {again}")
+            say(next_command(settings, owner, AFTER_LOSS if lost_key else "log succeed"))
+    say(tr("\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {at}.", at=begun.position))
+    say_new_key(settings, lost_key=lost_key)
+    say(tr("\nSổ đã ghi tiếp được. {how}", how=how_to_open(settings, owner)))
+
+
+def how_to_open(settings: Settings, owner: str) -> str:
+    """Return where a restored ledger is, and the command that serves it."""
+    with closing(open_ledger(owner, None, pool=1)) as ledger:
+        verb = "serve" if demo.seed_state(ledger) in {"BEGUN", "TOLD"} else "start"
+        lines = how_to_sign_in(ledger, settings)
+    if settings.database_url:
+        return joined("\n", [*lines, phrase("Hãy mở lại dịch vụ.")])
+    is_usual = settings.data == office_data_directory()
+    aside = "" if is_usual else phrase(", nên phải gõ cả THIDUA_DATA")
+    place = phrase("Sổ nằm trong {folder}{aside}. Mở sổ bằng:", folder=settings.data, aside=aside)
+    return joined("\n", [*lines, place, f"  {_command(settings, verb)}"])
+
+
+def next_command(settings: Settings, owner: str, command: str = "log succeed") -> str:
+    """Return the command that lets the ledger record again, in full, for each administrator."""
+    actors = [f"{login}:{by.body}:ADMIN" for by, login in _administrators(owner).items()]
+    words = [*["--lang", "en"] * is_english(), *command.split()]
+    why = "--reason", as_recorded(_REASON), "--document", as_recorded(_NO_PAPER)
+    heading = phrase("Lệnh để ghi tiếp (sửa lý do, văn bản cho đúng):")
+    actors = actors or [tr("NGƯỜI:CƠ_QUAN:ADMIN")]
+    return joined("\n  ", [heading, *(_command(settings, *words, "--as", a, *why) for a in actors)])
+
+
+def _administrators(owner: str) -> dict[Actor, str]:
+    """Return today's administrators with their logins; with the code where `--as` needs that."""
+    with closing(open_ledger(owner, None, pool=1)) as ledger:
+        logins = {
+            person: account.name
+            for person, account in local_accounts(ledger).items()
+            if account.name and person_called(ledger, account.name) == person
+        }
+        return {by: logins.get(by.person, by.person) for by in administrators(ledger)}
+
+
+def _ask_who(admins: dict[Actor, str]) -> Actor:
+    while True:
+        say(tr("Người quản trị của sổ: {logins}.", logins=[*dict.fromkeys(admins.values())]))
+        typed = known_as(_ask(tr("Tên đăng nhập của bạn?")))
+        for by, login in admins.items():
+            if typed == known_as(login):
+                return by
+        say(tr("Đó không phải tên đăng nhập của một người quản trị."))
+
+
+def _command(settings: Settings, *words: str) -> str:
+    """Return a command for the restored ledger, whose place may have been asked."""
+    if is_there(settings.data / LISTING):
+        return pasteable(*words, ledger=settings.data.name)
+    if settings.database_url is None and settings.data == office_data_directory():
+        return f"{program_name()} {'' if words == ('start',) else '--office '}{shlex.join(words)}"
+    return pasteable(*words, data=None if settings.database_url else settings.data)
+
+
+def _agrees(question: str) -> bool:
+    while (answer := _AGREES.get(known_as(_ask(f"{question} ({tr('có/không')})")))) is None:
+        say(tr("Hãy gõ «có» hoặc «không»."))
+    return answer
+
+
+def _ask(question: str, default: str = "") -> str:
+    with suppress(ImportError):
+        import readline  # noqa: PLC0415 — importing it gives `input` the arrow keys
+
+        readline.set_auto_history(False)
+        for setting in ("input-meta on", "output-meta on", "convert-meta off"):
+            readline.parse_and_bind(f"set {setting}")  # Vietnamese letters in any locale
+    prompt = f"{question} (Enter: «{default}») " if default else f"{question} "
+    while True:
+        try:
+            if (answer := input(prompt).strip() or default) and answer.isprintable():
+                return answer
+        except EOFError:
+            raise typer.Abort from None

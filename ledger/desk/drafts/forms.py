@@ -1,0 +1,283 @@
+"""Forms (phiếu việc): what people typed for an act that is not recorded yet.
+
+A form is stored at each step, exactly as it was typed, so that neither an error nor a restart loses
+any of it. The command id under which it is recorded comes from its id and its version: confirming
+twice records once, and a form that was changed after «Back» is another command.
+
+Once a form is recorded, what was typed is in the ledger, and the form only remembers where.
+"""
+
+import json
+import secrets
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import date, datetime
+from hashlib import sha256
+from typing import Any, Literal, NamedTuple, Self
+
+from ledger.journal.clock import DOUBTED
+from ledger.journal.statements import Write
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import VIETNAM
+from ledger.ledger import Ledger
+
+KEPT_DAYS = 30
+"""So long after its last change a form is removed."""
+SHARED_DAYS = 180
+"""So long after its last change, and after the last day of its season, a shared form is removed."""
+
+OVERRULED = "_overruled"
+"""The field that says what was overruled in the file that filled a form. No page can change it."""
+BESIDE_TABLE = "_table"
+"""In the place of a form that only holds files beside an uploaded table, and goes with it."""
+
+Typed = Sequence[tuple[str, str]]
+"""Names of fields and what was typed there, in the order of the form."""
+
+Marks = Sequence[str]
+"""What identifies the events that an act would record, see `ledger.acts.rehearsal`."""
+
+COLUMNS = (
+    "id, person, body, role, act, place, typed, version, changed, recorded, opened, marks, notices,"
+    " owner"
+)
+_KEEP = (
+    "insert into desk.forms (id, person, body, role, act, place, typed, opened)"  # noqa: S608 — constants
+    " values (%s, %s, %s, %s, %s, %s::jsonb, %s::jsonb, %s)"
+    " on conflict (id) do update set typed = excluded.typed, place = excluded.place,"
+    " opened = greatest(desk.forms.opened, excluded.opened),"
+    " version = desk.forms.version + ((desk.forms.typed, desk.forms.place)"
+    " is distinct from (excluded.typed, excluded.place))::int, changed = clock_timestamp(),"
+    " person = excluded.person, body = excluded.body, role = excluded.role"
+    " where (desk.forms.person = excluded.person or desk.forms.owner is not null)"
+    " and desk.forms.recorded is null"
+    f" returning {COLUMNS}"
+)
+_IS_TYPED = f"place ->> '{BESIDE_TABLE}' is null"
+_KEPT = (
+    f"(changed > clock_timestamp() - case when owner is null then interval '{KEPT_DAYS} days'"  # noqa: S608
+    f" else interval '{SHARED_DAYS} days' end"
+    " or owner is not null and exists (select from reading.season s"
+    f" where s.season = place ->> 'season' and s.ends_on > current_date - {SHARED_DAYS}))"
+    f" and ({_IS_TYPED} or id in (select id from desk.office_files))"
+)
+CLEAR = f"delete from desk.forms where not ({_KEPT}) and not {DOUBTED}"  # noqa: S608 — constants
+"""Removes forms whose time is over. It runs whenever anybody signs in, or works on a form."""
+_UNTIL = (
+    "select greatest(coalesce(%s::date, current_date), max(ends_on)) + %s"
+    " from reading.season where season = %s"
+)
+_ONE = (
+    f"select {COLUMNS} from desk.forms where id = %s"  # noqa: S608 — constants
+    f" and (person = %s or owner = any(%s)) and {_KEPT} and {_IS_TYPED}"
+)
+_WAITING = (
+    f"select {COLUMNS} from desk.forms where recorded is null and {_IS_TYPED}"  # noqa: S608
+    " and (person = %s and owner is null or owner = any(%s)) order by changed desc"
+)
+_SHOWN = (
+    "update desk.forms set marks = %s,"  # noqa: S608 — constants
+    " version = version + (marks is not null and marks <> %s)::int"
+    f" where id = %s and version = %s and recorded is null returning {COLUMNS}"
+)
+_HAND_OVER = (
+    "update desk.forms set person = %s, version = version + 1, changed = clock_timestamp()"
+    " where person = %s and owner is null and recorded is null and body || ':' || role = any(%s)"
+)
+_RECORDED = "select desk.record_form(%s, %s, %s, %s, %s)"
+_REMEMBER = (
+    "insert into desk.saves (form, n, field, typed, page, person)"
+    " select id, 0, '_recorded', %s, '', '' from desk.forms where id = %s on conflict do nothing"
+)
+_REMEMBERED = "select true from desk.saves where form = %s and field = '_recorded' and typed = %s"
+_SAVES_GONE = "delete from desk.saves where form = %s"
+
+
+class _ErasedAuthor(Actor):
+    """The last author of a shared form, whose code an erasure has removed."""
+
+    person: Literal[""]
+
+
+class Form(NamedTuple):
+    """A form of one person, in one role."""
+
+    id: str
+    by: Actor
+    act: str
+    place: Mapping[str, str]
+    """What the act concerns: the names in its path."""
+    typed: Typed
+    version: int
+    changed: datetime
+    recorded: int | None
+    opened: int = 0
+    """The last position of the ledger when the form was opened: what its author saw then."""
+    marks: Marks | None = None
+    """What identifies the events that the check page showed last."""
+    notices: Sequence[str] = ()
+    """Remarks for the author that came with the recorded events."""
+    owner: str | None = None
+    """Who shares it, see `ledger.desk.drafts.shared`; None: it is its author's own."""
+
+    @property
+    def command(self) -> str:
+        """Return the command id under which it is recorded."""
+        return f"desk-{self.id}-{self.version}"
+
+    @property
+    def rulings(self) -> list[str]:
+        """Return in Vietnamese what was overruled in the file that filled it."""
+        return [says for name, says in self.typed if name == OVERRULED and says]
+
+    @classmethod
+    def of(cls, row: Sequence[Any]) -> Self:
+        """Return the form in a row."""
+        id, person, body, role, act, place, typed, *rest = row  # noqa: A001 — the word that fits
+        by = (Actor if person else _ErasedAuthor)(person=person, body=body, role=Role(role))
+        return cls(id, by, act, place, [(n, v) for n, v in typed], *rest)
+
+
+def keep(
+    ledger: Ledger,
+    *,
+    by: Actor,
+    act: str,
+    place: Mapping[str, str],
+    typed: Iterable[tuple[str, str]],
+    id: str | None = None,  # noqa: A002 — the word that fits
+    opened: int = 0,
+) -> Form:
+    """Store what was typed; without an id, or if that form is recorded already, as a new form."""
+    fields = json.dumps(dict(place)), json.dumps([*typed])
+    given = (by.person, by.body, by.role.value, act, *fields, opened)
+    with ledger.glancing() as connection:
+        connection.execute(CLEAR)
+        row = connection.execute(_KEEP, (id or new_id(), *given)).fetchone()
+        if row is None:
+            row = connection.execute(_KEEP, (new_id(), *given)).fetchone()
+    if row is None:
+        raise RuntimeError("a new form was not stored")
+    return Form.of(row)
+
+
+def stored(ledger: Ledger, form: Form) -> Form:
+    """Store a form of one person as it is, and return it with its present version."""
+    return keep(ledger, by=form.by, act=form.act, place=form.place, typed=form.typed, id=form.id)
+
+
+def form(
+    ledger: Ledger,
+    id: str,  # noqa: A002 — the word that fits
+    person: str,
+    owners: Sequence[str] = (),
+) -> Form | None:
+    """Return a form of a person, or of bodies and clusters that share it; None: there is none."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_ONE, (id, person, [*owners])).fetchone()
+    return None if row is None else Form.of(row)
+
+
+def waiting(ledger: Ledger, person: str, owners: Sequence[str] = ()) -> list[Form]:
+    """Return the forms that are not recorded yet; the last one changed comes first.
+
+    They are a person's own, and those that bodies and clusters share.
+    """
+    with ledger.glancing() as connection:
+        connection.execute(CLEAR)
+        return [Form.of(row) for row in connection.execute(_WAITING, (person, [*owners]))]
+
+
+def kept_until(ledger: Ledger, form: Form) -> date:
+    """Return the last day on which a shared form is kept, if nobody changes it from now on."""
+    last = form.changed.astimezone(VIETNAM).date() if form.id else None
+    with ledger.glancing() as connection:
+        given = (last, SHARED_DAYS - 1, form.place.get("season"))
+        [(day,)] = connection.execute(_UNTIL, given)
+    kept: date = day
+    return kept
+
+
+def remove(ledger: Ledger, form: Form) -> None:
+    """Remove a form that is not wanted any more, with its files."""
+    with ledger.glancing() as connection:
+        connection.execute("delete from desk.forms where id = %s", (form.id,))
+
+
+def shown(ledger: Ledger, form: Form, marks: Marks) -> Form | None:
+    """Remember which events the check page shows; None if the form was changed meanwhile.
+
+    The version goes up if these are others than before, so an older page cannot confirm them.
+    """
+    with ledger.glancing() as connection:
+        given = ([*marks], [*marks], form.id, form.version)
+        row = connection.execute(_SHOWN, given).fetchone()
+    return None if row is None else Form.of(row)
+
+
+def recording(form: Form) -> list[Write]:
+    """Return what the transaction that records a form writes besides: its mark, and its files.
+
+    The act is refused as a conflict if the form was changed or recorded since it was read.
+    """
+    return [(_RECORDED, (form.id, form.version, *_author(form)))]
+
+
+def remember_content(ledger: Ledger, form: Form) -> None:
+    """Keep a digest of what was typed in a form that has just been recorded."""
+    with ledger.glancing() as connection:
+        connection.execute(_REMEMBER, ([_digest(form.typed)], form.id))
+
+
+def was_recorded_with(ledger: Ledger, form: Form, typed: Typed) -> bool:
+    """Tell whether a form was recorded with just this content, so that saving it adds nothing."""
+    with ledger.glancing() as connection:
+        return bool(connection.execute(_REMEMBERED, (form.id, [_digest(typed)])).fetchone())
+
+
+def _digest(typed: Typed) -> str:
+    """Return a digest of what a person typed, without the fields that the desk adds."""
+    own = [
+        (name, value)
+        for name, value in typed
+        if value and not name.startswith("_") and not name.endswith(("._", "seen"))
+    ]
+    return sha256(json.dumps(sorted(own)).encode()).hexdigest()
+
+
+def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] = ()) -> None:
+    """Remember what a form recorded, if that was not written with it, and remarks for its author.
+
+    If the service stops before this, sending the form again gets the first result and comes here.
+    """
+    with ledger.glancing() as connection:
+        connection.execute(
+            "update desk.forms set recorded = coalesce(recorded, %s), typed = '[]', notices = %s,"
+            " person = %s, body = %s, role = %s where id = %s and version = %s",
+            (position, [*notices], *_author(form), form.id, form.version),
+        )
+        connection.execute(_SAVES_GONE, (form.id,))
+
+
+def passing_on(person: str, successor: str, roles: Sequence[tuple[str, Role]]) -> Write:
+    """Return the statement that gives a successor a person's own drafts in roles of bodies."""
+    return _HAND_OVER, (successor, person, [f"{body}:{role.value}" for body, role in roles])
+
+
+def _author(form: Form) -> tuple[str, str, str]:
+    return form.by.person, form.by.body, form.by.role.value
+
+
+def with_values(typed: Typed, values: Mapping[str, str]) -> Typed:
+    """Return the fields with some values put in, replacing what was typed there."""
+    return [*((name, value) for name, value in typed if name not in values), *values.items()]
+
+
+def new_id() -> str:
+    """Return an id that nobody can guess."""
+    return secrets.token_hex(8)
+
+
+def already_recorded(ledger: Ledger, by: Actor, command: str) -> tuple[AnyRecorded, ...]:
+    """Return what a person has recorded by sending a form; nothing if it was not sent yet."""
+    return ledger.journal.of_command(by.person, command)

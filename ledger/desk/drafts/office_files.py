@@ -1,0 +1,217 @@
+"""Spreadsheets that offices send (tệp của cơ quan), kept while a form is filled in from them.
+
+What somebody says about a file, such as the mark before decimals, counts for this file only. What
+a column means is remembered for the next file of the same office.
+
+Number formats are not remembered, because they depend on the program that saved the file. Waiting
+files are in no backup. Erasing any name deletes them all, since they may contain it. A file that is
+recorded as a document's copy is kept for good, and cannot be erased.
+"""
+
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from ledger.desk.drafts.forms import BESIDE_TABLE, CLEAR, COLUMNS, Form, new_id
+from ledger.journal.clock import DOUBTED
+from ledger.kernel.actors import Actor, Role
+from ledger.ledger import Ledger
+
+KEPT_DAYS = 7
+"""So long after it was sent a file is removed."""
+TAKEN_BY = "_taken_by"
+"""The key, in a file's answers, of the form that records the whole file."""
+FORM = "_form"
+"""The key, in a file's answers, of the form that it filled last."""
+SUPPOSED = "_supposed"
+"""The key, in a file's answers, of the notice on assumed values."""
+PLANNED = "_planned"
+"""The key, in a file's answers, of the form of its latest planned correction or revision."""
+
+_COLUMNS = "id, person, body, role, act, place, name, content, answers, meanings, sent"
+_CLEAR = (
+    f"delete from desk.office_files where sent < clock_timestamp() - interval '{KEPT_DAYS} days'"  # noqa: S608 — constants
+    f" and not {DOUBTED}"
+)
+_KEEP = (
+    "insert into desk.office_files (id, person, body, role, act, place, name, content, meanings,"
+    " answers) values (%s, %s, %s, %s, %s, %s::jsonb, %s, %s, %s::jsonb, %s::jsonb)"
+)
+_FOUND = f"select {_COLUMNS} from desk.office_files where id = %s and person = %s"  # noqa: S608
+_IN_FORM = (
+    f"select {_COLUMNS} from desk.office_files"  # noqa: S608 — constants
+    " where exists (select from unnest(%s::text[]) key where answers ->> key = %s)"
+)
+_EXPLAINED = "update desk.office_files set answers = %s::jsonb, meanings = %s::jsonb where id = %s"
+_WITH_KEY = (
+    "select id, name, answers ->> %(key)s, exists (select from desk.forms f"  # noqa: S608 — constants
+    f" where f.id = answers ->> '{TAKEN_BY}' and f.recorded is not null) from desk.office_files"
+    " where (person, body, role) = (%(person)s, %(body)s, %(role)s) and answers ? %(key)s"
+    f" and sent > clock_timestamp() - interval '{KEPT_DAYS} days' order by sent"
+)
+_RECORDED_SINCE = (
+    f"select {COLUMNS} from desk.forms where person = %s and act = any(%s)"  # noqa: S608
+    " and recorded is not null and changed > (select sent from desk.office_files where id = %s)"
+)
+_TAKEN = (
+    "update desk.office_files f set act = %(act)s, place = %(place)s::jsonb, meanings = (select"
+    " coalesce(jsonb_object_agg(heading, means), '{}') from desk.column_meanings m"
+    " where m.body = f.body and m.act = %(act)s) where id = %(id)s"
+)
+_LAST = (
+    "select id from desk.office_files where person = %s"
+    " and sent > clock_timestamp() - interval '1 hour' order by sent desc limit 1"
+)
+_KNOWN = "select heading, means from desk.column_meanings where body = %s and act = %s"
+_REMEMBER = (
+    "insert into desk.column_meanings (body, act, heading, means, person)"
+    " values (%s, %s, %s, %s, %s) on conflict (body, act, heading)"
+    " do update set means = excluded.means, person = excluded.person, at = clock_timestamp()"
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class OfficeFile:
+    """A file with what its author said about it; `place` is what the act concerns."""
+
+    id: str
+    by: Actor
+    act: str
+    place: Mapping[str, str]
+    name: str
+    content: bytes
+    answers: Mapping[str, str]
+    meanings: Mapping[str, str]
+    """Columns by the plain words of their headings."""
+    sent: datetime
+
+    def holder(self, act: str) -> Form:
+        """Return the form that holds the signed papers of an act while the file is previewed."""
+        return Form(self.id, self.by, act, {BESIDE_TABLE: self.id}, (), 0, self.sent, None)
+
+
+def known_meanings(ledger: Ledger, by: Actor, act: str) -> dict[str, str]:
+    """Return what an office has said that the headings in its files for an act mean."""
+    with ledger.glancing() as connection:
+        return dict(connection.execute(_KNOWN, (by.body, act)).fetchall())
+
+
+def keep_file(
+    ledger: Ledger,
+    *,
+    by: Actor,
+    act: str,
+    place: Mapping[str, str],
+    name: str,
+    content: bytes,
+    answers: Mapping[str, str] = {},
+) -> str:
+    """Store a file, with what its office said about such columns before; return its id."""
+    id_, known = new_id(), known_meanings(ledger, by, act)
+    with ledger.glancing() as connection:
+        connection.execute(_CLEAR)
+        where, meanings, said = (json.dumps(dict(one)) for one in (place, known, answers))
+        given = (act, where, name, content, meanings, said)
+        connection.execute(_KEEP, (id_, by.person, by.body, by.role.value, *given))
+    return id_
+
+
+def office_file(ledger: Ledger, id: str, by: Actor) -> OfficeFile | None:  # noqa: A002
+    """Return a file that somebody sent in a role; None: there is none, or its days are over."""
+    with ledger.glancing() as connection:
+        connection.execute(_CLEAR)
+        row = connection.execute(_FOUND, (id, by.person)).fetchone()
+    return file if row and (file := _file_of(row)).by == by else None
+
+
+def _file_of(row: Sequence[Any]) -> OfficeFile:
+    id_, person, body, role, act, place, name, content, answers, meanings, sent = row
+    sender = Actor(person=person, body=body, role=Role(role))
+    return OfficeFile(
+        id=id_, by=sender, act=act, place=place, name=name, content=bytes(content),
+        answers=answers, meanings=meanings, sent=sent,
+    )  # fmt: skip
+
+
+def files_with(ledger: Ledger, by: Actor, key: str) -> list[tuple[str, str, str, bool]]:
+    """Return somebody's files with a key: id, name, `answers[key]`, and whether it is recorded."""
+    with ledger.glancing() as connection:
+        return connection.execute(_WITH_KEY, by.model_dump(mode="json") | {"key": key}).fetchall()
+
+
+def forms_recorded_since(ledger: Ledger, by: Actor, acts: Sequence[str], file: str) -> list[Form]:
+    """Return the forms of some acts that somebody has recorded since a file was sent."""
+    with ledger.glancing() as connection:
+        return [
+            Form.of(row) for row in connection.execute(_RECORDED_SINCE, (by.person, acts, file))
+        ]
+
+
+def file_at_hand(ledger: Ledger, by: Actor) -> OfficeFile | None:
+    """Return the last file that somebody sent within the hour, unless a form has taken it."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_LAST, (by.person,)).fetchone()
+    file = office_file(ledger, row[0], by) if row else None
+    return file if file and not file.answers.get(TAKEN_BY) else None
+
+
+def unfinished_file(ledger: Ledger, by: Actor) -> OfficeFile | None:
+    """Return somebody's last file that has more to record after a correction or a revision."""
+    files = (office_file(ledger, id_, by) for id_, *_ in reversed(files_with(ledger, by, PLANNED)))
+    return next((file for file in files if file and not file.answers.get(TAKEN_BY)), None)
+
+
+def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -> None:
+    """Give a file its act and place, with what its office said about such columns before."""
+    with ledger.glancing() as connection:
+        connection.execute(_TAKEN, {"id": id_, "act": act, "place": json.dumps(dict(place))})
+
+
+def supposed_in(ledger: Ledger, form: str) -> list[str]:
+    """Return the notices on what was assumed in the files that filled a form."""
+    with ledger.glancing() as connection:
+        rows = connection.execute(
+            "select distinct answers ->> %(says)s::text from desk.office_files"
+            " where answers ->> %(key)s::text = %(form)s order by 1",
+            {"says": SUPPOSED, "key": TAKEN_BY, "form": form},
+        )
+        return [says for (says,) in rows if says]
+
+
+def files_in(ledger: Ledger, form: str, keys: Sequence[str]) -> list[OfficeFile]:
+    """Return the files, whoever sent them, that name a form under one of some keys."""
+    with ledger.glancing() as connection:
+        return [*map(_file_of, connection.execute(_IN_FORM, ([*keys], form)).fetchall())]
+
+
+def release_files(ledger: Ledger, form: str) -> None:
+    """Let the files that filled a form wait again, since another takes their place in it."""
+    with ledger.glancing() as connection:
+        connection.execute(
+            "update desk.office_files set answers = answers - %(key)s::text"
+            " where answers ->> %(key)s::text = %(form)s",
+            {"key": TAKEN_BY, "form": form},
+        )
+
+
+def explain(
+    ledger: Ledger, file: OfficeFile, answers: Mapping[str, str], meanings: Mapping[str, str]
+) -> None:
+    """Store what its author said about a file, and remember the columns for the next one."""
+    new = {
+        heading: means for heading, means in meanings.items() if file.meanings.get(heading) != means
+    }
+    with ledger.glancing() as connection:
+        given = (json.dumps(dict(answers)), json.dumps(dict(meanings)), file.id)
+        connection.execute(_EXPLAINED, given)
+        for heading, means in new.items():
+            connection.execute(_REMEMBER, (file.by.body, file.act, heading, means, file.by.person))
+
+
+def remove_file(ledger: Ledger, file: OfficeFile) -> None:
+    """Remove a file that is not wanted any more."""
+    with ledger.glancing() as connection:
+        connection.execute("delete from desk.office_files where id = %s", (file.id,))
+        connection.execute(CLEAR)  # its signed papers

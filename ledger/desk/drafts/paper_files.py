@@ -1,0 +1,91 @@
+"""The kinds of files that can be stored as the copy of a document (tệp của văn bản)."""
+
+from codecs import BOM_UTF16_BE, BOM_UTF16_LE
+from collections.abc import Mapping
+from hashlib import sha256
+from pathlib import PurePath
+from typing import NamedTuple
+
+from ledger.journal.beside.document_files import storing
+from ledger.journal.statements import Write
+from ledger.kernel.bilingual import both
+from ledger.proofs.paper_signatures.report import from_header
+
+FILE_BYTES = 10 * 1024 * 1024
+"""The largest file that is stored."""
+
+_OFFICE = "application/vnd.openxmlformats-officedocument"
+ZIP = b"PK\x03\x04"
+KINDS: Mapping[str, tuple[str, bytes]] = {
+    "application/pdf": ("pdf", b"%PDF-"),
+    f"{_OFFICE}.wordprocessingml.document": ("docx", ZIP),
+    f"{_OFFICE}.spreadsheetml.sheet": ("xlsx", ZIP),
+    "image/png": ("png", b"\x89PNG\r\n\x1a\n"),
+    "image/jpeg": ("jpg", b"\xff\xd8\xff"),
+    "text/plain": ("txt", b""),
+    "text/csv": ("csv", b""),
+    "application/vnd.ms-excel": ("xls", b"\xd0\xcf\x11\xe0"),
+    "application/vnd.oasis.opendocument.spreadsheet": ("ods", ZIP),
+}
+"""What may be kept: the ending of its name when it is given out, and how its content begins."""
+_BY_ENDING = {ending: kind for kind, (ending, _) in KINDS.items()} | {"jpeg": "image/jpeg"}
+
+
+class SentFile(NamedTuple):
+    """A file that was sent in a field."""
+
+    field: str
+    name: str
+    body: bytes
+
+    @property
+    def sha256(self) -> str:
+        """Return the address by which a document names it."""
+        return sha256(self.body).hexdigest()
+
+    @property
+    def storing(self) -> Write:
+        """Return the statement that stores it in an act's transaction."""
+        return storing(self.body, self.kind)
+
+    @property
+    def kind(self) -> str:
+        """Return its media type, which follows from its name."""
+        return _BY_ENDING.get(PurePath(self.name).suffix.removeprefix(".").lower(), "")
+
+    @property
+    def fault(self) -> str | None:
+        """Return why it is not accepted; None if it is."""
+        if not self.kind:
+            endings = ", ".join(ending for ending, _ in KINDS.values())
+            return both(
+                f"«{self.name}»: chỉ nhận tệp {endings}",
+                f"«{self.name}»: only these files are stored: {endings}",
+            )
+        if not self.body:
+            return both(f"«{self.name}» là tệp rỗng", f"«{self.name}» is empty.")
+        if len(self.body) > FILE_BYTES:
+            most = FILE_BYTES // 1024**2
+            return both(f"«{self.name}» lớn hơn {most} MB", f"«{self.name}» exceeds {most} MB.")
+        if not is_of_kind(self.body, self.kind):
+            ending = KINDS[self.kind][0]
+            return both(
+                f"«{self.name}»: nội dung không phải là tệp {ending}; hãy lưu lại đúng loại",
+                f"«{self.name}» is not a {ending} file inside. Save it again as one.",
+            )
+        return None
+
+
+def is_of_kind(body: bytes, kind: str) -> bool:
+    """Tell whether a file's content is of one of `KINDS`, as far as its beginning shows."""
+    if kind == "text/csv":  # in whichever encoding a spreadsheet saved it
+        return b"\0" not in body or body.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
+    body = from_header(body) if kind == "application/pdf" else body
+    return body.startswith(KINDS[kind][1]) and (kind != "text/plain" or _is_text(body))
+
+
+def _is_text(body: bytes) -> bool:
+    try:
+        return "\x00" not in body.decode()
+    except UnicodeDecodeError:
+        return False

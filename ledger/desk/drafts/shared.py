@@ -1,0 +1,433 @@
+"""Shared forms (phiếu chung): drafts on which several people of one office or cluster work.
+
+A unit's clerk types the self-score and its leader sends it; the head and the deputy of a cluster
+review together. A save keeps only the fields that its author changed, so people who work in
+different fields lose nothing. If two change the same field, the later one counts, and the form
+shows both. A draft outlives changes of what it is about: see `draft_rows` and `reissues`.
+"""
+
+import json
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from psycopg import Connection
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.erased_names import ERASED
+from ledger.desk.drafts import forms, reissues
+from ledger.desk.drafts.draft_rows import renamed, renumbering, row_of, subjects
+from ledger.desk.drafts.forms import CLEAR, COLUMNS, OVERRULED, Form, Typed, new_id
+from ledger.desk.forms.open_matters import is_overtaken
+from ledger.kernel.actors import Actor, Role
+from ledger.ledger import Ledger
+from ledger.questions.organising.present_roles import at_work
+
+ACTS = frozenset(name for name, action in ACTIONS.items() if action.offer.shared)
+"""The acts with many lines, which one person rarely fills in alone."""
+_LEADERS = frozenset({Role.HEAD, Role.DEPUTY})
+
+_BEGIN = (
+    "insert into desk.forms (id, person, body, role, act, place, typed, opened, owner)"
+    " values (%s, %s, %s, %s, %s, %s::jsonb, %s::jsonb, %s, %s)"
+    " on conflict (owner, act, place) where recorded is null do nothing returning id"
+)
+_WAITING = (
+    f"select {COLUMNS} from desk.forms"  # noqa: S608 — constants
+    " where owner = %s and act = %s and place = %s::jsonb and recorded is null"
+)
+_SAVES = (
+    "select distinct on (field) field, typed from desk.saves"
+    " where form = %s and (n <= %s or page = %s) order by field, n desc"
+)
+_ERASED_SINCE = "select field from desk.saves where form = %s and n > %s and field ^@ %s"
+_LAST = "select distinct on (field) field, person from desk.saves where form = %s order by field, n desc"  # noqa: E501
+_SAVE = (
+    "insert into desk.saves (form, n, field, typed, page, person, over, over_person)"
+    " values (%s, %s, %s, %s, %s, %s, %s, %s)"
+)
+_PRESENT = (
+    "insert into desk.saves (form, n, field, typed, page, person)"
+    " select %s, coalesce(max(n), 0) + 1, %s, '{}', '', %s from desk.saves where form = %s"
+)
+_PRESENTED = (
+    "select distinct on (form) form, person, at from desk.saves"
+    " where form = any(%s) and field = %s order by form, n desc"
+)
+_MARK = "_presented"
+"""The field of the mark that a form is ready; the act's own fields never begin like this."""
+_CHANGED = (
+    "update desk.forms set typed = %s::jsonb, person = %s, body = %s, role = %s,"  # noqa: S608
+    " version = version + (typed is distinct from %s::jsonb)::int, changed = clock_timestamp()"
+    f" where id = %s returning {COLUMNS}"
+)
+_FOLLOWED = (
+    "update desk.forms set opened = %s"
+    " where id = %s and opened = %s and version = %s and recorded is null"
+)
+_REISSUE = "reissue"
+"""Stands for the page in the saves by which a form followed its criteria."""
+_FILES_GONE = "delete from desk.uploads where form = %s and field ^@ any(%s)"
+_Changes = dict[str, tuple[list[str], list[str] | None]]
+"""By field: what it has now, and what that replaces unseen."""
+_TWICE = (
+    "select field, typed, over, person, over_person from (select distinct on (field) *"
+    " from desk.saves where form = %s order by field, n desc) last"
+    " where over is not null order by field"
+)
+
+
+class OpenedPage(NamedTuple):
+    """A page in a browser from which a form is saved: what it showed when it was opened.
+
+    `seen` is the number of the last save that it showed, `parts` begin the names of the fields on
+    it; without any, it has the whole form. `form` is the one that it showed, which may have been
+    recorded since.
+    """
+
+    id: str
+    seen: int = 0
+    parts: Sequence[str] = ()
+    form: str = ""
+
+    def seen_of(self, form: Form) -> int:
+        """Return the number of the last save of a form that it showed."""
+        return self.seen if self.form in {"", form.id} else 0
+
+
+class TypedTwice(NamedTuple):
+    """A field in which two people typed: the later text counts, `over` is the earlier one."""
+
+    field: str
+    typed: str
+    over: str
+    person: str
+    over_person: str
+
+
+class Presented(NamedTuple):
+    """Who marked a form as ready for another person in the role to send (trình lãnh đạo), when."""
+
+    person: str
+    at: datetime
+
+
+def present(ledger: Ledger, form: Form, by: Actor) -> None:
+    """Mark a shared form as ready: another person in the role checks and sends it."""
+    with ledger.glancing() as connection, connection.transaction():
+        connection.execute("select from desk.forms where id = %s for update", (form.id,))
+        connection.execute(_PRESENT, (form.id, _MARK, by.person, form.id))
+
+
+def presented(ledger: Ledger, found: Sequence[Form]) -> dict[str, Presented]:
+    """Return the latest such mark of each form that has one, by the form's id."""
+    with ledger.glancing() as connection:
+        rows = connection.execute(_PRESENTED, ([form.id for form in found], _MARK)).fetchall()
+    return {form: Presented(person, at) for form, person, at in rows}
+
+
+def owner(ledger: Ledger, by: Actor, act: str, place: Mapping[str, str]) -> str | None:
+    """Return who shares the form of an act at a place; None: it is its author's own.
+
+    Those who lead a cluster in a season share what is about it in that season, and the people of
+    one role in a body the rest.
+    """
+    if act not in ACTS:
+        return None
+    if by.role in _LEADERS:
+        cluster = place.get("cluster")
+        return cluster if cluster in owners(ledger, by, place.get("season")) else None
+    return f"{by.body}:{by.role.value}"
+
+
+def owners(ledger: Ledger, by: Actor, season: str | None = None) -> tuple[str, ...]:
+    """Return whose shared forms somebody may open in a role today, by default in any season."""
+    if by.role not in _LEADERS:
+        return (f"{by.body}:{by.role.value}",)
+    held = at_work(ledger, by.person, ledger.today(), season).roles
+    return tuple(r.cluster for r in held if r.cluster and (r.body, r.role) == (by.body, by.role))
+
+
+def drafts(ledger: Ledger, by: Actor) -> list[Form]:
+    """Return the unrecorded forms of somebody in a role: their own, and those shared with them."""
+    found = forms.waiting(ledger, by.person, owners(ledger, by))
+    return [form for form in found if is_open_to(ledger, form, by)]
+
+
+def begun(ledger: Ledger, by: Actor) -> list[Form]:
+    """Return the drafts that are still work to do, since their subject has not moved past them."""
+    return [form for form in drafts(ledger, by) if not is_overtaken(ledger, form)]
+
+
+def is_open_to(ledger: Ledger, form: Form, by: Actor) -> bool:
+    """Tell whether a role may open a form; next year's leaders have no part in this year's."""
+    if form.owner is None:
+        return form.by == by
+    return form.owner in owners(ledger, by, form.place.get("season"))
+
+
+def opened_by(ledger: Ledger, by: Actor, id: str) -> Form | None:  # noqa: A002 — the word that fits
+    """Return a form for somebody to go on with in a role; None: they have none of this id."""
+    form = forms.form(ledger, id, by.person, owners(ledger, by))
+    if form is None or (form.owner and form.recorded is not None):
+        return form
+    if not is_open_to(ledger, form, by):
+        return None
+    return _up_to_date(ledger, form)._replace(by=by) if form.recorded is None else form
+
+
+def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> Form | None:
+    """Return the shared form of an act at a place that is not recorded yet; None: there is none."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_WAITING, (owner, act, json.dumps(dict(place)))).fetchone()
+    return None if row is None else _up_to_date(ledger, Form.of(row))
+
+
+def _up_to_date(ledger: Ledger, form: Form) -> Form:
+    """Return a form after it has followed what became of its criteria since it began."""
+    issued = reissues.last_issue(ledger, form.act, form.place)
+    if issued <= form.opened:
+        return form
+    typed = reissues.followed(
+        ledger, form.by, form.act, form.place, form.typed, opened=form.opened, saved=form.changed
+    )
+    if typed is None:
+        return form
+    if form.owner is None:
+        return _own(ledger, form, typed, issued)
+    before, after = _by_field(form.typed), _by_field(typed)
+    changes: _Changes = {
+        field: (after.get(field, []), None)
+        for field in before | after
+        if before.get(field) != after.get(field)
+    }
+    with ledger.glancing() as connection, connection.transaction():
+        if connection.execute(_FOLLOWED, (issued, form.id, form.opened, form.version)).rowcount:
+            return _stored(connection, form._replace(opened=issued), changes, form.by, _REISSUE)
+    return forms.form(ledger, form.id, "", [form.owner or ""]) or form  # a colleague was faster
+
+
+def keep_own(
+    ledger: Ledger,
+    *,
+    by: Actor,
+    act: str,
+    place: Mapping[str, str],
+    typed: Typed,
+    id: str | None,  # noqa: A002 — the word that fits
+    opened: int,
+) -> Form:
+    """Store what somebody typed in a form of their own, on a page that showed `opened`."""
+    if id and (before := forms.form(ledger, id, by.person)):
+        typed = [*typed, *((OVERRULED, says) for says in before.rulings)]
+    form = Form(id or "", by, act, place, typed, 0, datetime.min, None, opened)  # noqa: DTZ901
+    issued = reissues.last_issue(ledger, act, place)
+    now = (
+        reissues.followed(ledger, by, act, place, typed, opened=opened)
+        if 0 < opened < issued
+        else None
+    )
+    return _own(ledger, form, typed, opened) if now is None else _own(ledger, form, now, issued)
+
+
+def _own(ledger: Ledger, form: Form, typed: Typed, opened: int) -> Form:
+    """Return a form of one person with other content; the files of a row go with it."""
+    kept = forms.keep(
+        ledger, by=form.by, act=form.act, place=form.place, typed=typed, id=form.id, opened=opened
+    )
+    if gone := [*subjects(form.typed).keys() - subjects(typed).keys()]:
+        with ledger.glancing() as connection:
+            connection.execute(_FILES_GONE, (kept.id, gone))
+    return kept
+
+
+def save(  # noqa: PLR0913 — each is a part of what was sent
+    ledger: Ledger,
+    *,
+    by: Actor,
+    owner: str,
+    act: str,
+    place: Mapping[str, str],
+    typed: Typed,
+    page: OpenedPage,
+    begun_with: Callable[[], Typed],
+    opened: int = 0,
+) -> Form:
+    """Store what somebody changed in a shared form, which is begun if there is none.
+
+    `begun_with` gives what a new form has filled in already. `opened` is the position of the ledger
+    that the page showed.
+    """
+    if issued := reissues.last_issue(ledger, act, place):
+        waiting(ledger, owner, act, place)  # the draft follows the criteria before the page does
+        if 0 < opened < issued:
+            now = reissues.followed(ledger, by, act, place, typed, opened=opened)
+            typed, opened = (typed, opened) if now is None else (now, issued)
+    with ledger.glancing() as connection, connection.transaction():
+        connection.execute(CLEAR)
+        form = _begun(connection, by, owner, act, place, opened or issued, begun_with)
+        moves = renumbering(typed, form.typed)
+        typed = [(renamed(name, moves), value) for name, value in typed]
+        page = page._replace(parts=[renamed(part, moves) for part in page.parts])
+        return _stored(connection, form, _changes(connection, form, typed, page), by, page.id)
+
+
+def stored_name(ledger: Ledger, form: Form, typed: Typed, opened: int, name: str) -> str:
+    """Return what a page's field is called in the form that it saved; empty if its row has gone."""
+    if 0 < opened < reissues.last_issue(ledger, form.act, form.place):
+        now = reissues.followed(ledger, form.by, form.act, form.place, typed, opened=opened)
+        if now is not None and row_of(name) in subjects(typed).keys() - subjects(now).keys():
+            return ""
+        typed = typed if now is None else now
+    if form.owner is None:
+        return name
+    return renamed(name, renumbering(typed, form.typed))
+
+
+def _stored(
+    connection: Connection[Any], form: Form, changes: _Changes, by: Actor, page: str
+) -> Form:
+    """Return a locked form after one more save; the files of a row go with it."""
+    if not changes:
+        return form
+    last = dict(connection.execute(_LAST, (form.id,)).fetchall())
+    number = _number(connection, form.id) + 1
+    connection.cursor().executemany(
+        _SAVE,
+        [
+            (
+                form.id, number, field, now, page, by.person,
+                *((over, last.get(field, "")) if over is not None else (None, None)),
+            )
+            for field, (now, over) in changes.items()
+        ],
+    )  # fmt: skip
+    typed = _merged(form.typed, {field: now for field, (now, _) in changes.items()})
+    left = {row_of(name) for name, _ in typed}
+    if gone := [row for row, about in subjects(form.typed).items() if about and row not in left]:
+        connection.execute(_FILES_GONE, (form.id, gone))
+    merged = json.dumps(typed)
+    given = (merged, by.person, by.body, by.role.value, merged, form.id)
+    return Form.of(connection.execute(_CHANGED, given).fetchone() or ())
+
+
+def typed_twice(ledger: Ledger, form: Form) -> list[TypedTwice]:
+    """Return the fields in which the last author replaced what somebody else had just typed."""
+    with ledger.glancing() as connection:
+        return [
+            TypedTwice(field, "; ".join(now), "; ".join(over), *people)
+            for field, now, over, *people in connection.execute(_TWICE, (form.id,))
+        ]
+
+
+def saves(ledger: Ledger, form: Form) -> int:
+    """Return the number of a form's last save."""
+    with ledger.glancing() as connection:
+        return _number(connection, form.id)
+
+
+def _number(connection: Connection[Any], form: str) -> int:
+    row = connection.execute(
+        "select coalesce(max(n), 0) from desk.saves where form = %s", (form,)
+    ).fetchone()
+    return int(row[0]) if row else 0
+
+
+def _begun(
+    connection: Connection[Any],
+    by: Actor,
+    owner: str,
+    act: str,
+    place: Mapping[str, str],
+    opened: int,
+    begun_with: Callable[[], Typed],
+) -> Form:
+    """Return the form that waits, locked until the transaction ends; begin one if there is none."""
+    key = (owner, act, json.dumps(dict(place)))
+    row = connection.execute(f"{_WAITING} for update", key).fetchone()
+    if row is None:
+        filled = [*begun_with()]
+        made = connection.execute(
+            _BEGIN,
+            (
+                new_id(), by.person, by.body, by.role.value, act, key[2], json.dumps(filled),
+                opened, owner,
+            ),
+        ).fetchone()  # fmt: skip
+        if made:
+            connection.cursor().executemany(
+                _SAVE,
+                [
+                    (made[0], 0, field, now, "", "", None, None)
+                    for field, now in _by_field(filled).items()
+                ],
+            )
+        row = connection.execute(f"{_WAITING} for update", key).fetchone()
+    if row is None:
+        raise RuntimeError("a shared form was not stored")
+    return Form.of(row)
+
+
+def _changes(connection: Connection[Any], form: Form, typed: Typed, page: OpenedPage) -> _Changes:
+    """Return the fields that a page changed; not those in which it still shows an erased name."""
+    shown = dict(connection.execute(_SAVES, (form.id, page.seen_of(form), page.id)).fetchall())
+    if page.id:
+        marks = connection.execute(_ERASED_SINCE, (form.id, page.seen_of(form), ERASED))
+        erased = {mark.removeprefix(ERASED) for (mark,) in marks} & {field for field, _ in typed}
+        if emptied := {field: shown[field] for field in erased if "" in shown.get(field, ())}:
+            typed = _merged(typed, emptied)
+    sent, standing = _by_field(typed), _by_field(form.typed)
+    found: _Changes = {}
+    for field in dict.fromkeys((*sent, *standing)):
+        if page.parts and not field.startswith(tuple(page.parts)):
+            continue
+        if field == OVERRULED and field not in sent:
+            continue
+        now, was, there = sent.get(field, []), shown.get(field, []), standing.get(field, [])
+        if _same(field, now, was) or _same(field, now, there):
+            continue
+        found[field] = (now, None if _same(field, there, was) else there)
+    return _of_whole_rows(found, typed, form.typed, _merged((), shown))
+
+
+def _of_whole_rows(changes: _Changes, sent: Typed, stored: Typed, shown: Typed) -> _Changes:
+    """Return changes that part no row from what it is about.
+
+    A row that the draft lacks comes whole. One that the page lacks stays whole if the page never
+    showed it, or if a colleague has typed in it since.
+    """
+    ours, theirs, seen = subjects(sent), subjects(stored), subjects(shown)
+    typed_in = {row_of(name) for name, value in stored if value and name not in changes}
+    staying = {
+        row
+        for row, about in theirs.items()
+        if about and row not in ours and (row in typed_in or seen.get(row) != about)
+    }
+    coming = {row for row in map(row_of, changes) if ours.get(row) and row not in theirs}
+    whole: _Changes = {
+        field: (values, None)
+        for field, values in _by_field(sent).items()
+        if row_of(field) in coming
+    }
+    return whole | {field: one for field, one in changes.items() if row_of(field) not in staying}
+
+
+def _same(field: str, one: Sequence[str], other: Sequence[str]) -> bool:
+    """Tell whether two texts of a field are equal; an empty field is like none.
+
+    But the hidden field of a row, whose name ends with `_`, is there as long as the row is.
+    """
+    return [*one] == [*other] or not (field.endswith("._") or any(one) or any(other))
+
+
+def _by_field(typed: Iterable[tuple[str, str]]) -> dict[str, list[str]]:
+    found: dict[str, list[str]] = {}
+    for field, value in typed:
+        found.setdefault(field, []).append(value)
+    return found
+
+
+def _merged(typed: Typed, changes: Mapping[str, Sequence[str]]) -> list[tuple[str, str]]:
+    """Return what was typed with some fields changed, in the same order; new ones come last."""
+    fields = _by_field(typed) | dict(changes)
+    return [(field, value) for field, values in fields.items() for value in values]

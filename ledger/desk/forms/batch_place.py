@@ -1,0 +1,32 @@
+"""The batch (đợt) into which a form of reprimands goes."""
+
+from collections.abc import Mapping
+
+from pydantic import BaseModel
+
+from ledger.acts.act import ACTIONS
+from ledger.aggregates.reprimand import batch_named
+from ledger.desk.correcting.wrong_entry import wrong_entry
+from ledger.desk.drafts.forms import Form
+from ledger.desk.forms.choices import Choices
+from ledger.ledger import Ledger
+from ledger.questions.scoring.reprimands import reprimands
+
+
+def place_for(ledger: Ledger, form: Form, body: BaseModel) -> Mapping[str, str]:
+    """Return where a form is recorded: a batch is that of the month which the form names.
+
+    The form was opened for some month's batch before anybody said which month it is about.
+    A corrected batch keeps its code if a later step refers to one of its documents.
+    """
+    month, batch = getattr(body, "month", None), form.place.get("batch", "")
+    if not month or batch.startswith(month) or batch_named(batch) == batch:
+        return form.place
+    wrong = wrong_entry(ledger, form.typed)
+    replaced = [r.stream.rpartition("/")[2] for r in (wrong.events if wrong else ())]
+    papers = reprimands(ledger, form.place["season"]).papers if replaced == [batch] else ()
+    if any(one.batch == batch and one.state != "UNAPPLIED" for one in papers):
+        return form.place
+    own = next((code for code in replaced if code.startswith(month)), None)
+    choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
+    return {**form.place, "batch": own or choices.free_batch(month)}

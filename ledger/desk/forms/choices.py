@@ -1,0 +1,836 @@
+"""Choices (danh sách chọn): what a form offers by name where the act takes a code.
+
+Each kind of thing that a field can name (see `ledger.kernel.fields.CodeOf`) has its list here.
+Lists hold only what the role may touch, as far as that follows from the role; the act itself
+decides the rest.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
+from datetime import date
+from functools import cached_property
+from itertools import count, islice
+from textwrap import shorten
+from typing import Any, NamedTuple
+
+from ledger.acts.act import Action
+from ledger.acts.awarding.results import ResultList
+from ledger.acts.correcting.erasures import APPROVES
+from ledger.acts.correcting.requests import row_model
+from ledger.acts.offering import IN_SESSION, offer_of
+from ledger.acts.organising.new_codes import person_code
+from ledger.acts.policy import LEADS, TABLE
+from ledger.acts.rights import DELEGATED, Behalf, Of
+from ledger.acts.scope import resolve
+from ledger.acts.working_year.calendars import may_revoke
+from ledger.aggregates.award.terms import Authority
+from ledger.aggregates.body import BodyKind
+from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.dispute.terms import OUTCOMES
+from ledger.aggregates.matter import Matters
+from ledger.aggregates.meeting import MeetingKind
+from ledger.aggregates.meeting.terms import member_called
+from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.reprimand import ReprimandBatch, ReprimandKind, batch_named
+from ledger.aggregates.role_binding import RoleBinding
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.stages import WITH_RESULT, Layer
+from ledger.aggregates.season import Season
+from ledger.aggregates.year import ClusterYear
+from ledger.aggregates.year.terms import VIET_DUTY
+from ledger.desk.forms.adoptions import proposed_adoption, regulations_named
+from ledger.desk.forms.known_documents import known_documents
+from ledger.desk.forms.known_place import STREAMS, KnownPlace, Names
+from ledger.desk.forms.long_lists import under_headings
+from ledger.desk.forms.meetings import kinds_for
+from ledger.desk.forms.open_matters import open_within, takes
+from ledger.desk.forms.represented import represented
+from ledger.inspection.signals.override_list import overrides_of_body
+from ledger.inspection.signals.overriding import override_said
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.code_names import names_of
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.fields import NEW_CODE, marks_in
+from ledger.kernel.terms import CouncilOrDistrict
+from ledger.kernel.values import signed, viet, viet_day
+from ledger.ledger import Ledger
+from ledger.projections.history import units_of
+from ledger.questions.answer import reason_of
+from ledger.questions.disagreements.dispute_list import arose_on
+from ledger.questions.disagreements.disputed import adverse_facts, ratings_of
+from ledger.questions.disagreements.ties import has_open_tie
+from ledger.questions.inspecting.entries import entered_for
+from ledger.questions.organising.directory import (
+    NamesView,
+    bodies_of_kinds,
+    names_over_time,
+    people,
+)
+from ledger.questions.organising.officials import with_official
+from ledger.questions.organising.persons import seer, stored_names
+from ledger.questions.owed.debts import debts
+from ledger.questions.plain_words import for_officials, role_at
+from ledger.questions.working_year.calendar import calendar
+from ledger.questions.working_year.duties import UNDATED
+from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
+from ledger.rulebook.leadership import leaders_called
+from ledger.rulebook.regulation import SHIPPED, regulation
+from ledger.rulebook.steps import agrees_at_conference
+from ledger.rulebook.total_line import before_name, is_total_only
+from ledger.rulebook.unitemised import itemises_question, rest_of
+
+LATEST = 200
+"""How many events a list offers at most, the latest first."""
+_QUOTED = 160
+"""So many letters of an event's free text are shown where it is chosen."""
+
+
+class ChoiceGroup(NamedTuple):
+    """Choices under one heading; the heading is empty where there is one group only."""
+
+    heading: str
+    names: Names
+
+
+WITHIN_UNIT: Mapping[str, tuple[str, ...]] = {
+    "inspection": (Conduct.stream_template, "conduct.inspection-opened.v1"),
+    "discipline": (Conduct.stream_template, "conduct.discipline-recorded.v1"),
+    "prosecution": (Conduct.stream_template, "conduct.prosecution-recorded.v1"),
+    "shortcoming": (Conduct.stream_template, "conduct.shortcoming-found.v1"),
+    "replacement": (Conduct.stream_template, "conduct.condition-replaced.v1"),
+    "matter": (Matters.stream_template, "matter.opened.v1"),
+}
+"""Things that a stream holds several of: the stream, and the topic of the event that begins one."""
+
+
+class Choices(KnownPlace):
+    """What one role may choose in the form of one act, at the place that the act concerns."""
+
+    has = "đang có"
+    """What precedes a line's points; a correction shows those before the wrong entry."""
+
+    def __init__(self, ledger: Ledger, by: Actor, action: Action, place: Names) -> None:
+        """Take the place as far as it is known: season, cluster, unit and so on, by code."""
+        super().__init__(ledger, by, action, place)
+        self._found: dict[tuple[str, ...], tuple[ChoiceGroup, ...]] = {}
+        """What was asked for: each row of a long form offers the same."""
+        self._stated: dict[str, Scorecard | None] = {}
+        """By unit, its scorecard if that has a figure for a group; each row of a form asks."""
+
+    def of(self, *kinds: str) -> tuple[ChoiceGroup, ...]:
+        """Return what can be chosen, in groups; none if the ledger has nothing of these kinds."""
+        if kinds not in self._found:
+            wanted = [kind for kind in kinds if len(kinds) == 1 or kind not in self._besides()]
+            if self.records_session:
+                wanted.sort(key=lambda kind: kind != "member")
+            groups = (group for kind in wanted for group in self._of(kind) if group.names)
+            self._found[kinds] = tuple(groups)
+        return self._found[kinds]
+
+    def span_all_clusters(self, named: Collection[str]) -> bool:
+        """Tell whether several clusters have cards, and each has one of some units."""
+        homes = {unit: one.clusters[:1] for unit, one in self._members[1].items()}
+        scored = {cluster for unit in self._stages for cluster in homes.get(unit, ())}
+        return len(scored) > 1 and scored <= {c for unit in named for c in homes.get(unit, ())}
+
+    def criteria_for(self, unit: str, *, all_clusters: bool) -> tuple[ChoiceGroup, ...]:
+        """Return the criteria for a row: of its unit's cluster, if the act takes outsiders."""
+        _, units = self._members
+        own = units[unit].clusters[:1] if unit in units else ()
+        is_here = unit in self._cluster_units or not (own or all_clusters)
+        if is_here or not self._action.offer.outsiders:
+            return self.of("criterion")
+        return tuple(group for code in own or self._clusters() for group in self._criteria_in(code))
+
+    def _criteria_in(self, cluster: str) -> tuple[ChoiceGroup, ...]:
+        if (key := ("criterion", cluster)) not in self._found:
+            there = Choices(
+                self._ledger, self._by, self._action, self._place | {"cluster": cluster}
+            )
+            name, _ = self._members[0][cluster]
+            self._found[key] = tuple(
+                ChoiceGroup(", ".join(filter(None, (name, g.heading))), g.names)
+                for g in there.of("criterion")
+            )
+        return self._found[key]
+
+    def reprimands_from(self, batch: str) -> tuple[ChoiceGroup, ...]:
+        """Return the reprimands, one batch first: each batch numbers its documents anew."""
+        heading = _BATCH.format(batch_named(batch))
+        return tuple(sorted(self.of("reprimand"), key=lambda group: group.heading != heading))
+
+    def absent(self) -> frozenset[str]:
+        """Return the kinds of things of which the season has none yet."""
+        topics = {
+            recorded.topic
+            for history in self._ledger.journal.below(
+                Conduct.stream_prefix(self.season), Matters.stream_prefix(self.season)
+            ).values()
+            for recorded in standing(history)
+        }
+        within = {kind for kind, (_, topic) in WITHIN_UNIT.items() if topic not in topics}
+        streams = {
+            kind
+            for kind, prefix in STREAMS.items()
+            if not self._ledger.journal.streams(prefix.format(season=self.season))
+        }
+        return frozenset(within | streams)
+
+    def possible(
+        self, groups: Sequence[ChoiceGroup], given: Container[str] = ()
+    ) -> tuple[ChoiceGroup, ...]:
+        """Return groups of units without those whose scorecard is past the act, or not there yet.
+
+        Units that were `given` already stay, and if none is left, all do: the act says why not.
+        """
+        if not self.season or not self.stages:
+            return tuple(groups)
+        return _narrowed(groups, lambda unit: unit in given or self.takes(unit))
+
+    def fitting(self, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
+        """Return a field's choices without those that an act on a register refuses on any day."""
+        act, here = self._action.name, self._place.get("cluster")
+        if act == "role.end":
+            return _narrowed(groups, {body for body, _ in self._roles_had}.__contains__)
+        if here is None or act not in {"cluster.admit", "cluster.merge"}:
+            return tuple(groups)
+        clusters = self._ledger.states(Cluster)
+        if act == "cluster.merge":
+            refused = {here, *(code for code, one in clusters.items() if one.to_day)}
+        else:
+            first = (here in clusters and clusters[here].from_day) or date.min
+            bound = (b for one in clusters.values() if not one.to_day for b in one.memberships)
+            refused = {b.what for b in bound if b.to_day is None and b.from_day <= first}
+        return _narrowed(groups, lambda code: code not in refused)
+
+    @cached_property
+    def _roles_had(self) -> list[tuple[str, str]]:
+        """Return the roles that the person of the place has or had, as body and role."""
+        state = self._ledger.state(RoleBinding, self._place.get("person", ""))
+        return [(one.what.body, one.what.role.value) for one in state.bindings]
+
+    def open_to_act(self, name: str, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
+        """Return the choices for a part of the act's place without those that its stage refuses."""
+        if name == "unit":
+            fit = self._units_concerned()
+            return self.possible(groups) if fit is None else _narrowed(groups, fit.__contains__)
+        if name not in STREAMS and name not in WITHIN_UNIT:
+            return tuple(groups)
+        ledger, act = self._ledger, self._action.name
+        return _narrowed(groups, lambda code: takes(ledger, act, {**self._place, name: code}))
+
+    def _units_concerned(self) -> Container[str] | None:
+        """Return the units that have what the act goes on with; None if any unit will do."""
+        act = self._action.name
+        if "unit" not in self._action.parameters:
+            return None
+        if (offer := self._action.offer).follows_award:
+            ready = {unit for unit, award in self._awards.items() if offer.has_level(award)}
+            return ready | {unit for unit, _ in self._owed_awards()}
+        begins = NEW_CODE in marks_in(self._action.hints[self._action.parameters[-1]], object)
+        return None if begins else open_within(self._ledger, act, self.season)
+
+    @property
+    def hindrance(self) -> str:
+        """Return the stage of the place's scorecard if it refuses the act; else empty."""
+        unit = self._place.get("unit", "") if "unit" in self._action.parameters else ""
+        refused = unit and self.stages and not self.takes(unit)
+        return self._stages.get(unit, "EMPTY") if refused else ""
+
+    @cached_property
+    def documents(self) -> Names:
+        """Return the documents that the role's body sent with a file, by the file's SHA-256."""
+        known = known_documents(self._ledger, self._by)
+        return {address: document.printed for address, document in known.items()}
+
+    @property
+    def scorers(self) -> Names:
+        """Return who scores criteria, apart from single bodies, as people here call them."""
+        names = {code: leaders_called(name, self.cluster_kind) for code, name in _SCORERS.items()}
+        if not self.rules.scoring.review:
+            del names["HEAD"]
+        return names if self.rules.scoring.self else names | {"SELF": "Nơi chấm điểm đơn vị"}
+
+    def adoption(self, wanted: str) -> tuple[str, date] | None:
+        """Return the regulation that the season most likely adopts, and from which day."""
+        return proposed_adoption(self._ledger, self.season, wanted)
+
+    def result_list(self) -> ResultList:
+        """Return what judges a list of results that is entered today."""
+        return ResultList(self._ledger, self._ledger.today())
+
+    def _besides(self) -> tuple[str, ...]:
+        """Return what an act of one register never names of the other."""
+        return {"unit": ("body",), "body": ("unit",)}.get(self._action.name.partition(".")[0], ())
+
+    def names(self, *kinds: str) -> dict[str, str]:
+        """Return the same without groups."""
+        return {code: name for group in self.of(*kinds) for code, name in group.names.items()}
+
+    def codes(self, hint: Any) -> Names:  # noqa: ANN401 — any annotation
+        """Return the names of the codes that a field takes, as far as the role can use them."""
+        names = names_of(hint)
+        accepted = self._accepted(names)
+        if names.keys() & {"DISTRICT", "CITY"}:
+            names = {code: self._called(code, name) for code, name in names.items()}
+        return {code: name for code, name in names.items() if code in accepted} or names
+
+    def _called(self, code: str, name: str) -> str:
+        """Return the name that the regulation gives to a role or a kind of body, if it has one."""
+        own = Role(code).called(self.rules.names) if code in Role.__members__ else name
+        return own if own in self.rules.names.values() else name
+
+    def _accepted(self, names: Names) -> Container[str]:
+        """Return the codes of a list that the act takes from this role, at this place."""
+        act, role = self._action.name, self._by.role
+        if names == names_of(MeetingKind):
+            role = Role.HEAD if self.only_enters else role
+            kinds = kinds_for(role) if self.rules.scoring.review else frozenset(MeetingKind)
+            may_prepare = self.rules.scoring.agreed and not agrees_at_conference(self.rules)
+            return kinds if may_prepare else kinds - {MeetingKind.PREPARATORY}
+        if names == names_of(Authority) and role in {Role.CITY, Role.DISTRICT}:
+            return {role.value}
+        if names == names_of(Authority):
+            return {"CITY", "DISTRICT", *(award.granted_by for award in self.rules.awards)}
+        if names == names_of(Role) and act in {"role.end", "erasure.order"}:
+            approving = {right.role.value for right in APPROVES if right.role}
+            return {held for _, held in self._roles_had} if act == "role.end" else approving
+        if names == names_of(CouncilOrDistrict) and act == "award.return-proposal":
+            return names.keys() - {role.value}
+        dispute = self._place.get("dispute") if names == OUTCOMES else None
+        is_tied = dispute and has_open_tie(self._ledger.reckoning(), self.season, dispute)
+        return names.keys() - {"STANDS"} if is_tied else names
+
+    def _levels(self, *, requestable: bool = False) -> Names:
+        """Return the awards of the regulation, without those that the unit's own steps rule out."""
+        offer, rules = self._action.offer, self.rules
+        names = {c: rules.award_name(c) for c in (rules.requestable if requestable else rules.rank)}
+        award = self._awards.get(self._place.get("unit", "")) if offer.levels else None
+        if award is None or offer.levels is None:
+            return names
+        recorded = {r.facts.level: r.facts.said.award(r.facts.level) for r in award.past}
+        known = recorded | names if offer.takes_back else names
+        fit = {
+            c for c in known if offer.levels(award, c) or (award.code(2), c) in self._owed_awards()
+        }
+        return {c: known[c] for c in rules.in_order(fit)} or names
+
+    def _owed_awards(self) -> set[tuple[str, str | None]]:
+        """Return the units and awards for which a debt leads to the act."""
+        ledger, action = self._ledger, self._action
+        owed = debts(ledger.reckoning(), self.season, self.today) if action.offer.as_debtors else ()
+        return {(d.unit, d.level) for d in owed for way in d.ways if way.act == action.name}
+
+    def events(self, *topics: str) -> Names:
+        """Return the events that can be named, told in words; the latest comes first.
+
+        What their authors wrote is quoted. Where they can be about several units, each is named.
+        """
+        units = {} if self._place.get("unit") else self.names("unit")
+        cluster = self._place.get("cluster")
+        found = [
+            recorded.position
+            for stream, history in self._ledger.journal.below(*self._prefixes(topics)).items()
+            if not units or not stream.startswith(_OF_UNITS) or stream.split("/")[2] in units
+            if not (cluster and ClusterYear.owns(stream)) or stream.split("/")[2] == cluster
+            for recorded in standing(history)
+            if recorded.topic.startswith(topics)
+        ]
+        latest = self._ledger.journal.chosen(sorted(found)[-LATEST:])
+        return {
+            str(r.position): self._about(r, units) + self._numbered(r) + self._quoted(r)
+            for r in sorted(latest, key=lambda r: -r.position)
+        }
+
+    def facts_against(self) -> tuple[ChoiceGroup, ...]:
+        """Return by unit what a disagreement on eligibility can be about; the own unit's first."""
+        read, units = self._ledger.reckoning(), self.names("unit")
+        own = self._place.get("on_behalf_of", self._by.body).partition(":")[0]
+        said: dict[str, dict[str, str]] = {unit: {} for unit in (own, *units) if unit in units}
+        for fact in (
+            *adverse_facts(read, self.season, units),
+            *ratings_of(read, self.season, units),
+        ):
+            for unit in said.keys() & units_of(fact):
+                said[unit][str(fact.position)] = f"{units[unit]}: {self._said(fact)}"
+        for paper in self.reprimands_of(*units):
+            if paper.withdrawal is not None or paper.unit not in said:
+                continue
+            listed, at = said[paper.unit], str(paper.forwarded)
+            before = (
+                f"{listed[at]}; "
+                if at in listed
+                else f"{units[paper.unit]}: phê bình, nhắc nhở tại "
+            )
+            listed[at] = before + paper.document.printed
+        return tuple(ChoiceGroup(units[unit], facts) for unit, facts in said.items() if facts)
+
+    def led(self, text: str) -> str:
+        """Return a text with the leaders called as in the cluster or block of the place."""
+        return leaders_called(text, self.cluster_kind)
+
+    def grouped(self, events: Names) -> tuple[ChoiceGroup, ...]:
+        """Return a long list of events by unit, that of the place first; others by their kind."""
+        units = {code: unit.name for code, unit in self._members[1].items()}
+
+        def headings() -> Names:
+            found = {}
+            for recorded in self._ledger.journal.chosen([int(position) for position in events]):
+                kind, *codes = recorded.stream.split("/")
+                unit = units.get(codes[1]) if kind in _OF_UNITS else None
+                called = unit or recorded.facts.called_in_short
+                found[str(recorded.position)] = called[:1].upper() + called[1:]
+            return found
+
+        own = units.get(self._place.get("unit", ""))
+        groups = (ChoiceGroup(*part) for part in under_headings(events, headings))
+        return tuple(sorted(groups, key=lambda group: group.heading != own))
+
+    def _party_organisations(self) -> list[ChoiceGroup]:
+        parts = under_headings(self._organisations(), self._clusters_of_organisations)
+        return [ChoiceGroup(*part) for part in parts]
+
+    def _clusters_of_organisations(self) -> Names:
+        """Return for each party organisation the cluster of a unit that it covers or covered."""
+        clusters, units = self._members
+        return {
+            code: clusters[cluster][0]
+            for code, organisation in self._ledger.states(PartyOrganisation).items()
+            for covered in organisation.coverages
+            if covered.what in units
+            for cluster in units[covered.what].clusters
+            if cluster in clusters
+        }
+
+    def _about(self, recorded: AnyRecorded, units: Names) -> str:
+        kind, *codes = recorded.stream.split("/")
+        return f"{units[codes[1]]}: " if kind in _OF_UNITS and codes[1] in units else ""
+
+    def _quoted(self, recorded: AnyRecorded) -> str:
+        text = " ".join((reason_of(recorded.facts) or "").split())
+        return f": «{shorten(text, _QUOTED, placeholder='…')}»" if text else ""
+
+    def event(self, position: str) -> Names:
+        """Return one event, told in words; nothing if this is not the number of one."""
+        found = self._ledger.journal.chosen([int(position)]) if position.isdecimal() else []
+        return {str(r.position): self._numbered(r) for r in found}
+
+    def _said(self, recorded: AnyRecorded) -> str:
+        """Return an event in words, with names and its day."""
+        about = recorded.stream.split("/")[1:]
+        words = for_officials(recorded.facts.words(), self._names, recorded.on, about=about)
+        day = viet_day(recorded.on)
+        return words if day in words else f"{words}, {day}"
+
+    def _numbered(self, recorded: AnyRecorded) -> str:
+        return f"{self._said(recorded)} (số {recorded.position})"
+
+    @cached_property
+    def _names(self) -> NamesView:
+        return names_over_time(self._ledger, None, None)
+
+    def _prefixes(self, topics: Sequence[str]) -> Iterable[str]:
+        """Yield where events of these topics can be: as near to the place as its codes say."""
+        season = self.season
+        for kind in dict.fromkeys(topic.partition(".")[0] for topic in topics):
+            if kind == "cluster":
+                yield Cluster.stream_id(self._place.get("cluster", ""))
+            elif kind in {"unit", "body", "council", "party-organisation", "season", "results"}:
+                yield f"{kind}/"
+            elif kind:
+                unit = self._place.get("unit", "") if kind in _OF_UNITS else ""
+                yield f"{kind}/{season}/{unit}"
+            else:
+                yield from (f"{one}/{season}/" for one in _OF_UNITS)
+
+    def _of(self, kind: str) -> Sequence[ChoiceGroup]:
+        grouped = {
+            "unit": self._units,
+            "reprimand": self._reprimands,
+            "member": self._council_members,
+            "organisation": self._party_organisations,
+        }
+        if kind in grouped:
+            return grouped[kind]()
+        if kind == "criterion" and (groups := self.statable):
+            return [ChoiceGroup("", self._criteria()), ChoiceGroup(_AS_A_WHOLE, groups)]
+        if kind in WITHIN_UNIT:
+            return [ChoiceGroup("", self._within(kind))]
+        if kind in STREAMS:
+            return [ChoiceGroup("", self._streams(kind))]
+        lists: Mapping[str, Callable[[], Names]] = {
+            "season": lambda: self._seasons,
+            "cluster": lambda: {} if self.records_session else self._clusters(),
+            "council": lambda: self._councils_named,
+            "body": lambda: self._registers["body"],
+            "behalf": self._others,
+            "entry": self._entries,
+            "person": self._named if self._action.name == "person.erase" else self._persons,
+            "criterion": self._criteria,
+            "group": self._criteria_groups,
+            "award": self._levels,
+            "requestable-award": lambda: self._levels(requestable=True),
+            "grade": lambda: {grade.code: grade.name for grade in self.rules.grades},
+            "dossier-item": self._dossier_items,
+            "condition": self._conditions,
+            "matter-kind": lambda: {m.code: m.name for r in SHIPPED for m in regulation(r).matters},
+            "duty": self._duties,
+            "calendar-address": self._addresses,
+            "regulation": lambda: regulations_named(self._ledger, self._place.get("season", "")),
+            "act": lambda: {a: row.says for a, row in TABLE.items() if DELEGATED in row.may},
+            "scorer": lambda: {
+                **self.scorers,
+                **self._registers["body"],
+                **({} if self.rules.is_shipped else self.names("unit")),
+            },
+        }
+        headings = {"body": "Cơ quan", "council": "Hội đồng"}
+        return [ChoiceGroup(headings.get(kind, ""), lists[kind]())]
+
+    @cached_property
+    def _reach(self) -> Of:
+        """Return what the act's right for this role must belong to."""
+        return next((r.of for r in self.rights if r.role is self._by.role), "ledger")
+
+    def _own(self, names: Names, own: Sequence[str]) -> Names:
+        return {code: name for code, name in names.items() if not own or code in own}
+
+    def _units(self) -> list[ChoiceGroup]:
+        """Return the units by cluster; those of the act's own cluster come first."""
+        clusters, units = self._members
+        if self._reach == "unit":
+            return [
+                ChoiceGroup("", {u: one.name for u, one in units.items() if u == self._by.body})
+            ]
+        if self._action.name == "dispute.notify" and "dispute" in self._place:
+            return [
+                ChoiceGroup("", {u: units[u].name for u in self.members_of_dispute if u in units})
+            ]
+        allowed = self._clusters()
+        here = (
+            self._place.get("cluster")
+            or next((c for c in units[self._place["unit"]].clusters if c in clusters), None)
+            if self._place.get("unit") in units
+            else self._place.get("cluster")
+        )
+        if here and here in allowed and self._is_on_members:
+            members = {u: one.name for u, one in units.items() if here in one.clusters}
+            if "season" in self._action.parameters and self.season:
+                place = {"season": self.season, "cluster": here}
+                roster = resolve(self._ledger, place, self.today, strict=False).roster
+                members = {unit: name for unit, name in members.items() if unit in roster}
+            return [ChoiceGroup(clusters[here][0], members)]
+        order = sorted(allowed, key=lambda c: c != here)
+        groups = [
+            ChoiceGroup(
+                clusters[c][0], {u: one.name for u, one in units.items() if c in one.clusters[:1]}
+            )
+            for c in order
+        ]
+        loose = {u: one.name for u, one in units.items() if not one.clusters}
+        return [*groups, ChoiceGroup("Chưa thuộc cụm, khối nào", loose)]
+
+    @property
+    def _is_on_members(self) -> bool:
+        """Tell whether the act is on a cluster, and refuses units that are not its members."""
+        return "cluster" in self._action.parameters and not self._action.offer.outsiders
+
+    @cached_property
+    def behalf(self) -> Behalf | None:
+        """Return for whom the role may submit the act; None if only for itself."""
+        if self.entered:
+            return Behalf(required=self.only_enters)
+        return next((r.behalf for r in self.rights if r.role is self._by.role), None)
+
+    @property
+    def reviewed(self) -> list[str]:
+        """Return the units whose review is complete and whose scores are not agreed yet."""
+        return [unit for unit in self.names("unit") if self._stages.get(unit) == "REVIEWED"]
+
+    @property
+    def first_with_result(self) -> list[str]:
+        """Return the units that have a result of the review, as long as others still lack one."""
+        stages = {unit: self._stages.get(unit) for unit in self.names("unit")}
+        ready = [unit for unit, stage in stages.items() if stage in WITH_RESULT]
+        return ready if {*stages.values()} - {*WITH_RESULT, "MISSING"} else []
+
+    def bodies_of(self, kind: BodyKind) -> list[str]:
+        """Return the names of the registered bodies of a kind."""
+        return [*bodies_of_kinds(self._ledger, (kind,)).values()]
+
+    def _others(self) -> Names:
+        """Return the bodies for which the role may submit the act."""
+        if self.behalf is None or self.entered:
+            return self.entered
+        kinds = self.behalf.kinds or tuple(BodyKind)
+        found = bodies_of_kinds(self._ledger, kinds)
+        with_council = self.behalf.council or not self.behalf.kinds
+        found |= self._councils_named if with_council else {}
+        if self._is_heads and self._own_paper:  # the act of a head or a deputy needs their paper
+            found = represented(self._ledger, self._by, self._action.name, self._place) | found
+        return found
+
+    def _entries(self) -> Names:
+        """Return the acts that were entered for the body or override it, unless it has objected."""
+        acts = entered_for(self._ledger, self._by.body)
+        open_ = self._ledger.journal.chosen([a.event.position for a in acts if not a.objected])
+        read, by = self._ledger.reckoning(), self._by
+        return {
+            str(one.event.position): f"Ghi đè: {override_said(one)} (số {one.event.position})"
+            for one in overrides_of_body(read, read.states(Season), by.body, [by.role])
+            if all(r.by.body != by.body for r in one.objections)
+        } | {str(r.position): self._numbered(r) for r in reversed(open_)}
+
+    @property
+    def _councils_named(self) -> dict[str, str]:
+        return {**self._own(self._registers["council"], self._councils)}
+
+    def _named(self) -> Names:
+        """Return the persons whose names the council's register holds, with or without a role."""
+        to = seer(self._ledger, self._by.person, self._ledger.today())
+        held = stored_names(self._ledger, self._place.get("council", ""), to)
+        return {person: f"{name} ({person})" for person, name in held.items()}
+
+    def _persons(self, role: Role | None = None) -> Names:
+        """Return the persons by the roles that they have or had."""
+        _, units = self._members
+        names = {u: one.name for u, one in units.items()} | self._registers["body"]
+        names |= self._registers["council"]
+        return {
+            one.person: with_official(self._ledger, "; ".join(roles), one.person, self._by.person)
+            for one in people(self._ledger)
+            if one.roles and (role is None or any(r.role is role for r in one.roles))
+            for roles in [{role_at(r.role.viet, names.get(r.body, r.body)): 0 for r in one.roles}]
+        }
+
+    def _council_members(self) -> list[ChoiceGroup]:
+        """Return who can be a member of the council: persons, or the bodies that they come from."""
+        bodies = self._registers["body"] if self._councils else {}
+        to = seer(self._ledger, self._by.person, self._ledger.today())
+        stored = (stored_names(self._ledger, council, to) for council in self._councils)
+        named = {code: name for its in stored for code, name in its.items() if member_called(code)}
+        return [
+            ChoiceGroup("Thành viên Hội đồng", {**named, **self._persons(Role.COUNCIL)}),
+            ChoiceGroup("Cơ quan có người là thành viên Hội đồng", bodies),
+        ]
+
+    def _duties(self) -> Names:
+        """Return the duties of the cluster's year by the names that a reminder may use."""
+        if "cluster" not in self._place:
+            return {}
+        found = {}
+        for duty in calendar(self._ledger, self.season, self._place["cluster"]).duties:
+            code = duty.duty.partition("/")[0] if duty.unit else duty.duty
+            found[code] = duty.name
+        return {**found, **{code: VIET_DUTY[code].capitalize() for code in sorted(UNDATED)}}
+
+    def _streams(self, kind: str) -> Names:
+        """Return things with a stream of their own: those of the role's cluster, if it has one."""
+        prefix = STREAMS[kind].format(season=self.season)
+        found = self._first(prefix, self._said)
+        if kind == "meeting":
+            found = {code: found[code] for code in self._meetings_since if code in found}
+        if kind == "meeting" and self.records_session:
+            of = self._first(prefix, lambda r: getattr(r.facts, "kind", ""))
+            is_own = any(right.role is self._by.role for right in self.rights)
+            return {code: said for code, said in found.items() if (of[code] == "COUNCIL") is is_own}
+        if kind == "batch" and self.one_unit and "amount" in self._action.body.model_fields:
+            return self._batches_of_unit() or found
+        if kind == "batch" or self._by.role not in {Role.MEMBER, *LEADS}:
+            return found
+        of_season, mine, today = {"season": self.season}, self._clusters(), self._ledger.today()
+        return {
+            code: said
+            for code, said in found.items()
+            if resolve(self._ledger, {**of_season, kind: code}, today, strict=False).cluster in mine
+        }
+
+    def _batches_of_unit(self) -> Names:
+        """Return the batches that name the unit of the place, each with those papers."""
+        own: dict[str, list[str]] = {}
+        for paper in self.reprimands_of(self.one_unit):
+            if paper.season == self.season:
+                own.setdefault(paper.batch, []).append(paper.document.printed)
+        return {code: f"{batch_named(code)} ({', '.join(its)})" for code, its in own.items()}
+
+    @property
+    def _meetings_since(self) -> Iterable[str]:
+        """Return the meetings that the act can name: no session before the matter it hears."""
+        if self._action.offer.meetings != IN_SESSION or "dispute" not in self._place:
+            return self._meetings
+        arose = arose_on(
+            self._ledger, self._ledger.state(Dispute, self.season, self._place["dispute"])
+        )
+        return [
+            code for code, one in self._meetings.items() if one.held_on and one.held_on >= arose
+        ]
+
+    def _addresses(self) -> Names:
+        """Return the secret addresses of the calendar that the role may revoke, by their hashes."""
+        stream = CalendarFeed.stream_id(self.season, self._place.get("cluster"))
+        history = self._ledger.journal.history(stream)
+        in_use = dict(CalendarFeed.folded(stream, history).in_use)
+        issued = (r for r in standing(history) if isinstance(r.facts, CalendarAddressIssued))
+        return {
+            r.facts.secret_sha256: self._numbered(r)
+            for r in issued
+            if r.facts.secret_sha256 in in_use and may_revoke(self._by, r.facts.issued_to)
+        }
+
+    def _within(self, kind: str) -> Names:
+        where, topic = WITHIN_UNIT[kind]
+        if "unit" not in self._place:
+            return {}
+        stream = where.format(season=self.season, unit=self._place["unit"])
+        return {
+            recorded.facts.code: self._said(recorded)
+            for recorded in standing(self._ledger.journal.history(stream))
+            if recorded.topic == topic
+        }
+
+    def _criteria(self) -> Names:
+        return {code: self.criterion_said(code) for code in self.leaves}
+
+    def criterion_said(self, code: str, unit: str = "") -> str:
+        """Return a criterion with its name, its maximum and the unit's present points."""
+        leaf = (self.leaves_of(unit).get(code) if unit else None) or self.leaves[code]
+        figure = self.figures.get(code)
+        most = f"{'trừ ' if leaf.type == 'penalty' else ''}tối đa {viet(leaf.max)}"
+        now = "" if figure is None else f", {self.has} {viet(figure)}"
+        others = "".join(
+            f"; với {', '.join(self.names_of_units.get(u, u) for u in units)} là «{name}»"
+            for name, units in ({} if unit else self.other_meanings.get(code, {})).items()
+        )
+        return f"{before_name(code, '. ')}{leaf.name} ({most}{now}){others}"
+
+    @cached_property
+    def statable(self) -> Names:
+        """Return the groups and the total, if the act takes a figure for them."""
+        body = self._action.body
+        rows = filter(None, (row_model(field.annotation) for field in body.model_fields.values()))
+        sets_points = any("itemises" in model.model_fields for model in (body, *rows))
+        if not (sets_points or self.act == "dispute.raise") or is_total_only(self.leaves):
+            return {}
+        card, names = self.card_with_groups(self.one_unit) if self.one_unit else None, {}
+        for code, group in self.groups_of(self.one_unit).items():
+            figure = card.figure(code, Layer.COUNCIL) if card else None
+            now = "" if figure is None else f" ({self.has} {viet(figure)})"
+            names[code] = before_name(code, ". ") + group.name + now
+        return {code: name for code, name in names.items() if code not in self.leaves}
+
+    def itemising(self, unit: str, code: str) -> str:
+        """Return what must be asked before a unit's line is changed; empty if nothing must."""
+        code = (self.disputed_code if self.act == "dispute.settle" else code) or ""
+        if unit and unit not in self._stated:
+            self._stated[unit] = self.card_with_groups(unit) if self.card_of(unit).groups else None
+        card = self._stated.get(unit)
+        for group in card.unitemised(code, Layer.COUNCIL) if card and code else ():
+            return itemises_question(group, signed(self.figures_of(unit)[rest_of(group)]))
+        return ""
+
+    def name_of_line(self, unit: str, code: str) -> str:
+        """Return the name of a unit's criterion, of a group of them, or of the total."""
+        line = self.leaves_of(unit).get(code) or self.groups_of(unit)[code]
+        return before_name(code, ". ") + line.name
+
+    def new_code(self, act: str, today: date | None = None, *, nth: int = 0) -> str:
+        """Return a free code for what an act creates, such as TT-02 after TT-01; `nth` in a list.
+
+        The act is named, or the part of its path or the list in its body that has the code.
+        """
+        if act == "batch" and today:
+            return self.free_batch(f"{today.year}-{today.month:02d}")
+        if act == "person":
+            return person_code()
+        if act == "season.open":
+            year, taken = self._ledger.today().year, {*self._taken("season")}
+            return next(code for n in count(year) if (code := str(n)) not in taken)
+        offer = self._action.offer if act == "new" else offer_of(act)
+        own = (offer.numbered, offer.creates[0]) if offer.numbered else ("MOI", "")
+        begins, kind = _NUMBERED_PARTS.get(act, own)
+        if not (taken := {*self._taken(kind)}):  # each row of a long list asks
+            return f"{begins}-{nth + 1:02d}"
+        free = (c for n in count(1) if (c := f"{begins}-{n:02d}") not in taken)
+        return next(islice(free, nth, None))
+
+    def free_batch(self, code: str) -> str:
+        """Return the code of a new batch: this one, or the next of its month if it is taken.
+
+        What is forwarded later in a month is a batch of its own, such as 2024-11-2.
+        """
+        taken = {*self._taken("batch")}
+        if code not in taken:
+            return code
+        return next(c for n in count(2) if (c := f"{code[:7]}-{n}") not in taken)
+
+    def _taken(self, kind: str) -> Iterable[str]:
+        """Return the codes that things of a kind have, also those declared errors."""
+        if kind in WITHIN_UNIT:
+            where, _ = WITHIN_UNIT[kind]
+            stream = where.format(season=self.season, unit=self._place.get("unit", ""))
+            for recorded in self._ledger.journal.history(stream):
+                yield getattr(recorded.facts, "code", "")
+            return
+        if not kind:
+            return
+        prefix = STREAMS.get(kind, f"{kind}/").format(season=self.season)
+        yield from (s.rpartition("/")[2] for s in self._ledger.journal.streams(prefix))
+
+    def _criteria_groups(self) -> Names:
+        return {
+            one.code(3): _GROUP.format(len(one.sets[one.latest].criteria)) for one in self._sets
+        }
+
+    def _reprimands(self) -> list[ChoiceGroup]:
+        """Return the documents of criticism and reminder by batch."""
+        found = []
+        for batch in self._ledger.states(ReprimandBatch, self.season).values():
+            if self._place.get("batch") in {None, batch.code(2)}:
+                papers = {code: one.document.printed for code, one in batch.documents.items()}
+                titles = Counter(papers.values())  # a letter with two kinds stands twice
+                for code in (code for code in papers if titles[papers[code]] > 1):
+                    papers[code] += f" ({names_of(ReprimandKind)[batch.documents[code].kind]})"
+                found.append(ChoiceGroup(_BATCH.format(batch_named(batch.code(2))), papers))
+        return found
+
+    def _conditions(self) -> Names:
+        """Return what is asked about a unit, each with what it does and its clause, quoted."""
+        rules, found = self.rules, {}
+        for asked in to_confirm(rules):
+            effect, text = effect_of(asked, rules), rules.clause(asked.clause).text
+            said = f"{condition_name(asked)}{f': {effect}' if effect else ''}"
+            found[asked.code] = (
+                f"{said} ({rules.cited(asked.clause)}{f': «{text}»' if text else ''})"
+            )
+        return found
+
+    def _dossier_items(self) -> Names:
+        return {item.code: item.name for item in self.guidance.items}
+
+
+def _narrowed(
+    groups: Sequence[ChoiceGroup], keep: Callable[[str], bool]
+) -> tuple[ChoiceGroup, ...]:
+    """Return groups with only some codes; if none is left, all are: the act then says why not."""
+    left = (ChoiceGroup(g.heading, {c: n for c, n in g.names.items() if keep(c)}) for g in groups)
+    return tuple(group for group in left if group.names) or tuple(groups)
+
+
+_NUMBERED_PARTS = {
+    "documents": ("VB", ""), "dossier_items": ("GT", ""), "meeting": ("HOP", "meeting"),
+    "group": ("NHOM", "group"),
+}  # fmt: skip
+"""How a proposed code begins in a part of a path or in a list, and what has such codes."""
+_OF_UNITS = ("scorecard", "conduct", "award", "matter", "evidence", "inquiry")
+"""Kinds of streams with one for each unit in each season."""
+_SCORERS = {
+    "SELF": "Chính đơn vị",
+    "HEAD": "Cụm, khối trưởng",
+    "STANDING_BODY": "Thường trực Hội đồng",
+}
+_AS_A_WHOLE = "Cả mục hoặc tổng điểm, chưa chia theo tiêu chí"
+_BATCH = "Đợt {}"
+_GROUP = "Bộ tiêu chí gồm {} mục"

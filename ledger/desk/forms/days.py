@@ -1,0 +1,156 @@
+"""How a form shows and asks for the day of its act; the rule is in `ledger.acts.default_day`."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from typing import Any, NamedTuple
+
+from pydantic import BaseModel
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.default_day import OWN_DAYS, own_days, paper_day, recorded_papers, session_day
+from ledger.desk.drafts.forms import Form, Typed
+from ledger.desk.forms.form_fields import FormField
+from ledger.desk.forms.paper_lines import details_in
+from ledger.kernel import patterns as re
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import viet_day
+from ledger.ledger import Ledger
+from ledger.questions.working_year.board import boards
+
+DAY = "on"
+
+
+def with_paper_day(act: str, body: BaseModel) -> BaseModel:
+    """Return a body whose blank day is that of its paper, or a later day on which that was sent."""
+    given = dict(body)
+    if given[DAY] or (taken := paper_day(act, body)) is None:
+        return body
+    return body.model_copy(update={DAY: taken.act_day})
+
+
+def without_days_derived(act: str, typed: Typed) -> Typed:
+    """Return a recorded act's fields without the details, days and month that its papers give.
+
+    They then follow a line that is mended, as they followed it when it was first typed.
+    """
+    given = dict(typed)
+    read = {
+        name.removesuffix("printed") + part: value
+        for name, line in typed
+        if name.endswith(".printed")
+        for part, value in details_in(line).items()
+    }
+    derived = {name for name, value in read.items() if _same(given.get(name, ""), value)}
+    days = [day for name in recorded_papers(act) if (day := given.get(f"{name}.date"))]
+    if act == "reprimand.forward":
+        batch = [v for n, v in typed if n.endswith(".document.date")]
+        if "sent_on" not in given:  # no paper states it
+            days += sorted(batch, key=lambda day: day.split("/")[::-1], reverse=True)
+            derived.update([DAY] if ("assumed", "sent_on") in typed else ())
+        if {"-".join(day.split("/")[:0:-1]) for day in batch} == {given.get("month")}:
+            derived.add("month")
+    fields = ACTIONS[act].body.model_fields
+    optional = [n for n in (DAY, *OWN_DAYS) if n in given and not fields[n].is_required()]
+    if days and all(given[name] == days[0] for name in (DAY, *OWN_DAYS) if name in given):
+        derived.update(optional)
+    if (
+        act == "meeting.hold"
+        and given.get("kind") == "COUNCIL"
+        and given.get(DAY) == given.get("held_on")
+    ):
+        derived.add(DAY)
+    return [(name, value) for name, value in typed if name not in derived]
+
+
+def _same(stored: str, read: str) -> bool:
+    """Tell whether two details agree; a line may write a day without its leading zeros."""
+    return [p.lstrip("0") for p in stored.split("/")] == [p.lstrip("0") for p in read.split("/")]
+
+
+def batches_of(act: str, given: Mapping[str, Any]) -> dict[str, Any]:
+    """Return what a form of reprimands leaves open.
+
+    Without a month each goes into its own. Without a day of sending, that is marked as assumed.
+    """
+    if act != "reprimand.forward":
+        return {}
+    sent_on = given.get("sent_on") or given.get(DAY) or given.get("source", {}).get("date")
+    assumed = [name for name in given.get("assumed", ()) if name != "sent_on"]
+    marks = {"assumed": assumed if sent_on or "documents" not in given else [*assumed, "sent_on"]}
+    if "month" in given:
+        return marks
+    days = (row.get("document", {}).get("date", "") for row in given.get("documents", ()))
+    months = {found[0] for day in days if (found := re.match(r"20\d\d-(0[1-9]|1[0-2])", day))}
+    if len(months) <= 1:
+        return marks | ({"month": max(months)} if months else {})
+    return marks | {"month": max(months), "by_month": True, "sent_on": sent_on}
+
+
+def overdue(ledger: Ledger, form: Form) -> date | None:
+    """Return the first due day that has passed of the duties which a form may meet."""
+    try:
+        (work,) = boards(ledger, form.place["season"], [form.by], before_ledger=True)
+    except (KeyError, Unknown):
+        return None
+    act = "scorecard.submit" if form.act == "cluster.submit-scores" else form.act
+    cluster, unit = form.place.get("cluster"), form.place.get("unit")
+    passed = [
+        one.due
+        for one in (*work.own, *work.others)
+        if one.act == act and one.due and one.due < work.on
+        if not (cluster and one.cluster) or cluster == one.cluster
+        if not (unit and one.units) or unit in one.units
+    ]
+    return min(passed, default=None)
+
+
+def is_dated_by_paper(act: str, fields: Sequence[FormField]) -> bool:
+    """Tell whether a blank day is that of a paper. A reprimand does not date its points."""
+    if act.endswith("-reprimand"):
+        return any(field.name == "source" for field in fields)
+    return bool(recorded_papers(act))
+
+
+def with_day_explained(
+    fields: Sequence[FormField], act: str, due: date | None = None
+) -> list[FormField]:
+    """Return fields in which the day says what a blank means, and asks once `due` has passed."""
+    has_paper = act == "reprimand.forward" or is_dated_by_paper(act, fields)
+    if due:
+        hint = f"Hạn {viet_day(due)} đã qua. Việc này làm ngày nào?"
+        hint += " Văn bản có ghi ngày thì bỏ trống được." if has_paper else ""
+    elif act.endswith(".record-ballot"):
+        hint = "Bỏ trống là ngày của phiên họp, nếu không thì của văn bản, hoặc hôm nay."
+    elif has_paper:
+        hint = "Bỏ trống là ngày của văn bản; văn bản không ghi ngày thì là hôm nay."
+    else:
+        hint = "Bỏ trống là hôm nay."
+    hints = {DAY: hint}
+    if act == "reprimand.forward":
+        hints["month"] = "Bỏ trống thì mỗi văn bản vào đợt của tháng ban hành."
+    return [replace(field, hint=hints.get(field.name, field.hint)) for field in fields]
+
+
+class DaySaid(NamedTuple):
+    """The day of a checked form, where it came from, and a due day that a blank day misses."""
+
+    day: date
+    origin: str
+    missed: date | None = None
+
+
+def day_said(ledger: Ledger, form: Form, body: BaseModel) -> DaySaid:
+    """Return what the check page says of a form's day."""
+    day, taken = dict(body)[DAY], paper_day(form.act, body)
+    if day is None:
+        missed = None if own_days(body) else overdue(ledger, form)
+        return DaySaid(ledger.today(), "là hôm nay, vì phiếu không ghi ngày", missed)
+    origin = (
+        "là ngày của phiên họp"
+        if day == session_day(ledger, form.act, form.place, body)
+        else "như đã nhập"
+    )
+    if taken is None or taken.day == day:
+        return DaySaid(day, f"theo «{taken.paper}»" if taken else origin)
+    return DaySaid(day, f"{origin}; văn bản đề ngày {viet_day(taken.day)}")

@@ -1,0 +1,559 @@
+"""Fields of a form, drawn from the model of an act's body, with their words, values and errors.
+
+A field's name is its path in the body, such as `lines.0.points`, so what was typed, what the ledger
+refuses and what the page shows meet at the same name.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from decimal import Decimal
+from functools import cached_property
+from types import UnionType
+from typing import Annotated, Any, Union, get_args, get_origin
+
+from pydantic import BaseModel
+from pydantic.fields import FieldInfo
+
+from ledger.acts.awarding.party import RatedUnit
+from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.organising.new_codes import person_code
+from ledger.desk.forms.choices import ChoiceGroup, Choices
+from ledger.desk.forms.form_fields import GIVEN, SCORED, Filled, FormField, FormRow, every
+from ledger.desk.forms.hints import beyond_label
+from ledger.desk.forms.matter_fields import as_objection, by_kind
+from ledger.desk.forms.reprimand_fields import with_reprimands
+from ledger.kernel import patterns as re
+from ledger.kernel.code_names import names_of
+from ledger.kernel.fields import (
+    EVENT,
+    NEW_CODE,
+    ORDERED,
+    Called,
+    NeverChosen,
+    Topics,
+    marks_of,
+    names_something,
+    plain,
+    words_of,
+)
+from ledger.kernel.values import KEPT_FILE, DayMark, DocumentRef
+from ledger.rulebook.formulas import Lookup, PassFail
+from ledger.rulebook.leadership import leaders_called
+from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
+from ledger.rulebook.unitemised import ITEMISES
+
+_LONG = frozenset(
+    {"reason", "reasons", "content", "explanation", "statement", "conclusion", "note", "dissent",
+     "question", "answer"}
+)  # fmt: skip
+"""Fields for whole sentences."""
+_SELDOM = frozenset(
+    {"on_behalf_of", "source", "number", "symbol", "subject", "batch_season", "offence_unit",
+     "disputed", "organisation", "relies_on", "voters_from", "ended_on", "from_version", "ballot",
+     "organisation_name", "cited_numbers", "other_matter", "adds_units"}
+)  # fmt: skip
+"""Fields of an act or a document that are rarely filled in; they stand in a fold."""
+SEEN = "seen"
+"""The field for the figure that somebody saw. People never type it: the desk knows it."""
+OWN_ADDRESS = "secret_sha256"
+"""The field for the hash of a secret that the desk makes, and shows to its author only."""
+_LEFT_OUT = frozenset({"sha256", SEEN, "corrects", "late", "keep_agreed"})
+"""Fields that nobody fills in on a page."""
+_OF_CLERKS = ("represented", "source")
+"""Fields that a form has only where it knows that the standing body enters the act."""
+_ABOUT_CODES = re.compile(r"(Mã|Số của) [^.]*\.\s*")
+"""Sentences of hints that describe codes: where something is chosen by name, they would mislead."""
+_RADIOS = 6
+"""Up to so many choices are shown side by side; more are in a list that opens."""
+_PRINTED = "Loại, số và ngày"
+"""What a document is called within its own field."""
+_BEHALF = "Nơi đã làm việc này."
+_BEHALF_OR_OWN = f"{_BEHALF} Để trống nếu là chính cơ quan anh/chị."
+_MONTH = "month"
+"""A batch of reprimands takes it from its papers, so a form does not require it."""
+_OF_EVERY_ACT = {"on": "Ngày của việc", "on_behalf_of": "Ghi thay cho"}
+"""What forms call these fields, as check pages and lists of events do."""
+_LIKE = "Ví dụ: Quyết định số 77/QĐ-UBND ngày 05/12/2024"
+_CODE_LABELS = {"Mã": "Tên", "Mã văn bản": "Văn bản", "Mã nơi xếp loại": "Nơi xếp loại trong sổ"}
+"""What fields are called in which a code is chosen by name."""
+_ABOUT_RATER = frozenset({"rated_by_body", "evaluator"})
+"""What a rating can say about the party body beside its name."""
+_ITEMISES = "itemises"
+_YES_NO = {"1": "Có", "0": "Không"}
+_SHORTER = {"area": "line", "radio": "select"}
+"""How a line of a table asks for what takes more room elsewhere."""
+_ABOUT = (".organisation", ".criterion", ".cluster")
+"""What a line of a table is about: its name begins the line."""
+_FOLLOWING_THE_ROW = frozenset({"covers"})
+"""What follows from that where nothing else is said."""
+
+
+def drawn(
+    model: type[BaseModel],
+    filled: Filled,
+    within: str = "",
+    choices: Choices | None = None,
+    only: Collection[str] = (),
+) -> tuple[FormField, ...]:
+    """Return the fields of a model, as far as they were filled in, with what can be chosen.
+
+    `only`: those of these names, by default all.
+    """
+    draw = _Drawing(filled, choices)
+    fields = (
+        draw.field(f"{within}{name}", field)
+        for name, field in model.model_fields.items()
+        if name not in _LEFT_OUT or (name == SEEN and field.is_required())
+        if not only or name in only
+        if within or name not in (choices.needless if choices else _OF_CLERKS)
+    )
+    asks_kind = "claimed" in model.model_fields and filled.value("kind") != "SCORE"
+    # That form gives the disputed fact other choices.
+    kept = [f for f in fields if not f.is_idle or (asks_kind and f.name == "disputed")]
+    shown = _with_rater_folded(kept)
+    if within:
+        return shown
+    if choices and choices.file_needed:
+        shown = with_file_needed(shown, choices.paper_needed)
+    ranked = _with_day_placed(sorted(shown, key=_rank))
+    if "claimed" in model.model_fields and not asks_kind:
+        return as_objection(shown)
+    if asks_kind and choices and not only:
+        return by_kind(ranked, choices)
+    return with_reprimands(ranked, filled, choices) if choices else ranked
+
+
+def with_file_needed(fields: Sequence[FormField], paper: str) -> tuple[FormField, ...]:
+    """Return fields in which the paper of this name requires its signed copy."""
+    return tuple(
+        replace(field, required=True, parts=with_file_needed(field.parts, f"{paper}.upload"))
+        if field.name == paper
+        else field
+        for field in fields
+    )
+
+
+def _rank(field: FormField) -> tuple[bool, bool, bool]:
+    """Order fields: required ones, their paper, those that some cases require, the others."""
+    return not field.required, field.required and field.kind == "document", _can_wait(field)
+
+
+def _can_wait(field: FormField) -> bool:
+    return field.is_optional or field.name == _MONTH
+
+
+def _with_day_placed(fields: Sequence[FormField]) -> tuple[FormField, ...]:
+    """Return fields with the act's day after its paper, or else after the required ones."""
+    others = [field for field in fields if field.name != "on"]
+    papers = [n for n, field in enumerate(others, 1) if field.kind == "document"]
+    needed = [n for n, field in enumerate(others, 1) if not _can_wait(field)]
+    at = papers[0] if papers else max(needed, default=0)
+    return (*others[:at], *(field for field in fields if field.name == "on"), *others[at:])
+
+
+def _with_rater_folded(fields: Sequence[FormField]) -> tuple[FormField, ...]:
+    """Return fields in which the body that rated is asked for once; more about it is folded."""
+    more = tuple(field for field in fields if field.name in _ABOUT_RATER)
+    shown: list[FormField] = []
+    for field in fields:
+        if field.name not in _ABOUT_RATER:
+            shown.append(field)
+        elif field is more[0]:
+            shown.append(FormField("rater", "fold", "Nơi xếp loại là cấp ủy nào", parts=more))
+    return tuple(shown)
+
+
+class _Drawing:
+    """Draws the fields of one form."""
+
+    def __init__(self, filled: Filled, choices: Choices | None) -> None:
+        self._filled = filled
+        self._choices = choices
+
+    def model(self, model: type[BaseModel], within: str) -> tuple[FormField, ...]:
+        return drawn(model, self._filled, within, self._choices)
+
+    def field(self, name: str, field: FieldInfo) -> FormField:
+        """Return one field of a model with everything within it."""
+        words, bare, last = words_of(field), plain(field.annotation), name.rpartition(".")[2]
+        needed = field.is_required() or any(isinstance(m, Needed) for m in field.metadata)
+        needed = needed or (self._choices is not None and name == self._choices.paper_needed)
+        groups = self._groups(name, field)
+        hint = _LIKE if last == "printed" else words.hint if words else ""
+        label = _PRINTED if last == "printed" else words.label if words else last
+        if label in _CODE_LABELS and groups is not None:
+            label = _CODE_LABELS[label]
+        label, hint = _OF_EVERY_ACT.get(name, label), hint.replace(", nếu có.", ".")
+        said = self._worded({"label": label, "hint": hint})
+        cases = [mark.description for mark in field.metadata if isinstance(mark, NeededWhen)]
+        cases = [] if name == "source" or needed else cases
+        label, hint = said["label"], " ".join([said["hint"], *cases]).strip()
+        if groups is not None:
+            hint = _ABOUT_CODES.sub("", f"{hint} ").strip()
+        given: dict[str, Any] = {
+            "name": name,
+            "label": label,
+            "hint": beyond_label(hint, label),
+            "required": needed and name != _MONTH,
+            "faults": tuple(self._filled.faults.get(name, ())),
+            "seldom": last in _SELDOM and not (needed or cases),
+            "sometimes": bool(cases) or "Bắt buộc" in hint,
+            "names": _named_in(field),
+        }
+        if models := variants(field.annotation):
+            return self._union(models, name, given)
+        if get_origin(bare) is tuple:
+            return self._several(plain(get_args(bare)[0]), field, groups, given)
+        if isinstance(bare, type) and issubclass(bare, BaseModel):
+            kind = "document" if issubclass(bare, DocumentRef) else "record"
+            return FormField(kind=kind, parts=self.model(bare, f"{name}."), **given)
+        given["sometimes"] |= last in {"date", _MONTH}  # both are read from a paper's line
+        if last == _ITEMISES:
+            return self._itemises(self._filled.value(name), given)
+        return self._single(bare, field, groups, given)
+
+    def _groups(self, name: str, field: FieldInfo) -> tuple[ChoiceGroup, ...] | None:
+        """Return what can be chosen in a field; None if it is typed."""
+        if names := names_of(field.annotation):
+            never = {code for mark in marks_of(field, NeverChosen) for code in mark.codes}
+            names = self._choices.codes(field.annotation) if self._choices else names
+            offered = {code: name for code, name in names.items() if code not in never}
+            return (ChoiceGroup("", self._worded(offered)),)
+        if self._choices is None:
+            return None
+        if topics := next(marks_of(field, Topics), None):
+            return self._choices.grouped(self._choices.events(*topics.begin))
+        code = names_something(field)
+        if code is None:
+            return None
+        found = self._in_row(self._choices, name[: name.rfind(".") + 1], code.kinds)
+        if code.kinds == ("person",):
+            return (*found, self._outsider(name, found))
+        if "unit" in code.kinds:
+            found = self._choices.possible(found, self._filled.given)
+        return (*found, self._begun()) if "transfer" in name or name == "continuing" else found
+
+    def _in_row(self, choices: Choices, row: str, kinds: Sequence[str]) -> tuple[ChoiceGroup, ...]:
+        """Return the choices of a field, whose codes may depend on the unit or batch beside it."""
+        value = self._filled.value
+        if kinds == ("criterion",):
+            return choices.criteria_for(
+                value(f"{row}unit"), all_clusters=value("all_clusters") == "1"
+            )
+        if kinds == ("reprimand",):
+            return choices.reprimands_from(value(f"{row}batch"))
+        return choices.fitting(choices.of(*kinds))
+
+    def _worded(self, names: Mapping[str, str]) -> dict[str, str]:
+        """Return names as people say them in the cluster or block that the form is about."""
+        kind = self._choices.cluster_kind if self._choices else ""
+        return {code: leaders_called(name, kind) for code, name in names.items()}
+
+    def _outsider(self, name: str, known: Sequence[ChoiceGroup]) -> ChoiceGroup:
+        """Return a new code for a person who has no role, as most who are disciplined have none."""
+        code = self._filled.value(name)
+        if not code or any(code in group.names for group in known):
+            code = person_code()
+        return ChoiceGroup("", {code: "Người khác, không có vai trò trong sổ"})
+
+    def _begun(self) -> ChoiceGroup:
+        """Return what the same form is about to begin, which parts can be transferred to."""
+        codes = [n for n in self._filled.typed if re.fullmatch(r"new\.\d+\.code", n)]
+        named = {self._filled.value(n): self._filled.value(n[:-4] + "name") for n in codes}
+        if not codes and self._choices:
+            named = {self._choices.new_code("new"): ""}
+        said = {
+            code: name or f"Lập mới, dòng {n}" for n, (code, name) in enumerate(named.items(), 1)
+        }
+        return ChoiceGroup("Lập mới trong phiếu này", said)
+
+    def _single(
+        self,
+        bare: Any,  # noqa: ANN401 — any annotation
+        field: FieldInfo,
+        groups: tuple[ChoiceGroup, ...] | None,
+        given: dict[str, Any],
+    ) -> FormField:
+        """Return the field of a single value."""
+        name = given["name"]
+        value = self._filled.value(name)
+        if self._choices and name not in self._filled.typed:
+            value = self._choices.likely_entry.get(name, "")
+        if (special := self._special(field, groups, value, given)) is not None:
+            return special
+        is_new = NEW_CODE in marks_of(field, type(NEW_CODE)) and self._choices is not None
+        if not value and is_new:
+            value = self._proposed_code(name)
+        if groups is None:
+            unseen = value and is_new and self._choices and self._choices.numbers_itself
+            kind = "hidden" if unseen else _kind(name, bare, field)
+            return FormField(kind=kind, value=value, **given)
+        many = len(groups) > 1 or any(len(group.names) > _RADIOS for group in groups)
+        code = names_something(field)
+        is_award = code is not None and code.kinds[0].endswith("award")
+        chosen = (is_award or name == "entry" or bool(names_of(field.annotation))) and not many
+        known = [code for group in groups for code in group.names]
+        # In a row or a record, a value says that the part applies: that is the author's choice.
+        is_open = "." not in name and name not in self._filled.typed
+        if given["required"] and len(known) == 1 and is_open:
+            value = value or known[0]
+        if chosen and groups and not given["required"]:
+            blank = next((w.blank for w in marks_of(field, Called) if w.blank), "Không nêu")
+            groups = (ChoiceGroup("", {"": blank, **groups[0].names}),)
+        return FormField(kind="radio" if chosen else "select", value=value, groups=groups, **given)
+
+    def _special(
+        self,
+        field: FieldInfo,
+        groups: tuple[ChoiceGroup, ...] | None,
+        value: str,
+        given: dict[str, Any],
+    ) -> FormField | None:
+        """Return a field that is filled in like no other, if this is one."""
+        name = given["name"]
+        if KEPT_FILE in marks_of(field, type(KEPT_FILE)):
+            return self._upload(given)
+        if name == SEEN:
+            return FormField(kind="hidden", value=value, **given)
+        if name == OWN_ADDRESS and groups is None:
+            shown = self._filled.value(f"{name}.shown")
+            return FormField(kind="address", value=value, values=(shown,), **given)
+        if name == "on_behalf_of" and self._choices:
+            behalf = self._choices.behalf
+            given["required"] = bool(behalf and behalf.required)
+            is_usual = bool(behalf and (behalf.required or behalf.council))
+            hint = _BEHALF if given["required"] or not is_usual else _BEHALF_OR_OWN
+            given |= {"seldom": not is_usual, "hint": hint, "sometimes": False}
+            if behalf is None:
+                return FormField(kind="hidden", value=value, **given)
+        # An empty box could not tell «no» from «not said».
+        asked = field.is_required() or field.default is True or name == "bonus_inside"
+        if plain(field.annotation) is bool and asked:
+            value = value or ("1" if field.default is True else "")
+            return FormField(kind="radio", value=value, groups=(ChoiceGroup("", _YES_NO),), **given)
+        return None
+
+    def _itemises(self, value: str, given: dict[str, Any]) -> FormField:
+        """Ask whether a change is in a figure stated above it, but only where there is one."""
+        row, choices = given["name"].removesuffix(_ITEMISES), self._choices
+        unit = self._filled.value(f"{row}unit") or (choices.one_unit if choices else "")
+        asks = choices.itemising(unit, self._filled.value(f"{row}criterion")) if choices else ""
+        if not (asks or given["faults"]):
+            return FormField(given["name"], "hidden", "", value=value)
+        given |= {"label": asks or given["label"], "hint": "", "sometimes": True}
+        return FormField(kind="radio", value=value, groups=(ChoiceGroup("", ITEMISES),), **given)
+
+    def _proposed_code(self, name: str) -> str:
+        """Return a code for a new thing in a row, such as VB-02; empty outside of rows."""
+        *_, rows, number, _last = ["", "", *name.split(".")]
+        if not number.isdecimal() or self._choices is None:
+            return ""
+        return self._choices.new_code(rows, nth=int(number))
+
+    def _upload(self, given: dict[str, Any]) -> FormField:
+        """Return the field for a file, with the name and the head of the one that was sent."""
+        begins = given["name"].rpartition(".")[0]
+        name = f"{begins}.upload"
+        sent, chosen = self._filled.files.get(name), self._filled.value(given["name"])
+        if self._choices and f"{begins}.printed" not in self._filled.typed:
+            chosen = chosen or self._choices.likely_entry.get(given["name"], "")
+        offered = self._sent_before
+        if chosen and not any(chosen in group.names for group in offered):  # or it would be lost
+            offered += (ChoiceGroup("Đã chọn", {chosen: "Tệp đã gửi cho văn bản này"}),)
+        faults = (*given["faults"], *self._filled.faults.get(name, ()))
+        hint = "Tệp PDF, ảnh chụp, Word hoặc Excel, tối đa 10 MB."
+        return FormField(
+            name,
+            "upload",
+            "Bản đã ký" if given["label"] == "Tệp" else given["label"],
+            hint,
+            value=sent.name if sent else "",
+            values=(chosen, sent.line if sent else ""),
+            groups=() if sent else offered,
+            faults=faults,
+        )
+
+    @cached_property
+    def _sent_before(self) -> tuple[ChoiceGroup, ...]:
+        """Return the files that can be chosen instead of sending them again."""
+        here = {file.sha256: file.name for file in self._filled.files.values()}
+        known = self._choices.documents if self._choices else {}
+        groups = (ChoiceGroup("Trong phiếu này", here), ChoiceGroup("Đã ghi vào sổ", known))
+        return tuple(group for group in groups if group.names)
+
+    def _several(
+        self,
+        item: Any,  # noqa: ANN401 — any annotation
+        field: FieldInfo,
+        groups: tuple[ChoiceGroup, ...] | None,
+        given: dict[str, Any],
+    ) -> FormField:
+        """Return the field of a list."""
+        name = given["name"]
+        if isinstance(item, type) and issubclass(item, BaseModel):
+            within_row = any(step.isdecimal() for step in name.split("."))
+            shown = self._filled.below(f"{name}.") or given["required"] or not within_row
+            numbers = self._filled.rows(name) if shown else []
+            rows = tuple(self._row(item, f"{name}.{n}.", n) for n in numbers)
+            return FormField(kind="rows", rows=rows, **given)
+        typed = tuple(self._filled.typed.get(name, ()))
+        items = (says for n, says in self._filled.faults.items() if _is_item(n, name))
+        given["faults"] += tuple(one for says in items for one in says)
+        if groups is None:
+            return FormField(kind="lines", value="\n".join(typed), **given)
+        if self._choices and any(marks_of(field, Topics)):  # only the latest events are offered
+            others = (at for at in typed if not any(at in group.names for group in groups))
+            chosen = {at: says for one in others for at, says in self._choices.event(one).items()}
+            groups = (ChoiceGroup("Đã chọn", chosen), *groups) if chosen else groups
+        kind = "ordered" if ORDERED in marks_of(field, type(ORDERED)) else "checks"
+        return FormField(kind=kind, groups=groups, values=typed, **given)
+
+    def _row(self, item: type[BaseModel], begins: str, number: int) -> FormRow:
+        fields = self.model(item, begins)
+        marker = f"{begins}{GIVEN}"
+        given = self._filled.value(marker)
+        if not any(name != marker for name in self._filled.below(begins)):
+            given = " ".join(f.name[len(begins) :] for f in every(fields) if f.value)
+        known = {f"{begins}{name}" for name in given.split()}
+        ends = ".unit" if item is RatedUnit else _ABOUT
+        about = [f for f in fields if f.name in known and f.name.endswith(ends)]
+        if not about or any(f.faults for f in about):
+            return FormRow(number, fields, given, faults=self._faults_of(begins))
+        left_out = (
+            self._left_out(about[-1].value) if "key" in item.model_fields else _FOLLOWING_THE_ROW
+        )
+        if item is RatedUnit and self._choices and about[-1].value in self._choices.organisation_of:
+            left_out |= {"organisation_name"}
+        shown = tuple(
+            FormField(f.name, "hidden", f.label, value=f.value)
+            if f.name in known and not f.faults
+            else _short(f)
+            for f in fields
+            if f.name.rpartition(".")[2] not in left_out
+        )
+        named = [f for f in fields if f.name in known and f.choices]
+        if self._choices and self._choices.one_unit:  # the page's heading names it
+            named = [f for f in named if f.name != f"{begins}unit"]
+        title = ": ".join(self._said(f, self._filled.value(f"{begins}unit")) for f in named)
+        unit = next((f.choices.get(f.value, "") for f in named if f.name == f"{begins}unit"), "")
+        return FormRow(number, shown, given, title, self._faults_of(begins), unit)
+
+    def _said(self, field: FormField, unit: str) -> str:
+        """Return the name of what a field holds; a criterion as the card of a unit has it."""
+        if (
+            self._choices
+            and field.name.endswith(".criterion")
+            and field.value in self._choices.leaves
+        ):
+            return self._choices.criterion_said(field.value, unit)
+        return {TOTAL_LINE: TOTAL_NAME, **field.choices}.get(field.value, field.value)
+
+    def _faults_of(self, begins: str) -> tuple[str, ...]:
+        return tuple(self._filled.faults.get(begins.removesuffix("."), ()))
+
+    def _left_out(self, criterion: str) -> frozenset[str]:
+        """Return the fields of a self-scored line that its criterion does not take."""
+        leaf = self._choices.leaves.get(criterion) if self._choices else None
+        match leaf.rule if leaf else None:
+            case None:
+                return frozenset({"measured", "key"})
+            case Lookup() | PassFail():
+                return frozenset({"points", "measured"})
+            case _:
+                return frozenset({"points", "key"})
+
+    def _union(
+        self, models: Sequence[type[BaseModel]], name: str, given: dict[str, Any]
+    ) -> FormField:
+        """Return a record that is of one of several kinds: the kind, and the fields of each."""
+        kinds: dict[str, str] = {"": "Không nêu"}
+        parts = []
+        for model in models:
+            own = names_of(model.model_fields["kind"].annotation)
+            kinds |= own
+            fields = tuple(f for f in self.model(model, f"{name}.") if not f.name.endswith(".kind"))
+            if fields:
+                label = f"Khi {', '.join(own.values())}"
+                parts.append(FormField(f"{name}.of-{next(iter(own))}", "fold", label, parts=fields))
+        kind = FormField(
+            f"{name}.kind", "radio", given["label"], given["hint"],
+            value=self._filled.value(f"{name}.kind"), groups=(ChoiceGroup("", kinds),),
+            faults=tuple(self._filled.faults.get(f"{name}.kind", ())),
+        )  # fmt: skip
+        return FormField(kind="union", parts=(kind, *parts), **given)
+
+
+def _named_in(field: FieldInfo) -> tuple[str, ...]:
+    if topics := next(marks_of(field, Topics), None):
+        return topics.begin
+    return code.kinds if (code := names_something(field)) else ()
+
+
+def _short(field: FormField) -> FormField:
+    """Return a field as a line of a table has it."""
+    return replace(
+        field,
+        hint="",
+        required=field.required or field.name.endswith(SCORED),
+        kind=_SHORTER.get(field.kind, field.kind),
+    )
+
+
+def _is_item(name: str, of: str) -> bool:
+    """Tell whether a name is that of an item in a list of plain values.
+
+    >>> _is_item("units.3", "units"), _is_item("units.3.code", "units")
+    (True, False)
+    """
+    return name.rpartition(".")[0] == of and name.rpartition(".")[2].isdecimal()
+
+
+def _kind(name: str, bare: Any, field: FieldInfo) -> str:  # noqa: ANN401 — any annotation
+    """Return how a single value is typed."""
+    last = name.rpartition(".")[2]
+    if bare is bool:
+        return "check"
+    if bare is date:
+        return "day"
+    if bare is str and any(marks_of(field, DayMark)):
+        return "month"
+    if bare is int:
+        return "event" if EVENT in marks_of(field, type(EVENT)) else "count"
+    if bare is Decimal:
+        return "points"
+    return "area" if last in _LONG else "line"
+
+
+def variants(hint: Any) -> tuple[type[BaseModel], ...]:  # noqa: ANN401 — any annotation
+    """Return the models of which a field takes one; none if it does not take one of several."""
+    if get_origin(hint) is Annotated:
+        return variants(get_args(hint)[0])
+    if get_origin(hint) not in {Union, UnionType}:
+        return ()
+    of = [one for one in get_args(hint) if one is not type(None)]
+    if len(of) == 1:
+        return variants(of[0])
+    return tuple(one for one in of if isinstance(one, type) and issubclass(one, BaseModel))
+
+
+def wrong_fields(fields: Sequence[FormField], row: str = "") -> Iterator[tuple[str, FormField]]:
+    """Yield the fields with errors, each after the title of the row that it is in."""
+    for field in fields:
+        if field.faults:
+            yield row, field
+        yield from wrong_fields(field.parts, row)
+        for one in field.rows:
+            yield from wrong_fields(one.fields, one.title or row)
+
+
+def elsewhere(fields: Sequence[FormField], filled: Filled) -> dict[str, str]:
+    """Return what is wrong with no single field, each once, with the row that it is about."""
+    at_fields = {says for field in every(fields) for says in field.faults}
+    rows = {f"{field.name}.{row.number}" for field in every(fields) for row in field.rows}
+    found: dict[str, str] = {}
+    for name, messages in filled.faults.items():
+        for says in messages:
+            if says not in at_fields:
+                found.setdefault(says, name if name in rows else "")
+    return found

@@ -1,0 +1,204 @@
+"""The fields of a form, and what was typed into them by a person or from a file."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import NamedTuple
+
+from ledger.desk.drafts.uploads import Upload
+from ledger.desk.forms.choices import ChoiceGroup
+from ledger.kernel import patterns as re
+
+SCORED = (".points", ".measured", ".key")
+"""What a line of a table of criteria is for: no «nếu có» stands there on every line."""
+_IN_A_CELL = frozenset({"select", "line", "area", "points", "count", "day", "month", "event"})
+_COLUMNS = range(1, 7)
+"""How many such fields make a row a line of a table."""
+_MANY_ROWS, _ROWS_IN_A_FOLD = 20, 3
+"""The fewest rows of a list that is folded by unit, and of a unit in it on average."""
+GIVEN = "_"
+"""Ends the name of a row's hidden field: which of its fields the desk filled in, not the person."""
+
+
+@dataclass(frozen=True)
+class FormField:
+    """A field as a template draws it; `kind` is the name of the macro that does."""
+
+    name: str
+    kind: str
+    label: str
+    hint: str = ""
+    required: bool = False
+    value: str = ""
+    values: tuple[str, ...] = ()
+    """The marked choices, where there can be several."""
+    groups: tuple[ChoiceGroup, ...] = ()
+    """What can be chosen, by name."""
+    faults: tuple[str, ...] = ()
+    parts: tuple["FormField", ...] = ()
+    """The fields of a record."""
+    rows: tuple["FormRow", ...] = ()
+    """The records of a list, each with its fields."""
+    seldom: bool = False
+    """Whether it is rarely needed, and stands in a fold."""
+    form: str = ""
+    """Which form it is in, on a page with several."""
+    names: tuple[str, ...] = ()
+    """The kinds of things that are chosen in it, such as `unit`, or the topics of events."""
+    sometimes: bool = False
+    """Whether some cases require it; its hint says which."""
+    focused: bool = False
+    """Whether it has the cursor when the page opens."""
+    is_open: bool = False
+    """Whether its choices stand in an open list, where one click replaces what is chosen."""
+    shown_for: tuple[str, ...] = ()
+    """The values of its form's `kind` with which it is shown; by default with any."""
+
+    @property
+    def id(self) -> str:
+        """Return its id on the page."""
+        return f"{self.form}-{self.name}" if self.form else self.name
+
+    @property
+    def is_optional(self) -> bool:
+        """Tell whether its label says «nếu có». Every act has a day."""
+        return not (self.required or self.sometimes) and self.name != "on"
+
+    def within(self, form: str) -> "FormField":
+        """Return it and its parts with ids that no other form of the page has."""
+        return replace(self, form=form, parts=tuple(part.within(form) for part in self.parts))
+
+    @property
+    def filled(self) -> bool:
+        """Tell whether something was typed or is wrong in it, so that its fold must be open."""
+        return any(one.value or any(one.values) or one.faults for one in every([self]))
+
+    @property
+    def is_wrong(self) -> bool:
+        """Tell whether something in it must be corrected."""
+        return any(one.faults for one in every([self]))
+
+    @property
+    def folds(self) -> Mapping[str, Sequence["FormRow"]]:
+        """Return the sound rows of a long list by unit, which then stand in a fold for each unit.
+
+        It is empty where all rows are shown one below the other.
+        """
+        units = {row.unit for row in self.rows}
+        if (
+            len(self.rows) < _MANY_ROWS
+            or "" in units
+            or len(self.rows) < len(units) * _ROWS_IN_A_FOLD
+        ):
+            return {}
+        sound = [row for row in self.rows if not row.is_wrong]
+        return {
+            unit: [r for r in sound if r.unit == unit]
+            for unit in dict.fromkeys(r.unit for r in sound)
+        }
+
+    @property
+    def is_idle(self) -> bool:
+        """Tell whether nothing can be chosen in it, and nothing has to be."""
+        chosen = self.kind in {"select", "checks", "ordered"} and not self.choices
+        return chosen and not (self.required or self.filled)
+
+    @property
+    def choices(self) -> Mapping[str, str]:
+        """Return what can be chosen, without groups."""
+        return {code: name for group in self.groups for code, name in group.names.items()}
+
+
+class FormRow(NamedTuple):
+    """A record of a list: its number in the names of fields, its fields, and what it is about."""
+
+    number: int
+    fields: tuple[FormField, ...]
+    given: str
+    """The names of the fields that the desk filled in."""
+    title: str = ""
+    faults: tuple[str, ...] = ()
+    """What is wrong with the row as a whole."""
+    unit: str = ""
+    """The name of the unit that it is about, if the title has it."""
+
+    @property
+    def is_wrong(self) -> bool:
+        """Tell whether something in the row must be corrected."""
+        return bool(self.faults) or any(field.faults for field in every(self.fields))
+
+    @property
+    def is_line(self) -> bool:
+        """Tell whether its fields fit side by side, as a line of a table."""
+        is_paper = any(field.kind == "upload" for field in self.fields)
+        cells = sum(field.kind in _IN_A_CELL for field in self.fields)
+        return not (self.title or is_paper) and cells in _COLUMNS
+
+    @property
+    def is_scored(self) -> bool:
+        """Tell whether the row has a score."""
+        return any(field.value for field in self.fields if field.name.endswith(SCORED))
+
+
+class Filled:
+    """What was typed into a form, and what is wrong with it, by the names of fields."""
+
+    def __init__(
+        self,
+        typed: Sequence[tuple[str, str]] = (),
+        faults: Mapping[str, Sequence[str]] | None = None,
+        files: Sequence[Upload] = (),
+    ) -> None:
+        """Take them, and the files sent so far; without anything, the form is new."""
+        self.typed: dict[str, list[str]] = {}
+        for name, value in typed:
+            self.typed.setdefault(name, []).append(value)
+        self.faults = faults or {}
+        self.files = {file.field: file for file in files}
+
+    def value(self, name: str) -> str:
+        """Return what was typed in a field."""
+        return (self.typed.get(name) or [""])[-1]
+
+    def below(self, begins: str) -> Sequence[str]:
+        """Return the names of the fields that belong to a list or a row, such as `lines.3.`."""
+        return self._below.get(begins, ())
+
+    @cached_property
+    def _below(self) -> Mapping[str, Sequence[str]]:
+        found: dict[str, list[str]] = {}
+        for name in self.typed:
+            for dot in re.finditer(r"\.", name):
+                found.setdefault(name[: dot.end()], []).append(name)
+        return found
+
+    @property
+    def given(self) -> frozenset[str]:
+        """Return everything that was typed or chosen, whichever field it is in."""
+        return frozenset(value for values in self.typed.values() for value in values)
+
+    def rows(self, name: str) -> list[int]:
+        """Return the numbers of a list's rows, in order; a new form has the first one."""
+        begins = f"{name}."
+        found = {n[len(begins) :].partition(".")[0] for n in self.below(begins)}
+        return sorted(int(n) for n in found if n.isdecimal()) or [0]
+
+    def is_filled(self, begins: str) -> bool:
+        """Tell whether a person typed something in a row; `begins` is how its names begin."""
+        given = {
+            name.removesuffix(GIVEN) + part
+            for name in self.below(begins)
+            if name.endswith(f".{GIVEN}")  # of this row, and of rows within it
+            for part in (GIVEN, *self.value(name).split())
+        }
+        typed = (self.typed[name] for name in self.below(begins) if name not in given)
+        return any(value.strip() for values in typed for value in values)
+
+
+def every(fields: Sequence[FormField]) -> Iterator[FormField]:
+    """Yield fields with all that are within them, in the order of the page."""
+    for field in fields:
+        yield field
+        yield from every(field.parts)
+        for row in field.rows:
+            yield from every(row.fields)

@@ -1,0 +1,56 @@
+"""Documents that an office has sent with their files (văn bản đã gửi), to be chosen again."""
+
+from collections.abc import Iterator, Mapping
+
+from pydantic import BaseModel
+
+from ledger.desk.signing.letterheads import offices
+from ledger.desk.signing.papers import signed_papers
+from ledger.kernel.actors import Actor
+from ledger.kernel.values import DocumentRef
+from ledger.ledger import Ledger
+
+LATEST = 40
+"""How many are offered, the latest first."""
+_LOOKED_BACK = 2_000
+"""In how many of the latest events that name a file they are looked for."""
+_NAMING_FILES = (
+    'select notification_id from ledger.events where position(\'"file":"\'::bytea in state) > 0'
+    " order by notification_id desc limit %s"
+)
+
+
+def known_documents(ledger: Ledger, by: Actor) -> Mapping[str, DocumentRef]:
+    """Return the documents that somebody can cite again, by the SHA-256 of the kept file.
+
+    They are the signed papers of the office, and the documents that its people cited last.
+    """
+    papers = {
+        paper.signed: paper.document
+        for paper in signed_papers(ledger, offices(ledger, by))[:LATEST]
+        if paper.signed
+    }
+    with ledger.glancing() as connection:
+        positions = [p for (p,) in connection.execute(_NAMING_FILES, (_LOOKED_BACK,))]
+    found: dict[str, DocumentRef] = {}
+    for recorded in reversed(ledger.journal.chosen(positions) if positions else ()):
+        if recorded.by.body != by.body:
+            continue
+        for document in _within(recorded.facts):
+            if document.file and len(found) < LATEST:
+                found.setdefault(document.file, document)
+    kept = {*found} - ledger.unkept([*found]) if found else set()
+    cited = {address: document for address, document in found.items() if address in kept}
+    return {**papers, **cited}
+
+
+def _within(value: object) -> Iterator[DocumentRef]:
+    """Yield the documents in a part of an event."""
+    if isinstance(value, DocumentRef):
+        yield value
+    elif isinstance(value, BaseModel):
+        for name in type(value).model_fields:
+            yield from _within(getattr(value, name))
+    elif isinstance(value, tuple | list):
+        for one in value:
+            yield from _within(one)

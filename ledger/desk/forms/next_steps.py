@@ -1,0 +1,106 @@
+"""What can be done next (việc tiếp theo): who has work, what waits, and which act meets it."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import NamedTuple
+
+from ledger.acts.guard import allows
+from ledger.acts.scope import Scope, scope_of
+from ledger.aggregates.body import BodyKind
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.meeting import Meeting
+from ledger.aggregates.season import Season
+from ledger.desk.forms.meetings import offered
+from ledger.kernel.actors import Actor, Role
+from ledger.ledger import Ledger
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.coming_season import a_year_later
+from ledger.questions.organising.directory import bodies_of_kinds, names_now
+from ledger.questions.organising.present_roles import leader_title
+from ledger.questions.working_year.board import LEADS
+from ledger.questions.working_year.calendar import clusters_of
+from ledger.questions.working_year.turns import Turn, turns
+from ledger.rulebook.steps import scoring_meeting
+
+_OFFICES = (
+    BodyKind.OFFICE, BodyKind.PARTY_COMMITTEE, BodyKind.PARTY_ORG_COMMITTEE, BodyKind.DISTRICT,
+    BodyKind.CITY,
+)  # fmt: skip
+
+
+def open_turns(ledger: Ledger, season: str, by: Actor, clerk: Actor | None = None) -> list[Turn]:
+    """Return what waits for a role, as far as it can do that now, or a clerk can enter it.
+
+    Until its season is closed, a debt stays all the same, and leads to its page.
+    """
+    waiting, who = [], {"season": season, "on_behalf_of": clerk and by.body}
+    for turn in turns(ledger, season, by):
+        place = {"cluster": turn.cluster, **who, **turn.asked}
+        if not turn.act or allows(ledger, clerk or by, turn.act, place):
+            waiting.append(turn)
+        elif turn.debt and not ledger.state(Season, season).closed:
+            waiting.append(replace(turn, act=None))
+    return waiting
+
+
+def duty_step(
+    ledger: Ledger, season: str, cluster: str | None, duty: str, act: str | None
+) -> tuple[str | None, dict[str, str]]:
+    """Return the act that can meet a duty now, and what the duty says of its form.
+
+    `act` is the usual one. None if its form would have no meeting to choose.
+    """
+    code, _, part = duty.partition("/")[0].partition("_")
+    if act == "year.adopt-document":
+        return act, {"kind": part or code}
+    later = "cluster.introduce-leadership" if code == "NEXT" else act
+    if later not in {"cluster.introduce-leadership", "year.report-agreed-scores"}:
+        return act, {}
+    rules, meetings = rules_at_hand(ledger, season), ledger.reckoning().states(Meeting, season)
+    held = [m for m in meetings.values() if m.cluster == cluster and offered(later, m, rules)]
+    if code != "NEXT":  # that report is due before the conference
+        held = [m for m in held if m.kind == scoring_meeting(rules)]
+    if not held:
+        return (act if code == "NEXT" else None), {}
+    asked = {"role": part, "for_season": a_year_later(season) or ""} if code == "NEXT" else {}
+    return later, asked | ({} if held[1:] else {"meeting": held[0].code(2)})
+
+
+def working_bodies(ledger: Ledger, person: str, season: str) -> Iterator[tuple[Actor, str]]:
+    """Yield the bodies that have work of their own in a season, and what each is called."""
+    year, names = ledger.state(Season, season), names_now(ledger)
+    has_heads = rules_at_hand(ledger, season).scoring.review
+    for code in clusters_of(ledger, season) if has_heads else ():
+        cluster = ledger.state(Cluster, code)
+        for role, leads in LEADS.items():
+            if unit := cluster.holder(leads, year.within(ledger.today()), season):
+                title = leader_title(cluster, leads).lower()
+                yield Actor(person=person, body=unit, role=role), title
+    yield Actor(person=person, body=year.council, role=Role.COUNCIL), "Hội đồng"
+    for kind in _OFFICES:
+        for body, name in bodies_of_kinds(ledger, [kind]).items():
+            yield Actor(person=person, body=body, role=Role(kind.value)), name
+    sets = (one for one in ledger.states(CriteriaSet, season).values() if one.latest)
+    scorers = {leaf.scored_by for one in sets for leaf in one.sets[one.latest].criteria}
+    for body in sorted(names.keys() - bodies_of_kinds(ledger, _OFFICES).keys()):
+        if body in scorers:
+            yield Actor(person=person, body=body, role=Role.SCORER), names[body]
+
+
+class EventSubject(NamedTuple):
+    """What an event is about, for the acts that can name it."""
+
+    scope: Scope
+    topic: str
+    criterion: str
+    as_head: bool
+    """Whether it is an inquiry that was put to a unit as the head of its cluster."""
+
+
+def event_subject(ledger: Ledger, position: int) -> EventSubject:
+    """Return what the event at a position is about."""
+    recorded = ledger.journal.at(position)
+    scope, facts = scope_of(ledger, recorded, ledger.today()), recorded.facts
+    criterion = getattr(facts, "criterion", None) or ""
+    return EventSubject(scope, recorded.topic, criterion, getattr(facts, "as_head", False))

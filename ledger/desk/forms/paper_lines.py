@@ -1,0 +1,66 @@
+"""Read the details of a document from the one line in which a form asks for it."""
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from unicodedata import normalize
+
+from ledger.desk.drafts.forms import Typed
+from ledger.desk.drafts.uploads import Upload
+from ledger.kernel.values import PRINTED_DAY, PRINTED_SUBJECT, VIETNAM, printed_day, printed_number
+
+_SAID = {"number": "số", "symbol": "ký hiệu", "date": "ngày", "subject": "trích yếu"}
+
+
+def details_in(line: str) -> dict[str, str]:
+    """Return the details that a line gives beyond doubt, as somebody would type them.
+
+    What follows «về việc» may name other documents and days, so number and day are looked for
+    before it. The issuer is never read: its spelling decides whether two references mean the same
+    document.
+
+    >>> details_in("Quyết định số 30/QĐ-HĐTĐKT ngày 23/12/2024")
+    {'number': '30', 'symbol': 'QĐ-HĐTĐKT', 'date': '23/12/2024'}
+    """
+    line = " ".join(normalize("NFC", line).split())
+    found = printed_number(line)
+    subject = PRINTED_SUBJECT.search(line)
+    head = line[: subject.start()] if subject else line
+    # A day still to come would get the whole form refused.
+    if (day := printed_day(line)) and day <= datetime.now(VIETNAM).date():
+        found["date"] = "/".join(PRINTED_DAY.findall(head)[0])
+    if subject:
+        found["subject"] = subject[0][0].upper() + subject[0][1:]
+    return found
+
+
+def lines_read(typed: Typed, uploads: Sequence[Upload]) -> dict[str, Upload]:
+    """Return the files whose first page fills in a blank line, by that line's name."""
+    given = {name for name, value in typed if value.strip()}
+    lines = {f"{file.field.removesuffix('upload')}printed": file for file in uploads if file.line}
+    return {name: file for name, file in lines.items() if name not in given}
+
+
+def with_details_read(typed: Typed) -> Typed:
+    """Return what was typed with the details read from each line; typed details always count."""
+    read = (
+        (begins + part, value) for begins, _, found in _read(typed) for part, value in found.items()
+    )
+    return [*typed, *read]
+
+
+def details_read(typed: Typed) -> dict[str, str]:
+    """Return, by the line of each document, what was read from it, in Vietnamese."""
+    return {
+        line: ", ".join(f"{_SAID[part]} {value}" for part, value in found.items())
+        for _, line, found in _read(typed)
+        if found
+    }
+
+
+def _read(typed: Typed) -> Iterator[tuple[str, str, dict[str, str]]]:
+    """Yield how the fields of each document begin, its line, and the details nobody typed."""
+    given = {name for name, value in typed if value.strip()}
+    for name, line in typed:
+        if name.endswith(".printed"):
+            begins, found = name.removesuffix("printed"), details_in(line)
+            yield begins, line, {p: value for p, value in found.items() if begins + p not in given}

@@ -1,0 +1,325 @@
+"""Proposals (điền sẵn): what the desk fills into a new form, because the ledger knows it."""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from decimal import Decimal
+from hashlib import sha256
+from secrets import token_urlsafe
+from typing import get_args, get_origin
+
+from pydantic import BaseModel
+from pydantic.fields import FieldInfo
+
+from ledger.acts.act import Action
+from ledger.acts.awarding.award_procedure import CountedVotes
+from ledger.acts.awarding.party import RatedOrganisation, RatedUnit
+from ledger.acts.scoring.agreement import Agreed
+from ledger.acts.scoring.whole_cluster import ScoredLine
+from ledger.aggregates.calendar_feed import SECRET_LENGTH
+from ledger.aggregates.criteria import Criterion
+from ledger.aggregates.guidance import DossierItem, Quota
+from ledger.aggregates.meeting import Meeting
+from ledger.aggregates.scorecard import Addressee, LineNote, SelfScored
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.fields import OWN_ADDRESS, SEEN
+from ledger.desk.forms.filled import typed_from
+from ledger.desk.forms.form_fields import GIVEN, FormField
+from ledger.desk.forms.reprimand_fields import returned
+from ledger.desk.forms.rows import APART
+from ledger.kernel import patterns as re
+from ledger.kernel.fields import NEW_CODE, marks_of, names_something, plain
+from ledger.kernel.values import viet_day
+from ledger.tables.cells import typed_day
+
+Typed = list[tuple[str, str]]
+Asked = Mapping[str, str]
+"""The fields that the address of a form names."""
+
+
+def proposed(action: Action, choices: Choices, asked: Mapping[str, str]) -> Typed:
+    """Return the fields of a new form that are filled in; `asked` are those the address names."""
+    fields = action.body.model_fields
+    body, in_role, _ = asked.get("on_behalf_of", "").partition(":")
+    has_one_role = in_role and body in choices.entered  # then the choice is the body alone
+    asked = {**asked, "on_behalf_of": body} if has_one_role else asked
+    found: Typed = [
+        (name, value) for name, value in asked.items() if name.partition(".")[0] in fields and value
+    ]
+    for name, field in fields.items():
+        if name in dict(found):
+            continue
+        bare = plain(field.annotation)
+        if NEW_CODE in marks_of(field, type(NEW_CODE)) and names_something(field) is None:
+            found.append((name, choices.new_code(action.name)))
+        elif get_origin(bare) is tuple:
+            item = plain(get_args(bare)[0])
+            if isinstance(item, type) and issubclass(item, BaseModel):
+                found.extend(_rows(name, item, choices, asked))
+    # Whoever enters others' reprimands brings those of any month.
+    batch = re.match(r"(20\d\d)-(\d\d)", asked.get("batch", ""))
+    if "month" in fields and batch and not asked.get("on_behalf_of"):
+        found.append(("month", f"{batch[2]}/{batch[1]}"))
+    if SEEN in fields and fields[SEEN].is_required() and choices.present_rating:
+        found.append((SEEN, choices.present_rating))
+    adopts = {"regulation", "from_day"} <= fields.keys()
+    if adopts and (adoption := choices.adoption(asked.get("regulation", ""))):
+        likely = {"regulation": adoption[0], "from_day": viet_day(adoption[1])}
+        found += [(name, value) for name, value in likely.items() if not asked.get(name)]
+    given = {name for name, _ in found}
+    found += [(name, value) for name, value in _known(fields, choices) if name not in given]
+    held = returned(choices, asked) if {"withdrawal", "amount"} <= fields.keys() else ()
+    found += [(name, value) for name, value in held if name not in given]
+    found += _of_table(fields, choices)
+    notifies = action.name == "cluster.notify-results" and "units" not in given
+    found += [("units", unit) for unit in (choices.first_with_result if notifies else ())]
+    opens = action.name == "season.open" and "on" not in given
+    found += _first_day(asked, choices.today) if opens else ()
+    if OWN_ADDRESS in fields and names_something(fields[OWN_ADDRESS]) is None:
+        secret = token_urlsafe(SECRET_LENGTH)
+        found += [
+            (OWN_ADDRESS, sha256(secret.encode()).hexdigest()),
+            (f"{OWN_ADDRESS}.shown", secret),
+        ]
+    return found
+
+
+def _first_day(asked: Asked, today: date) -> Iterator[tuple[str, str]]:
+    """Yield as its opening day the first day of a season that has begun.
+
+    A season cannot be read as of a day before it was opened.
+    """
+    if (first := typed_day(asked.get("starts_on", ""))) and first <= today:
+        yield "on", viet_day(first)
+
+
+def _known(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
+    """Yield who inspects, and until when files are taken, as far as the ledger knows."""
+    if "body" in fields and names_something(fields["body"]) is None and choices.own_name:
+        yield "body", choices.own_name
+    yield from _of_meeting(fields, choices)
+    if choices.act == "dispute.notify":
+        yield from (("addressees", unit) for unit in choices.members_of_dispute)
+    elif "addressees" in fields and names_something(fields["addressees"]) and choices.own_cluster:
+        yield from (("addressees", unit) for unit in choices.names("unit"))
+    if "level" in fields and "instead" not in fields and choices.nominated:
+        yield "level", choices.nominated
+    if "dossier_deadline" in fields and choices.guidance.deadline:
+        yield "dossier_deadline", viet_day(choices.guidance.deadline)
+
+
+def _of_meeting(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
+    """Yield what was said of a meeting when it was proposed, and whose meeting it is."""
+    if "members" in fields and (session := choices.last_session):
+        yield from _session(fields, session, of_council=choices.records_session)
+    elif {"members", "results"} <= fields.keys():
+        yield from typed_from(choices.council_size, "members")
+    if "on_day" in fields and choices.meeting_planned:
+        yield "on_day", viet_day(choices.meeting_planned)
+    if {"kind", "chair"} <= fields.keys() and choices.meeting and choices.meeting.kind:
+        yield "kind", choices.meeting.kind.value
+    if "cluster" in fields and choices.own_cluster:
+        yield "cluster", choices.own_cluster
+
+
+def _session(
+    fields: Mapping[str, FieldInfo], last: Meeting, *, of_council: bool
+) -> Iterator[tuple[str, str]]:
+    """Yield the members of the council's last session, or how many there were and came."""
+    if names_something(fields["members"]):
+        yield from (("members", member) for member in last.members if of_council)
+        return
+    yield "meeting", last.code(2)
+    yield "members", str(len(last.members))
+    yield "present", str(len({*last.members} & {*last.present}))
+    if "in_writing" in fields and last.absent_in_writing:
+        yield "in_writing", str(len(last.absent_in_writing))
+
+
+def without_what_stands(
+    fields: Sequence[FormField], besides: Mapping[str, str], choices: Choices
+) -> tuple[FormField, ...]:
+    """Return the fields of a form without those that its heading says, or that do not apply."""
+    leaf = choices.leaves.get(besides.get("criterion", ""))
+    needless = {"by_month"}  # a blank month says it
+    if leaf is not None and leaf.rule is None:
+        needless.add("measured")
+    if not choices.records_session:
+        needless |= {"secretary", "appointment"}
+    # Names are typed on the page of the session, which makes their codes.
+    # A debt's link fills `complaint`, and files fill the rest.
+    elsewhere = {"persons", "papers", "table", "listing", "complaint", "assumed"}
+    needless |= {field.name for field in fields if field.name in elsewhere and not field.filled}
+    return tuple(
+        replace(field, kind="hidden") if field.name in besides and not field.faults else field
+        for field in fields
+        if field.name not in needless or field.faults
+    )
+
+
+def _rows(
+    name: str, item: type[BaseModel], choices: Choices, asked: Asked
+) -> Iterator[tuple[str, str]]:
+    """Yield a row for each thing that a list will be about, as far as the ledger knows."""
+    if known := _LISTS.get(item):
+        yield from known(name, choices, asked)
+        return
+    about = item.model_fields.keys()
+    if not ({"criterion", "points"} <= about or item is LineNote) or not choices.one_unit:
+        return
+    sent_as = choices.sent_as(choices.one_unit)
+    owed = asked.get("criterion") if "points" in asked else None
+    leaves = sorted(choices.asked_leaves.items(), key=lambda one: one[0] != owed)
+    for n, (criterion, leaf) in enumerate(leaves):
+        row = f"{name}.{n}"
+        given = {"criterion": criterion}
+        if "unit" in item.model_fields:
+            given["unit"] = choices.one_unit
+        yield f"{row}.{GIVEN}", " ".join(given)
+        yield from ((f"{row}.{part}", value) for part, value in given.items())
+        if criterion == owed:
+            yield f"{row}.points", asked["points"]
+        elif issubclass(item, SelfScored):
+            sent = choices.self_scored.get(criterion) if leaf.rule is None else None
+            points = leaf.max if leaf.full_marks else sent
+            if points is not None:
+                yield f"{row}.points", _written(points)
+        yield from _as_sent(item, row, sent_as.get(criterion, ""), choices)
+    groups = [*choices.statable] if "itemises" in about else []
+    if choices.act == "dispute.decide":
+        groups = [group for group in groups if group == choices.disputed_code]
+    for n, group in enumerate(groups, len(leaves)):
+        given = {"criterion": group} | ({"unit": choices.one_unit} if "unit" in about else {})
+        yield f"{name}.{n}.{GIVEN}", " ".join(given)
+        yield from ((f"{name}.{n}.{part}", value) for part, value in given.items())
+        yield from [(f"{name}.{n}.points", asked["points"])] if group == owed else ()
+
+
+def _as_sent(
+    item: type[BaseModel], row: str, criterion: str, choices: Choices
+) -> Iterator[tuple[str, str]]:
+    """Yield what the unit sent last on a criterion besides its points, to be sent again."""
+    last = choices.last_self_score
+    if last is None:
+        return
+    if issubclass(item, SelfScored):
+        for line in (one for one in last.lines if one.criterion == criterion):
+            for part in ("measured", "key", "evidence"):
+                yield from typed_from(getattr(line, part), f"{row}.{part}")
+    elif item is LineNote:
+        yield from ((f"{row}.note", n.note) for n in last.notes if n.criterion == criterion)
+
+
+def _of_table(fields: Mapping[str, FieldInfo], choices: Choices) -> Iterator[tuple[str, str]]:
+    """Yield what a criteria set says besides its rows, as the last table has it.
+
+    An office's own regulation, not last year's table, says where the bonus is.
+    """
+    if "bonus_inside" not in fields:
+        return
+    rules, source = choices.rules, choices.criteria_source
+    inside = rules.scale.bonus_inside
+    if source:
+        for part in ("units", "not_applicable"):
+            yield from typed_from(getattr(source.issued, part), part)
+        if source.season == choices.season or rules.is_shipped:
+            inside = source.issued.bonus_inside
+    yield from typed_from(inside, "bonus_inside")
+
+
+def _criteria(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield the rows of the present table, or of last year's, with room for others between them."""
+    if source := choices.criteria_source:
+        for n, criterion in enumerate(source.issued.criteria, start=1):
+            row = f"{name}.{n * APART}"
+            yield f"{row}.{GIVEN}", ""
+            yield from typed_from(criterion, row)
+
+
+def _ballots(name: str, choices: Choices, asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield a row for each unit on whose nomination for the award the council has not voted."""
+    sole = next(iter(choices.rules.rank)) if len(choices.rules.rank) == 1 else ""
+    for n, unit in enumerate(choices.without_ballot(asked.get("level") or sole)):
+        yield f"{name}.{n}.{GIVEN}", "unit"
+        yield f"{name}.{n}.unit", unit
+
+
+def _addressees(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield a row for each unit of the cluster and for its council: all of them are notified."""
+    addressees = [("UNIT", code) for code in choices.names("unit")]
+    addressees += [("COUNCIL", code) for code in choices.names("council")]
+    for n, (kind, code) in enumerate(addressees):
+        yield f"{name}.{n}.kind", kind
+        yield f"{name}.{n}.code", code
+
+
+def _cards(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield a row for each card that can be agreed."""
+    yield from ((f"{name}.{n}.unit", unit) for n, unit in enumerate(choices.reviewed))
+
+
+def _scores(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield a row for each criterion of a unit that waits for the role, with the unit's points."""
+    for n, line in enumerate(one for one in choices.unscored if not one.computed):
+        row = f"{name}.{n}"
+        yield f"{row}.{GIVEN}", "unit criterion"
+        yield f"{row}.unit", line.unit
+        yield f"{row}.criterion", line.criterion
+        if line.own is not None:
+            yield f"{row}.points", _written(line.own)
+
+
+def _file_items(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield a row for each document of a file, as the present guidance has them."""
+    for n, paper in enumerate(choices.guidance.items):
+        yield f"{name}.{n}.code", paper.code
+        yield f"{name}.{n}.name", paper.name
+
+
+def _quotas(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield a row for each cluster and award, with the number of the present guidance."""
+    for n, (cluster, level, number) in enumerate(choices.quotas):
+        row = f"{name}.{n}"
+        yield f"{row}.{GIVEN}", "cluster level"
+        yield f"{row}.cluster", cluster
+        yield f"{row}.level", level
+        yield f"{row}.number", number
+
+
+def _ratings(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield a row for each party organisation that has no official rating, with its level."""
+    for n, (organisation, level) in enumerate(choices.unrated.items()):
+        row = f"{name}.{n}"
+        yield f"{row}.{GIVEN}", "organisation"
+        yield f"{row}.organisation", organisation
+        if level:
+            yield f"{row}.level", level
+
+
+def _ratings_of_units(name: str, choices: Choices, _asked: Asked) -> Iterator[tuple[str, str]]:
+    """Yield a row for each unit without an official party rating, with its present level."""
+    for n, unit in enumerate(choices.names("unit")):
+        rating = choices.ratings.get(choices.organisation_of.get(unit, ""))
+        if rating is None or rating.status != "OFFICIAL":
+            yield f"{name}.{n}.{GIVEN}", "unit"
+            yield f"{name}.{n}.unit", unit
+            if rating:
+                yield f"{name}.{n}.level", rating.level
+
+
+_LISTS: Mapping[type[BaseModel], Callable[[str, Choices, Asked], Iterator[tuple[str, str]]]] = {
+    Addressee: _addressees,
+    Agreed: _cards,
+    CountedVotes: _ballots,
+    Criterion: _criteria,
+    DossierItem: _file_items,
+    Quota: _quotas,
+    RatedOrganisation: _ratings,
+    RatedUnit: _ratings_of_units,
+    ScoredLine: _scores,
+}
+"""Lists of which the ledger knows what they will be about, by the kind of their rows."""
+
+
+def _written(figure: Decimal) -> str:
+    return str(figure).replace(".", ",")

@@ -1,0 +1,52 @@
+"""The scores that a form of verification (thẩm định) is about, shown above its fields."""
+
+from collections.abc import Iterator
+
+from ledger.acts.scoring.verification import VERIFY
+from ledger.aggregates.criteria import CriteriaSetIssued
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.stages import before_council
+from ledger.desk.drafts.forms import Form
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.form_fields import Filled
+from ledger.kernel.events import standing
+from ledger.ledger import Ledger
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import units_in_season
+from ledger.questions.scoring.awaited_scores import cards_in
+from ledger.questions.scoring.scorecard import ScorecardTold, scorecard
+from ledger.rulebook.tariffs import line_name
+
+
+def cards_to_verify(ledger: Ledger, form: Form) -> list[ScorecardTold]:
+    """Return the cards that wait for a form's verification; none for a form of another act."""
+    place = form.place
+    if form.act == VERIFY:
+        is_of_all = Filled(form.typed).value("all_clusters") == "1"
+        clusters = units_in_season(ledger, place["season"]) if is_of_all else [place["cluster"]]
+        cards = [card for code in clusters for card in cards_in(ledger, place["season"], code)]
+    elif form.act == "scorecard.verify":
+        cards = [ledger.state(Scorecard, place["season"], place["unit"])]
+    else:
+        return []
+    rules = rules_at_hand(ledger, place["season"])
+    waiting = [card for card in cards if card.stage in before_council(rules) and card.leaves]
+    return [scorecard(ledger, place["season"], card.code(2)) for card in waiting]
+
+
+def without_tariff_line(ledger: Ledger, form: Form, choices: Choices) -> Iterator[tuple[str, int]]:
+    """Yield the units whose deduction has no line to go on, with the position of their criteria."""
+    filled = Filled(form.typed)
+    for n in filled.rows("lines") if form.act == VERIFY and line_name(choices.rules) else ():
+        unit = filled.value(f"lines.{n}.unit")
+        if filled.value(f"lines.{n}.criterion") or unit not in choices.names("unit"):
+            continue
+        card = choices.card_of(unit)
+        sent = [r.facts for r in card.past if isinstance(r.facts, SelfScoreSubmitted)]
+        if sent and all(leaf.type != "penalty" for leaf in card.leaves.values()):
+            for r in standing(ledger.journal.history(sent[-1].criteria)):
+                if (
+                    isinstance(r.facts, CriteriaSetIssued)
+                    and r.facts.version == sent[-1].criteria_version
+                ):
+                    yield unit, r.position

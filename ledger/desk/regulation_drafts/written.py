@@ -1,0 +1,256 @@
+"""Write a draft as a regulation's file, have it checked, and put each fault at its field."""
+
+from collections.abc import Mapping
+from functools import cached_property
+from typing import Any
+
+from ledger.desk.regulation_drafts.citations import clause_id, is_below
+from ledger.desk.regulation_drafts.draft import KEEP, MOST_CLAUSES, PASTED, Draft, free_code
+from ledger.desk.regulation_drafts.entries import Path, RuleEntry, Table
+from ledger.desk.regulation_drafts.outline import (
+    ABOUT,
+    BY_HAND,
+    COMMENT,
+    DEFERRALS,
+    LETTER,
+    NAME,
+    PAPER,
+    SCALE,
+    TOPICS,
+    FormTopic,
+)
+from ledger.kernel import patterns as re
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import fold_marks
+from ledger.regulation_files.check import CheckedRegulation, check
+from ledger.regulation_files.writing import to_toml
+
+UPLOADED = "uploaded"
+"""The field for an uploaded file: what its draft made of it at first, and the file itself."""
+TAKEN = "taken"
+"""The field for the ids that were ever issued, also those declared errors."""
+_ID_LENGTH = 35
+_FOR_FILES = (
+    (r"^chưa ghi «\w+».*", "còn để trống"),
+    (r" \((?:bảng )?[a-z_]+\)", ""),
+    (r"(?:: season| như scale) = .*", ""),
+    (r"\b[A-Z][A-Z0-9_-]{2,} \(([^)]+)\)", r"\1"),
+)
+"""What the check says to somebody who edits a file, and what a clerk reads instead."""
+
+
+class WrittenDraft:
+    """The file that a draft makes. What cannot be read is left out of it, and is a fault.
+
+    `all_cases` also writes the cases of an example that nobody has kept.
+    """
+
+    def __init__(self, draft: Draft, *, all_cases: bool = False) -> None:
+        self._draft, self._all_cases, self._codes = draft, all_cases, draft.codes()
+        self._unread: dict[str, list[str]] = {}
+        self._fields: dict[Path, str] = {}
+        self._clauses: dict[str, Table] = {}
+        self._wording: dict[str, str] = {}
+        """Each clause as it was pasted; one that is cited gains the wording of those below it."""
+        self.cases: dict[str, str] = {}
+        """What each case of the file says, by the name of its row."""
+        self.unquoted: list[str] = []
+        """Citations that the letter's wording does not have."""
+        self.tables: Table = {"id": "", **draft.rest("")}
+        for topic in TOPICS.values():
+            self._write(topic)
+        if draft.value(PASTED):
+            says = "chưa tách được: mỗi điều cần bắt đầu một dòng mới, như «Điều 1. …»"
+            self._fault(PASTED, f"{says}; tối đa {MOST_CLAUSES} điều, khoản, điểm")
+        self._identify()
+        self._write_clauses()
+        self.tables = _without_empty(self.tables)
+
+    @cached_property
+    def text(self) -> str:
+        """The file; one that was uploaded and not changed keeps its bytes."""
+        tables = {**self.tables}
+        comment = tables.pop(COMMENT, "")
+        text = to_toml(tables, comment)
+        as_written, uploaded = self._draft.values(UPLOADED) or ("", "")
+        return uploaded if text == as_written else text
+
+    @cached_property
+    def checked(self) -> CheckedRegulation:
+        """What the check of files finds."""
+        return check(self.text)
+
+    @cached_property
+    def faults(self) -> Mapping[str, list[str]]:
+        """Everything that is wrong, by the name of a field, a row or a topic; "" for the rest."""
+        faults = {name: [*says] for name, says in self._unread.items()}
+        for fault in self.checked.faults:
+            places = (fault.path[:n] for n in range(len(fault.path), 0, -1))
+            name = next((self._fields[place] for place in places if place in self._fields), "")
+            if not any(f"{unread}.".startswith(f"{name}.") for unread in self._unread):
+                faults.setdefault(name, []).append(self._in_words(fault.says))
+        return {name: [*dict.fromkeys(says)] for name, says in faults.items()}
+
+    @property
+    def is_read(self) -> bool:
+        """Whether the file has all rules that were typed, so that a summary of it is true."""
+        return all(name.startswith("cases_") for name in self._unread)
+
+    def quoted(self, citation: str) -> str:
+        """Return the wording of the clause that a citation means; empty if there is none."""
+        return self._clauses.get(clause_id(citation).lower(), {}).get("text") or ""
+
+    def _in_words(self, says: str) -> str:
+        for pattern, instead in _FOR_FILES:
+            says = re.sub(pattern, instead, says)
+        names = (e.choices for t in TOPICS.values() for e in t.entries if e.kind == "select")
+        known = {c: n for of in names if not isinstance(of, str) for c, n in of.items()}
+        known |= {code: self._draft.value(f"{row}.name") for row, code in self._codes.items()}
+        return re.sub(r"«([A-Z][A-Z0-9_-]+)»", lambda m: f"«{known.get(m[1], m[1])}»", says)
+
+    def _fault(self, name: str, says: str) -> None:
+        self._unread.setdefault(name, [says])
+
+    def _write(self, topic: FormTopic) -> None:
+        rows = self._draft.filled_rows(topic)
+        self._fields.setdefault((topic.table,), topic.name)
+        if topic.optional and self._draft.is_on(topic) and not rows:
+            self._fault(topic.name, f"chưa ghi {topic.row} nào; không có thì bỏ đánh dấu")
+        for row in rows:
+            borrowed = self._draft.value(f"{row}.borrowed")
+            if borrowed and not (self._all_cases or self._draft.value(f"{row}.{KEEP.name}")):
+                continue
+            if not topic.table:
+                self._write_row(topic, row, self.tables, ())
+            elif not topic.row:
+                self.tables[topic.table] = table = self._draft.rest(row)
+                self._write_row(topic, row, table, (topic.table,))
+            else:
+                listed = self.tables.setdefault(topic.table, [])
+                listed.append(table := self._draft.rest(row))
+                self._fields[topic.table, len(listed) - 1] = row
+                self._write_row(topic, row, table, (topic.table, len(listed) - 1))
+                if topic.marked_by:
+                    self.cases[row] = table.get("says", "")
+        if topic is LETTER:
+            for clause in self.tables.get("clauses", ()):
+                key = clause_id(clause.get("cited", "")).lower()
+                self._clauses.setdefault(key, clause)
+                verbatim = f"{clause.get('label', '')} {clause.get('text', '')}"
+                self._wording.setdefault(key, verbatim.strip())
+
+    def _write_row(self, topic: FormTopic, row: str, table: Table, at: Path) -> None:
+        draft = self._draft
+        if topic.coded:
+            table["code"] = self._codes.get(row, "X")
+        for entry in draft.entries(topic, row):
+            if entry is KEEP:
+                continue
+            name = f"{row}.{entry.name}"
+            for path in entry.paths:
+                self._fields[(*at, *path)] = name
+            try:
+                entry.put_into(table, self._chosen(entry, draft.values(name)))
+            except Invalid as invalid:
+                self._fault(name, invalid.says)
+        self._complete(topic, row, table)
+
+    def _complete(self, topic: FormTopic, row: str, table: Table) -> None:
+        """Add to a row what the file needs and nobody typed."""
+        draft = self._draft
+        if NAME in topic.entries:
+            table.setdefault("name", draft.usual_name(topic, row) or "?")
+        for key, value in topic.given.items():
+            table.setdefault(key, value)
+        if topic is DEFERRALS:
+            is_open = table.get("status") == "OPEN"
+            table["ground"] = "INSPECTION" if is_open else "REMEDIATION"
+        if topic is SCALE and draft.value(f"{row}.total") and draft.value(f"{row}.of_criteria"):
+            self._fault(f"{row}.total", "không có thang chung thì để trống ô này")
+        if topic.cited:
+            if not draft.citation(topic, row):
+                self._fault(f"{topic.name}.clause", "còn để trống")
+            table["clause"] = self._clause(draft.citation(topic, row))["id"]
+
+    def _chosen(self, entry: RuleEntry, typed: list[str]) -> list[str]:
+        """Return what was typed, with codes for the rows that it names."""
+        if not entry.choices or not isinstance(entry.choices, str):
+            return typed
+        if any(one not in self._draft.choices(entry.choices) for one in typed):
+            raise Invalid("mục đã chọn không còn trong quy định; hãy chọn lại")
+        return [self._codes.get(one, one) for one in typed]
+
+    def _identify(self) -> None:
+        """Give it an id that the ledger does not have, and complete what is said of its paper."""
+        tables, draft = self.tables, self._draft
+        paper = tables.setdefault("paper", {})
+        day = paper.get("date") or ("year" not in paper and tables.get("valid_from"))
+        paper["year"] = day.year if day else paper.get("year", 2000)
+        if paper.get("number") or paper.get("date"):
+            paper.pop("unwritten", None)  # the office has a paper by now
+        paper.setdefault("subject", tables.get("title", "?"))
+        issuer = re.sub("uy ban nhan dan|ubnd", "", fold_marks(paper.get("issuer", "")))
+        taken = [*draft.known, *draft.values(TAKEN)]
+        made = free_code(f"{paper['year']} {paper.get('number', '')} {issuer}", taken)
+        tables["id"] = made if draft.value("id") in {"", *taken} else draft.value("id")
+        self._fields["paper",] = PAPER.name
+
+    def _clause(self, citation: str) -> Table:
+        """Return the clause that a citation means; one that the letter lacks is added to it."""
+        clauses = self.tables.setdefault("clauses", [])
+        key = clause_id(citation).lower()
+        if key not in self._clauses:
+            if self._draft.filled_rows(LETTER) and citation:
+                self.unquoted.append(citation)
+            self._clauses[key] = {"cited": " ".join(citation.split()) or "?"}
+            clauses.append(self._clauses[key])
+        clause = self._clauses[key]
+        if "id" not in clause:
+            below = [line for name, line in self._wording.items() if is_below(name, key)]
+            clause["text"] = "\n".join(filter(None, [clause.get("text"), *below])) or None
+            self._give_id(clause)
+        return clause
+
+    def _give_id(self, clause: Table) -> None:
+        wanted = clause_id(clause.get("cited", ""))[:_ID_LENGTH]
+        clause["id"], n = wanted, 1
+        while clause["id"] in self._ids:
+            clause["id"] = f"{wanted}_{(n := n + 1)}"
+        self._ids.add(clause["id"])
+
+    @cached_property
+    def _ids(self) -> set[str]:
+        return {self._draft.rest(row).get("id", "") for row in self._draft.rows(LETTER)}
+
+    def _write_clauses(self) -> None:
+        """Put topics and rules by hand on their clauses, and give each clause an id."""
+        draft, tables = self._draft, self.tables
+        unnamed = draft.values("unnamed")
+        cited = {about: c for about, c in draft.implied_topics().items() if about not in unnamed}
+        cited |= {about.replace(":", "."): c for about, c in tables.pop(ABOUT, {}).items()}
+        for about, citation in cited.items():
+            self._clause(citation).setdefault("about", []).append(about)
+        rows = tables.pop(BY_HAND.table, ())
+        for row, rule in zip(draft.filled_rows(BY_HAND), rows, strict=True):
+            clause = self._clause(rule.get("clause", ""))
+            clause["by_hand"], wording = True, clause.get("text") or ""
+            if rule.get("text", "") not in wording:
+                clause["text"] = f"{wording}\n{rule['text']}".strip()
+            if not clause.get("text"):
+                self._fault(f"{row}.text", "chưa dán nguyên văn điều này thì phải ghi nội dung")
+                clause["text"] = "?"
+        for clause in tables.get("clauses", ()):
+            if "id" not in clause:
+                self._give_id(clause)
+        for last in ("clauses", "cases"):
+            tables[last] = tables.pop(last, None) or None
+
+
+def _without_empty(value: Any) -> Any:  # noqa: ANN401 — any value of a file
+    """Return a value without tables that have nothing in them, and without lists of only such."""
+    if isinstance(value, dict):
+        parts = ((key, _without_empty(part)) for key, part in value.items())
+        return {key: part for key, part in parts if part is not None} or None
+    if isinstance(value, list) and value:
+        return [part for part in map(_without_empty, value) if part is not None] or None
+    return value

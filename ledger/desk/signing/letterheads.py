@@ -1,0 +1,84 @@
+"""Letterheads (thể thức văn bản): what an office typed for its papers, every version of it."""
+
+from datetime import datetime
+from typing import NamedTuple
+
+from ledger.acts.policy import acts_as
+from ledger.acts.steps import present_scopes
+from ledger.desk.drafts import shared
+from ledger.exports.documents.office import OfficeSettings
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import NotAllowed
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import standing_bodies
+from ledger.questions.organising.districts import districts
+from ledger.questions.working_year.calendar import clusters_of
+
+_LAST = (
+    "select version, settings::text, at from desk.letterheads where office = %s"
+    " and (%s::int is null or version = %s) order by version desc limit 1"
+)
+_SAVE = (
+    "insert into desk.letterheads (office, version, settings, person)"
+    " select %s, coalesce(max(version), 0) + 1, %s::jsonb, %s from desk.letterheads"
+    " where office = %s on conflict do nothing"
+)
+
+
+class StoredLetterhead(NamedTuple):
+    """What an office typed; `version` is None if it has typed nothing."""
+
+    settings: OfficeSettings
+    version: int | None = None
+    at: datetime | None = None
+
+
+def letterhead(ledger: Ledger, office: str, version: int | None = None) -> StoredLetterhead:
+    """Return what an office typed, by default the last version."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_LAST, (office, version, version)).fetchone()
+    if row is None:
+        return StoredLetterhead(OfficeSettings())
+    return StoredLetterhead(OfficeSettings.model_validate_json(row[1]), row[0], row[2])
+
+
+def save(ledger: Ledger, office: str, settings: OfficeSettings, by: Actor) -> StoredLetterhead:
+    """Store a new version of a letterhead, unless it says the same as the last one.
+
+    NotAllowed: the office is not the author's.
+    """
+    expect_own(ledger, office, by)
+    while (last := letterhead(ledger, office)).settings != settings:
+        given = (office, settings.model_dump_json(), by.person, office)
+        with ledger.glancing() as connection:
+            if connection.execute(_SAVE, given).rowcount:
+                return letterhead(ledger, office)
+    ledger.journal.wait_replicated()
+    return last
+
+
+def offices(ledger: Ledger, by: Actor) -> tuple[str, ...]:
+    """Return in whose names somebody may issue papers today.
+
+    The standing body also prepares those of the body that its council works for.
+    """
+    if by.role in {Role.MEMBER, Role.COUNCIL, Role.DISTRICT}:
+        return (by.body,)
+    if by.role in {Role.HEAD, Role.DEPUTY}:
+        return shared.owners(ledger, by)
+    if by.role is Role.STANDING_BODY:
+        serves = standing_bodies(ledger, ledger.today()).items()
+        seasons = [s.season for s in present_scopes(ledger, by) if not s.rules.scoring.review]
+        headless = [cluster for s in seasons if s for cluster in clusters_of(ledger, s)]
+        councils = [council for council, body in serves if body == by.body]
+        above = [code for one in councils for code in districts(ledger, one, ledger.today())]
+        return (*councils, *headless, *above)
+    return ()
+
+
+def expect_own(ledger: Ledger, office: str, by: Actor) -> None:
+    """Check that an office's papers are somebody's to issue today. NotAllowed: they are not."""
+    if not acts_as(ledger, by, ledger.today()):
+        raise NotAllowed(f"người này không giữ vai trò {by.role.viet} của {by.body}")
+    if office not in offices(ledger, by):
+        raise NotAllowed(f"{by.role.viet} của {by.body} không lập văn bản của {office}")

@@ -1,0 +1,459 @@
+"""Issued papers (văn bản đã lập để ký): kept as they were, with what they were made with.
+
+Issuing a document records no event: the business fact is the command that cites it. The signed copy
+is stored as a second file, because signing changes the bytes. Erasing a person's name removes it
+from letterheads and later drafts, but not from documents that were already issued.
+"""
+
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from datetime import date
+from hashlib import sha256
+from typing import Any
+
+from psycopg.errors import UniqueViolation
+from pydantic import AwareDatetime, BaseModel
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.kept_files import files_named
+from ledger.desk.drafts.forms import new_id
+from ledger.desk.signing.letterheads import expect_own, letterhead
+from ledger.exports.documents.drawing import NOTHING_TYPED, Drawing, WantedPaper
+from ledger.exports.documents.kinds import PaperKind
+from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
+from ledger.exports.documents.parts import PrintedPaper
+from ledger.exports.documents.printing import PDF, printed
+from ledger.journal.checking.checked_reads import Damaged
+from ledger.journal.journal import Receipt
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Faults, KeyReused, LedgerError, Refused, Unknown
+from ledger.kernel.values import Code, DocumentRef, Position, Value, viet_day
+from ledger.ledger import Ledger
+from ledger.proofs.paper_signatures.report import PaperHead
+from ledger.questions.answer import Moment
+from ledger.questions.organising.persons import NOBODY, Seer, seer
+
+_BARE_NUMBER = "chỉ ghi số, không ghi ký hiệu sau dấu /"
+_ISSUER = Seer(all_councils=True)
+"""An issued paper has the names of the council's members, as a signed paper does."""
+_COLUMNS = (
+    "id, season, kind, about, office, version, typed::text, position, valid_on, document::text,"
+    " sha256, signed, at, drafted"
+)
+_LISTED = (
+    f"select {_COLUMNS} from desk.papers where season = %s and (%s::text is null or kind = %s)"  # noqa: S608 — constants
+    " and (%s::text is null or about = %s) order by at desc, id"
+)
+_OF_OFFICES = (
+    f"select {_COLUMNS} from desk.papers"  # noqa: S608 — constants
+    " where signed is not null and office = any(%s) order by at desc, id"
+)
+_SIGNED_IN = f"select {_COLUMNS} from desk.papers where signed = any(%s) order by at, id"  # noqa: S608 — constants
+_ONE = f"select {_COLUMNS} from desk.papers where id = %s"  # noqa: S608 — constants
+_NUMBERED = (
+    "select from desk.papers where id <> %s and office = %s and document ->> 'symbol' = %s"
+    " and ltrim(document ->> 'number', '0') = ltrim(%s, '0') and left(document ->> 'date', 4) = %s"
+)
+_SAVE = (
+    "insert into desk.papers (id, season, kind, about, office, version, typed, position, valid_on,"
+    " document, sha256, person, drafted) values (%s, %s, %s, %s, %s, %s, %s::jsonb, %s, %s,"
+    " %s::jsonb, %s, %s, %s)"
+)
+_SIGNED = (
+    "update desk.papers set replaced = array_remove(replaced || signed, null), signed = %s,"
+    " document = %s::jsonb where id = %s"
+)
+
+
+class IssuedPaper(Value):
+    """A paper that was made to be signed.
+
+    `office` issued it, with this `version` of its letterhead. `position` is the last event that it
+    counts, `document` is how acts name it. `sha256` is the file as it was issued, `signed` the
+    signed one. `drafted` is the digest of what it says, if it was drawn from an act's body.
+    """
+
+    id: str
+    season: Code
+    kind: PaperKind
+    about: Code
+    office: Code
+    version: int | None = None
+    typed: Particulars
+    position: Position
+    valid_on: date | None = None
+    document: DocumentRef
+    sha256: str
+    signed: str | None = None
+    at: AwareDatetime
+    drafted: str | None = None
+
+    @property
+    def wanted(self) -> WantedPaper:
+        """Return which paper it is."""
+        return WantedPaper(self.kind, self.about)
+
+    @classmethod
+    def of(cls, row: Sequence[Any]) -> "IssuedPaper":
+        """Return the paper in a row."""
+        given = dict(zip(cls.model_fields, row, strict=True))
+        given["typed"] = Particulars.model_validate_json(given["typed"])
+        given["document"] = DocumentRef.model_validate_json(given["document"])
+        given["kind"] = PaperKind(given["kind"])
+        return cls(**given)
+
+
+def drawing(
+    ledger: Ledger,
+    season: str,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+    coming: Sequence[AnyRecorded] = (),
+    reader: str | None = None,
+) -> Drawing:
+    """Return what draws the papers of a season, with the present letterheads.
+
+    The council's members are named only for a `reader` who may see their names (ADR 14).
+    """
+
+    def settings(office: str) -> OfficeSettings:
+        return letterhead(ledger, office).settings
+
+    to = seer(ledger, reader, ledger.today()) if reader else NOBODY
+    return Drawing(ledger, season, settings, as_of=as_of, valid_on=valid_on, coming=coming, seer=to)
+
+
+def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn from
+    ledger: Ledger,
+    season: str,
+    wanted: WantedPaper,
+    typed: Particulars,
+    *,
+    by: Actor,
+    id: str | None = None,  # noqa: A002 — the word that fits
+    as_of: Moment = None,
+    valid_on: date | None = None,
+    coming: Sequence[AnyRecorded] = (),
+    command: tuple[str, bytes] | None = None,
+) -> IssuedPaper:
+    """Make a paper to be signed, and keep it as it is; number and day may stay open.
+
+    `coming` are the rehearsed events of the act that will cite it. The same id again gets the same
+    paper. `command` is a program's key with its request, which are remembered as those of an act.
+    NotAllowed: another office issues it. Refused: the number, the id or the key is taken.
+    """
+    digest = digest_of(ledger, season, wanted, coming) if coming else None
+    if known := issued_before(ledger, id, season, wanted, typed):
+        if known.drafted != digest:
+            raise _used_for_another()
+        return known
+    drawn = drawing(ledger, season, as_of=as_of, valid_on=valid_on, coming=coming)
+    office = drawn.office(wanted)
+    expect_own(ledger, office, by)
+    own = letterhead(ledger, office)
+    drawn = Drawing(
+        ledger,
+        season,
+        lambda _: own.settings,
+        as_of=drawn.position,
+        valid_on=valid_on,
+        coming=coming,
+        seer=_ISSUER,
+    )
+    paper, letter = drawn.paper(wanted, typed), drawn.letter(wanted, typed)
+    document = _named(paper, letter)
+    id_ = id or new_id()
+    _check(document, letter)
+    _expect_free(ledger, id_, office, document)
+    file = printed(paper, drawn.at)
+    kept = ledger.keep_file(file, PDF, by=by, command=f"paper-{id_}")
+    if command:
+        ledger.keep_file(file, PDF, by=by, command=command[0], content=command[1])
+    document = document.model_copy(update={"sha256": kept.sha256})
+    values = (
+        id_, season, wanted.kind.value, wanted.about, office, own.version, typed.model_dump_json(),
+        drawn.as_of.position, valid_on, document.model_dump_json(exclude_none=True), kept.sha256,
+        by.person, digest,
+    )  # fmt: skip
+    try:
+        with ledger.glancing() as connection:
+            connection.execute(_SAVE, values)
+    except UniqueViolation:
+        if known := issued_before(ledger, id, season, wanted, typed):
+            return known  # the same request was sent twice at once
+        raise _taken(document) from None
+    return issued_paper(ledger, id_)
+
+
+def issued_before(
+    ledger: Ledger,
+    id: str | None,  # noqa: A002 — the word that fits
+    season: str,
+    wanted: WantedPaper,
+    typed: Particulars,
+) -> IssuedPaper | None:
+    """Return the paper that has an id already. Refused: it is another one."""
+    if id is None:
+        return None
+    try:
+        known = issued_paper(ledger, id)
+    except Unknown:
+        return None
+    if (known.season, known.wanted, known.typed) != (season, wanted, typed):
+        raise _used_for_another()
+    ledger.journal.wait_replicated()
+    return known
+
+
+def issued_papers(
+    ledger: Ledger, season: str, wanted: WantedPaper | None = None
+) -> tuple[IssuedPaper, ...]:
+    """Return the issued papers of a season, or those of one kind on one thing, the last first."""
+    kind, about = (wanted.kind.value, wanted.about) if wanted else (None, None)
+    with ledger.glancing() as connection:
+        rows = connection.execute(_LISTED, (season, kind, kind, about, about)).fetchall()
+    return tuple(IssuedPaper.of(row) for row in rows)
+
+
+def signed_papers(ledger: Ledger, offices: Sequence[str]) -> tuple[IssuedPaper, ...]:
+    """Return the signed papers of some offices, the last first."""
+    with ledger.glancing() as connection:
+        rows = connection.execute(_OF_OFFICES, ([*offices],)).fetchall()
+    return tuple(IssuedPaper.of(row) for row in rows)
+
+
+def issued_paper(ledger: Ledger, id: str) -> IssuedPaper:  # noqa: A002 — the word that fits
+    """Return an issued paper. Unknown: there is none of this id."""
+    with ledger.glancing() as connection:
+        row = connection.execute(_ONE, (id,)).fetchone()
+    if row is None:
+        raise Unknown("không có văn bản này: có thể đã được bỏ trước khi ký")
+    return IssuedPaper.of(row)
+
+
+def keep_signed(
+    ledger: Ledger, paper: IssuedPaper, file: str, by: Actor, added: Particulars = NOTHING_TYPED
+) -> IssuedPaper:
+    """Remember the signed file of a paper, which must be kept already.
+
+    `added` has the number and the day that were left open until it was signed; what it lacks is
+    read from the file. NotAllowed: another office issued the paper. Refused: there is no such file,
+    it is not signed, it belongs to another paper, or the number is taken.
+    """
+    expect_own(ledger, paper.office, by)
+    if file == paper.sha256:
+        raise Refused("đây là bản chưa ký; hãy gửi tệp đã ký số hoặc bản quét", field="file")
+    others = (other for other in signed_papers(ledger, [paper.office]) if other.id != paper.id)
+    if any(other.signed == file for other in others):
+        raise Refused("tệp này đã gửi cho một văn bản khác", field="file")
+    if ledger.unkept([file]):
+        raise Refused("tệp đã ký phải được gửi vào sổ trước", field="file")
+    document = _completed(paper, added)
+    if file != paper.signed:
+        with suppress(Refused):  # a number that was only read is no reason to refuse the file
+            return _with_file(
+                ledger, paper, _completed(paper, _read(ledger, paper, file, added)), file
+            )
+    return _with_file(ledger, paper, document, file)
+
+
+def _read(ledger: Ledger, paper: IssuedPaper, file: str, added: Particulars) -> Particulars:
+    """Return what was added, with the file's number and day where nobody has typed one."""
+    reports = ledger.certificates.reports(filter(None, (paper.signed, file)))
+    old, new = (reports[f].head if f in reports else PaperHead() for f in (paper.signed, file))
+    was, read = paper.document, dict[str, object]()
+    if new.symbol != was.symbol:  # the file is another paper
+        return added
+    if not (added.number or paper.typed.number) and was.number in {None, old.number}:
+        read["number"] = new.number
+    if not (added.date or paper.typed.date) and was.date in {None, old.day}:
+        read["date"] = new.day if new.day and new.day <= ledger.latest_day() else None
+    return added.model_copy(update=read)
+
+
+def _with_file(ledger: Ledger, paper: IssuedPaper, document: DocumentRef, file: str) -> IssuedPaper:
+    if document.key() != paper.document.key():
+        _expect_free(ledger, paper.id, paper.office, document)
+    named = document.model_copy(update={"file": file}).model_dump_json(exclude_none=True)
+    try:
+        with ledger.glancing() as connection:
+            connection.execute(_SIGNED, (file, named, paper.id))
+    except UniqueViolation:
+        raise _taken(document) from None
+    return issued_paper(ledger, paper.id)
+
+
+def _completed(paper: IssuedPaper, added: Particulars) -> DocumentRef:
+    """Return a paper's name with the number and the day that it lacked. Refused: it has others.
+
+    What was added after signing can be added again, since it may have been mistyped.
+    """
+    was, faults = paper.document, Faults()
+    if added.number and was.symbol:  # people copy the whole line from the signed paper
+        added = added.model_copy(update={"number": added.number.removesuffix(f"/{was.symbol}")})
+    for name, given, known in (
+        ("number", added.number, was.symbol and paper.typed.number),
+        ("date", added.date, paper.typed.date),
+    ):
+        faults.check(not known or given in {None, known}, "khác với bản đã lập để ký", field=name)
+    faults.check(was.symbol or not added.number, "văn bản này không có số", field="number")
+    faults.check("/" not in (added.number or ""), _BARE_NUMBER, field="number")
+    faults.refuse()
+    number, day = added.number or was.number, added.date or was.date
+    title = was.printed.removesuffix(_after_title(was.number, was.symbol, was.date, was.subject))
+    printed_as = title + _after_title(number, was.symbol, day, was.subject)
+    return was.model_copy(update={"printed": printed_as, "number": number, "date": day})
+
+
+def withdraw(ledger: Ledger, paper: IssuedPaper, by: Actor) -> None:
+    """Forget a paper that was not signed, so that its number can be used again.
+
+    NotAllowed: another office issued the paper. Refused: it was signed.
+    """
+    expect_own(ledger, paper.office, by)
+    if paper.signed:
+        raise Refused("văn bản đã ký thì không bỏ được")
+    with ledger.glancing() as connection:
+        connection.execute("delete from desk.papers where id = %s and signed is null", (paper.id,))
+
+
+def with_outdated(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
+    """Return the receipt of an act, with a notice for each signed paper that it rested on too late.
+
+    Such a paper already said something else than the ledger before the act was recorded.
+    """
+    files = files_named(body)
+    before = receipt.events[0].position - 1 if receipt.events else None
+    try:
+        found = outdated_among(ledger, files, as_of=before) if files else []
+        departing = departures(ledger, body, receipt.events)
+    except Damaged as damage:  # the act is recorded already
+        found, departing = [], [f"chưa so được văn bản với sổ, vì {damage}"]
+    notices = (
+        f"sau khi lập «{paper}», sổ đã có thay đổi làm nội dung văn bản khác đi" for paper in found
+    )
+    return receipt._replace(notices=(*receipt.notices, *notices, *departing))
+
+
+def departures(ledger: Ledger, body: BaseModel, events: Sequence[AnyRecorded]) -> list[str]:
+    """Return a notice for each signed paper that was drafted for an act and departs from it."""
+    files = files_named(body) if events else []
+    return [
+        f"nội dung việc này hoặc số liệu trong sổ đã khác với «{paper.document.printed}» đã ký"
+        for paper in (_signed_in(ledger, files) if files else ())
+        if paper.drafted
+        and any(isinstance(body, ACTIONS[act].body) for act in paper.kind.trait.acts)
+        and paper.drafted != digest_of(ledger, paper.season, paper.wanted, events)
+    ]
+
+
+def digest_of(
+    ledger: Ledger,
+    season: str,
+    wanted: WantedPaper,
+    coming: Sequence[AnyRecorded],
+    *,
+    on: date | None = None,
+) -> str:
+    """Return the SHA-256 of what a paper says, whatever is typed for it; empty if it says nothing.
+
+    `on` is the day up to which a periodic report counts.
+    """
+    drawn = Drawing(ledger, season, lambda _: OfficeSettings(), coming=coming)
+    try:
+        paper = drawn.content(wanted, Particulars(date=on if wanted.kind.trait.period else None))
+    except LedgerError:
+        return ""
+    return sha256(repr((paper.about, paper.parts)).encode()).hexdigest()
+
+
+def outdated_among(ledger: Ledger, files: Collection[str], *, as_of: Moment = None) -> list[str]:
+    """Return the names of the papers signed in some files that would say something else by then."""
+    papers = _signed_in(ledger, files)
+    return [paper.document.printed for paper in papers if is_outdated(ledger, paper, as_of=as_of)]
+
+
+def _signed_in(ledger: Ledger, files: Collection[str]) -> list[IssuedPaper]:
+    with ledger.glancing() as connection:
+        return [IssuedPaper.of(row) for row in connection.execute(_SIGNED_IN, ([*files],))]
+
+
+def is_outdated(ledger: Ledger, paper: IssuedPaper, *, as_of: Moment = None) -> bool:
+    """Tell whether the paper would say something else, or nothing, if it were made later.
+
+    `as_of` is the later point in time, by default now. One that was drawn from an act's body is
+    compared with that act only, by `departures`.
+    """
+    if paper.drafted:
+        return False
+    then = _as_issued(ledger, paper, paper.position).content(paper.wanted, paper.typed)
+    try:
+        later = _as_issued(ledger, paper, as_of).content(paper.wanted, paper.typed)
+    except LedgerError:  # there is nothing left that it could say
+        return True
+    return then.parts != later.parts
+
+
+def _as_issued(ledger: Ledger, paper: IssuedPaper, as_of: Moment) -> Drawing:
+    settings = (
+        letterhead(ledger, paper.office, paper.version).settings
+        if paper.version
+        else OfficeSettings()
+    )
+    return Drawing(
+        ledger, paper.season, lambda _: settings, as_of=as_of, valid_on=paper.valid_on, seer=_ISSUER
+    )
+
+
+def _named(paper: PrintedPaper, letter: Letterhead) -> DocumentRef:
+    """Return how acts name a paper; by its subject while number and day are not typed."""
+    typed = letter.typed
+    number = typed.number if letter.kind else None
+    return DocumentRef(
+        printed=paper.title + _after_title(number, letter.symbol, typed.date, paper.about),
+        number=number,
+        symbol=letter.symbol if letter.kind else None,
+        issuer=letter.issuer,
+        date=typed.date,
+        subject=paper.about or None,
+    )
+
+
+def _after_title(
+    number: str | None, symbol: str | None, day: date | None, about: str | None
+) -> str:
+    if about and not number and not day:
+        return f" {about[0].lower()}{about[1:]}"
+    return (f" số {number}/{symbol}" if number else "") + (f" ngày {viet_day(day)}" if day else "")
+
+
+def _check(document: DocumentRef, letter: Letterhead) -> None:
+    """Refuse to issue a paper without what it must have, all at once."""
+    faults = Faults()
+    if letter.kind:
+        faults.check("/" not in (document.number or ""), _BARE_NUMBER, field="number")
+        faults.check(letter.office.symbol, "thể thức văn bản của cơ quan còn thiếu chữ viết tắt")
+    faults.refuse()
+
+
+def _expect_free(ledger: Ledger, id_: str, office: str, document: DocumentRef) -> None:
+    """Refuse a number that another paper of the office has in that year; «07» is «7»."""
+    if document.number and document.date:
+        key = (id_, office, document.symbol, document.number, str(document.date.year))
+        with ledger.glancing() as connection:
+            if connection.execute(_NUMBERED, key).rowcount:
+                raise _taken(document)
+
+
+def _used_for_another() -> Refused:
+    return KeyReused("lần gửi này đã lập một văn bản có nội dung khác; hãy lập lại")
+
+
+def _taken(document: DocumentRef) -> Refused:
+    year = document.date.year if document.date else ""
+    return Refused(
+        f"số {document.number}/{document.symbol} năm {year} đã dùng cho văn bản khác",
+        field="number",
+    )

@@ -1,0 +1,78 @@
+"""The administrator's list of certificates (chứng thư tin cậy): shown, confirmed and removed."""
+
+from datetime import UTC, datetime
+from typing import NamedTuple
+
+from cryptography import x509
+
+from ledger.journal.beside.certificates import StoredTrustItem
+from ledger.kernel.refusals import Refused
+from ledger.ledger import Ledger
+from ledger.proofs.paper_signatures.trust import NAMED_ROOTS, items_of_folder
+
+_LAST_DAY = datetime(9999, 12, 31, tzinfo=UTC)
+"""A certificate without an end lasts to this day's last second, which has no local time."""
+
+
+class TrustLine(NamedTuple):
+    """A certificate or a list. `lacks_issuer`: its issuer's certificate is not stored.
+
+    `until` is the latest signature that it serves: a list tells nothing of those after its issue.
+    """
+
+    stored: StoredTrustItem
+    name: str
+    issuer: str
+    until: datetime
+    lacks_issuer: bool = False
+
+    @property
+    def unconfirmed(self) -> bool:
+        """Whether it is a root that counts only once its fingerprint is confirmed."""
+        item = self.stored.item
+        is_trusted = item.confirmed or item.fingerprint in NAMED_ROOTS
+        return item.kind == "ROOT" and not is_trusted and not item.fault
+
+
+def trust_lines(ledger: Ledger) -> list[TrustLine]:
+    """Return roots, then issuers, then lists."""
+    lines = [*map(_line, ledger.certificates.stored())]
+    names = {line.name for line in lines if line.stored.item.kind != "LIST"}
+    lines.sort(key=lambda line: ("ROOT", "ISSUER", "LIST").index(line.stored.item.kind))
+    return [line._replace(lacks_issuer=line.issuer not in names) for line in lines]
+
+
+def confirm_root(ledger: Ledger, fingerprint: str, typed: str, person: str) -> None:
+    """Trust a stored root. Refused: what was typed is not its fingerprint."""
+    for item, _, _ in ledger.certificates.stored():
+        if (item.kind, item.fingerprint) == ("ROOT", fingerprint) and item.has_fingerprint(typed):
+            ledger.certificates.add([item._replace(confirmed=True)], person)
+            return
+    raise Refused(
+        "dấu vân tay không khớp; cần đủ 64 ký tự của dấu SHA-256 do nơi cấp công bố. Đã chép đúng "
+        "mà vẫn không khớp thì chứng thư có thể là giả"
+    )
+
+
+def remove_item(ledger: Ledger, fingerprint: str) -> None:
+    """Remove a certificate or a list. Refused: the folder would bring it back."""
+    if any(
+        one.fingerprint == fingerprint for one in items_of_folder(ledger.certificates.folder)[0]
+    ):
+        raise Refused("tệp này còn trong thư mục chứng thư của máy chủ; hãy xóa ở đó trước")
+    ledger.certificates.remove(fingerprint)
+
+
+def _line(stored: StoredTrustItem) -> TrustLine:
+    if stored.item.kind == "LIST":
+        listed = x509.load_der_x509_crl(stored.item.der)
+        name = _called(listed.issuer)
+        return TrustLine(stored, name, name, listed.last_update_utc)
+    own = x509.load_der_x509_certificate(stored.item.der)
+    until = min(own.not_valid_after_utc, _LAST_DAY)
+    return TrustLine(stored, _called(own.subject), _called(own.issuer), until)
+
+
+def _called(name: x509.Name) -> str:
+    common = name.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
+    return ", ".join(str(part.value) for part in common or name)

@@ -1,0 +1,1 @@
+"""Turn the files that offices and programs already have into acts."""

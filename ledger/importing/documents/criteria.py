@@ -1,0 +1,143 @@
+"""Fill in a table of criteria (bộ tiêu chí) from the one that a cluster has agreed on paper.
+
+What the table does not say follows from its numbers and headings, or is asked once for all rows,
+with a default. In the form, each row can still be changed.
+"""
+
+from collections.abc import Iterator, Mapping
+from decimal import Decimal
+from typing import Any
+
+from ledger.aggregates.criteria import VIET_REWARDED, Criterion, LeafType
+from ledger.desk.drafts.forms import Typed
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.form_fields import GIVEN
+from ledger.importing.documents.filled_form import (
+    KINDS,
+    STOPPED,
+    FileDifference,
+    FileKind,
+    FilledForm,
+)
+from ledger.importing.season_files.issued_criteria import (
+    COLUMNS,
+    DEFAULTS,
+    ReadCriterion,
+    as_issued,
+    criteria_rows,
+    lack_said,
+    lacking,
+    read_criteria,
+    total_of,
+)
+from ledger.kernel import patterns as re
+from ledger.kernel.code_names import names_of
+from ledger.kernel.values import typed_points, viet
+from ledger.rulebook.leaf import OUTSIDE_BASE
+from ledger.rulebook.tariffs import TARIFF_LINE, line_name
+from ledger.tables.candidates import NO
+from ledger.tables.headings import plain
+from ledger.tables.table import TableReading
+
+ACT = "criteria.issue"
+_ALL, _LINE = "all_clusters", "tariff_line"
+_REWARDS: Mapping[str, str] = {
+    fact: f", đối chiếu với {name}" for fact, name in VIET_REWARDED.items()
+}
+
+
+def fill(table: TableReading, choices: Choices, typed: Typed) -> FilledForm:
+    """Return the form that issues a table of criteria with the rows of a file."""
+    rows = read_criteria(table, criteria_rows(table), choices.rules.scale.total)
+    if any(not fault.question for fault in table.faults):  # criteria are issued only as a whole
+        read, why = f"{len(rows)} dòng", f"chưa đưa vào phiếu: {STOPPED}"
+        return FilledForm(typed, [read], [why], is_empty=True)
+    form = FilledForm(typed)
+    _ask_for_lacking(table, choices, rows, form)
+    above = {row.parent for row in rows.values()}
+    filled = [
+        (n, value) for n, value in typed if n.partition(".")[0] not in {"criteria", _ALL, _LINE}
+    ]
+    for n, row in enumerate(rows.values()):
+        given = row._asdict()
+        del given["row"]
+        filled.append((f"criteria.{n}.{GIVEN}", ""))
+        filled += _fields(f"criteria.{n}", given)
+    form.typed = filled
+    leaves = [row for row in rows.values() if row.code not in above]
+    form.read.append(
+        f"{len(rows)} dòng, trong đó {len(leaves)} tiêu chí có điểm, "
+        f"cộng lại {viet(total_of(rows))} điểm"
+    )
+    now = {criterion.code: criterion for criterion in choices.criteria} if rows else {}
+    name = line_name(choices.rules)
+    if name and rows and all(row.type != "penalty" for row in rows.values()):
+        options = {"co": f"Thêm dòng «{name}», trừ vào tổng điểm", NO: "Trừ ở các tiêu chí đã có"}
+        first = NO if now and TARIFF_LINE not in now else "co"
+        asks = "Quy định có mức trừ điểm, mà bảng không có dòng điểm trừ"
+        if form.ask(table, _LINE, asks, options, first=first) != NO:
+            filled.append((_LINE, "1"))
+            if now and not now.pop(TARIFF_LINE, None):
+                form.sent.append(FileDifference("Dòng điểm trừ", "không có", name))
+    form.sent += _differences(now, as_issued(rows))
+    form.reason_in = ["reason"] if now and form.sent else []
+    if others := choices.clusters_lacking_criteria:
+        names = ", ".join(choices.names("cluster").get(code, code) for code in others)
+        says = f"Dùng cho cả {len(others)} cụm, khối khác chưa có bộ tiêu chí: {names}"
+        form.offers = {_ALL: says}
+    form.is_empty = not rows
+    form.is_known = bool(now) and not form.sent and not table.faults
+    return form
+
+
+def _ask_for_lacking(
+    table: TableReading, choices: Choices, rows: dict[str, ReadCriterion], form: FilledForm
+) -> None:
+    """Ask about each column that some rows lack, and put the answer into them."""
+    ways = {code: name for code, name in names_of(LeafType).items() if code not in OUTSIDE_BASE}
+    for column, offered in (("type", ways), ("scored_by", choices.scorers)):
+        if not (codes := lacking(rows, column)):
+            continue
+        says = lack_said(codes, column)
+        hint = f"{says[0].upper()}{says[1:]}. Chọn chung ở đây; ở phiếu còn sửa được từng dòng."
+        label, first = DEFAULTS[column][0].capitalize(), getattr(rows[codes[0]], column)
+        taken = form.ask(table, column, label, offered, first=first, hint=hint)
+        changed: dict[str, Any] = {column: taken}
+        rows.update({code: rows[code]._replace(**changed) for code in codes})
+
+
+def _fields(begins: str, value: Any) -> Iterator[tuple[str, str]]:  # noqa: ANN401 — any JSON value
+    """Yield a value as the fields of a form have it."""
+    if hasattr(value, "model_dump"):
+        value = value.model_dump(mode="json", exclude_none=True)
+    if isinstance(value, Mapping):
+        for name, part in value.items():
+            yield from _fields(f"{begins}.{name}", part)
+    elif isinstance(value, list | tuple):
+        for n, part in enumerate(value):
+            yield from _fields(f"{begins}.{n}", part)
+    elif value not in (None, ""):
+        yield begins, "1" if value is True else str(value)
+
+
+def _differences(
+    now: Mapping[str, Criterion], rows: Mapping[str, ReadCriterion]
+) -> Iterator[FileDifference]:
+    """Yield what the file has otherwise than the table in force."""
+    if not now:
+        return
+    for code in dict.fromkeys((*now, *rows)):
+        before, after = now.get(code), rows.get(code)
+        was = f"{before.name} ({viet(before.max)})" if before else "không có"
+        most = typed_points(after.max) if after else ""
+        value = Decimal(most) if re.fullmatch(r"[0-9]+(\.[0-9]+)?", most) else None
+        will = f"{after.name} ({viet(value)})" if after else "không có"
+        was += _REWARDS.get(before.rewards or "", "") if before else ""
+        will += _REWARDS.get(after.rewards, "") if after else ""
+        if plain(was) != plain(will) or (before and before.max != value):
+            yield FileDifference(code, was, will)
+
+
+KINDS[ACT] = FileKind(
+    ACT, "bộ tiêu chí", COLUMNS, fill, ("STT", "Nội dung", "Điểm chuẩn"), replaces_draft=True
+)

@@ -1,0 +1,103 @@
+"""What a list of reprimands says of its forwarding (chuyển văn bản)."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from ledger.desk.drafts.forms import with_values
+from ledger.desk.forms.choices import Choices
+from ledger.importing.documents.authorship import is_of_another
+from ledger.importing.documents.filled_form import FilledForm
+from ledger.importing.documents.stated_days import day_sent
+from ledger.kernel import patterns as re
+from ledger.rulebook.deadlines import in_batch_of, reprimand_window
+from ledger.rulebook.regulation import Regulation
+from ledger.tables.files.sheets import Sheets
+from ledger.tables.paper_head import TableHead, paper_head
+from ledger.tables.table import RowReading, TableReading
+
+_NO_TITLE = re.compile(r"(?i)\b(?:kèm theo|căn cứ)\b.*|\bngày \d+ tháng \d+")
+_MONTH = re.compile(r"(?i)(?<!\d )\btháng 0?(1[0-2]|[1-9])\b(?:(?: ?[/.-] ?|,? năm )(20\d\d))?")
+_SPAN = re.compile(r"(?i)\b(?:từ|đến)(?: hết)? tháng|\btháng \d\d? ?(?:[,–+-]|và) ?\d\d?\b")
+
+
+def list_heads(sheets: Sheets) -> list[TableHead]:
+    """Return the heads of a file's lists. A reprimand itself says nothing of its forwarding."""
+    return [paper_head(sheet) for sheet in sheets.visible if not sheet.marks.is_prose]
+
+
+def as_forwarded(
+    form: FilledForm,
+    table: TableReading,
+    rows: Sequence[RowReading],
+    days: Sequence[date],
+    choices: Choices,
+) -> None:
+    """Fill in the month of a list's papers, mark what it does not state, and read their issuers.
+
+    `rows` are the first rows of the papers, in the order of the form; `days` are their days.
+    """
+    form.typed = [field for field in form.typed if field[0] != "assumed"]
+    if not rows:
+        return
+    heads = list_heads(table.sheets)
+    sent = day_sent(heads)
+    if month := titled(heads, sent or max(days, default=None)):
+        _into(form, month, "theo tiêu đề")
+    else:
+        form.typed = [*form.typed, ("assumed", "month")]
+        if sent and _brings(sent, days, choices.rules):
+            _into(form, f"{sent:%Y-%m}", "theo ngày của danh sách")
+        else:
+            _of_their_month(form, days, choices)
+        form.read.append("tệp không ghi là đợt tháng nào, nên tháng chỉ là tạm lấy")
+    if not sent:
+        form.read.append("tệp không ghi ngày gửi; nếu bỏ trống, sổ không tính đúng hạn hay muộn")
+    foreign = dict[str, str]()
+    for n, row in enumerate(rows):
+        if is_of_another(row, choices):
+            foreign[f"documents.{n}.issued_by_district"] = "0"
+            whose = f"{row.said('printed')} là văn bản của {row.said('issuer') or 'nơi khác'}"
+            form.read.append(f"{whose}: vẫn ghi, nhưng không dùng để chấm điểm")
+    form.typed = with_values(form.typed, foreign)
+
+
+def titled(heads: Sequence[TableHead], last: date | None) -> str | None:
+    """Return the one month that titles name; without a year, the last such up to a day."""
+    text = "\n".join(_NO_TITLE.sub("", line) for head in heads for line in head.lines)
+    named = set() if _SPAN.search(text) else {*_MONTH.findall(text)}
+    months = {
+        f"{year or (last.year - (int(month) > last.month + 1) if last else '')}-{int(month):02d}"
+        for month, year in named
+        if year or last
+    }
+    return months.pop() if len(months) == 1 else None
+
+
+def _brings(sent: date, days: Sequence[date], rules: Regulation) -> bool:
+    """Tell whether a list is for the month in which it was sent, not late for the one before."""
+    window = reprimand_window(sent, rules)
+    if window is None or not all(in_batch_of(f"{sent:%Y-%m}", day, rules) for day in days):
+        return False
+    return sent >= (window.opens or sent) or any(day.month == sent.month for day in days)
+
+
+def _into(form: FilledForm, month: str, why: str) -> None:
+    written = f"{month[5:]}/{month[:4]}"
+    form.typed = with_values(form.typed, {"month": written})
+    form.read.append(f"ghi vào đợt tháng {written}, {why}")
+
+
+def _of_their_month(form: FilledForm, days: Sequence[date], choices: Choices) -> None:
+    """Make it the form of the month in which all documents were issued, if that has no batch yet.
+
+    Otherwise they came too late for it, and go with the batch that the form was opened for.
+    Documents of several months each go into their own, which a blank month says.
+    """
+    months = {f"{day:%Y-%m}" for day in days}
+    if len(months) > 1:
+        form.typed = [(name, value) for name, value in form.typed if name != "month"]
+        form.read.append(f"ghi vào {len(months)} đợt, theo tháng ban hành")
+    elif len(months) == 1 and choices.free_batch(month := min(months)) == month:
+        _into(form, month, "theo ngày ban hành")
+    elif months and (later := dict(form.typed).get("month")):
+        form.read.append(f"tháng ban hành đã có đợt văn bản, nên ghi vào đợt tháng {later}")

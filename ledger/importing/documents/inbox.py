@@ -1,0 +1,402 @@
+"""The clerk's files that wait to be recorded (tệp chờ ghi): their kinds, owners and order.
+
+A file is opened once, when it is dropped. Whose it is follows from the names that the ledger has
+when the list is shown.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from functools import cache, partial
+from hashlib import sha256
+from typing import NamedTuple
+from unicodedata import normalize
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.scoring.criteria import without_criteria
+from ledger.acts.scoring.verification import VERIFY
+from ledger.aggregates.award import Award
+from ledger.aggregates.paper import is_one_paper
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.season import Season
+from ledger.desk.drafts.forms import Form, new_id
+from ledger.desk.drafts.office_files import (
+    OfficeFile,
+    explain,
+    files_with,
+    keep_file,
+    office_file,
+)
+from ledger.desk.drafts.paper_files import SentFile
+from ledger.desk.drafts.uploads import READING_TURN, Upload
+from ledger.desk.forms.choices import Choices
+from ledger.importing.documents import criteria, proposals, ratings
+from ledger.importing.documents.letters import forms_typed_for, is_cited, recorded_letters
+from ledger.importing.documents.minutes.council_minutes import is_minutes
+from ledger.importing.documents.recognising import (
+    DISAGREEMENT,
+    HOLDS,
+    LETTERS,
+    REGULATION,
+    UNITS,
+    FileGlance,
+    glance_at,
+)
+from ledger.importing.documents.scores import reviews
+from ledger.importing.documents.scores.self_scores import MANY, ONE
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import DocumentRef, printed_number
+from ledger.ledger import Ledger
+from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
+from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.directory import names_now, units_in_season
+from ledger.questions.organising.season_names import season_names
+from ledger.questions.supposing.foreseen import units_concerned
+from ledger.questions.working_year.turns import council_ballots
+from ledger.tables.cells import words
+from ledger.tables.files.limits import MOST_ROWS_SHOWN, reading_in_time
+from ledger.tables.files.opening import open_sheets
+from ledger.tables.files.sheets import Sheet, Sheets
+from ledger.tables.prose_lists.prose_confirming import is_of_one_unit
+from ledger.tables.scores.printed_forms import MARKS
+from ledger.text.names import unit_named, units_mentioned
+from ledger.text.unreadable import UnreadableFile
+
+GLANCE = "_glance"
+"""The key of a file's `FileGlance` in its answers; only dropped files have one."""
+
+
+class DroppedFile(NamedTuple):
+    """A waiting file. `whose` says its `place` in words; `waits` is what must be recorded first."""
+
+    id: str
+    name: str
+    glance: FileGlance
+    place: Mapping[str, str] = {}
+    whose: str = ""
+    waits: str = ""
+    is_recorded: bool = False
+    """Its table is recorded; it stays for the `undecided`."""
+    undecided: Sequence[tuple[DisputeRow, str]] = ()
+    """The disagreements without a result on which it may rule, each with its author's name."""
+    ballots: Sequence[tuple[str, str]] = ()
+    """The awards that lack a ballot which its prose may have, each with its name."""
+    is_early: bool = False
+    """Its day lies before its season, which is most often a slip in the year."""
+
+    @property
+    def holds(self) -> str:
+        """Return in Vietnamese what it is taken for; empty if for nothing."""
+        by_hand = self.glance.by_hand
+        is_prose = not self.glance.kind and is_minutes(self.glance.head)
+        if is_prose and (by_hand == proposals.ACT or (self.glance.has_rulings and not by_hand)):
+            return "biên bản họp Hội đồng"
+        return f"{LETTERS[by_hand][0]}, điền tay" if by_hand else HOLDS.get(self.glance.kind, "")
+
+
+def sheets_or_fault(name: str, content: bytes) -> Sheets | str:
+    """Return the sheets of an uploaded file, or in Vietnamese why it cannot be read."""
+    if not content:
+        return f"«{name}» là tệp rỗng."
+    try:
+        return open_sheets(name, content, most_rows=MOST_ROWS_SHOWN)
+    except UnreadableFile as unreadable:
+        line = f", dòng {unreadable.line}" if unreadable.line else ""
+        accepts = f". Cách làm: {unreadable.accepts}" if unreadable.accepts else ""
+        return f"«{name}»{line}: {unreadable.says}{accepts}."
+
+
+def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) -> None:
+    """Keep files once, with what it seems to be. They get their act when they are opened."""
+    drops: dict[object, str] = {}
+    namesakes = Counter[str]()
+    waiting = {file.glance.digest for file in _dropped(ledger, by) if not file.is_recorded}
+    for name, content in files:
+        if (digest := sha256(content).hexdigest()) in waiting:
+            continue
+        namesakes[name] += 1
+        if isinstance(sheets := sheets_or_fault(name, content), str):
+            is_paper = not SentFile("", name, content).fault  # a scan can still be attached
+            glance = FileGlance(fault=sheets, digest=digest if is_paper else "")
+        else:  # a bundle has distinct names, and one issue of our own form
+            alike = namesakes[name], repr([sheet.rows for sheet in _marks(sheets)])
+            with reading_in_time(name):
+                glance = glance_at(sheets, drops.setdefault(alike, new_id()))
+            glance = glance._replace(digest=digest)
+        waiting.add(glance.digest)
+        kept, said = content if glance.digest else b"", {GLANCE: glance.written}
+        keep_file(ledger, by=by, act="", place={}, name=name, content=kept, answers=said)
+
+
+def _dropped(ledger: Ledger, by: Actor) -> list[DroppedFile]:
+    """Return the files that are not recorded, and all minutes with rulings."""
+    files = [
+        DroppedFile(id_, name, FileGlance.of(written), is_recorded=is_recorded)
+        for id_, name, written, is_recorded in files_with(ledger, by, GLANCE)
+    ]
+    typed = recorded_letters(ledger, by, {f.id: f.glance for f in files if not f.is_recorded})
+    typed |= {
+        f.id for f in files if f.glance.kind and not f.is_recorded and _is_typed(ledger, by, f)
+    }
+    files = [file._replace(is_recorded=True) if file.id in typed else file for file in files]
+    return [file for file in files if file.glance.has_rulings or not file.is_recorded]
+
+
+def _is_typed(ledger: Ledger, by: Actor, table: DroppedFile) -> bool:
+    """Tell whether a table was recorded by hand. Clusters number their papers alike."""
+    for form in forms_typed_for(ledger, by, table.id, table.glance):
+        if "cluster" not in form.place or table.glance.typed_as:
+            return True
+        own = _Known(ledger, form.place["season"]).placed(table).place.get("cluster")
+        if own in {form.place["cluster"], None}:
+            return True
+    return False
+
+
+def letters_cited(ledger: Ledger, form: Form) -> dict[str, OfficeFile]:
+    """Return the dropped letters that a form cites, by the name of each paper's field."""
+    cited = {n.removesuffix(".printed"): v for n, v in form.typed if v and n.endswith(".printed")}
+    files = files_with(ledger, form.by, GLANCE) if cited else ()
+    glances = {id_: FileGlance.of(written) for id_, _, written, _ in files}
+    found = {}
+    for field, printed in cited.items():
+        meant = [id_ for id_, glance in glances.items() if is_cited(glance, printed, form.act)]
+        if len(meant) == 1 and (file := office_file(ledger, meant[0], form.by)):
+            found[field] = file
+    return found
+
+
+def letters_miscited(ledger: Ledger, form: Form, files: Sequence[Upload]) -> Iterator[str]:
+    """Yield the fields that hold a dropped letter, though their paper has another number."""
+    dropped = files_with(ledger, form.by, GLANCE) if files else ()
+    glances = {
+        g.digest: g for _, _, written, _ in dropped if not (g := FileGlance.of(written)).kind
+    }
+    for file in (file for file in files if file.sha256 in glances):
+        typed = dict(form.typed).get(file.field.replace(".upload", ".printed"), "")
+        both = [printed_number(line) for line in (typed, glances[file.sha256].head.paper)]
+        if all(both) and len({one["number"].lstrip("0") for one in both}) > 1:
+            yield file.field
+
+
+def paragraphs(file: OfficeFile) -> list[str]:
+    """Return all the text of a file; its glance keeps only the beginning."""
+    with READING_TURN.get()():
+        sheets = sheets_or_fault(file.name, file.content)
+    visible = () if isinstance(sheets, str) else sheets.visible
+    if len(visible) == 1 and (prose := visible[0].marks.prose):
+        return [" ".join(text.split()) for text in prose.paragraphs.values()]
+    rows = (row for sheet in visible for row in sheet.rows)
+    texts = (" ".join(" ".join(map(words, row.cells or ())).split()) for row in rows)
+    return [normalize("NFC", text) for text in texts if text]
+
+
+def needs_confirming(ledger: Ledger, by: Actor, letter: DroppedFile) -> bool:
+    """Tell whether a letter that seems to blame one unit is to be read as a list.
+
+    It is if it may mean other units too, or if the ledger has a reprimand of its number.
+    """
+    season, file = letter.place.get("season"), office_file(ledger, letter.id, by)
+    if not (season and file):
+        return False
+    with READING_TURN.get()():
+        sheets = sheets_or_fault(file.name, file.content)
+        if isinstance(sheets, str) or sheets.sheets[0].marks.listed != "reprimands":
+            return False
+        prose = sheets.sheets[0].marks.prose
+        if prose and prose.rows and _is_forwarded(ledger, season, letter.glance.head.paper):
+            return True
+        with reading_in_time(file.name):
+            return not is_of_one_unit(sheets.sheets[0], _Known(ledger, season).units)
+
+
+def _is_forwarded(ledger: Ledger, season: str, printed: str) -> bool:
+    letter = DocumentRef(printed=printed) if printed else None
+    batches = ledger.states(ReprimandBatch, season).values()
+    return any(is_one_paper(letter, old.document) for b in batches for old in b.documents.values())
+
+
+def other_units_named(
+    ledger: Ledger, form: Form, files: Sequence[Upload], events: Sequence[AnyRecorded]
+) -> Iterator[str]:
+    """Yield a notice for each attached file, not read as a table, that names other units.
+
+    A paper of a known kind often names further ones; it is told only if it lacks one of the act's.
+    """
+    dropped = files_with(ledger, form.by, GLANCE) if files and "season" in form.place else ()
+    for id_, name, written, _ in dropped:
+        glance = FileGlance.of(written)
+        is_attached = not glance.kind and any(f.sha256 == glance.digest for f in files)
+        if not (is_attached and (file := office_file(ledger, id_, form.by))):
+            continue
+        units = _Known(ledger, form.place["season"]).units
+        own = {*units_concerned(events), *(e.on_behalf_of or "" for e in events)} & units.keys()
+        named = {unit for text in paragraphs(file) for unit in units_mentioned(text, units)}
+        is_known = glance.by_hand or glance.has_rulings
+        if own and named - own and not (is_known and own <= named):
+            theirs, ours = (", ".join(sorted(units[u] for u in of)) for of in (named - own, own))
+            yield f"Tệp «{name}» nêu {theirs}, mà việc này ghi cho {ours}. Hãy xem lại tệp"
+
+
+def days_before_season(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield a notice if a form's stated day lies before the season that it concerns."""
+    days = [event.on for event in events if event.dated]
+    if days and (code := form.place.get("season")):
+        season = ledger.state(Season, code)
+        if min(days) < season.within(min(days)):
+            yield f"Văn bản đề {season.outside(min(days))}. Hãy xem lại ngày của văn bản"
+
+
+def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
+    """Return the waiting files, grouped by recording, in the order in which to record them."""
+    return placed_files(ledger, by, files) if (files := _dropped(ledger, by)) else []
+
+
+def placed_files(
+    ledger: Ledger, by: Actor, files: Iterable[DroppedFile]
+) -> list[list[DroppedFile]]:
+    """Return files with their seasons and owners, grouped and ordered as `waiting_files` does."""
+    choices, known = Choices(ledger, by, ACTIONS[MANY], {}), cache(partial(_Known, ledger))
+    seasons = {code: ledger.state(Season, code) for code in choices.names("season")}
+    years = {c: {day.year for day in (s.starts_on, s.ends_on) if day} for c, s in seasons.items()}
+    bundles: dict[str, list[DroppedFile]] = {}
+    for file in sorted(files, key=_turn):
+        named = (code for code in years if years[code] == {*file.glance.head.years})
+        season = (file.glance.chosen or {}).get("season", "")
+        if season not in seasons:
+            season = next(named, "") or _season_by_day(file.glance, seasons, choices.season)
+        if file.glance.by_hand == REGULATION:
+            placed = file
+        else:
+            placed = known(season).placed(file) if season else file._replace(waits="năm thi đua")
+        if season and file.glance.day and file.glance.by_hand != REGULATION:
+            first = seasons[season].starts_on or date.min
+            placed = placed._replace(is_early=file.glance.day < first)
+        if season and file.glance.has_rulings:
+            rows, day = disputes(ledger, season).disputes, file.glance.day or date.max
+            names, left = (
+                names_now(ledger),
+                (r for r in rows if r.is_unresolved and r.raised_on <= day),
+            )
+            placed = placed._replace(
+                undecided=[(r, names.get(r.raised_by, r.raised_by)) for r in left]
+            )
+        if season and not (placed.is_recorded or placed.waits):
+            placed = _before_awards(ledger, season, placed)
+        if placed.undecided or not placed.is_recorded:
+            bundles.setdefault(file.glance.bundle or file.id, []).append(placed)
+    return [*bundles.values()]
+
+
+def _turn(file: DroppedFile) -> tuple[int, date, bool]:
+    """Return a file's `turn`; dated ratings and verifications go by day among the minutes.
+
+    A meeting nominates by the ratings that it has, and a complaint may follow a verification.
+    """
+    glance = file.glance
+    is_among = (glance.kind or glance.by_hand) in {ratings.OF_UNITS, ratings.ACT, VERIFY}
+    return (glance._replace(kind=reviews.ACT) if is_among and glance.day else glance).turn
+
+
+def _before_awards(ledger: Ledger, season: str, file: DroppedFile) -> DroppedFile:
+    """Add the ballots that minutes may hold; make a decision wait for a proposal."""
+    act, head = file.glance.by_hand, file.glance.head
+    proposes = proposals.ACT in {act, file.glance.kind}
+    if proposes and is_minutes(head) and "phiếu" in " ".join(head.lines).lower():
+        levels = [str(one.asked["level"]) for one in council_ballots(ledger, season)]
+        named = rules_at_hand(ledger, season).award_name
+        return file._replace(ballots=[(level, named(level)) for level in levels])
+    awards = ledger.states(Award, season).values() if act == proposals.DECISION else None
+    is_early = awards is not None and not any(award.proposals for award in awards)
+    return file._replace(waits=HOLDS[proposals.ACT]) if is_early else file
+
+
+def _season_by_day(glance: FileGlance, seasons: Mapping[str, Season], running: str) -> str:
+    """Return the open season in which a letter was written, if that was before the running one."""
+    day = date.max if glance.kind else glance.day or date.max
+    begun = {code: s for code, s in seasons.items() if s.starts_on and s.starts_on <= day}
+    within = (code for code, s in begun.items() if s.ends_on and day <= s.ends_on and not s.closed)
+    return running if running in begun else next(within, running)
+
+
+class _Known:
+    """The names of a season, and its clusters that have no criteria."""
+
+    def __init__(self, ledger: Ledger, season: str) -> None:
+        members, names = units_in_season(ledger, season), names_now(ledger)
+        self.season, self.lacking = season, without_criteria(ledger, season, but="")
+        self.cluster_of = {unit: cluster for cluster, units in members.items() for unit in units}
+        self.units = season_names(ledger, season, self.cluster_of)
+        self.clusters = {cluster: names.get(cluster, cluster) for cluster in members}
+
+    def placed(self, file: DroppedFile) -> DroppedFile:
+        """Return a file with the unit and cluster that the clerk chose, or else that it names."""
+        glance, place = file.glance, {"season": self.season}
+        if glance.by_hand == DISAGREEMENT and (
+            author := unit_named(glance.head.issuer, self.units, whole=True)
+        ):
+            place |= {"cluster": self.cluster_of[author], "unit": author}
+            return file._replace(place=place, whose=self.units[author])
+        if glance.by_hand == VERIFY and (
+            mentioned := units_mentioned(". ".join(glance.head.lines), self.units)
+        ):
+            place["cluster"] = self.cluster_of[min(mentioned)]
+        if not self.units or glance.kind not in {criteria.ACT, MANY, ONE, reviews.ACT, VERIFY}:
+            waits = "" if self.units or glance.kind == UNITS else HOLDS[UNITS]
+            return file._replace(place=(glance.chosen or {}) | place, waits=waits)
+        unit = glance.head.named(self.units) if glance.bundle or glance.kind == ONE else None
+        cluster = self.cluster_of.get(unit or "") or glance.head.named(self.clusters)
+        if not cluster and glance.kind != criteria.ACT:
+            named = (unit_named(label, self.units) for label in glance.labels)
+            cluster = next(
+                (self.cluster_of[code] for code in (*named, glance.head.named(self.units)) if code),
+                None,
+            )
+        place = {"unit": unit or "", "cluster": cluster or ""} | (glance.chosen or {}) | place
+        whose = self.units.get(place["unit"]) or self.clusters.get(place["cluster"])
+        if glance.kind == VERIFY and not glance.chosen:
+            units = filter(None, (unit_named(label, self.units) for label in glance.labels))
+            whose = "nhiều cụm, khối" if len({*map(self.cluster_of.get, units)}) > 1 else whose
+        if glance.kind == criteria.ACT and not whose and self.lacking:
+            place["cluster"], whose = self.lacking[0], "các cụm, khối chưa có bộ tiêu chí"
+        lacks = glance.kind != criteria.ACT and place["cluster"] in self.lacking
+        waits = HOLDS[criteria.ACT] if lacks else ""
+        return file._replace(place=place, whose=whose or "chưa rõ của nơi nào", waits=waits)
+
+
+def read_with(ledger: Ledger, file: OfficeFile) -> list[OfficeFile]:
+    """Return a file, and the waiting ones of its bundle."""
+    bundle = GLANCE in file.answers and FileGlance.of(file.answers[GLANCE]).bundle
+    waiting = _dropped(ledger, file.by) if bundle else ()
+    others = (one.id for one in waiting if one.glance.bundle == bundle and one.id != file.id)
+    return [file, *filter(None, (office_file(ledger, id_, file.by) for id_ in others))]
+
+
+def tell_waiting(ledger: Ledger, file: OfficeFile, answers: Mapping[str, str]) -> None:
+    """Add answers to the other waiting files of a file's author."""
+    for one in _dropped(ledger, file.by) if answers else ():
+        if one.id != file.id and (other := office_file(ledger, one.id, file.by)):
+            explain(ledger, other, {**other.answers, **answers}, other.meanings)
+
+
+def as_one_file(files: Sequence[OfficeFile]) -> Sheets:
+    """Return the sheets of some files; of several, each sheet has its file's name in brackets."""
+    opened = [open_sheets(file.name, file.content, most_rows=MOST_ROWS_SHOWN) for file in files]
+    if len(opened) == 1:
+        return opened[0]
+    sheets = (
+        replace(sheet, name=f"{sheet.name} ({one.file})")
+        for one in opened
+        for sheet in one.sheets
+        if sheet.name != MARKS
+    )
+    remarks = (f"{one.file}: {says}" for one in opened for says in one.remarks)
+    return Sheets("Các bảng tự chấm", (*sheets, *_marks(opened[0])), tuple(remarks))
+
+
+def _marks(sheets: Sheets) -> list[Sheet]:
+    """Return the hidden sheet of our own form, without the row that names its unit."""
+    own = (sheet for sheet in sheets.sheets if sheet.name == MARKS)
+    return [replace(s, rows=[r for r in s.rows if "unit" not in (r.cells or ())[:1]]) for s in own]

@@ -1,0 +1,110 @@
+"""What the words of a paper without a table suggest for its form; the clerk checks it."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from textwrap import shorten
+
+from ledger.acts.scoring.verification import VERIFY
+from ledger.aggregates.scorecard import Layer
+from ledger.desk.forms.choices import Choices
+from ledger.importing.documents import reprimands
+from ledger.importing.documents.minutes.prose_totals import totals_in_prose
+from ledger.importing.documents.recognising import DISAGREEMENT, POSITION
+from ledger.importing.documents.scores.cards import line_of
+from ledger.kernel import patterns as re
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.tariffs import TARIFF_LINE, for_reprimand
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.tables.headings import plain, without_closing
+from ledger.text.names import units_mentioned
+
+_NUMBERED = re.compile(
+    r"(?i:\b(?:tiểu mục|mục|tiêu chí|nội dung)(?: số)?) "
+    r"((?:[IVX]+|[A-Z]|\d+)(?:\.(?:\d+|[a-z]))*)(?!\w)"
+)
+_ASKS = re.compile(r"\b(?:de nghi|kien nghi|kinh mong)\b")
+_QUOTED = 700
+"""The most letters of a paper that go into a field; they travel in the form's address."""
+
+
+def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[str, str]:
+    """Return the units, criteria and kinds that a paper names, as fields of its act's form."""
+    sentences = [one for line in lines for one in re.split(r"(?<=[.;])\s+", line)]
+    if act == DISAGREEMENT:
+        criterion = _criterion(" ".join(lines), choices.leaves)
+        return {"kind": "SCORE", "criterion": criterion, "reason": _request(lines)}
+    if act == POSITION:
+        return {"statement": _request(lines)}
+    if act == reprimands.ACT:
+        blaming = ". ".join(one for one in sentences if reprimands.kinds_named(one))
+        kinds = reprimands.kinds_named(blaming)
+        units = units_mentioned(blaming, choices.names("unit"))
+        found = {"documents.0.kind": kinds, "documents.0.units": [*units]}
+        return {name: codes[0] for name, codes in found.items() if len(codes) == 1}
+    if act != VERIFY:
+        return {}
+    rows = {(row["unit"], row["criterion"]): row for row in _changes(sentences, choices)}.values()
+    fields = {f"lines.{n}.{part}": v for n, row in enumerate(rows) for part, v in row.items()}
+    named = units_mentioned(". ".join(lines), choices.names("unit"))
+    return fields | ({"all_clusters": "1"} if choices.span_all_clusters(named) else {})
+
+
+def ruled_points(ruling: Sequence[str], unit: str, code: str, choices: Choices) -> dict[str, str]:
+    """Return the fields that take a disputed line to the total that a ruling states."""
+    card, names = choices.card_with_groups(unit), choices.named_in_season(unit)
+    totals = {total for _, total in totals_in_prose(ruling, names)}
+    now, was = card.sum(Layer.COUNCIL)[0], card.figure(code, Layer.COUNCIL)
+    if len(totals) != 1 or now is None or was is None or (total := totals.pop()) == now:
+        return {}
+    figures, (low, high) = card.figures(Layer.COUNCIL), card.span_of(code)
+    figures |= card.as_line(code, points := was + total - now, figures)
+    fits = low <= points <= high and card.group_figure(TOTAL_LINE, figures) == total
+    return {"criterion": code, "points": line_of(points).points} if fits else {}
+
+
+def quoted(lines: Sequence[str]) -> str:
+    """Return paragraphs as the text of a field, without their numbers; a cut is marked."""
+    bare = (re.sub(r"^(?:\d{1,2}[.)]|[-+]) ", "", line).replace("./.", ".") for line in lines)
+    return shorten(" ".join(bare), _QUOTED, placeholder=" …")
+
+
+def _request(lines: Sequence[str]) -> str:
+    """Return the body of a letter; of a long one, the paragraphs in which it asks for something."""
+    is_head = re.compile(r"(?:kinh gui|noi nhan|v v|can cu)\b").match
+    body = [one for one in without_closing(lines) if one.endswith(".") and not is_head(plain(one))]
+    asking = [one for one in body if _ASKS.search(plain(one))]
+    return quoted(asking if asking and len(" ".join(body)) > _QUOTED else body)
+
+
+def _criterion(text: str, leaves: Mapping[str, Leaf]) -> str:
+    """Return the only criterion that a text names by its number, or else by its whole name.
+
+    Empty if there is not just one.
+    """
+    if numbers := {*_NUMBERED.findall(text)}:
+        return numbers.pop() if len(numbers) == 1 and numbers <= leaves.keys() else ""
+    named = [code for code, leaf in leaves.items() if f" {plain(leaf.name)} " in f" {plain(text)} "]
+    return named[0] if len(named) == 1 else ""
+
+
+def _changes(sentences: Sequence[str], choices: Choices) -> Iterator[dict[str, str]]:
+    """Yield the lines that a verification changes. Only a tariff that it repeats gives points."""
+    for sentence in sentences:
+        says = plain(sentence)
+        if not re.search(r"(?<!khong )(?<!chua )\b(?:tru|giam|cong|tang|nang)\b", says):
+            continue
+        for unit in sorted(units_mentioned(sentence, choices.names("unit"))):
+            now = choices.figures_of(unit).get(TARIFF_LINE)
+            papers = choices.unapplied_reprimands(unit) if reprimands.kinds_named(sentence) else []
+            if code := _criterion(sentence, choices.leaves_of(unit)):
+                yield {"unit": unit, "criterion": code}
+            elif len(papers) == 1 and (tariff := for_reprimand(choices.rules, papers[0].kind)):
+                is_repeated = plain(f"tru {-tariff.points.normalize():f} diem") in says
+                points = "" if now is None else line_of(now + tariff.points).points
+                yield {
+                    "unit": unit,
+                    "criterion": "" if now is None else TARIFF_LINE,
+                    "points": points if is_repeated else "",
+                    "reprimands.0.batch": papers[0].batch,
+                    "reprimands.0.document": papers[0].code,
+                    "reprimands.0.batch_season": papers[0].season,
+                }

@@ -1,0 +1,124 @@
+"""Find in a cluster's minutes the units that do not agree (không nhất trí), and ask about each."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from decimal import Decimal
+
+from ledger.aggregates.scorecard import Layer
+from ledger.desk.forms.choices import Choices
+from ledger.importing.documents.filled_form import FilledForm
+from ledger.importing.documents.scores.totals import criteria_named
+from ledger.kernel import patterns as re
+from ledger.kernel.values import viet
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.total_line import TOTAL_LINE, before_name
+from ledger.rulebook.unitemised import rest_of
+from ledger.tables.candidates import NO, choose, question_key
+from ledger.tables.faults import FileFault
+from ledger.tables.headings import plain
+from ledger.tables.paper_head import prose_of
+from ledger.tables.table import TableReading
+from ledger.text.names import units_mentioned
+
+_DISSENT = re.compile(
+    r"\b(?:(?:khong|chua) (?:hoan toan )?(?:thong nhat|nhat tri|dong y|dong tinh|dong thuan"
+    r"|tan thanh|chap nhan)|bao luu|kien nghi|khieu nai|phan doi|thac mac|y kien khac|phuc khao"
+    r"|(?:xem|xem xet|cham|ra soat) lai|de nghi giu)\b"
+)
+_OBJECTS = re.compile(r"\b(?:(?:khong|chua) (?:nhat tri|dong y|thong nhat)|bao luu)\b")
+_DEDUCTED = re.compile(r"(?i)\bbị trừ (\d{1,4}(?:[.,]\d\d?)?) điểm(?! thưởng)")
+_NOBODY = re.compile(r"\bkhong (?:co|con|ai|don vi nao)\b")
+_OTHER = "viec khac"
+"""The answer for a matter other than the unit's own points. No criterion's code has a space."""
+
+
+def dissenting(paragraph: str) -> list[str]:
+    """Return the sentences with words of dissent or reservation, also within brackets.
+
+    >>> dissenting("Khối nhất trí. Tổ 2 (chưa đồng ý) xin nêu sau.")
+    ['Tổ 2 (chưa đồng ý) xin nêu sau.']
+    """
+    sentences = re.split(r"(?<=[.!?])\s+", paragraph)
+    return [one for one in sentences if _DISSENT.search(plain(one.replace("(", " ")))]
+
+
+class Dissent:
+    """What the prose of a paper says against its table."""
+
+    def __init__(self, table: TableReading, choices: Choices, form: FilledForm) -> None:
+        """Put the prose into the preview, and point out a dissent that names no unit."""
+        self._table, self._choices, self._form = table, choices, form
+        self._said = defaultdict[str, list[str]](list)
+        preview, names = table.answers.preview, choices.names_of_units
+        sheets = preview.sheets.values() if preview else table.sheets.sheets  # with their foot
+        form.prose = [text for sheet in sheets if not sheet.hidden for text in prose_of(sheet)]
+        for paragraph, says in ((text, one) for text in form.prose for one in dissenting(text)):
+            named = dict.fromkeys(units_mentioned(says, names), says)
+            if not named and _NOBODY.search(plain(says)):
+                continue
+            named = named or dict.fromkeys(units_mentioned(paragraph, names), paragraph)
+            for unit, words in named.items():
+                self._said[unit].append(words)
+            if not named:
+                form.doubts.append(f"không rõ đơn vị nào có ý kiến, nên sổ không ghi: «{says}»")
+
+    def words_of(self, unit: str, notes: Iterable[str]) -> str:
+        """Return the paper's words on a unit's dissent: in its prose, or in the unit's notes."""
+        noted = (says for note in notes for says in dissenting(note))
+        said = [*dict.fromkeys((*self._said[unit], *noted))]
+        whole = (one for one in said if sum(one in other for other in said) == 1)
+        return " ".join(one.lstrip("-+•– ") for one in whole)
+
+    def criteria(
+        self,
+        unit: str,
+        says: str,
+        leaves: Mapping[str, Leaf],
+        figures: Mapping[str, Decimal | None],
+    ) -> list[str]:
+        """Ask on which criteria a unit does not agree; those that were cut are offered first.
+
+        The one cut against which the paper plainly sets the unit stands until it is changed.
+        """
+        name, card = self._choices.names_of_units[unit], self._choices.card_with_groups(unit)
+        known = self._choices.leaves_of(unit)
+        names = {code: known.get(code, leaf).name for code, leaf in leaves.items()}
+        names |= {code: self._choices.groups_of(unit)[code].name for code in card.groups}
+        own = {code: card.figure(code, Layer.SELF) for code in names} if card.own else {}
+        held = card.figures(Layer.COUNCIL)
+        stated = (group for group in card.groups if held.get(rest_of(group)))
+        figures = {**{group: card.figure(group, Layer.COUNCIL) for group in stated}, **figures}
+        lost = {
+            code: (sent, figure)
+            for code, figure in figures.items()
+            if figure is not None and (sent := own.get(code)) is not None and figure < sent
+        }
+        if lost.keys() - {TOTAL_LINE} and not held.get(rest_of(TOTAL_LINE)):
+            lost.pop(TOTAL_LINE, None)  # its criteria and groups have the cuts
+        cuts = {
+            code: f": tự chấm {viet(sent)}, còn {viet(left)}" for code, (sent, left) in lost.items()
+        }
+        listed = ", ".join(before_name(code, "") or names[code] for code in cuts)
+        options = {" ".join(cuts): f"Mọi tiêu chí bị trừ: {listed}"} if len(cuts) > 1 else {}
+        for code in (*cuts, *leaves):
+            called = before_name(code, ". ") + names[code]
+            options[code] = called.rstrip(". ") + cuts.get(code, "")
+        options |= {_OTHER: "Việc khác: ghi riêng sau", NO: "Đơn vị này không có ý kiến khác"}
+        at = FileFault(self._table.file, 0, "", f"văn bản ghi «{says}»")
+        asks, named = f"{name} chưa nhất trí với điểm nào?", criteria_named(says) & names.keys()
+        if not named and (deducted := _DEDUCTED.search(says)):
+            amount = Decimal(deducted[1].replace(",", "."))
+            penalties = (c for c in lost if c in leaves and leaves[c].type == "penalty")
+            named = {code for code in penalties if lost[code][0] - lost[code][1] == amount}
+        is_plain = len(named) == 1 and named <= cuts.keys() and bool(_OBJECTS.search(plain(says)))
+        is_plain = is_plain and units_mentioned(says, self._choices.names_of_units) <= {unit}
+        answer: str | None
+        if is_plain and question_key(asks, options) not in dict(self._table.answers.chosen):
+            key, hint = f"y-kien-{unit}", f"Chọn sẵn vì {at.says}"
+            answer = self._form.ask(self._table, key, asks, options, first=min(named), hint=hint)
+        else:
+            answer = choose(self._table, at, asks, options)
+        if answer == _OTHER:
+            self._form.doubts.append(f"chưa ghi ý kiến của {name}: «{says}»")
+            self._form.links["Nêu ý kiến khác nhau"] = "dispute.raise"
+        return [] if answer is None or answer in {_OTHER, NO} else answer.split()

@@ -1,0 +1,371 @@
+"""Find in the prose of a cluster's minutes whom it nominates (suy tôn), and for which award.
+
+The award stands before the names, after them, or in a heading above a list. What is found only
+presets the answers of the minutes' form. A list is names joined by separators only; any other unit
+in its sentence gets no award, so the form asks about it.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from textwrap import shorten
+from typing import NamedTuple
+from unicodedata import normalize
+
+from ledger.kernel import patterns as re
+from ledger.tables.cells import words
+from ledger.tables.files.sheets import Sheet
+from ledger.tables.headings import plain
+from ledger.tables.proposals import award_named, says_more
+from ledger.tables.scores.row_reasons import begins_as_body
+from ledger.text.names import is_collective, unit_named, units_mentioned
+
+_KINDS = r"cờ thi đua|(?<=tặng )cờ|(?<=nhận )cờ|(?:bằng|giấy) khen|huân chương|tập thể lao động"
+_GIVER = r"(?:(?! (?:cho|đối với|gồm|là|và|thuộc về|đơn vị|tập thể)\b| [-–])[^:,;()“”\"«»])*"
+"""The rest of an award's name, such as «của UBND tỉnh»."""
+_MARK = re.compile(r"^(?:[-+*•–] ?|(?:\d{1,2}(?:\.\d{1,2})*|[IVX]+|[a-zđ])[.)/] ?)+")
+_SENTENCE = re.compile(r"(?<!TP)(?<!Tp)\.(?:/\.|\s+|$)")
+_NOMINATES = re.compile(
+    r"(?i)\b(?:suy tôn|bình (?:xét|chọn|bầu)|bầu chọn|(?:đề nghị|đề xuất|trình|nhất trí|thống nhất)"
+    r"\b.*\b(?:tặng|nhận|khen thưởng|xét)|đề nghị|đề xuất)\b"
+)
+_ANY_AWARD = re.compile(r"(?i)\b(?:suy tôn|đề (?:nghị|xuất)(?: xét)? khen thưởng)\b")
+_DISSENTS = re.compile(r"(?i)\b(?:(?:không|chưa) (?:nhất trí|đồng ý)|kiến nghị|bảo lưu)\b")
+_HONOURS = re.compile(r"(?i)\bsuy tôn\b")
+_REWARDS = re.compile(rf"(?i)\b(?:khen thưởng|danh hiệu|{_KINDS})\b")
+_ASKED_OF = re.compile(r"(?i).*\b(?:đề nghị|trình) ((?:chủ tịch|ubnd|[ủu]\w+ ban|thủ tướng|bộ) .+?)"
+    r",? (?:xem xét,? |xét |quyết định )*tặng(?: thưởng)?[ \d]*")  # fmt: skip
+_OTHER_MATTER = re.compile(
+    r"(?i)\b(?:(?:cộng|trừ|tính)(?: \w+)?(?: [\d,]+)? điểm|điểm thưởng|năm (?:trước|ngoái)"
+    r"|đã (?:được|nhận)|(?:làm|là) (?:cụm|khối) (?:trưởng|phó)|cá nhân(?! và))\b"
+)
+_DENIED = re.compile(
+    r"(?i)\b(?:không|chưa) (?:được|đề nghị|xét|tặng|đạt|đủ|suy tôn|nhất trí|thống nhất|đồng ý)\b"
+)
+_PERSON = re.compile(
+    r"(?i)(?:^|[,;:] ?|\b(?:cho|với|và) )(?:ông|bà|đồng chí|đ/c) (?:(?! và )[^;])*"
+)
+_AND_PERSONS = re.compile(r"(?i)(?<=tập thể| đơn vị)(?:,| và) (?:\d+ |các )?cá nhân")
+_BEFORE_NAMES = re.compile(
+    r"(?i)^(?:\W|(?:cho|đối với|gồm có|gồm|là|và|thuộc về|các|đơn vị|tập thể|có tên|sau đây|sau"
+    r"|như|\d+(?= đơn vị| tập thể|\W*$))\b)*"
+)
+_AFTER_NAME = re.compile(
+    r"(?i):| [-–] | (?:vì|do|với|đạt|được|nhận|đã|có|xếp|là|dẫn đầu|thay cho)\b"
+)
+_SEPARATOR = re.compile(r"([,;]| và )")
+_FIGURES = re.compile(
+    r"(?i)(?: ?[,:–-])?(?: (?:đơn vị|đã|được|đạt|với|có|tổng|số)){0,4}"
+    r" (?:\d[\d,./]{0,8} (?:điểm|phiếu(?: nhất trí| tán thành| đồng ý)?)|xếp (?:thứ|hạng) \w+"
+    r"|năm (?:học )?20\d\d(?: ?[-–] ?20\d\d)?|theo quy định)\b"
+)
+"""What may stand beside a name in a list: its points, votes, rank or year."""
+_LEAD_IN = re.compile(r"(?i):|\b(?:gồm|là|cán bộ(?: và nhân dân)?)\b")
+_EXCEPTS = re.compile(r"(?i)\b(?:cá nhân|trừ|thay|riêng|giao|hơn|rút)\b")
+_PRAISE = re.compile(
+    r"(?i) (?:(?:vì|do|đã|có|đạt|nhiều) ){1,4}(?:thành tích|điểm cao|hoàn thành (?:tốt|xuất sắc))"
+)
+_WITHDRAWN = re.compile(r"(?i)\b(?:rút|bị loại|hoặc|nếu)\b")
+_RECEIVES = re.compile(r"(?i)(?: (?:được|đề nghị|xét|nhận|tặng|thưởng|danh hiệu)){1,6}\W*$")
+_ASKS_TO_GIVE = re.compile(r"(?i)\b(?:đề nghị|đề xuất)\b.*\btặng\b")
+_LONGEST = 600
+"""An award must stand within so many letters of its sentence; the work on them is not linear."""
+_PARTS_OF_NAME = 3
+"""«Sở Văn hóa, Thể thao và Du lịch» has three."""
+_TELLS = re.compile(
+    r"(?i)\b(?:hội nghị|cuộc họp|biên bản|đề nghị|giới thiệu|làm|là|giao|nhất trí|thống nhất"
+    r"|phát biểu|ý kiến|thư ký|chủ trì|không|sẽ|báo cáo|trách nhiệm)\b"
+)
+"""Words of a sentence, which no name in a list has."""
+_COUNT = re.compile(
+    r"(?i)(?<![/\d])(\d{1,2}) (?:đơn vị|tập thể)(?! (?:nhất trí|đồng ý|tán thành|có mặt|dự))"
+    r"|^\W*\((\d{1,2})\)"
+)
+_VOTES = re.compile(r"(?<![/\d])(\d{1,2}) ?/ ?(\d{1,2})(?![/\d])")
+_BRACKETS = re.compile(r"\([^()]*\)")
+
+
+class Nominee(NamedTuple):
+    """A name in the minutes. `unit` is empty if it is no member's, `level` if that is not clear."""
+
+    name: str
+    unit: str
+    level: str
+    says: str
+    """The words that name it."""
+
+    @property
+    def is_for_award(self) -> bool:
+        """Tell whether its words speak of a reward; a bare «suy tôn» may be only an honour."""
+        return not _HONOURS.search(self.says) or bool(_REWARDS.search(self.says))
+
+
+@dataclass
+class NomineeList:
+    """The names under one award, and how many the minutes say they are."""
+
+    award: str
+    level: str
+    count: int | None = None
+    nominees: list[Nominee] = field(default_factory=list)
+
+
+def paragraphs_of(sheets: Iterable[Sheet]) -> Iterator[str]:
+    """Yield the paragraphs of a paper, headings in capitals too; a table's row is an empty one."""
+    for row in (row for sheet in sheets if not sheet.hidden for row in sheet.rows):
+        texts = [*filter(None, map(words, row.cells or ()))]
+        lines = normalize("NFC", texts[0]).split("\n") if len(texts) == 1 else [""] * bool(texts)
+        yield from (" ".join(line.split()) for line in lines)
+
+
+def nominees_in(
+    paragraphs: Iterable[str], units: Mapping[str, str], awards: Mapping[str, str]
+) -> list[NomineeList]:
+    """Return the lists of nominees in some minutes.
+
+    >>> units, awards = {"A": "Thôn Đông", "B": "Thôn Đoài"}, {"GK": "Giấy khen"}
+    >>> (one,) = nominees_in(["Đề nghị tặng Giấy khen cho:", "1. Thôn Đoài."], units, awards)
+    >>> [(nominee.unit, nominee.level) for nominee in one.nominees]
+    [('B', 'GK')]
+    """
+    reader = _Reader(units, awards)
+    for paragraph in paragraphs:
+        sentences = [*filter(None, _SENTENCE.split(_MARK.sub("", paragraph)))]
+        for sentence in sentences or [""]:
+            reader.read(sentence.strip(" ;"))
+    return [one for one in reader.lists if one.nominees or one.count]
+
+
+class _Reader:
+    """Reads sentence by sentence; a list stays open while only names follow."""
+
+    def __init__(self, units: Mapping[str, str], awards: Mapping[str, str]) -> None:
+        self._units, self._awards = units, awards
+        own = (re.escape(name.partition(" của ")[0]) for name in awards.values())
+        self._award = re.compile(rf"(?i)\b((?:{'|'.join((*own, _KINDS))})\b{_GIVER})")
+        self.lists: list[NomineeList] = []
+        self._open: NomineeList | None = None
+
+    def read(self, sentence: str) -> None:
+        if self._award.search(sentence, _LONGEST) or _ANY_AWARD.search(sentence, _LONGEST):
+            self._open = None
+            self._add(self._unclear(), sentence, sentence)
+        elif self._award.search(sentence) or _ANY_AWARD.search(sentence):
+            # A part without an award goes on with the names of the part before it.
+            first, *others = sentence.split(";")
+            clauses = [[first]]
+            for part in others:
+                if self._award.search(part) or _DENIED.search(part):
+                    clauses.append([])
+                clauses[-1].append(part)
+            is_decided = bool(_NOMINATES.search(first[:_LONGEST]))
+            for clause in map(";".join, clauses):
+                self._read_awards(_MARK.sub("", clause.strip()), is_decided=is_decided)
+        elif self._open and self._is_list(sentence) and self._goes_on(self._open, sentence):
+            self._add(self._open, sentence, sentence)
+        elif not sentence.casefold().startswith("tập thể") or _names_in(sentence):
+            self._open = None
+
+    def _goes_on(self, listed: NomineeList, sentence: str) -> bool:
+        """Tell whether a sentence adds to a list: any item below a heading, else bare names."""
+        if not any(
+            self._award.search(n.says) or _ANY_AWARD.search(n.says) for n in listed.nominees
+        ):
+            return not _DISSENTS.search(sentence)
+        return all(unit_named(name.strip(), self._units) for name in re.split("[,;]", sentence))
+
+    def _is_list(self, sentence: str) -> bool:
+        """Tell whether a sentence begins with a name, and is no statement about it."""
+        first = re.split("[,;]", _AFTER_NAME.split(_names_in(sentence))[0])[0].strip()
+        said = _BRACKETS.sub("", _DENIED.sub("", sentence))
+        said = re.split(", đơn vị | vì ", _FIGURES.sub("", said))[0]
+        if _OTHER_MATTER.search(said) or _TELLS.search(re.split(r":| [-–] ", said)[0]):
+            return False
+        return _is_name(first) or bool(self._mentioned(first))
+
+    def _read_awards(self, clause: str, *, is_decided: bool) -> None:
+        text = _AND_PERSONS.sub("", clause)
+        self._open, (before, *parts) = None, self._award.split(text)
+        if self._is_other_matter(text):
+            return
+        if not parts:
+            if verb := _ANY_AWARD.search(text):
+                self._read_unnamed(clause, text[verb.end() :])
+            return
+        awards, tails = parts[::2], parts[1::2]
+        for n in reversed(range(len(tails) - 1)):  # «Cờ thi đua và Bằng khen cho …»
+            tails[n] = tails[n + 1] if tails[n].strip() == "và" else tails[n]
+        lead = re.sub(r"(?i)danh hiệu|tặng|thưởng|về|đối với|[\W\d]", "", before)
+        is_row = self._is_list(before) and before.rstrip().endswith((":", "-", "–"))
+        is_decided = is_decided or bool(_NOMINATES.search(before))
+        if lead and not (is_decided or is_row):
+            return
+        if _DENIED.search(before) and not any(map(self._mentioned, tails[1:])):
+            return
+        asked_of = _ASKED_OF.fullmatch(before)
+        front = before[: asked_of.start(1)] if asked_of else before
+        is_after = bool(self._mentioned(front)) and not self._mentioned(tails[-1])
+        # «Thôn Đông đề nghị tặng …» may be only that member's wish.
+        subject = _NOMINATES.split(before)[0]
+        is_wish = bool(self._mentioned(subject)) and not (is_row or subject.endswith("được "))
+        doubtful = _FIGURES.sub("", _BRACKETS.sub("", before if is_decided else text))
+        is_unclear = is_wish or _DENIED.search(before) or _OTHER_MATTER.search(doubtful)
+        if is_after:
+            lists = [_RECEIVES.sub("", self._after_verb(one)) for one in (front, *tails[:-1])]
+        else:
+            lists = self._with_receivers(tails)
+        first = len(self.lists)
+        for award, names in zip(awards, lists, strict=True):
+            whose = f" của {asked_of[1]}" if asked_of and " của " not in award else ""
+            level = "" if is_unclear else self._level(award + whose)
+            count = _count(names) or (None if tails[1:] else _count(f"{before} đơn vị"))
+            self._open = NomineeList(award.strip(), level, count)
+            self.lists.append(self._open)
+            self._add(self._open, names, clause)
+        self._open = None if is_after else self._open
+        own = (award.partition(" của ")[0] for award in awards)
+        named = self._mentioned("; ".join(("" if is_wish else front, *own, *tails)))
+        named -= {one.unit for listed in self.lists[first:] for one in listed.nominees}
+        self._unclear().nominees += self._members(named, "", clause)
+
+    def _is_other_matter(self, clause: str) -> bool:
+        """Tell whether a clause is only about points, posts or persons."""
+        said = _BRACKETS.sub("", clause)
+        if not (matter := _OTHER_MATTER.search(said)):
+            return False
+        head, rest = said[: matter.start()], said[matter.end() : _LONGEST]
+        if not (award := self._award.search(head) or re.search("(?i)khen thưởng", head)):
+            return not (_ASKS_TO_GIVE.search(rest) and "cá nhân" not in said.casefold())
+        is_given = re.search(r"(?i)\b(?:suy tôn|tặng)\b", head)
+        return not self._mentioned(head if is_given else head[award.end() :])
+
+    def _with_receivers(self, tails: list[str]) -> list[str]:
+        """Return each award's names; in «Cờ cho A, B nhận Giấy khen», B is the second award's."""
+        lists = [*tails]
+        for n, tail in enumerate(tails[:-1]):
+            names = _RECEIVES.sub("", tail)
+            if tail[len(names) :].startswith((" nhận", " được")) and not self._mentioned(
+                tails[n + 1]
+            ):
+                # Where the first list ends is clear only at its first name.
+                first, *others = names.split(",")
+                if others and self._mentioned(others[-1]):
+                    lists[n], lists[n + 1] = first, "" if others[1:] else others[0]
+        return lists
+
+    def _after_verb(self, text: str) -> str:
+        """Return the last part that names a unit, between verbs such as «suy tôn» and «đề nghị»."""
+        parts = re.split(
+            r"(?i)\b(?:suy tôn|nhất trí|đề nghị|đề xuất|bình (?:xét|chọn|bầu))\b", text
+        )
+        return next(filter(self._mentioned, reversed(parts)), parts[-1])
+
+    def _read_unnamed(self, clause: str, names: str) -> None:
+        """Read a nomination that names no award, or the heading above those that do."""
+        if not _DENIED.search(clause):
+            self._open = NomineeList("", "")
+            self.lists.append(self._open)
+            self._add(self._open, names if self._mentioned(names) else "", clause)
+
+    def _level(self, award: str) -> str:
+        written = re.sub(r"(?i)^cờ(?! thi đua)", "Cờ thi đua", award)
+        level = award_named(written, awards=self._awards)
+        is_others = level and " của " in written and says_more(written, self._awards[level])
+        return "" if is_others or not level else level
+
+    def _mentioned(self, text: str) -> set[str]:
+        return units_mentioned(_PERSON.sub("", _BRACKETS.sub(" ", text)), self._units)
+
+    def _unclear(self) -> NomineeList:
+        """Begin a list of names whose award is to be asked; they are in no other list's count."""
+        self.lists.append(NomineeList("", ""))
+        return self.lists[-1]
+
+    def _members(self, units: set[str], level: str, says: str) -> list[Nominee]:
+        return [Nominee(n, u, level, _quoted(says)) for u, n in self._units.items() if u in units]
+
+    def _add(self, to: NomineeList, text: str, says: str) -> None:
+        """Add the names in some words; one with too few votes, or a denial, is not clear."""
+        lost = any(2 * int(got) <= int(of) for got, of in _VOTES.findall(text))
+        is_withdrawn = _WITHDRAWN.search(" ".join(_BRACKETS.findall(text)))
+        level = "" if lost or is_withdrawn or _DENIED.search(text) else to.level
+        names, says = _names_in(text), _quoted(says)
+        found = self._mentioned(names)
+        listed = found & self._listed(names) if level else found
+        to.nominees += self._members(listed, level, says)
+        known = [plain(self._units[unit]) for unit in found]
+        for item in dict.fromkeys(re.split(r"[,;]| và ", names)):
+            name = _AFTER_NAME.split(_BEFORE_NAMES.sub("", item))[0].strip(" .")
+            is_part = any(plain(name) in whole for whole in known)  # of a name with «và»
+            if _is_name(name) and not (is_part or self._mentioned(item)):
+                to.nominees.append(Nominee(name, "", level, says))
+        if others := found - listed:
+            self._unclear().nominees += self._members(others, "", says)
+
+    def _past_lead_in(self, names: str) -> str:
+        """Return names without words such as «các trường có thành tích xuất sắc:» before them."""
+        start = 0
+        for lead in _LEAD_IN.finditer(names, 0, _LONGEST):
+            if _EXCEPTS.search(front := names[: lead.start()]) or self._mentioned(front):
+                break
+            start = lead.end()
+        return names[start:]
+
+    def _listed(self, names: str) -> set[str]:
+        """Return the units at the start of some words, as far as only separators join them."""
+        parts = _SEPARATOR.split(_FIGURES.sub("", self._past_lead_in(names)))
+        sure, joined, at = set[str](), set[str](), 0
+        while at < len(parts):
+            if at and parts[at - 1] == ";":
+                sure |= joined
+            for size in range(2 * _PARTS_OF_NAME - 1, 0, -2):
+                item = _BEFORE_NAMES.sub("", "".join(parts[at : at + size]))
+                name = _AFTER_NAME.split(item)[0]
+                is_whole = size == 1 or not _SEPARATOR.search(item[len(name) :])
+                if unit := self._only_name(name) if is_whole else None:
+                    break
+            remark = item[len(name) :].rstrip(" .")
+            at += size + 1
+            is_body = begins_as_body(item, self._units)
+            if not name or (is_body and _is_name(item) and not self._mentioned(item)):
+                continue  # a body that is no member is asked about
+            if not unit:
+                return sure if is_body or item[:1].isupper() else sure | joined
+            if remark and (_WITHDRAWN.search(remark) or (sure and not _PRAISE.match(remark))):
+                return sure  # the names joined to it may be the subject of the same words
+            (joined if sure else sure).add(unit)
+            if remark:
+                break
+        return sure | joined
+
+    def _only_name(self, text: str) -> str | None:
+        """Return the unit that some words name, if they say nothing else."""
+        if len(text) > _LONGEST or len(found := self._mentioned(text)) != 1:
+            return None
+        (unit,) = found
+        own = {*plain(self._units[unit]).split(), "so", "truong"}
+        spelt_out = plain(" ".join(word for word in text.split() if not word.isupper()))
+        is_bare = own.issuperset(spelt_out.split()) or unit_named(text.strip(" ."), self._units)
+        return unit if is_bare else None
+
+
+def _quoted(says: str) -> str:
+    return (
+        says if len(says) <= _LONGEST else shorten(says[: 2 * _LONGEST], _LONGEST, placeholder=" …")
+    )
+
+
+def _names_in(text: str) -> str:
+    """Return words without brackets, persons, and what leads up to the first name."""
+    return _BEFORE_NAMES.sub("", _PERSON.sub("", _BRACKETS.sub(" ", text)))
+
+
+def _is_name(text: str) -> bool:
+    """Tell whether some words look like the name of a body."""
+    *first, last = text.split() or [""]
+    is_proper = last[:1].isupper() or (last.isdigit() and last[:2] != "20")
+    begins = is_collective(text) or text[:1].isupper()
+    return bool(first) and is_proper and begins and not (_TELLS.search(text) or text.isupper())
+
+
+def _count(text: str) -> int | None:
+    return next((int(one or other) for one, other in _COUNT.findall(" ".join(text.split()))), None)

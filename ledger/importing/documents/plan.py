@@ -1,0 +1,277 @@
+"""The plan of a file (so với lần đã ghi): its rows beside those that its paper has entered.
+
+A row is the same, added, changed or gone; or it says what a correction has since replaced. Only
+added rows go into the act's form unasked. The page and the command show the plan, and take its
+steps. What a row is in each kind of file stands in `resent`.
+
+People fix a typo by correcting the file and sending it again. So a document is identified by its
+issuer, number, symbol and year, never by the file's hash. The user says whether changed rows are a
+correction, another document, or a further part of the same one. An entry loses a row only if it
+shares another row with the file, so that an annex removes nothing. As a result, a corrected
+decision with a single row cannot be told from an annex: the old row stays, and is reported.
+
+The plan is checked again under the append lock. Correcting several entries takes several
+transactions; after an interruption, a second run plans what is left.
+"""
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from pydantic import ValidationError
+
+from ledger.aggregates.paper import is_one_paper
+from ledger.desk.drafts.forms import Typed
+from ledger.desk.drafts.office_files import OfficeFile
+from ledger.desk.forms.choices import ChoiceGroup
+from ledger.desk.forms.days import DAY
+from ledger.desk.forms.filled import body_of
+from ledger.desk.forms.form_fields import Filled, FormField
+from ledger.desk.forms.paper_lines import with_details_read
+from ledger.importing.documents.filled_form import DEFAULT, FileDifference
+from ledger.importing.matching import (
+    NUMBER,
+    UNSTATED,
+    ValueMismatch,
+    Values,
+    as_text,
+    compare,
+    day_of,
+)
+from ledger.kernel.values import DocumentRef
+from ledger.ledger import Ledger
+from ledger.tables.cells import typed_day
+
+Key = tuple[str, ...]
+
+ANSWER, REASON = "paper", "correct"
+"""The names of the plan's two questions."""
+SEVERAL = "_several"
+"""Marks a reason that was given for several files at once."""
+CORRECT, AGAIN, NEW, PART, KEEP = "correct", "again", "new", "part", "keep"
+ANSWERS = {
+    CORRECT: "Lần trước ghi nhầm: sửa sai theo tệp này",
+    AGAIN: "Sửa sai theo tệp này, cả những chỗ đã sửa hoặc đã bỏ trước đó",
+    NEW: "Đây là văn bản khác",
+    PART: "Tệp chỉ là một phần của văn bản: không bỏ gì",
+    KEEP: "Sổ đúng: giữ như sổ, chỉ ghi dòng mới",
+}
+PAPER = "văn bản"
+"""The label of a row's document."""
+HEAD = ""
+"""Begins the key of the row that stands for an entry's heading."""
+_TO_DROP = "; ghi nhầm thì bỏ bằng «Sửa sai» ở trang của việc đó"
+_THERE, _ABSENT, _NAMED = "có", "không có", 10
+
+
+class PlannedAct(NamedTuple):
+    """An act that a file needs before its own form: a correction, or a revision."""
+
+    act: str
+    place: Mapping[str, str]
+    typed: Typed
+    papers: Sequence[str] = ()
+    """The fields of the documents that take the file as their copy."""
+    has_signed_copy: bool = False
+    """Whether these have a signed copy already, which only another signed copy replaces."""
+
+
+class FilePlan:
+    """How a file differs from its paper's entries, and what its author has said about that."""
+
+    def __init__(self, ledger: Ledger, file: OfficeFile, stated: Mapping[str, str]) -> None:
+        """Take the fields that the file's heading and its author's answers fill."""
+        self.ledger, self.by, self.place, self.stated = ledger, file.by, file.place, stated
+        self.paper = _paper_in(stated)
+        self.day = typed_day(stated.get(DAY, "")) or (self.paper.date if self.paper else None)
+        self.reason = stated.get(REASON, "").strip()
+        self.same, self.added, self.changed = set[Key](), set[Key](), set[Key]()
+        self.gone, self.replaced = set[Key](), set[Key]()
+        self.apart = set[Key]()
+        """The entered rows whose entry shares none with the file, and so may be an annex."""
+        self._is_doubtful = False
+        """Whether a reason alone does not say what is meant."""
+        self.options: list[str] = []
+        self.labels = {**ANSWERS}
+        """What each answer is called for this kind of file."""
+        self.answer = ""
+        self.differences: list[FileDifference] = []
+        self.notes: list[str] = []
+        self.acts: list[PlannedAct] = []
+        self.goes_on = False
+        """Whether the file may have more to record once these are."""
+        self.is_unfinished = False
+        """Whether an earlier recording of this very file may have left rows that belong in it."""
+
+    def compare(  # noqa: PLR0913 — each tells what a kind of file may be
+        self,
+        rows: Mapping[Key, Values],
+        entered: Mapping[Key, Values],
+        former: Iterable[tuple[Key, Values]],
+        name: Callable[[Key], str],
+        *,
+        omitted: Collection[Key] = (),
+        may_go: Collection[Key] = (),
+        may_be_part: bool = False,
+        may_be_new: bool | None = None,
+        barred: Callable[[Collection[Key]], str] = lambda _: "",
+        was_corrected: bool = False,
+        has_grown: bool = False,
+    ) -> None:
+        """Sort a file's rows by those that stand, and by the `former` ones, which are void.
+
+        The entered rows that it lacks are gone if they `may_go`; `omitted` ones are only named.
+        `barred` says what to do instead, if some rows cannot be corrected from a file. Unless
+        `may_be_new` tells, a file that differs may be another paper if its number leaves a doubt.
+
+        A file of which nothing stands is new, unless its entry `was_corrected` into other rows.
+        If it `has_grown` since, its author says whether the void rows come back.
+        """
+        result = compare(rows, entered, former if entered or was_corrected or has_grown else ())
+        self.same, self.changed, self.added = result.same, result.changed, result.added
+        self.replaced, self.gone = result.former, {*may_go} - rows.keys()
+        found = {key: _shown(name(key), result.differences.get(key)) for key in rows}
+        papers = (k for k in rows.keys() & entered if k[0] == HEAD or k in self.changed)
+        is_one = any(_is_surely(entered[k].get(PAPER), rows[k].get(PAPER)) for k in papers)
+        offered = {
+            CORRECT: self.changed or self.gone,
+            AGAIN: self.replaced,
+            NEW: (self.changed or self.gone) and not is_one
+            if may_be_new is None
+            else may_be_new and (self.changed or self.replaced),
+            PART: self.gone or may_be_part,
+            KEEP: self.changed or self.replaced,
+        }
+        if instead := barred(self.changed | self.gone):
+            offered |= {CORRECT: False, AGAIN: False, PART: False, KEEP: True}
+            self.notes.append(instead)
+        self.options = [answer for answer, is_offered in offered.items() if is_offered]
+        renumbered = {k for k in self.changed if any(d.what.endswith(NUMBER) for d in found[k])}
+        self._is_doubtful = any(self._doubts(rows, entered, renumbered))
+        self._take_answer(entered)
+        if self.answer == NEW:
+            return
+        shown = (key for key in rows if self.options or key not in self.added)
+        self.differences = [*{one[:3]: one for key in shown for one in found[key]}.values()]
+        self.differences += (FileDifference(name(k), _THERE, _ABSENT) for k in sorted(self.gone))
+        self._note("tệp còn ghi như trước lần sửa sai, nên giữ như sổ", self.replaced, name)
+        left = {*omitted} - rows.keys() - self.gone
+        self._note("tệp không nêu, sổ vẫn giữ như đã ghi", left, name, _TO_DROP)
+
+    def _doubts(
+        self, rows: Collection[Key], entered: Collection[Key], renumbered: set[Key]
+    ) -> Iterator[object]:
+        """Yield something true for each sign that a correction may not be what is meant."""
+        yield self.replaced  # an older file, or one that goes back to an earlier value
+        yield self.gone & self.apart
+        yield self.gone and all(key[0] == HEAD for key in {*rows}.intersection(entered))  # an annex
+        yield SEVERAL in self.stated and (renumbered or self.gone)
+        is_other = any(key[0] == HEAD for key in renumbered)
+        yield is_other and (self.changed - renumbered or self.gone)
+
+    def _take_answer(self, entered: Collection[Key]) -> None:
+        """Take the answer, if it is among the options. A reason alone asks for a correction."""
+        if (said := self.stated.get(ANSWER, "")) in self.options:
+            self.answer = said
+        elif self.reason and CORRECT in self.options and (said == AGAIN or not self._is_doubtful):
+            self.answer = CORRECT  # `AGAIN` is no option once its first steps are recorded
+        if self.answer == AGAIN:
+            self.changed |= {key for key in self.replaced if key in entered}
+            self.added |= self.replaced - self.changed
+            self.replaced = set()
+
+    def _note(
+        self, says: str, keys: Collection[Key], name: Callable[[Key], str], then: str = ""
+    ) -> None:
+        if names := [*dict.fromkeys(map(name, sorted(keys)))]:
+            more = f" và {len(names) - _NAMED} dòng khác" if names[_NAMED:] else ""
+            self.notes.append(f"{says}: {'; '.join(names[:_NAMED])}{more}{then}")
+
+    @property
+    def dropped(self) -> set[Key]:
+        """Return the gone rows that a correction takes back."""
+        return self.gone if self.answer in {CORRECT, AGAIN} else set()
+
+    @property
+    def _needs_reason(self) -> bool:
+        return self.answer in {CORRECT, AGAIN, PART} and bool(self.changed or self.dropped)
+
+    @property
+    def corrects(self) -> bool:
+        """Tell whether the changed and the dropped rows are to be corrected."""
+        return self._needs_reason and bool(self.reason)
+
+    @property
+    def unanswered(self) -> list[FormField]:
+        """Return the question without whose answer nothing of the file is recorded."""
+        if self.answer:
+            return self.questions[1:] if self._needs_reason and not self.reason else []
+        contradicts = self.changed or self.replaced or self.gone - self.apart
+        is_open = contradicts or (self.gone and self.added) or (self.reason and self._is_doubtful)
+        return self.questions[:1] if is_open else []
+
+    @property
+    def questions(self) -> list[FormField]:
+        """Return the fields in which its author says what the differences are."""
+        if not self.options:
+            return []
+        options = (ChoiceGroup("", {answer: self.labels[answer] for answer in self.options}),)
+        asks, hint = "Tệp khác với lần đã ghi. Vì sao?", "Cần ghi khi sửa sai."
+        fields = [
+            FormField(ANSWER, "radio", asks, sometimes=True, value=self.answer, groups=options),
+            FormField(REASON, "line", "Nhầm ở chỗ nào?", hint, sometimes=True, value=self.reason),
+        ]
+        return fields[:1] if self.options == [KEEP] else fields
+
+    @property
+    def lines(self) -> list[str]:
+        """Return the differences in Vietnamese."""
+        return [
+            f"{what}: sổ {_has(before)}, tệp {_has(after)}"
+            for what, before, after, *_ in self.differences
+        ]
+
+    @property
+    def has_rows(self) -> bool:
+        """Tell whether the ledger has or had a row of the file, from the same paper."""
+        return self.answer != NEW and bool(self.same or self.changed or self.replaced)
+
+    def takes(self, key: Key) -> bool:
+        """Tell whether a row goes into the act's own form."""
+        return self.answer == NEW or key in self.added
+
+
+def _has(value: str) -> str:
+    return value if value in {_THERE, _ABSENT, UNSTATED} else f"ghi {value}"
+
+
+def _is_surely(one: object, other: object) -> bool:
+    """Tell whether a number and a day leave no doubt that two references mean one paper."""
+    if not (isinstance(one, DocumentRef) and isinstance(other, DocumentRef)):
+        return False
+    return is_one_paper(one, other) and len({day_of(one), day_of(other)} - {None}) <= 1
+
+
+def _paper_in(stated: Mapping[str, str]) -> DocumentRef | None:
+    """Return the paper that some fields name, unless the form will refuse it."""
+    own = {"document.printed": line} if (line := stated.get(f"{DEFAULT}van-ban")) else {}
+    typed = [*{**stated, **own}.items()]
+    return as_stored(typed, "source.") or as_stored(typed)
+
+
+def as_stored(typed: Typed, begins: str = "document.") -> DocumentRef | None:
+    """Return the document that a form stores for some fields; None if it refuses them."""
+    with suppress(ValidationError):
+        filled = Filled(with_details_read(typed))
+        return DocumentRef.model_validate(body_of(DocumentRef, filled, begins))
+    return None
+
+
+def _shown(row: str, differing: Sequence[ValueMismatch] | None) -> list[FileDifference]:
+    """Return a row's differences in words; None stands for a row that the ledger lacks."""
+    if differing is None:
+        return [FileDifference(row, _ABSENT, _THERE)]
+    return [
+        FileDifference(", ".join(filter(None, (row, label))), as_text(recorded), as_text(stated))
+        for label, recorded, stated in differing
+    ]

@@ -1,0 +1,30 @@
+"""Take back what a file has put into a shared draft, before it or another fills that draft."""
+
+import json
+
+from ledger.desk.drafts.forms import Typed
+from ledger.kernel import patterns as re
+
+_ROW = re.compile(r"\w+\.\d+\.")
+
+
+def rows_changed(before: Typed, after: Typed) -> str:
+    """Return as JSON each row, and each other field, that differs: as it was and as it is."""
+    old, new = _rows(before), _rows(after)
+    return json.dumps({r: (old.get(r, []), new[r]) for r in new if old.get(r) != new[r]})
+
+
+def without_changes(typed: Typed, changed: str) -> Typed:
+    """Return a draft with those rows as they were, unless somebody has typed in them since."""
+    rows = _rows(typed)
+    for row, (before, after) in json.loads(changed).items():
+        if all(field in after for field in rows.get(row, ()) if field[1] and field[0][-1] != "_"):
+            rows[row] = before
+    return [(name, value) for fields in rows.values() for name, value in fields]
+
+
+def _rows(typed: Typed) -> dict[str, list[list[str]]]:
+    rows: dict[str, list[list[str]]] = {}
+    for name, value in typed:
+        rows.setdefault(row[0] if (row := _ROW.match(name)) else name, []).append([name, value])
+    return rows

@@ -1,0 +1,140 @@
+"""A decision or a proposal on awards that is sent again. A row is one award of one unit."""
+
+from collections.abc import Callable, Collection, Iterable, Sequence
+from datetime import date
+from functools import partial
+
+from ledger.acts.correcting.requests import Known
+from ledger.aggregates.award import Award, AwardDecided, AwardProposed
+from ledger.desk.forms.choices import Choices
+from ledger.importing.documents.plan import HEAD, NEW, FilePlan, Key
+from ledger.importing.documents.resent.entries import (
+    PaperEntry,
+    correction,
+    entries_in,
+    headings,
+    of_paper,
+    taking_back,
+    with_annexes,
+    with_heading,
+)
+from ledger.importing.matching import Values
+from ledger.kernel.code_names import names_of
+from ledger.kernel.events import AnyRecorded
+
+_GRANTED = "GRANTED"
+_PROPOSED: Values = {"": "đề nghị"}
+_OUTCOMES = names_of(AwardDecided.model_fields["outcome"].annotation)
+
+
+def compare(
+    plan: FilePlan,
+    choices: Choices,
+    listed: Sequence[Key],
+    *,
+    is_whole: bool,
+    is_early: Callable[[date | None], bool],
+) -> tuple[set[Key], dict[PaperEntry, Collection[Key]]]:
+    """Plan a file's awards, each a unit and a level.
+
+    Return those for the act's own form, and by their entries those that other papers have granted.
+    An early decision and a late one are two papers, though they name the same units.
+    """
+    rows = dict.fromkeys(listed, _row(_GRANTED))
+    histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
+    entries = entries_in(histories, (AwardDecided,))
+    own = of_paper(
+        plan,
+        entries,
+        shares_a_row=lambda events: any(key in rows for key in _rows(events)),
+        is_probable=lambda entry: (
+            (is_early(plan.day) or not is_early(entry.lead.on))
+            and any(
+                rows.get(key) == row and choices.is_granted(*key)
+                for key, row in _rows(entry.events).items()
+            )
+        ),
+    )
+    entered = {entry: _rows(entry.events) for entry in own}
+    stated, standing, former = headings(plan, own)
+    sharing = [entry for entry in own if not rows.keys().isdisjoint(entered[entry])]
+    if plan.reason and len(own) == 1 and len(entered[own[0]]) > 1:
+        sharing = own  # every row may have been wrong
+    sharing = [*with_annexes(plan, sharing, entered)]
+    granted = [key for one in sharing for key, row in entered[one].items() if row == _row(_GRANTED)]
+    plan.compare(
+        stated | rows,
+        standing | {key: row for of in entered.values() for key, row in of.items()},
+        [*former, *(row for entry in own for r in entry.void for row in _rows([r]).items())],
+        _naming(choices, "Quyết định"),
+        omitted=[key for of in entered.values() for key in of],
+        may_go=granted if is_whole else (),
+    )
+    holders = {key: entry for entry in entries for key in _rows(entry.events)}
+    held: dict[PaperEntry, Collection[Key]] = {}
+    for key in (key for key in listed if choices.is_granted(*key)):
+        if plan.answer == NEW or holders[key] not in own:
+            held[holders[key]] = (*held.get(holders[key], ()), key)
+    taken = {key for key in listed if plan.takes(key)}
+    added = [key for key in listed if key in taken and not choices.is_granted(*key)]
+    for entry in own if plan.corrects else ():
+        if not added and entered[entry].keys() <= plan.dropped:
+            plan.acts += taking_back(plan, entry)
+        elif entry.events and {entry.head, *entered[entry]} & (plan.changed | plan.dropped):
+            patch = partial(_patch, plan, entry, added)
+            plan.acts.append(correction(plan, entry, "award.decide-all", patch))
+            taken, added = taken - {*added}, []
+    return taken, held
+
+
+def compare_proposals(
+    plan: FilePlan, choices: Choices, listed: Sequence[Key], *, is_whole: bool
+) -> set[Key]:
+    """Plan a file's proposals, each a unit and a level; return those for the act's own form."""
+    histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
+    entries = entries_in(histories, (AwardProposed,))
+    own = of_paper(plan, entries, shares_a_row=lambda _: False, is_probable=lambda _: False)
+    entered = {entry: _rows(entry.events) for entry in own}
+    standing = {key: row for of in entered.values() for key, row in of.items()}
+    plan.compare(
+        dict.fromkeys(listed, _PROPOSED), standing, (), _naming(choices, ""), omitted=standing,
+        may_go=standing if is_whole else (), may_be_new=True,
+    )  # fmt: skip
+    taken = {key for key in listed if plan.takes(key)}
+    proposed = choices.proposed_levels
+    added = [key for key in listed if key in taken and key[1] not in proposed.get(key[0], ())]
+    for entry in own if plan.corrects else ():
+        if not added and entered[entry].keys() <= plan.dropped:
+            plan.acts += taking_back(plan, entry)
+        elif entered[entry].keys() & plan.dropped:
+            patch = partial(_patch, plan, entry, added)
+            plan.acts.append(correction(plan, entry, "award.propose-all", patch))
+            taken, added = taken - {*added}, []
+    return taken
+
+
+def _naming(choices: Choices, heading: str) -> Callable[[Key], str]:
+    names, awards = choices.named_in_season(*choices.names("unit")), choices.names("award")
+    return lambda k: heading if k[0] == HEAD else f"{names.get(k[0], k[0])}, {awards.get(k[1])}"
+
+
+def _row(outcome: str) -> Values:
+    return {"": _OUTCOMES[outcome]}
+
+
+def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Values]:
+    return {
+        (Award.part(r.stream, "unit"), r.facts.level): (
+            _row(r.facts.outcome) if isinstance(r.facts, AwardDecided) else _PROPOSED
+        )
+        for r in events
+    }
+
+
+def _patch(plan: FilePlan, entry: PaperEntry, added: Sequence[Key], known: Known) -> None:
+    """Put the file's awards into a decision; an added one takes the place of a dropped one."""
+    with_heading(plan, entry, known)
+    lines = {(line["unit"], line["level"]): line for line in known["lines"]}
+    granted = (*(key for key in lines if key in plan.changed), *added)
+    lines |= {key: {"unit": key[0], "level": key[1], "outcome": _GRANTED} for key in granted}
+    known["lines"] = [line for key, line in lines.items() if key not in plan.dropped]

@@ -1,0 +1,231 @@
+"""The entries (lần ghi) that a paper has in the ledger, and the requests that correct them.
+
+A correction patches the request as it is read back from the events. One that was built from the
+file anew would lose the answers of the first time.
+"""
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from operator import attrgetter
+from typing import Any
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.in_place import entry_at
+from ledger.acts.correcting.requests import Known, leading, request_of
+from ledger.acts.standing_in import OWN_PAPERS
+from ledger.aggregates.paper import is_one_paper, number_of, same_paper
+from ledger.desk.forms.filled import typed_fields
+from ledger.importing.documents.plan import HEAD, PAPER, FilePlan, Key, PlannedAct
+from ledger.importing.matching import DAY_LABEL, Values, day_of, same_issuer
+from ledger.kernel.events import AnyRecorded, voided
+from ledger.kernel.values import DocumentRef
+from ledger.questions.inspecting.corrected import first_acts
+from ledger.questions.organising.directory import names_now
+
+VOID = "event.declare-error"
+_AUTHOR = "ghi thay"
+
+
+@dataclass(eq=False)
+class PaperEntry:
+    """What one act has entered: the events that stand, in their order, and the void ones."""
+
+    events: list[AnyRecorded] = field(default_factory=list)
+    void: list[AnyRecorded] = field(default_factory=list)
+
+    @property
+    def head(self) -> Key:
+        """Return the key of its heading's row."""
+        return HEAD, str(self.events[0].position)
+
+    @property
+    def lead(self) -> AnyRecorded:
+        """Return an event that has its author, day and paper."""
+        return leading([r for r in self.events if paper_of(r)] or self.events)
+
+
+def entries_in(
+    histories: Iterable[Sequence[AnyRecorded]], kinds: tuple[type, ...]
+) -> list[PaperEntry]:
+    """Return the entries that have events of some kinds, with only these; the oldest first."""
+    events, void = list[AnyRecorded](), set[int]()
+    for history in histories:
+        events += history
+        void |= voided(history)
+    act_of, found = first_acts(events), dict[object, PaperEntry]()
+    for r in sorted((r for r in events if isinstance(r.facts, kinds)), key=attrgetter("order")):
+        entry = found.setdefault(act_of(r), PaperEntry())
+        (entry.void if r.position in void else entry.events).append(r)
+    return [*found.values()]
+
+
+def paper_of(recorded: AnyRecorded) -> DocumentRef | None:
+    """Return the paper from which an event was entered, or else the first that it cites."""
+    facts = vars(recorded.facts)
+    cited = (
+        recorded.source,
+        facts.get("minutes"),
+        facts.get("document"),
+        *facts.get("documents", ()),
+    )
+    return next((one for one in cited if isinstance(one, DocumentRef)), None)
+
+
+def of_paper(
+    plan: FilePlan,
+    entries: Sequence[PaperEntry],
+    *,
+    shares_a_row: Callable[[Sequence[AnyRecorded]], bool],
+    is_probable: Callable[[PaperEntry], bool],
+) -> list[PaperEntry]:
+    """Return the entries that have or had the file's number; else those that are probably its."""
+
+    def cite(events: Iterable[AnyRecorded], paper: DocumentRef | None) -> bool:
+        return any(is_one_paper(paper, one) for one in {*map(paper_of, events)})
+
+    standing = [entry for entry in entries if entry.events]
+    own = {entry for entry in standing if cite([entry.lead], plan.paper)}
+    former = {paper_of(r) for entry in own for r in entry.void}
+    own |= {e for e in entries if cite(e.void, plan.paper) and shares_a_row(e.void)}
+    # A paper's entries get its mended number one after the other.
+    own |= {
+        e for e in standing if any(cite([e.lead], p) for p in former) and shares_a_row(e.events)
+    }
+    if any(entry.events for entry in own):
+        return [entry for entry in entries if entry in own]
+    number = plan.paper and number_of(plan.paper)
+    return [
+        entry
+        for entry in standing
+        for paper in [paper_of(entry.lead)]
+        if is_probable(entry)
+        or (paper and number == number_of(paper) != "" and shares_a_row(entry.events))
+    ]
+
+
+def headings(
+    plan: FilePlan,
+    entries: Sequence[PaperEntry],
+    stated: Mapping[str, object] = {},
+    entered: Callable[[Sequence[AnyRecorded]], Values] = lambda _: {},
+) -> tuple[dict[Key, Values], dict[Key, Values], list[tuple[Key, Values]]]:
+    """Return the heading as a row for each entry: the file's, the entry's, and its former ones."""
+    names = names_now(plan.ledger) if entries else {}
+
+    def row(paper: DocumentRef | None, day: date | None, author: str | None) -> dict[str, object]:
+        return {PAPER: paper, DAY_LABEL: day, _AUTHOR: names.get(author or "", author) or None}
+
+    def of(r: AnyRecorded, events: Sequence[AnyRecorded]) -> Values:
+        return row(paper_of(r), r.on if r.dated else None, r.on_behalf_of) | {**entered(events)}
+
+    def former(entry: PaperEntry) -> Iterator[Values]:
+        for act in {r.act for r in entry.void}:  # what a correction kept is in both versions
+            events = [*(r for r in entry.void if r.act == act), *entry.events]
+            yield of(PaperEntry(events).lead, events)
+
+    ours = row(plan.paper, plan.day, plan.stated.get("on_behalf_of", "").partition(":")[0])
+    standing = [entry for entry in entries if entry.events]
+    return (
+        {entry.head: {**ours, **stated} for entry in standing},
+        {entry.head: of(entry.lead, entry.events) for entry in standing},
+        [(entry.head, one) for entry in standing for one in former(entry)],
+    )
+
+
+def correction(
+    plan: FilePlan,
+    entry: PaperEntry,
+    act: str,
+    patch: Callable[[Known], object],
+    *,
+    whole: bool = True,
+    cited: Callable[[Known], Mapping[str, DocumentRef]] | None = None,
+) -> PlannedAct:
+    """Return an entry's own request, with what `patch` changes in it, to stand in its place.
+
+    `cited` finds the documents that the file is a copy of, if that is not the request's own paper.
+    They lose their earlier file, which says something else, unless that is a signed copy.
+    """
+    action, position = ACTIONS[act], entry.events[0].position
+    events = entry_at(plan.ledger, position, whole=whole)
+    known, lead, fields = request_of(plan.ledger, action, events), leading(events), action.body
+    own = next((name for name in OWN_PAPERS if name in fields.model_fields), "")
+    is_own = isinstance(known.get(own), DocumentRef) and lead.source in {None, known[own]}
+    known |= {"on_behalf_of": lead.on_behalf_of, "source": None if is_own else lead.source}
+    known["represented"] = lead.represented if lead.source else None
+    patch(known)
+    corrects = {"position": str(position), "whole": "1" * whole, "reason": plan.reason}
+    typed = [*typed_fields(fields, known), ("corrects.keep_files", "1")]
+    typed += ((f"corrects.{name}", value) for name, value in corrects.items())
+    place = {name: str(known[name]) for name in action.parameters}
+    papers = (cited or _own_paper)(known)
+    kinds = (plan.ledger.file(paper.file)[0] for paper in papers.values() if paper.file)
+    is_signed = any(kind.startswith(("application/pdf", "image/")) for kind in kinds)
+    outdated = () if is_signed else [f"{name}.file" for name in papers]
+    typed = [(name, value) for name, value in typed if name not in outdated]
+    return PlannedAct(act, place, typed, [*papers], is_signed)
+
+
+def with_annexes(
+    plan: FilePlan, sharing: Sequence[PaperEntry], entered: Mapping[PaperEntry, Collection[Key]]
+) -> Sequence[PaperEntry]:
+    """Return the entries that may lose rows: if a correction is asked for, all of its paper's.
+
+    One that shares no row with the file may be an annex, or what an earlier version had too much.
+    """
+    if not (plan.reason and sharing):
+        return sharing
+    plan.apart = {key for entry, keys in entered.items() if entry not in sharing for key in keys}
+    return [*entered]
+
+
+def taking_back(plan: FilePlan, entry: PaperEntry) -> list[PlannedAct]:
+    """Return the acts that void an entry of which a correction leaves no row."""
+    return [
+        PlannedAct(VOID, {"position": str(event.position)}, [("reason", plan.reason)])
+        for event in entry.events
+    ]
+
+
+def _own_paper(known: Known) -> dict[str, DocumentRef]:
+    """Return a request's own paper by its field; nothing if it cites none."""
+    papers = {name: known.get(name) for name in ("listing", "source", *OWN_PAPERS)}
+    papers["documents.0"] = next(iter(known.get("documents", ())), None)
+    return next(({name: p} for name, p in papers.items() if isinstance(p, DocumentRef)), {})
+
+
+def with_heading(plan: FilePlan, entry: PaperEntry, known: Known) -> None:
+    """Give a request the file's paper, day and author, if its heading has changed."""
+    if entry.head not in plan.changed:
+        return
+    old, new = paper_of(entry.lead), plan.paper
+    if old and new:
+        new = mended(old, new)
+        known |= _with_paper(known, old, new)
+    if plan.day:
+        known["on"] = plan.day
+    author, _, role = plan.stated.get("on_behalf_of", "").partition(":")
+    if author and known["on_behalf_of"] not in {None, author}:
+        known |= {"on_behalf_of": author, "represented": role or None}
+
+
+def mended(old: DocumentRef, new: DocumentRef) -> DocumentRef:
+    """Return a document as a file states it, with the details that only the ledger has."""
+    stated = {name: value for name, value in new if value is not None}
+    if old.issuer and same_issuer(old, new):  # no difference was shown, so none is recorded
+        stated["issuer"] = old.issuer
+    if number_of(old) and not number_of(new):  # a table's title is not the name of its paper
+        del stated["printed"]
+    elif number_of(new) != number_of(old):  # also if the new one stands only in its title
+        stated |= {"number": new.number, "symbol": new.symbol}
+    return old.model_copy(update=stated | {"date": day_of(new) or old.date})
+
+
+def _with_paper(value: Any, old: DocumentRef, new: DocumentRef) -> Any:  # noqa: ANN401 — any part of a request
+    if isinstance(value, DocumentRef):
+        return new.model_copy(update={"file": value.file}) if same_paper(value, old) else value
+    if isinstance(value, Mapping):
+        return {name: _with_paper(part, old, new) for name, part in value.items()}
+    is_list = type(value) in {tuple, list}
+    return type(value)(_with_paper(one, old, new) for one in value) if is_list else value

@@ -1,0 +1,93 @@
+"""Self-scores that are sent again: a typo, or a new submission. A row is a unit's criterion."""
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from decimal import Decimal, InvalidOperation
+from functools import partial
+
+from ledger.acts.correcting.requests import Known
+from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScoreSubmitted
+from ledger.desk.forms.choices import Choices
+from ledger.importing.documents.plan import ANSWER, NEW, FilePlan, Key
+from ledger.importing.documents.resent.entries import PaperEntry, correction, entries_in
+from ledger.importing.documents.scores.cards import ReadCard, line_values
+from ledger.importing.matching import Values
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import DocumentRef, typed_points
+
+_ACT = "cluster.submit-scores"
+
+
+def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> set[str]:
+    """Plan the cards that the file's author has copied into the ledger before.
+
+    Return the units that stay out of the act's own form. What a unit sends itself, sends after its
+    card was returned, or scores under other criteria is a new submission, and is not asked about.
+    """
+    rows, entered, former = dict[Key, Values](), dict[Key, Values](), list[tuple[Key, Values]]()
+    copied: dict[str, AnyRecorded] = {}
+    for unit, card in cards.items():
+        stream, codes = Scorecard.stream_id(choices.season, unit), choices.sent_as(unit)
+        entries = entries_in([plan.ledger.journal.history(stream)], (SelfScoreSubmitted,))
+        last = next((entry for entry in reversed(entries) if entry.events), None)
+        if not last or card.is_stopped or not card.lines.keys() <= codes.keys():
+            continue
+        sent, is_returned = last.events[-1], choices.card_of(unit).stage is CardStage.RETURNED
+        is_copy = sent.by.body == plan.by.body and sent.on_behalf_of == unit
+        if is_copy and not is_returned:
+            copied[unit] = sent
+            rows |= {(unit, code): _row(values) for code, values in _values(card).items()}
+            entered |= _rows(unit, sent, codes)
+            former += (row for r in last.void for row in _rows(unit, r, codes))
+    differing = {key[0] for key in rows if rows[key] != entered.get(key)}
+    plan.labels[NEW] = "Đơn vị gửi lại điểm tự chấm: ghi là lần gửi mới"
+    if plan.stated.get("reason") and not plan.reason:  # only a new submission is asked for that
+        plan.stated = {ANSWER: NEW, **plan.stated}
+    plan.compare(
+        rows,
+        entered,
+        former,
+        lambda key: f"{choices.names_of_units[key[0]]}, {key[1]}",
+        may_be_new=any(map(choices.takes, differing)),
+    )
+    for unit in sorted({unit for unit, _ in plan.changed}) if plan.corrects else ():
+        codes = choices.sent_as(unit)
+        lines = {codes[c]: v for c, v in _values(cards[unit]).items() if (unit, c) in plan.changed}
+        patch = partial(_patch, unit, copied[unit], lines)
+        plan.acts.append(correction(plan, PaperEntry([copied[unit]]), _ACT, patch, whole=False))
+    return copied.keys() - (differing if plan.answer == NEW else set())
+
+
+def _values(card: ReadCard) -> dict[str, dict[str, str]]:
+    return {code: line_values(line, card.leaves[code]) for code, line in card.lines.items()}
+
+
+def _row(values: Mapping[str, str]) -> Values:
+    """Return the one thing that a unit enters on a line: its points, its result or its level."""
+    ((part, text),) = values.items()
+    with suppress(InvalidOperation):
+        if part != "key":
+            number = Decimal(typed_points(text))
+            return {"": number if part == "points" else f"{number.normalize():f}".replace(".", ",")}
+    return {"": text}
+
+
+def _rows(unit: str, sent: AnyRecorded, codes: Mapping[str, str]) -> Iterator[tuple[Key, Values]]:
+    """Yield the rows of a self-score, under the present codes of its criteria."""
+    lines = {line.criterion: line for line in sent.facts.lines}
+    for code, line in ((now, lines[then]) for now, then in codes.items() if then in lines):
+        part = "points" if line.rule is None else "key" if line.key else "measured"
+        value = getattr(line, part)
+        yield (unit, code), _row({part: "" if value is None else str(value).replace(".", ",")})
+
+
+def _patch(
+    unit: str, sent: AnyRecorded, lines: Mapping[str, Mapping[str, str]], known: Known
+) -> None:
+    """Put the file's figures into one unit's self-score; the act names the unit in its lines."""
+    # A locked card is corrected only by a paper; where none was cited, the file is that.
+    paper = known.get("document") or known["source"] or DocumentRef(printed="Bảng tự chấm điểm")
+    known |= {"document": paper, **dict.fromkeys(("on_behalf_of", "represented", "source"))}
+    known["lines"] = [{**line, **lines.get(line["criterion"], {})} for line in known["lines"]]
+    if sent.facts.assumed:
+        known["papers"] = [{"unit": unit, "assumed": sent.facts.assumed}]

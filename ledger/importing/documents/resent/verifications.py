@@ -1,0 +1,86 @@
+"""A verification that is sent again. A row is a line that it changed on one unit's card."""
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from decimal import Decimal
+from functools import partial
+
+from ledger.acts.correcting.in_place import entry_at
+from ledger.acts.correcting.requests import Known, acts_that_record
+from ledger.acts.scoring.verification import VERIFY
+from ledger.aggregates.scorecard import CouncilScoreDetermined, Scorecard
+from ledger.aggregates.scorecard.events import Figure
+from ledger.importing.documents.plan import NEW, FilePlan, Key
+from ledger.importing.documents.resent.entries import (
+    PaperEntry,
+    correction,
+    entries_in,
+    of_paper,
+    taking_back,
+)
+from ledger.kernel.events import AnyRecorded
+
+_POINTS = "điểm"
+
+
+def compare(
+    plan: FilePlan,
+    figures: Mapping[str, Mapping[str, Decimal | None]],
+    name: Callable[[Key], str],
+    *,
+    is_whole: bool,
+) -> Collection[Key]:
+    """Plan a file's figures, by unit and criterion; return the lines to keep out of its own form.
+
+    Lines that its document has not changed yet are left to that form.
+    """
+    histories = plan.ledger.journal.below(Scorecard.stream_prefix(plan.place["season"])).values()
+    own = of_paper(
+        plan,
+        entries_in(histories, (CouncilScoreDetermined,)),
+        shares_a_row=lambda _: False,
+        is_probable=lambda _: False,
+    )
+    lines = {
+        entry: _lines(entry.events)
+        for entry in own
+        for events in [entry_at(plan.ledger, entry.events[0].position, whole=True)]
+        if any(act.name == VERIFY for act in acts_that_record(events))
+    }
+    entered = {key: {_POINTS: line.after} for of in lines.values() for key, line in of.items()}
+    stated = {key: figures[key[0]].get(key[1]) for key in entered if key[0] in figures}
+    rows = {key: {_POINTS: points} for key, points in stated.items()}
+    plan.compare(
+        rows, entered, (), name, omitted=entered, may_go=entered if is_whole else (),
+        may_be_new=True,
+    )  # fmt: skip
+    for entry, keys in lines.items() if plan.corrects else ():
+        # A locked card cannot lose a line by a correction, so that line is taken back.
+        unmoved = [
+            event
+            for event in entry.events
+            if all(
+                key in plan.dropped or (key in plan.changed and stated[key] == line.before)
+                for key, line in _lines([event]).items()
+            )
+        ]
+        plan.acts += taking_back(plan, PaperEntry(unmoved))
+        if (keys.keys() - _lines(unmoved).keys()) & plan.changed:
+            plan.acts.append(correction(plan, entry, VERIFY, partial(_patch, plan, stated)))
+    plan.goes_on = bool(plan.acts)
+    return () if plan.answer == NEW else plan.changed
+
+
+def _lines(events: Iterable[AnyRecorded]) -> dict[Key, Figure]:
+    return {
+        (Scorecard.part(event.stream, "unit"), line.criterion): line
+        for event in events
+        for line in event.facts.lines
+        if not line.restates
+    }
+
+
+def _patch(plan: FilePlan, stated: Mapping[Key, Decimal | None], known: Known) -> None:
+    """Give a verification's changed lines the file's points."""
+    for line in known["lines"]:
+        if (key := (line["unit"], line["criterion"])) in plan.changed:
+            line["points"] = stated[key]

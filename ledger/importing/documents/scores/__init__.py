@@ -1,0 +1,1 @@
+"""Fill in self-scores, reviews and verifications from their tables."""

@@ -1,0 +1,434 @@
+"""Share a table's cells among the reprimands that their notes cite (trừ điểm theo văn bản).
+
+A review and a verification ask the same: on which line a paper was deducted, and by how much.
+"""
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from decimal import Decimal
+from functools import partial
+from typing import NamedTuple
+
+from ledger.acts.scoring.repeated_cuts import OTHER_MATTER, PointCut, question_on_cuts
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.desk.forms.choices import Choices
+from ledger.importing.documents.filled_form import FilledForm
+from ledger.importing.documents.reprimands import kinds_named
+from ledger.importing.documents.scores.cards import ReadLine
+from ledger.importing.documents.scores.totals import criteria_named
+from ledger.kernel import patterns as re
+from ledger.kernel.values import numbers_cited, viet, viet_whole
+from ledger.questions.scoring.reprimand_states import ReprimandTold
+from ledger.rulebook.leaf import NOTHING, Leaf
+from ledger.rulebook.tariffs import TARIFF_LINE, reprimand_price
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import line_called
+from ledger.tables.candidates import NO
+from ledger.tables.cells import BadCell, points
+from ledger.tables.headings import plain
+from ledger.tables.table import TableReading
+from ledger.text.cited_papers import Mention, read_note
+
+_NOT_FOR_IT, _YES = "Bảng không trừ theo văn bản này", "so"
+_DENIED = re.compile(r"\b(?:khong|chua) (?:bi|co|tru|tinh)\b")
+
+
+class PaperShare(NamedTuple):
+    """What a paper costs in a cell. `included`: the line's figure has that already."""
+
+    paper: ReprimandTold
+    amount: Decimal
+    included: bool = False
+
+    @property
+    def reason(self) -> str:
+        """The reason of the deduction, where the table gives none."""
+        return f"Trừ điểm theo {self.paper.document.printed}"
+
+    @property
+    def fields(self) -> dict[str, str]:
+        """Return it as a row of a form."""
+        place = {"batch": self.paper.batch, "document": self.paper.code}
+        return place | {"batch_season": self.paper.season, "amount": viet_whole(self.amount)}
+
+
+@dataclass
+class NotedCell:
+    """A line that a table takes from `was` to `figure`, with the papers that it deducts.
+
+    `rest` is the figure before these take their points: the step to it is an adjustment, which
+    cites the `numbers`. `for_other`: that raises the line, and returns no paper's points.
+    """
+
+    code: str
+    leaf: Leaf
+    was: Decimal
+    figure: Decimal
+    note: str
+    name: str
+    """The line in a sentence."""
+    held: Decimal
+    """What applied papers hold of the line for certain."""
+    returned: Decimal = NOTHING
+    """What the note gives back to these."""
+    is_rows: bool = False
+    """Whether the note is that of the unit's row, which other cells have too."""
+    shares: list[PaperShare] = field(default_factory=list)
+    numbers: list[str] = field(default_factory=list)
+    for_other: bool = False
+
+    @property
+    def cut(self) -> Decimal:
+        """The points that the table takes."""
+        return self.was - self.figure
+
+    @property
+    def room(self) -> Decimal:
+        """What the table's figure lacks of full points, and no applied paper holds."""
+        return self.leaf.full - self.figure - self.held
+
+    @property
+    def is_at_floor(self) -> bool:
+        """Tell whether the line can lose no more."""
+        return self.figure == self.leaf.span()[0]
+
+    @property
+    def rest(self) -> Decimal:
+        """The figure from which the papers' amounts lead to the table's."""
+        rest = self.figure + sum(one.amount for one in self.shares if not one.included)
+        return min(rest, max(self.was + self.returned, self.figure)) if self.is_at_floor else rest
+
+    @property
+    def says(self) -> str:
+        """The line as an answer."""
+        figure = viet(self.figure)
+        moves = f"từ {viet(self.was)} còn {figure}" if self.cut > 0 else f"{figure}, đã trừ rồi"
+        called = {TARIFF_LINE: "điểm trừ", TOTAL_LINE: self.name}.get(self.code, self.code)
+        return f"{called}: {moves}"
+
+    @property
+    def fields(self) -> dict[str, str]:
+        """Return what the line's own row says of papers."""
+        return {"cited_numbers": "; ".join(self.numbers), "for_other": "1" * self.for_other}
+
+
+class Deductions:
+    """Asks about the reprimands in one unit's cells, and says what it takes them to be.
+
+    `in_steps`: a cell becomes several events, so it can raise the line and deduct as well.
+    """
+
+    def __init__(
+        self, table: TableReading, choices: Choices, form: FilledForm, unit: str, *, in_steps: bool
+    ) -> None:
+        """Keep the form that takes the questions and doubts."""
+        self._choices, self._form, self._unit, self._in_steps = choices, form, unit, in_steps
+        self._ask, self._name = partial(form.ask, table), choices.names_of_units[unit]
+        self._papers: list[ReprimandTold] = []
+
+    def cells(
+        self,
+        lines: Mapping[str, ReadLine],
+        leaves: Mapping[str, Leaf],
+        now: Mapping[str, Decimal | None],
+        reason: str = "",
+    ) -> dict[str, NotedCell] | None:
+        """Return the cells by criterion; None if the unit has to wait for an amount.
+
+        `reason` is the note of the unit's row, for a table whose lines have none.
+        """
+        self._papers = self._choices.reprimands_of(self._unit)
+        costs = [line for paper in self._papers for line in paper.lines]
+        groups = self._choices.groups_of(self._unit)
+        cells = {
+            code: NotedCell(
+                code, leaves[code], line.figure if was is None else was, line.figure,
+                line.note or reason, line_called(code, groups),
+                sum((c.least for c in costs if c.criterion == code), NOTHING),
+            )
+            for code, line in lines.items()
+            for was in [now.get(code)]
+            if line.figure is not None and code in leaves
+            if was is not None or (self._in_steps and leaves[code].scored_by == "HEAD")
+        }  # fmt: skip
+        self._tell_lacking([cell.note for cell in cells.values() if cell.cut > 0])
+        notes = Counter(cell.note for cell in cells.values())
+        for cell in cells.values():
+            cell.returned = self._returned(cell) if self._in_steps else NOTHING
+            cell.is_rows = notes[cell.note] > 1
+        due = [p for p in self._papers if p.state == "UNAPPLIED"]
+        placed = [(paper, self._line_of(paper, [*cells.values()])) for paper in due]
+        faults = [
+            fault
+            for code, cell in cells.items()
+            if (fault := self._share(cell, [paper for paper, at in placed if at == code]))
+        ]
+        if faults:
+            self._form.leave(self._name, "; ".join(faults))
+            return None
+        for cell in cells.values():
+            self._cite(cell)
+            self._tell(cell)
+            self._offer_other_matter(cell)
+        return cells
+
+    def _offer_other_matter(self, cell: NotedCell) -> None:
+        """Put the act's question beside the file, if an earlier cut names a paper of a cell."""
+        places = [
+            (ReprimandBatch.stream_id(paper.season, paper.batch), paper.code)
+            for paper, _, included in cell.shares
+            if not included
+        ]
+        cuts = [PointCut(cell.code, cell.was, cell.figure, places=places)] if places else []
+        card = self._choices.card_of(self._unit)
+        if question := question_on_cuts(self._choices.ledger, card, cuts):
+            self._form.offers = {**self._form.offers, OTHER_MATTER: f"Là việc khác ({question})"}
+
+    def _paper(self, mention: Mention) -> ReprimandTold | None:
+        """Return the unit's paper that a note means; a number without a symbol may fit several."""
+        meant = [
+            paper
+            for paper in self._papers
+            for number in _number(paper)
+            if mention.number in {number, number.partition("/")[0]} and not paper.duplicate_of
+        ]
+        return meant[0] if len(meant) == 1 else None
+
+    def _mention(self, paper: ReprimandTold, cell: NotedCell) -> Mention | None:
+        return next((m for m in read_note(cell.note).mentions if self._paper(m) is paper), None)
+
+    def _tell_lacking(self, notes: Sequence[str]) -> None:
+        """Warn of each reprimand that a cut cites and the ledger lacks."""
+        for note in filter(kinds_named, dict.fromkeys(notes)):
+            papers = self._choices.units_reprimanded.items()
+            printed = (one.printed for one, units in papers if self._unit in units)
+            known = {number for one in printed for number in numbers_cited(one)}
+            cited = (m for m in read_note(note).mentions if m.may_reprimand and not m.is_spared)
+            if lacking := [m.number for m in cited if m.number not in known and not self._paper(m)]:
+                self._form.doubts.append(
+                    f"{self._name} bị trừ theo văn bản số {', '.join(lacking)}, mà sổ chưa có "
+                    "văn bản phê bình, nhắc nhở đó của đơn vị; hãy ghi cả văn bản ấy"
+                )
+
+    def _line_of(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
+        """Ask on which line a paper is deducted; the likeliest whose note cites it is preset."""
+        citing = [(c, m) for c in cells if (m := self._mention(paper, c)) and m.may_cost(c.cut)]
+        fits: dict[str, tuple[bool | Decimal, ...]] = {}
+        for cell, mention in citing:
+            amount, is_named = mention.amount, cell.code in criteria_named(mention.sentence)
+            if not is_named and (
+                named := criteria_named(mention.sentence) & {*self._choices.leaves}
+            ):
+                others = (c for c in cells if c.code in named and c.leaf.type == "penalty")
+                fits |= {c.code: (True,) for c in others if c.room > 0 and c.code not in fits}
+                continue
+            total = sum(m.amount or 0 for m in read_note(cell.note).mentions)
+            room = cell.room + cell.returned
+            bears = room >= (amount or 0) and room > 0 and (self._in_steps or cell.cut >= 0)
+            is_penalty = cell.leaf.type == "penalty"
+            is_own = is_penalty or is_named or not cell.is_rows
+            if cell.cut > 0 or (is_own and (bears or (is_penalty and cell.is_at_floor))):
+                is_exact, is_enough = cell.cut in {amount, total or None}, cell.cut >= (amount or 1)
+                fits[cell.code] = is_named, is_exact, is_penalty and bears, is_enough, cell.cut
+        if not citing and (meant := self._by_kind(paper, cells)):
+            fits[meant] = (True,)
+        is_guessed = not (citing or fits) and self._is_unexplained(cells)
+        if is_guessed:
+            fits[TARIFF_LINE] = (True,)
+        options = {cell.code: cell.says for cell in cells if cell.cut > 0 or cell.code in fits}
+        printed, code = paper.document.printed, NO
+        if options:
+            key = f"tru-{self._unit}-{paper.batch}-{paper.code}"
+            label = f"{self._name} bị trừ theo «{printed}» ở"
+            likely = max(fits, key=fits.__getitem__, default=NO)
+            code = self._ask(key, label, {NO: _NOT_FOR_IT, **options}, first=likely)
+        if citing and not fits and code == NO:
+            says = f"ghi chú của {self._name} nêu «{printed}», mà điểm trong bảng chưa trừ đủ"
+            self._form.doubts.append(f"{says}; văn bản đó vẫn chưa áp dụng")
+        elif is_guessed and code == TARIFF_LINE:
+            says = f"bảng không ghi vì sao {self._name} có điểm trừ"
+            self._form.doubts.append(f"{says}; sổ tính cho «{printed}», hãy đối chiếu")
+        elif code != NO and len({cell.note for cell, _ in citing if cell.cut > 0}) > 1:
+            says = f"{self._name} bị trừ theo «{printed}» ở nhiều tiêu chí"
+            where = next(cell.name for cell in cells if cell.code == code)
+            self._form.doubts.append(f"{says}; sổ chỉ tính cho văn bản đó phần ở {where}")
+        return code
+
+    def _is_unexplained(self, cells: Sequence[NotedCell]) -> bool:
+        """Tell whether the deduction line is cut without a note, and the waiting papers fit it.
+
+        If that cut were recorded apart from them, they would later be deducted a second time.
+        """
+        due = [paper for paper in self._papers if paper.state == "UNAPPLIED"]
+        prices = sum(reprimand_price(self._choices.rules, paper.kind) for paper in due)
+        cuts = (c.cut for c in cells if c.code == TARIFF_LINE and c.cut > 0 and not c.note)
+        return any(len(due) == 1 or cut == prices for cut in cuts)
+
+    def _by_kind(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
+        """Return the only cut that says «bị nhắc nhở» without a number, if only this paper fits."""
+        alike = [p for p in self._papers if p.kind == paper.kind and not p.duplicate_of]
+        cuts = [
+            cell.code
+            for cell in cells
+            if cell.cut > 0 and not read_note(cell.note).mentions
+            if kinds_named(cell.note) == [paper.kind] and not _DENIED.search(plain(cell.note))
+        ]
+        return cuts[0] if len(cuts) == len(alike) == 1 else ""
+
+    def _returned(self, cell: NotedCell) -> Decimal:
+        """Return the points that a note says applied papers get back."""
+        spared = (m for m in read_note(cell.note).mentions if m.is_spared)
+        held = ((_held(self._paper(m), cell), m.amount) for m in spared)
+        return sum((min(most, amount or most) for most, amount in held), NOTHING)
+
+    def _share(self, cell: NotedCell, papers: Sequence[ReprimandTold]) -> str:
+        """Ask the amount of each paper of a cell; return why these cannot be recorded, if so."""
+        if not papers:
+            return ""
+        cut, room = cell.cut + cell.returned, cell.room + cell.returned
+        amounts = [*map(partial(self._amount, cell), papers, self._likely(cell, papers, cut))]
+        known = [amount for amount in amounts if amount is not None]
+        if len(known) < len(papers):
+            return f"chưa rõ mỗi văn bản trừ bao nhiêu điểm ở {cell.name}"
+        if (total := sum(known, NOTHING)) > max(room, cut) and not cell.is_at_floor:
+            return (
+                f"các văn bản trừ {viet_whole(total)} điểm, mà {cell.name} chỉ bị trừ "
+                f"{viet_whole(max(room, cut, NOTHING))}; hãy sửa số điểm trừ hoặc điểm trong bảng"
+            )
+        # Mark as already deducted the smallest sum of amounts that lets the rest fit the cut.
+        sums: dict[Decimal, tuple[int, ...]] = {NOTHING: ()}
+        for n, amount in enumerate(known):
+            sums = {had + amount: (*its, n) for had, its in sums.items()} | sums
+        if total > max(room, cut):  # the line is at its floor
+            had = max(one for one in sums if one <= max(room - max(cut, NOTHING), NOTHING))
+        else:
+            had = min((one for one in sums if total - one <= cut), default=total)
+        shares = (PaperShare(p, known[n], n in sums[had]) for n, p in enumerate(papers))
+        cell.shares = sorted(shares, key=lambda share: not share.included)
+        return ""
+
+    def _likely(
+        self, cell: NotedCell, papers: Sequence[ReprimandTold], cut: Decimal
+    ) -> list[Decimal | None]:
+        """Return each paper's amount by the note, or else if the cell leaves only one likely."""
+        note = read_note(cell.note)
+        own = [self._mention(paper, cell) for paper in papers]
+        stated = [mention.amount if mention else None for mention in own]
+        others = [
+            m.amount
+            for m in note.mentions
+            if m not in own and m.may_reprimand and not m.is_spared
+            if not _held(self._paper(m), cell)
+        ]
+        whole = cut if cut > 0 or cell.leaf.type != "penalty" else cell.room
+        left = whole - sum(filter(None, (*stated, *others)))
+        left -= sum(one for one in note.loose if one < whole) if any(own) else 0
+        if left > 0 and len(papers) == 1 and not (any(own) and None in others):
+            return [left if amount is None else amount for amount in stated]
+        prices = {
+            n: reprimand_price(self._choices.rules, paper.kind)
+            for n, paper in enumerate(papers)
+            if stated[n] is None
+        }
+        if all(prices.values()) and sum(prices.values()) == left:
+            return [prices.get(n, amount) for n, amount in enumerate(stated)]
+        return stated
+
+    def _amount(
+        self, cell: NotedCell, paper: ReprimandTold, likely: Decimal | None
+    ) -> Decimal | None:
+        key = f"muc-{self._unit}-{paper.batch}-{paper.code}-{cell.code}"
+        label = f"{self._name} bị trừ bao nhiêu điểm theo «{paper.document.printed}»"
+        answer = self._ask(
+            key, label, kind="line", first="" if likely is None else viet_whole(likely)
+        )
+        try:
+            amount = points(answer) if answer else None
+        except BadCell:
+            amount = None
+        if amount is None:
+            self._form.unanswered.append(self._form.defaults[-1])
+        return None if amount is None else abs(amount)
+
+    def _cite(self, cell: NotedCell) -> None:
+        """Ask which other papers of the note the rest of a cut is for, or a raise gives back.
+
+        A paper that the ledger lacks counts as deducted once it is recorded.
+        """
+        mentions, moved = read_note(cell.note).mentions, cell.rest - cell.was
+        asked, stated = 0, list[Decimal | None]()
+        for mention in mentions if moved or cell.cut > 0 else ():
+            paper = self._paper(mention)
+            held, amount = _held(paper, cell), mention.amount
+            number = next(iter(_number(paper)), "") if paper else mention.number
+            if "/" not in number or (paper and paper.state == "UNAPPLIED"):
+                continue
+            if moved > 0 and held:
+                stays = amount >= held if amount else any(m.is_spared for m in mentions)
+                is_likely, does = mention.is_spared or not stays, "được trả lại điểm đã trừ"
+                options = {_YES: "Đúng", NO: "Bảng nâng điểm vì lý do khác"}
+                amount = amount if mention.is_spared or not amount else held - amount
+            elif moved <= 0:
+                amount = amount - held if amount and held else amount
+                is_taken = held or (paper and paper.points_most and cell.is_rows)
+                is_likely = bool(
+                    kinds_named(cell.note) or paper or (amount and mention.may_reprimand)
+                )
+                is_likely = bool(held) and amount == -moved if is_taken else is_likely
+                is_likely, does = is_likely and not mention.is_spared, "bị trừ"
+                options = {_YES: "Đúng, đó là văn bản phê bình, nhắc nhở", NO: _NOT_FOR_IT}
+            else:
+                continue
+            asked += 1
+            key = f"so-{self._unit}-{cell.code}-{number}"
+            label = f"{self._name} {does} theo văn bản số {number}"
+            if self._ask(key, label, options, first=_YES if is_likely else NO) == _YES:
+                cell.numbers.append(number)
+                stated += [amount] if mention.may_reprimand and (moved or not cell.is_rows) else []
+            elif held and amount and not mention.is_spared:
+                says = f"sổ đã trừ {self._name} {viet_whole(held)} điểm theo văn bản số {number}"
+                self._form.doubts.append(f"{says}, ghi chú nêu {viet_whole(mention.amount)}")
+        holders = sum(bool(_held(paper, cell)) for paper in self._papers)
+        cell.for_other = moved > 0 and not cell.numbers and 0 < holders == asked
+        if stated and None not in stated and (total := sum(filter(None, stated))) != abs(moved):
+            self._form.doubts.append(
+                f"{self._name}, {cell.name}: ghi chú nêu {viet_whole(Decimal(total))} điểm "
+                f"theo văn bản số {', '.join(cell.numbers)}, "
+                f"mà sổ sẽ tính theo bảng là {viet_whole(abs(moved))}"
+            )
+
+    def _tell(self, cell: NotedCell) -> None:
+        """Say how a cell is shared, and doubt what its figures alone do not bear out."""
+        if not cell.shares:
+            return
+        parts = [
+            f"{'đã trừ rồi' if included else 'trừ'} {viet_whole(amount)} điểm "
+            f"theo «{paper.document.printed}»"
+            for paper, amount, included in cell.shares
+        ]
+        if moved := cell.rest - cell.was:
+            parts.append(f"điều chỉnh {'tăng' if moved > 0 else 'giảm'} {viet_whole(abs(moved))}")
+        where = f"{self._name}, {cell.name}"
+        self._form.read.append(f"{where}: {'; '.join(parts)}")
+        total = sum((one.amount for one in cell.shares), NOTHING)
+        says = f"{where}: các văn bản trừ {viet_whole(total)} điểm"
+        if cell.is_at_floor and total > max(cell.room, cell.cut):
+            self._form.doubts.append(f"{says}, mà tiêu chí đã hết mức trừ")
+        elif 0 < cell.cut < total and moved <= 0 and (moved or cell.leaf.type != "penalty"):
+            self._form.doubts.append(
+                f"{says}, bảng chỉ giảm {viet_whole(cell.cut)}; sổ coi phần còn lại là đã trừ rồi"
+            )
+
+
+def _number(paper: ReprimandTold) -> list[str]:
+    """Return a paper's own number with its symbol, if it has one."""
+    one = paper.document
+    given = f"{one.number}/{one.symbol}; " if one.number and one.symbol else ""
+    return numbers_cited(given + one.printed)[:1]
+
+
+def _held(paper: ReprimandTold | None, cell: NotedCell) -> Decimal:
+    """Return the most that a paper holds of a cell's line."""
+    lines = paper.lines if paper else ()
+    return next((line.most for line in lines if line.criterion == cell.code), NOTHING)

@@ -1,0 +1,66 @@
+"""Decide which of a paper's figures for groups and for the total have to be recorded.
+
+One that the lines below it give already is left out. A changed line below a difference that no
+criterion holds needs an answer: is the change part of that difference, or a new one?
+"""
+
+from collections.abc import Callable
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.importing.documents.scores.cards import ReadCard, ReadLine, line_of
+from ledger.kernel.values import signed
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.unitemised import ITEMISES, inner_first, itemises_question, rest_of
+
+
+class PaperLines(NamedTuple):
+    """A paper's lines in the order in which an act sets them, on a card that knows its groups.
+
+    `now` has the points of each line just before it is set, and `seen` those before the act.
+    """
+
+    card: Scorecard
+    layer: Layer
+    lines: dict[str, ReadLine]
+    now: dict[str, Decimal | None]
+    seen: dict[str, Decimal | None]
+
+    @property
+    def groups(self) -> dict[str, Leaf]:
+        """Return the lines that are groups or the total, each as if it were a criterion."""
+        return {c: self.card.leaf_or_group(c) for c in self.lines if c in self.card.groups}
+
+    def itemises(self, code: str, name: str, key: str, ask: Callable[..., str]) -> dict[str, str]:
+        """Return the field `itemises` of a changed line; ask only if the paper does not tell."""
+        above = self.card.unitemised(code, self.layer)
+        if not (unstated := [group for group in above if group not in self.lines]):
+            return {"itemises": "0"} if above else {}
+        group = unstated[0]
+        rest = self.card.figures(self.layer)[rest_of(group)]
+        change = (self.lines[code].figure or 0) - (self.now[code] or Decimal(0))
+        label = f"{name}. {itemises_question(group, signed(rest))}"
+        fits = 0 < change / rest <= 1
+        return {"itemises": ask(key, label, ITEMISES, first="1" if fits else "0")}
+
+
+def paper_lines(card: Scorecard, layer: Layer, read: ReadCard) -> PaperLines:
+    """Return a paper's lines; one that gives all lines of a group gives the group's figure too."""
+    figures = card.figures(layer) if card.leaves else {}
+    lines = {code: line for code, line in read.lines.items() if code not in card.groups}
+    now: dict[str, Decimal | None] = {c: figures[c] for c in card.leaves if c in figures}
+    seen = dict(now)
+    figures |= {code: line.figure for code, line in lines.items() if line.figure is not None}
+    given = set() if read.is_from_ledger else {code for code, one in lines.items() if one.points}
+    for group in sorted(card.groups, key=lambda code: inner_first(card.groups, code)):
+        line, below = read.lines.get(group), card.groups[group]
+        is_itemised = all(c in given or card.leaves[c].may_be_blank for c in below)
+        if not line and figures.get(rest_of(group)) and is_itemised and given.intersection(below):
+            summed = card.group_figure(group, figures | {rest_of(group): Decimal(0)})
+            line = None if summed is None else line_of(summed)
+        if line and line.figure is not None:
+            lines[group], seen[group] = line, card.figure(group, layer)
+            now[group] = card.group_figure(group, figures)
+            figures |= card.as_line(group, line.figure, figures)
+    return PaperLines(card, layer, lines, now, seen)

@@ -1,0 +1,756 @@
+"""Fill in a cluster's review (rà soát điểm) from its table: every step that the table shows."""
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
+from decimal import Decimal
+from functools import partial
+from itertools import count
+from urllib.parse import urlencode
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.late_papers import PastOfDay, card_at_day, in_the_way
+from ledger.acts.correcting.requests import Known
+from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.stages import LOCKED, TAKES, Layer
+from ledger.desk.drafts.forms import Typed
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.filled import body_of
+from ledger.desk.forms.form_fields import GIVEN, Filled
+from ledger.desk.forms.line_names import LineNames
+from ledger.exports.workbooks.sheet import Tab, TabColumn
+from ledger.importing.documents.filled_form import (
+    KINDS,
+    STOPPED,
+    FileDifference,
+    FileKind,
+    FilledForm,
+)
+from ledger.importing.documents.minutes.attendance import (
+    IN_PROSE,
+    MeetingRows,
+    meeting_rows,
+    members_at,
+    states_agreement,
+)
+from ledger.importing.documents.minutes.dissent import Dissent
+from ledger.importing.documents.minutes.nominees import paragraphs_of
+from ledger.importing.documents.plan import FilePlan, Key
+from ledger.importing.documents.resent.review_lines import MendedTable
+from ledger.importing.documents.resent.reviews import ResentReview, row_of
+from ledger.importing.documents.scores.cards import (
+    COLUMNS,
+    ReadCard,
+    ReadLine,
+    line_of,
+    line_values,
+    read_cards,
+)
+from ledger.importing.documents.scores.deductions import Deductions, NotedCell
+from ledger.importing.documents.scores.group_lines import PaperLines, paper_lines
+from ledger.importing.documents.scores.totals import NO_REASON, TotalsTable, prose_totals
+from ledger.importing.documents.scores.typed_table import PAPER, typed_cards
+from ledger.importing.matching import Values
+from ledger.kernel import patterns as re
+from ledger.kernel.actors import Role
+from ledger.kernel.values import viet, viet_day
+from ledger.ledger import Ledger
+from ledger.rulebook.steps import agrees_at_conference, has_meeting
+from ledger.rulebook.tariffs import TARIFF_LINE
+from ledger.rulebook.total_line import TOTAL_LINE, total_leaves
+from ledger.rulebook.unitemised import line_called
+from ledger.tables.faults import FileFault
+from ledger.tables.files.sheets import Sheets
+from ledger.tables.headings import plain
+from ledger.tables.paper_head import paper_head
+from ledger.tables.scores.unit_columns import OWN, REPEATED, REVIEWED, layers_in
+from ledger.tables.summary.columns import WHOLE_TABLE
+from ledger.tables.summary.rows import SAYS
+from ledger.tables.table import TableReading
+
+ACT = "cluster.adjust"
+_NO, _YES = "khong", "co"
+_PAPERS = {
+    "ra-soat": "Kết quả rà soát",
+    "nhap": "Bản đang rà soát, chưa xong",
+    "thong-nhat": "Biên bản họp thống nhất điểm (ghi xong thì phiếu khóa)",
+    "tong-ket": "Biên bản hội nghị tổng kết",
+    "tong-ket-thong-nhat": "Biên bản hội nghị tổng kết, có thống nhất điểm "
+    "(ghi xong thì phiếu khóa)",
+}
+_RESULT, _UNFINISHED, _AGREEMENT, _CONFERENCE, _BOTH = _PAPERS
+_MINUTES = {_AGREEMENT: _AGREEMENT, _CONFERENCE: _CONFERENCE, _BOTH: _CONFERENCE}
+"""The meeting of each kind of minutes, as `resent.reviews.kind_of` names it."""
+_OUTDATED = "sổ đã đổi sau khi gõ; hãy bấm «Sửa điểm đã gõ»"
+_LINES = {TOTAL_LINE: "", TARIFF_LINE: ", điểm trừ"}
+_GIVES_POINTS = re.compile(
+    r"(?i)\d\)? ?(?:điểm|đ)\b|\bđiểm\b(?:(?!năm |số )[^.;]){0,40}?(?<![\w/])\d"
+)
+_OF_UNIT = re.compile(r"table\.\d+\.unit")
+_ATTENDED = re.compile(rf"table\.\d+\.(?:at_|attendance|chaired|unit$|{GIVEN}$)")
+_OF_MINUTES = re.compile(
+    r"table\.\d+\.(?:at_|attendance|chaired|agreed|unsettled|dissents|nominated|points_before)"
+    r"|(?:late|keep_agreed)$"
+)
+"""What another file has left of these in the draft, this paper does not bear out."""
+
+
+def fill(
+    table: TableReading,
+    choices: Choices,
+    typed: Typed,
+    cells: Mapping[str, str] | None = None,
+    plan: FilePlan | None = None,
+) -> FilledForm:
+    """Return the shared sheet with the file's figures; a blank cell leaves its line as it is.
+
+    A table that was typed has `cells`, and no sheets.
+    """
+    is_bare = has_no_scores(table.sheets)
+    has_table = cells is None and not (is_bare or prose_totals(table, choices))
+    given = _as_stored(choices) if is_bare else typed_cards(choices, cells)[0] if cells else {}
+    cards, repeated = _layers(table, choices) if has_table else (given, {})
+    review = _Review(table, choices, typed, cells[PAPER] if cells else "")
+    totals = {} if cards or cells or is_bare else review.totals()
+    units = {*cards, *totals}
+    form, paper = review.form, review.kind_of_paper() if units else _RESULT
+    meeting = review.meeting(paper) if units else {}
+    entered = review.entered(plan, cards, repeated, totals, paper, meeting) if units else set()
+    choices = review.on_its_day(plan, units - entered, paper) if plan else choices
+    cards |= _as_stored(choices) if is_bare else {}  # the paper's day may have other points
+    form.read += ["biên bản không có bảng điểm; các điểm dưới đây lấy theo sổ"] if is_bare else []
+    cards = cards if cells else review.with_unchanged(cards, paper)
+    units |= cards.keys()
+    for unit, name in choices.names_of_units.items():
+        if unit in cards and any(of[unit].is_stopped for of in (cards, repeated) if unit in of):
+            review.stop(unit, cards[unit], _OUTDATED if cells else STOPPED)
+        elif unit in entered:
+            review.take_again(unit, cards.get(unit), repeated.get(unit))
+        elif unit in cards and choices.card_of(unit).is_total_only and not cells:
+            review.take_sum(unit, cards[unit], paper)
+        elif unit in cards:
+            form.read.append(f"{name}: {review.summary_of(unit, cards[unit])}")
+            review.take(unit, cards[unit], repeated.get(unit), paper)
+        elif unit in totals:
+            review.take_total(unit, totals[unit], paper)
+    if units:
+        absent = [name for unit, name in members_at(table, choices).items() if unit not in units]
+        form.read += [f"bảng không có điểm của {', '.join(absent)}"] if absent else []
+    fields = review.with_paper(meeting, is_entered=bool(plan and plan.has_rows))
+    kept = ((n, v) for n, v in typed if n not in fields and not n.startswith(review.replaced))
+    kept = ((n, v) for n, v in kept if not _OF_MINUTES.match(n))
+    form.typed = [*kept, *fields.items()]
+    left = {v for n, v in typed if _OF_UNIT.match(n) and v not in units and fields}
+    if others := [name for unit, name in choices.names_of_units.items() if unit in left]:
+        form.doubts.append(f"bản nháp còn phần của {', '.join(others)}, sẽ ghi cùng bảng này")
+    if form.waits:
+        form.doubts.append("còn đơn vị chưa ghi, nên tệp vẫn chờ để đọc lại")
+    form.reason_in = () if review.draft.value("reason") else form.reason_in
+    form.reason = NO_REASON if totals else ""
+    form.is_empty = not (fields or form.drafted)
+    form.is_known = bool(units) and form.is_empty and not table.faults
+    form.is_known &= not (form.waits or form.links) if entered else not form.doubts
+    return form
+
+
+def has_no_scores(sheets: Sheets) -> bool:
+    """Tell whether a file is minutes in prose in which no sentence gives points."""
+    if len(sheets.sheets) != 1 or not (sheet := sheets.sheets[0]).marks.is_prose:
+        return False
+    is_minutes = any(plain(line).startswith("bien ban") for line in paper_head(sheet).lines)
+    gives_points = any(map(_GIVES_POINTS.search, paragraphs_of([sheet])))
+    return is_minutes and not (gives_points or sheet.marks.listed)
+
+
+def _as_stored(choices: Choices) -> dict[str, ReadCard]:
+    """Return the points by criterion that the ledger has, as if a table repeated them."""
+    return {
+        unit: ReadCard(card.leaves, lines, is_from_ledger=True)
+        for unit in choices.names_of_units
+        if (card := choices.card_of(unit)).stage in TAKES | LOCKED
+        if not card.is_total_only
+        if (lines := {code: line_of(n) for code, n in _points_of(card).items()})
+    }
+
+
+def _layers(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard], ...]:
+    """Return the cluster's points by unit, and what the table repeats of the self-scores."""
+    cards, repeated = (read_cards(table, choices, "", layer) for layer in (REVIEWED, REPEATED))
+    for unit, card in cards.items():
+        if card.own_total is not None:  # it stands in the column of the review
+            repeated.setdefault(unit, ReadCard(card.leaves)).own_total = card.own_total
+    return {unit: card for unit, card in cards.items() if card.lines or card.is_stopped}, repeated
+
+
+def _compared(card: Scorecard) -> Layer:
+    """Return the layer that a cluster's table speaks of: a locked card's is not the council's."""
+    return Layer.COUNCIL if card.stage in TAKES else Layer.AGREED
+
+
+def _points_of(card: Scorecard) -> Mapping[str, Decimal]:
+    """Return a card's points by criterion, without the differences that are derived from them."""
+    figures = card.figures(_compared(card))
+    return {code: figures[code] for code in card.leaves if code in figures}
+
+
+def _is_whole(card: ReadCard) -> bool:
+    return all(code in card.lines or leaf.may_be_blank for code, leaf in card.leaves.items())
+
+
+def _reviewed(totals: Mapping[str | None, Decimal]) -> Decimal | None:
+    return next((totals[key] for key in ("agreed", "review", None) if key in totals), None)
+
+
+class _Review:
+    """Collects the fields that a table fills, and the rows of the draft that it replaces."""
+
+    def __init__(self, table: TableReading, choices: Choices, typed: Typed, title: str) -> None:
+        self._table, self._choices, self._names = table, choices, choices.names_of_units
+        self._disputes = choices.open_disputes
+        self.draft, self.form, self.fields = Filled(typed), FilledForm(typed), dict[str, str]()
+        self.ask = partial(self.form.ask, table)
+        self.replaced: tuple[str, ...] = ()
+        self._appends = False
+        self._planned: Collection[Key] = ()
+        """The nominations that the plan deals with, as unit and award."""
+        rows, value = (f"lines.{n}." for n in self.draft.rows("lines")), self.draft.value
+        drafted = {(value(f"{row}unit"), value(f"{row}criterion")): row for row in rows}
+        self._line = LineNames(drafted, [*choices.leaves])
+        self._rows = {unit: f"table.{n}." for n, unit in enumerate(choices.names_of_units)}
+        self._totals = TotalsTable(table, choices, self.form)
+        self._dissent = Dissent(table, choices, self.form)
+        heads = [paper_head(sheet) for sheet in table.sheets.visible]
+        self._head = [plain(line) for head in heads for line in head.lines] or [plain(title)]
+        papers = {head.paper for head in heads} - {""}
+        self.printed = papers.pop() if len(papers) == 1 else ""
+
+    def kind_of_paper(self) -> str:
+        """Ask which kind of paper the table is; only the regulation's kinds are offered."""
+        rules, options = self._choices.rules, dict(_PAPERS)
+        if not rules.scoring.agreed or agrees_at_conference(rules):
+            del options[_AGREEMENT]
+        if self._agrees(_CONFERENCE):
+            options[_CONFERENCE] = options[_BOTH]
+        stages = {self._choices.card_of(unit).stage for unit in self._names}
+        is_open = stages & TAKES or not stages & LOCKED
+        if not (is_open and has_meeting(rules, "PREPARATORY") and has_meeting(rules, "YEAREND")):
+            del options[_BOTH]
+        if not has_meeting(rules, "YEAREND"):
+            del options[_CONFERENCE]
+        minutes = [kind for kind in (_AGREEMENT, _CONFERENCE) if kind in options]
+        if not (minutes and any(line.startswith("bien ban") for line in self._head)):
+            return self.ask("bang", "Bảng này là", options)
+        likely = minutes[-1 if "tong ket" in " ".join(self._head) else 0]
+        if likely == _CONFERENCE and _BOTH in options:
+            likely = _BOTH if states_agreement(self._table, self._choices) else likely
+        return self.ask(
+            "bang", "Bảng này là (chọn sẵn vì văn bản đề «Biên bản»)", options, first=likely
+        )
+
+    def _agrees(self, paper: str) -> bool:
+        """Tell whether a kind of paper agrees the scores."""
+        rules = self._choices.rules
+        at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
+        return paper in {_AGREEMENT, _BOTH} or (paper == _CONFERENCE and at_conference)
+
+    def entered(
+        self,
+        plan: FilePlan | None,
+        cards: Mapping[str, ReadCard],
+        repeated: Mapping[str, ReadCard],
+        totals: Mapping[str, Mapping[str | None, Decimal]],
+        paper: str,
+        meeting: MeetingRows | None,
+    ) -> set[str]:
+        """Compare the table with its paper's entries; return the units that are done with.
+
+        An open card that still has the table's figures is left out: the paper may now agree it.
+        """
+        if plan is None:
+            return set()
+        choices, read = self._choices, {**cards}
+        for unit, of in totals.items():
+            if (total := _reviewed(of)) is not None:
+                line = line_of(total, self._totals.reasons.get(unit, ""))
+                parts = {code: line_of(n) for code, n in self._totals.parts.get(unit, {}).items()}
+                read[unit] = ReadCard(choices.card_of(unit).leaves, parts | {TOTAL_LINE: line})
+        rows: dict[Key, Values] = {
+            (unit, code): row_of(line, repeated[unit].lines.get(code) if unit in repeated else None)
+            for unit, card in read.items()
+            if not (card.is_stopped or (unit in cards and choices.card_of(unit).is_total_only))
+            for code, line in card.lines.items()
+        }
+        is_whole = not self._table.faults and (bool(totals) or any(map(_is_whole, cards.values())))
+        again = ResentReview(plan, choices, meeting or {})
+        kind = _MINUTES.get(paper, "")
+        units = again.compare(rows, kind, is_whole=is_whole, listed={*cards, *totals})
+        again.correct(MendedTable(read, repeated, partial(self._before, plan)))
+        self._planned = again.planned_nominations
+        plan.goes_on = bool(kind) and any(choices.card_of(unit).stage in TAKES for unit in units)
+        differing = {key[0] for key in rows.keys() - plan.same}
+        return {
+            unit
+            for unit in units
+            for card in [choices.card_with_groups(unit)]
+            if unit in differing or unit not in read or card.stage not in TAKES
+            or any(n.figure != card.figure(c, _compared(card)) for c, n in read[unit].lines.items())
+        }  # fmt: skip
+
+    def on_its_day(self, plan: FilePlan, units: Collection[str], paper: str) -> Choices:
+        """Read on against the cards of the paper's day, if some have steps of later days."""
+        day, cards = plan.day, map(self._choices.card_of, units)
+        later = [r for card in cards if day for r in card_at_day(card.past, day).later]
+        if self._agrees(paper) and any(r.facts.nature == "FACT" for r in later):
+            return self._choices  # the cluster could not have taken those steps after its lock
+        is_locked = any(r.facts.goes_by_total == Layer.AGREED for r in later)
+        if not (day and later) or (in_the_way(plan.by, later) and not is_locked):
+            return self._choices
+        options = {
+            _YES: f"Vào đúng ngày {viet_day(day)}",
+            _NO: "Sau cùng, như một lần đổi điểm nữa",
+        }
+        if self.ask("ghi-muon", "Sổ đã có việc của ngày muộn hơn. Ghi bảng này", options) == _NO:
+            self._appends = True
+        else:
+            self._choices = Choices(
+                PastOfDay(plan.ledger, day).ledger, plan.by, ACTIONS[ACT], plan.place
+            )
+            self._totals.choices = self._choices
+        return self._choices
+
+    def _before(self, plan: FilePlan, ledger: Ledger) -> "_Review":
+        """Return the reader of the same table in an earlier ledger; it asks in this one's form."""
+        earlier = _Review(self._table, Choices(ledger, plan.by, ACTIONS[ACT], plan.place), (), "")
+        for shared in ("defaults", "doubts", "unanswered"):
+            setattr(earlier.form, shared, getattr(self.form, shared))
+        earlier._totals.reasons, earlier._totals.parts = self._totals.reasons, self._totals.parts
+        return earlier
+
+    def stated_lines(self, unit: str, total: Decimal) -> dict[str, ReadLine]:
+        """Return all that a table of totals states of a unit."""
+        return self._totals.lines(unit, total)
+
+    def groups_of(self, unit: str) -> Collection[str]:
+        """Return the codes of a card's groups, and that of its total."""
+        return self._choices.card_with_groups(unit).groups.keys()
+
+    def summary_of(self, unit: str, read: ReadCard) -> str:
+        """Say how many of a unit's criteria the table has, and what they add up to."""
+        lines = {code: line for code, line in read.lines.items() if code in read.leaves}
+        has_groups = len(lines) < len(read.lines) or (
+            read.is_from_ledger and self._choices.card_of(unit).groups
+        )
+        more = ", chưa kể phần chưa chia theo tiêu chí" if has_groups else ""
+        return next(replace(read, lines=lines).says()) + more
+
+    def reason_for(self, unit: str, code: str) -> str:
+        """Ask why a line was changed, where its table does not say; empty until answered."""
+        asks = f"Lý do đổi điểm ({self._line_of(unit, code)}); bảng không ghi"
+        first = NO_REASON if code in self.groups_of(unit) else ""
+        if not (why := self.ask(f"ly-do-{unit}-{code}", asks, kind="line", first=first)):
+            self.form.unanswered.append(self.form.defaults[-1])
+        return why
+
+    def request(
+        self, unit: str, lines: Mapping[str, ReadLine], now: Mapping[str, Decimal]
+    ) -> Known:
+        """Return the part of a request that takes some lines from `now` to their figures."""
+        card, self.fields = ReadCard(self._choices.leaves_of(unit), {**lines}), {}
+        stated = self._stated(unit, card, now)
+        self._figures(unit, card, stated, self._cells(unit, card, stated) or {})
+        return body_of(ACTIONS[ACT].body, Filled([*self.fields.items()]))
+
+    def _stated(
+        self, unit: str, read: ReadCard, first: Mapping[str, Decimal | None] = {}
+    ) -> PaperLines:
+        """Return a unit's lines as they are set; `first` are the points of a card that has none."""
+        card = self._choices.card_with_groups(unit)
+        stated = paper_lines(card, _compared(card), read)
+        return stated._replace(now={**stated.now, **first}, seen={**stated.seen, **first})
+
+    def _cells(self, unit: str, read: ReadCard, stated: PaperLines) -> dict[str, NotedCell] | None:
+        """Return a unit's cells with the reprimands that they deduct; None while one is asked."""
+        deductions = Deductions(self._table, self._choices, self.form, unit, in_steps=True)
+        leaves, reason = {**read.leaves, **stated.groups}, self._totals.reasons.get(unit, "")
+        return deductions.cells(stated.lines, leaves, stated.now, reason)
+
+    def _line_of(self, unit: str, code: str) -> str:
+        return self._names[unit] + _LINES.get(code, f", {code}")
+
+    def take_again(self, unit: str, card: ReadCard | None, own: ReadCard | None) -> None:
+        """Skip a unit that the paper has entered; only add a disagreement that the ledger lacks."""
+        self.replaced += (self._rows[unit],)
+        if own and (both := self._own_differences(unit, own)[1]):
+            self.form.read.append(f"điểm tự chấm của {self._names[unit]} khác với sổ: {both}")
+        if card:
+            self._disputed(unit, card, is_locked=self._choices.card_of(unit).stage not in TAKES)
+
+    def with_unchanged(self, cards: dict[str, ReadCard], paper: str) -> dict[str, ReadCard]:
+        """Return whole cards for minutes that list only the changed lines; others as they are.
+
+        A table with one whole card is no such list. One with most of all lines has more likely
+        lost a row, and one with an unread cell a change, so there the clerk has to choose this.
+        """
+        if not (cards and self._agrees(paper)) or any(map(_is_whole, cards.values())):
+            return cards
+        stored = {unit: self._choices.card_of(unit) for unit in self._names}
+        listed = sum(len(card.lines) for card in cards.values())
+        is_short = 2 * listed < sum(len(card.leaves) for card in stored.values())
+        options = {_YES: "Giữ điểm trong sổ, thống nhất cả phiếu", _NO: "Chưa thống nhất"}
+        asked = "con-lai", "Tiêu chí, đơn vị mà biên bản không nêu", options
+        if self.ask(*asked, first=_YES if is_short and not self._table.faults else _NO) != _YES:
+            return cards
+        whole = dict(cards)
+        for unit, card in stored.items():
+            if card.stage in TAKES and not card.is_total_only:
+                read = cards.get(unit) or ReadCard(card.leaves)
+                lines = {code: ReadLine(figure=n) for code, n in _points_of(card).items()}
+                whole[unit] = replace(read, lines=lines | read.lines)
+        return whole
+
+    def totals(self) -> dict[str, dict[str | None, Decimal]]:
+        """Return the totals by unit and layer, if the table has no points by criterion."""
+        titled = "own" if layers_in(" ".join(self._head)) == {OWN} else None
+        is_sure = any(fault.says == SAYS for fault in self._table.faults)
+        totals = self._totals.read(titled=titled, is_sure=is_sure)
+        return totals or self._totals.read(WHOLE_TABLE, titled=titled, is_sure=False)
+
+    def take_total(self, unit: str, totals: Mapping[str | None, Decimal], paper: str) -> None:
+        """Take a unit's total, and what else the paper states of it; the other lines stay."""
+        choices, form = self._choices, self.form
+        name, card = choices.names_of_units[unit], choices.card_of(unit)
+        self.replaced += (self._rows[unit],)
+        total = _reviewed(totals)
+        if card.stage in OPEN_FOR_UNIT - TAKES:
+            self._first_total(unit, None if "own" in totals else total, paper)
+            return
+        now = card.sum(_compared(card))[0]
+        if not self._is_as_sent(unit, ReadCard(card.leaves, own_total=totals.get("own"))):
+            form.waits = True
+            return
+        if total is not None and (total == now or (now is not None and card.stage in TAKES)):
+            stated = self._totals.lines(unit, total) if card.stage in TAKES else {}
+            form.read.append(
+                f"{name}: {viet(total)} điểm, {'khớp' if total == now else 'khác'} với sổ"
+            )
+            lines = {code: ReadLine(figure=n) for code, n in _points_of(card).items()}
+            self.take(unit, ReadCard(card.leaves, lines | stated, is_from_ledger=True), None, paper)
+            return
+        ours, theirs = ("chưa có" if n is None else f"ghi {viet(n)}" for n in (now, total))
+        then = "ghi tiêu chí nào thay đổi"
+        if card.stage is CardStage.SUBMITTED and total is not None:
+            self._put(unit, opened="1")  # the paper bears that out, and gives its day
+            then = f"ghi bảng này để mở rà soát, rồi {then}"
+        self.form.leave(self._names[unit], f"tổng điểm sổ {ours}, bảng {theirs}; hãy {then}")
+        form.links["Rà soát điểm"] = ACT
+
+    def _first_total(self, unit: str, total: Decimal | None, paper: str) -> None:
+        """Take the total of a unit that sent no self-score as the only line of its card."""
+        summing = self._choices.summing_of(unit)
+        if total is None or summing is None or not self._choices.rules.scoring.self:
+            self.form.leave(self._names[unit], "sổ và bảng chưa có điểm từng tiêu chí")
+        elif not 0 <= total <= (top := summing.scale.top):
+            self.form.leave(
+                self._names[unit], f"{viet(total)} điểm nằm ngoài khoảng từ 0 đến {viet(top)}"
+            )
+        else:
+            self.form.read.append(f"{self._names[unit]}: {viet(total)} điểm")
+            card = ReadCard(total_leaves(summing.scale), {TOTAL_LINE: line_of(total)})
+            self.take(unit, card, None, paper)
+
+    def take_sum(self, unit: str, card: ReadCard, paper: str) -> None:
+        """Take the sum of a unit's lines, for a card that has only a total."""
+        self.take_total(
+            unit, {} if (n := self._totals.of_lines(unit, card)) is None else {None: n}, paper
+        )
+
+    def take(self, unit: str, card: ReadCard, own: ReadCard | None, paper: str) -> None:
+        """Add the steps that the table shows for a unit, and say what it leaves."""
+        choices, rules = self._choices, self._choices.rules
+        name, stage = choices.names_of_units[unit], choices.card_of(unit).stage
+        self.replaced += (self._rows[unit],)
+        now: Mapping[str, Decimal | None] | None = _points_of(choices.card_of(unit))
+        has_own = rules.scoring.self and own is not None
+        if is_new := stage in OPEN_FOR_UNIT - TAKES:
+            now = self._first_points(unit, own if own and has_own else card, is_own=has_own)
+        elif own and not self._is_as_sent(unit, own):
+            now = None
+            self.form.waits = True
+        if now is None:
+            self.replaced += tuple(self._line(unit, code) for code in card.lines)
+            return
+        stated = self._stated(unit, card, now)
+        card = replace(card, lines=stated.lines)
+        disputed = self._disputed(unit, card, is_locked=not is_new and stage not in TAKES)
+        if not is_new and stage not in TAKES:
+            if any(line.figure != stated.now.get(code) for code, line in card.lines.items()):
+                says = f"không đưa điểm của {name} vào phiếu, vì đã thống nhất hoặc đã đóng phiếu"
+                accepts = "sửa sai ở phiếu điểm của đơn vị, hoặc không đọc cột đó"
+                self._table.faults.append(FileFault(self._table.file, 0, "", says, accepts=accepts))
+            return
+        if (cells := self._cells(unit, card, stated)) is None:
+            self.replaced += tuple(self._line(unit, code) for code in card.lines)
+            row = self._rows[unit]
+            self.fields = {n: v for n, v in self.fields.items() if not n.startswith(row)}
+            return
+        if stage is CardStage.SUBMITTED or (is_new and has_own):
+            self._put(unit, opened="1")
+        if lacking := self._figures(unit, card, stated, cells):
+            self.form.doubts.append(f"{name}: chưa rà soát xong, còn tiêu chí {', '.join(lacking)}")
+        else:
+            self._conclude(unit, paper, disputed, is_new=is_new)
+
+    def _conclude(self, unit: str, paper: str, disputed: set[str], *, is_new: bool) -> None:
+        """Complete the review of a unit with all its lines, and agree it if the paper does."""
+        choices = self._choices
+        if paper != _UNFINISHED and choices.card_of(unit).stage is not CardStage.REVIEWED:
+            self._put(unit, completed="1")
+        if self._agrees(paper):
+            self._put(unit, agreed="1", unsettled="\n".join(sorted(disputed)))
+            total = sum(choices.figures_of(unit).values(), Decimal(0))
+            self._put(unit, points_before="" if is_new else line_of(total).points)
+
+    def _disputed(self, unit: str, card: ReadCard, *, is_locked: bool) -> set[str]:
+        """Return the criteria on which a unit does not agree; add those that the ledger lacks."""
+        known = {d.criterion for d in self._disputes if d.unit == unit and d.criterion}
+        notes = (self._totals.reasons.get(unit, ""), *(line.note for line in card.lines.values()))
+        if not (says := self._dissent.words_of(unit, notes)) or (is_locked and known):
+            return known
+        name = self._names[unit]
+        figures = {code: line.figure for code, line in card.lines.items()}
+        criteria = self._dissent.criteria(unit, says, card.leaves, figures)
+        for n, code in enumerate(code for code in criteria if code not in known):
+            if self._choices.role is Role.STANDING_BODY:
+                self._put(unit, f"dissents.{n}.", criterion=code, reason=says)
+                then = "ghi là ý kiến khác nhau của đơn vị"
+            else:
+                then = "đơn vị hoặc Thường trực Hội đồng ghi ý kiến đó vào sổ"
+            what = line_called(code, self.groups_of(unit))
+            self.form.read.append(f"{name} chưa nhất trí ở {what}: {then}")
+        return known.union(criteria)
+
+    def stop(self, unit: str, card: ReadCard, why: str) -> None:
+        """Leave out a unit with a cell that cannot be used, and what the draft has of it."""
+        self.replaced += (self._rows[unit], *(self._line(unit, code) for code in card.lines))
+        self.form.leave(self._names[unit], why)
+
+    def meeting(self, paper: str) -> MeetingRows | None:
+        """Return who came to the meeting of some minutes; None while that is asked."""
+        is_prepared = paper == _AGREEMENT and has_meeting(self._choices.rules, "PREPARATORY")
+        is_last = _MINUTES.get(paper) == _CONFERENCE
+        at = "at_conference" if is_last else "at_preparatory" if is_prepared else ""
+        return meeting_rows(self._table, self._choices, self.form, at, is_minutes=paper in _MINUTES)
+
+    def with_paper(self, meeting: MeetingRows | None, *, is_entered: bool) -> dict[str, str]:
+        """Return all fields with meeting and paper; none if only an entered meeting is left."""
+        self.form.defaults.sort(key=lambda one: one.name == "minutes")  # it is asked last
+        for unit, values in (meeting or {}).items():
+            row = {part: says for part, says in values.items() if part != IN_PROSE}
+            levels = (n for n in row.pop("nominated", "").split() if (unit, n) not in self._planned)
+            if new := [level for level in levels if not self._choices.is_nominated(unit, level)]:
+                row["nominated"] = "\n".join(new)
+            if row:
+                self._put(unit, **row)
+        if meeting is None or (is_entered and all(map(_ATTENDED.match, self.fields))):
+            return {}
+        self.fields |= {"late": "0"} if self.fields and self._appends else {}
+        is_own = self.fields and not self._choices.only_enters  # an entry's paper is its `source`
+        asked = "van-ban", "Văn bản: loại, số và ngày"
+        if is_own and (line := self.ask(*asked, kind="line", first=self.printed)):
+            self.fields["documents.0.printed"] = line
+        return self.fields
+
+    def _put(self, unit: str, within: str = "", **values: str) -> None:
+        row = self._rows[unit]
+        self.fields |= {row + GIVEN: "unit", f"{row}unit": unit}
+        self.fields |= {row + within + part: value for part, value in values.items()}
+
+    def _first_points(
+        self, unit: str, card: ReadCard, *, is_own: bool
+    ) -> dict[str, Decimal | None] | None:
+        """Add a unit's first points and return those that count; None if they cannot be added.
+
+        `is_own`: they are the self-score that the table repeats, not the cluster's points.
+        """
+        choices, name = self._choices, self._names[unit]
+        leaves, lines = card.leaves, card.lines
+        values = {c: line_values(lines.get(c, ReadLine()), leaf) for c, leaf in leaves.items()}
+        lacking = [c for c in leaves if not (leaves[c].may_be_blank or any(values[c].values()))]
+        if is_own and (lacking or choices.role is not Role.STANDING_BODY):
+            self.form.leave(self._names[unit], "sổ chưa có điểm tự chấm")
+            return None
+        is_unsent = choices.rules.scoring.self and not is_own
+        then = "đơn vị chưa có điểm" if lacking else "ghi điểm trong bảng là điểm cụm, khối chấm"
+        if is_unsent and not self._sent_nothing(unit, then):
+            return None
+        if lacking:
+            self.form.leave(
+                self._names[unit], f"bảng chưa đủ điểm, còn tiêu chí {', '.join(lacking)}"
+            )
+            return None
+        for n, code in enumerate(leaves):
+            self._put(unit, f"first.{n}.", criterion=code, **values[code])
+        if is_unsent:
+            self.form.read.append(f"{name} không gửi điểm tự chấm: {then}")
+            self._put(unit, unsent="1")
+        elif is_own:
+            self.form.read.append(f"{name}: ghi cả điểm tự chấm theo bảng")
+            label = f"Ngày {name} tự chấm, nếu trước ngày của bảng"
+            self._put(unit, sent_on=self.ask(f"ngay-{unit}", label, kind="day"))
+        counting = (code for code, leaf in leaves.items() if leaf.scored_by == "SELF")
+        return {code: lines[code].figure if code in lines else Decimal(0) for code in counting}
+
+    def _sent_nothing(self, unit: str, then: str) -> bool:
+        """Tell whether a unit sent no self-score; ask, unless the ledger has that already."""
+        name, stage = self._names[unit], self._choices.card_of(unit).stage
+        options = {_NO: "Chờ điểm tự chấm, ghi đơn vị này sau", _YES: f"Ghi nhận không gửi; {then}"}
+        if stage is CardStage.MISSING:
+            return True
+        asked = f"thieu-{unit}", f"{name} chưa có điểm tự chấm", options
+        if stage is CardStage.EMPTY and self.ask(*asked) == _YES:
+            ours = "Không có điểm tự chấm khi cụm, khối chấm điểm"
+            self._put(unit, missing=self._totals.reasons.get(unit) or ours)
+            return True
+        self.form.leave(self._names[unit], "sổ chưa có điểm tự chấm")
+        return False
+
+    def _correction(self, unit: str, lines: Mapping[str, ReadLine], **cited: str) -> str:
+        """Return the address of a self-score's filled correction, if this role entered it.
+
+        With `paper` it cites that one, and no longer the unit's own.
+        """
+        past = self._choices.card_of(unit).past
+        sent = next(r for r in reversed(past) if isinstance(r.facts, SelfScoreSubmitted))
+        if sent.by.role is not self._choices.role or sent.facts.entered_by:
+            return ""
+        offered = {f"points.{code}": line.points for code, line in lines.items()}
+        query = urlencode(
+            {**offered, **cited, "reason": "Bảng chấm điểm ghi điểm tự chấm khác với sổ"}
+        )
+        return f"/events/{sent.position}/correction?{query}"
+
+    def _own_differences(self, unit: str, own: ReadCard) -> tuple[dict[str, ReadLine], str]:
+        """Return the lines of a repeated self-score that differ, and all that differs in words."""
+        card = self._choices.card_of(unit)
+        other = {
+            c: n
+            for c, n in own.lines.items()
+            if c in card.own and n.figure not in {None, card.own[c]}
+        }
+        both = [f"{c} sổ ghi {viet(card.own[c])}, bảng ghi {viet(other[c].figure)}" for c in other]
+        total = card.sum(Layer.SELF)[0]
+        if total is not None and own.own_total not in {None, total, sum(card.own.values())}:
+            both.append(f"tổng điểm sổ ghi {viet(total)}, bảng ghi {viet(own.own_total)}")
+        if card.leaves and not card.own and (own.lines or own.own_total is not None):
+            both.append("sổ ghi đơn vị không gửi, bảng có điểm tự chấm")
+        return other, "; ".join(both)
+
+    def _is_as_sent(self, unit: str, own: ReadCard) -> bool:
+        """Compare the self-score that the table repeats; tell whether the ledger's is to stand."""
+        name, (other, both) = self._names[unit], self._own_differences(unit, own)
+        if not both:
+            return True
+        self.form.doubts.append(f"điểm tự chấm của {name} khác với sổ: {both}")
+        options = {
+            _NO: "Chưa ghi đơn vị này, chờ sửa điểm tự chấm",
+            _YES: "Sổ đúng; ghi điểm cụm, khối chấm theo bảng",
+        }
+        stands = self.ask(f"tu-cham-{unit}", f"Điểm tự chấm của {name}", options) == _YES
+        if not stands and (link := self._correction(unit, other)):
+            mend, by_table = f"Sửa điểm tự chấm của {name}", self.printed
+            self.form.links |= {
+                f"{mend} theo văn bản này": self._correction(unit, other, paper=by_table),
+                f"{mend} theo bảng của đơn vị, nếu đã nhập nhầm": link,
+            }
+        return stands
+
+    def _figures(
+        self,
+        unit: str,
+        card: ReadCard,
+        stated: PaperLines,
+        cells: Mapping[str, NotedCell],
+    ) -> list[str]:
+        """Add the figures that differ; return the criteria that the table does not settle."""
+        now, form, places = stated.now, self.form, count()
+        lacking = [c for c in card.missing if not (card.leaves[c].may_be_blank and now.get(c) == 0)]
+        for n, (code, line) in enumerate(stated.lines.items()):
+            row, what = self._line(unit, code), self._line_of(unit, code)
+            cell, is_group, answer = cells.get(code), code in stated.card.groups, {}
+            # Reprimands follow the adjustment of a criterion, and precede the figure of a group.
+            points = (
+                line_of(cell.rest).points if cell and cell.shares and not is_group else line.points
+            )
+            if (before := self.draft.value(f"{row}points")) and before != points:
+                form.drafted.append(FileDifference(what, before, line.points))
+            given = {"criterion": code, "seen": str(stated.seen.get(code, "")), "points": points}
+            if code not in now and card.leaves[code].scored_by == "HEAD":
+                self._put(unit, f"scores.{n}.", **given)
+            elif code not in now:
+                lacking.append(code)
+            elif line.figure != now[code] or (cell and cell.rest != cell.was):
+                given |= self._changed(unit, code, line, stated.seen[code])
+                answer = stated.itemises(code, what, f"da-tinh-{unit}-{code}", self.ask)
+                if cell is None or cell.rest != cell.was or is_group:
+                    given |= {GIVEN: "unit criterion seen", "unit": unit}
+                    given |= cell.fields if cell else {}
+                    given |= answer
+                    if is_group and cell and cell.shares and cell.rest > cell.was:
+                        given["for_other"] = "1"
+                    self.fields |= {row + part: value for part, value in given.items()}
+            if f"{row}points" not in self.fields:
+                self.replaced += (row,)
+            if cell:
+                fields = {"reason": given.get("reason", cell.note), **answer}
+                self._apply(unit, cell, fields, places, is_group=is_group)
+        return lacking
+
+    def _changed(self, unit: str, code: str, line: ReadLine, was: Decimal | None) -> dict[str, str]:
+        """Show that a line differs from the ledger's; return its own reason, if it has one."""
+        own, what = self._choices.card_of(unit).own.get(code), self._line_of(unit, code)
+        is_raised = own is not None and was == own < (line.figure or 0)
+        link = self._correction(unit, {code: line}) if is_raised else ""
+        self.form.sent.append(FileDifference(what, viet(was), viet(line.figure), correction=link))
+        asked = f"ly-do-{unit}-{code}", f"Lý do ({what}), theo ghi chú của bảng"
+        if why := line.note and self.ask(*asked, kind="line", first=line.note):
+            return {"reason": why}
+        self.form.reason_in = ["reason"]
+        return {}
+
+    def _apply(
+        self,
+        unit: str,
+        cell: NotedCell,
+        fields: Mapping[str, str],
+        places: Iterator[int],
+        *,
+        is_group: bool,
+    ) -> None:
+        """Add a cell's papers, each from the figure that the one before it leaves."""
+        seen = cell.rest
+        for share in cell.shares:
+            row = {"criterion": cell.code, "included": "1" * share.included, **fields}
+            row["reason"] = row["reason"] or share.reason
+            row |= {} if is_group else {"seen": str(seen)}
+            self._put(unit, f"reprimands.{next(places)}.", **row, **share.fields)
+            seen = seen if share.included else max(seen - share.amount, cell.figure)
+
+
+def _to_review(choices: Choices) -> Tab:
+    units = {unit: _points_of(choices.card_of(unit)) for unit in choices.names_of_units}
+    columns = [
+        TabColumn("Mục", 8),
+        TabColumn("Nội dung tiêu chí", 50),
+        TabColumn("Điểm tối đa", 12),
+    ]
+    columns += (TabColumn(choices.names_of_units[unit], 18) for unit in units)
+    rows = [
+        (code, leaf.name, leaf.max, *(figures.get(code) for figures in units.values()))
+        for code, leaf in choices.leaves.items()
+        if code != TOTAL_LINE
+    ]
+    return Tab("Rà soát", columns, rows)
+
+
+KINDS[ACT] = FileKind(
+    ACT, "điểm rà soát", COLUMNS, fill, has_layouts=True, template=_to_review, is_planned=True
+)

@@ -1,0 +1,313 @@
+"""Read a paper that has a total for each unit, and perhaps a figure for each group of criteria."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from decimal import Decimal
+
+from ledger.aggregates.scorecard import Layer, Scorecard
+from ledger.desk.forms.choices import Choices
+from ledger.importing.documents.filled_form import FilledForm
+from ledger.importing.documents.minutes.nominees import paragraphs_of
+from ledger.importing.documents.minutes.prose_totals import sentences_of, totals_in_prose
+from ledger.importing.documents.scores.cards import ReadCard, ReadLine, line_of
+from ledger.kernel import patterns as re
+from ledger.kernel.values import viet
+from ledger.rulebook.leaf import NOTHING
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.rulebook.unitemised import inner_first, rest_of
+from ledger.tables.headings import plain
+from ledger.tables.summary.columns import FigureColumn
+from ledger.tables.summary.group_headings import group_in_heading
+from ledger.tables.summary.rows import ClusterSummary, SummaryRow, summary_on_page
+from ledger.tables.table import TableReading
+from ledger.text.cited_papers import read_note
+from ledger.text.names import unit_named, units_mentioned
+
+NO_REASON = "Văn bản không nêu lý do"
+_LATEST_FIRST = ("council", "agreed", "review", None)
+_PARTS = frozenset({"part", "bonus", "penalty"})
+_CODE = r"\w+(?:\.\w+)*"
+_CRITERIA = re.compile(
+    rf"(?i)\b(?:tiêu chí|mục|tc)(?: số)? ?({_CODE}(?:(?:, | và ){_CODE})*)|\b([a-z]+(?:\.\w+)+)"
+)
+_UNSENT = re.compile("(?:khong|chua) (?:gui|nop|tu cham|cham|co)")
+_CHANGES = re.compile(r"\b(?:dieu chinh|cong|tru|nang|tang|giam|ha)\b.* diem\b")
+_UNDECIDED = re.compile(
+    r"\b(?:khong|chua) (?:nhat tri|thong nhat|dong y|chap nhan)|giu nguyen|de nghi"
+)
+_POINTS = re.compile(r"(?i)(?<![\w.,])(\d{1,6}(?:[.,]\d\d?)?) ?(?:điểm|đ)\b")
+
+
+def criteria_named(note: str) -> set[str]:
+    """Return what may be codes of criteria in a reason."""
+    return {code for found in _CRITERIA.findall(note) for code in re.findall(_CODE, "".join(found))}
+
+
+def criterion_named(note: str, codes: Collection[str], figures: Collection[Decimal]) -> str:
+    """Return the only criterion that a reason names, if all points in it are among `figures`.
+
+    >>> criterion_named("Trừ 1,5 điểm tiêu chí I.2: chậm 1 lần", ["I.2", "1"], [Decimal("1.5")])
+    'I.2'
+    >>> criterion_named("Trừ ở tiêu chí 1 và 2", ["1", "2"], [])
+    ''
+    >>> criterion_named("Trừ 2 điểm mục 1, và 1 điểm vì nộp muộn", ["1"], [Decimal(3)])
+    ''
+    """
+    named = criteria_named(note).intersection(codes)
+    agrees = all(Decimal(n.replace(",", ".")) in figures for n in _POINTS.findall(note))
+    return named.pop() if len(named) == 1 and agrees else ""
+
+
+def prose_totals(table: TableReading, choices: Choices) -> list[tuple[str, Decimal]]:
+    """Return the units and totals in the sentences of a paper that has no table."""
+    sheets = [sheet for sheet in table.sheets.sheets if sheet.marks.is_prose]
+    is_prose = len(sheets) == len(table.sheets.sheets)
+    return [*totals_in_prose(paragraphs_of(sheets), choices.names_of_units)] if is_prose else []
+
+
+class TotalsTable:
+    """A table of totals, with the reason and the figures of groups that it has beside each unit."""
+
+    def __init__(self, table: TableReading, choices: Choices, form: FilledForm) -> None:
+        """Keep the table, and the form that takes its doubts and questions."""
+        self._table, self.choices, self._form = table, choices, form
+        self.reasons: dict[str | None, str] = {}
+        self.parts: dict[str, dict[str, Decimal]] = {}
+        """By unit and code, the figures of a row that add up to its total."""
+
+    def read(
+        self,
+        declared: Mapping[re.Pattern[str], str] = {},
+        *,
+        titled: str | None = None,
+        is_sure: bool = True,
+    ) -> dict[str, dict[str | None, Decimal]]:
+        """Return the totals by unit and layer; empty if it is no table of totals.
+
+        `titled` is the layer of a total whose heading names none. Unless it `is_sure`, a figure
+        that is not read makes it another table.
+        """
+        table, names = self._table, self.choices.names_of_units
+        if stated := prose_totals(table, self.choices):
+            return self._of_prose(stated)
+        if not (summary := summary_on_page(table, declared)):
+            return {}
+        rows = {
+            unit: (row, self._columns(unit, row))
+            for row in summary.rows
+            if (unit := unit_named(row.unit, names, whole=True))
+        }
+        taken = {row.table.why_left(c.at) for row, columns in rows.values() for c in columns}
+        unread = {why: places for why, places in summary.unread.items() if why not in taken}
+        has_groups = any(c.kind == "part" for _, columns in rows.values() for c in columns)
+        if summary.unread and not (is_sure or has_groups):
+            return {}
+        totals = dict[str, dict[str | None, Decimal]]()
+        unsent = {*self._unsent(summary)}
+        doubts = [
+            f"không đọc {place}: {why}"
+            for why, places in unread.items()
+            for place in [one for one in places if one not in unsent][:1]
+        ]
+        for name, _, layer, points, _ in (one for one in summary.figures if not one.group):
+            if not (unit := unit_named(name, names, whole=True)):
+                doubts.append(f"không đọc «{name}»: không phải tên đơn vị nào ở đây")
+            elif totals.setdefault(unit, {}).setdefault(layer or titled, points) != points:
+                return {}  # several figures of one unit are no total
+        if totals:
+            table.faults[:], table.remarks[:] = summary.faults, summary.remarks
+            summary.show(names)
+            for name, reason in summary.reasons.items():
+                self.reasons[unit_named(name, names, whole=True)] = reason
+            for unit in (unit for unit in rows if unit in totals):
+                doubts += self._take_parts(unit, *rows[unit], totals[unit])
+            has_parts = any(self.parts.values())
+            self._form.read.append(
+                "bảng có điểm từng mục và tổng điểm" if has_parts else "bảng chỉ có tổng điểm"
+            )
+            self._form.doubts += dict.fromkeys(doubts)
+        return totals
+
+    def _of_prose(
+        self, stated: Sequence[tuple[str, Decimal]]
+    ) -> dict[str, dict[str | None, Decimal]]:
+        """Return the totals in a paper's sentences, without the units that have two."""
+        totals = dict[str, dict[str | None, Decimal]]()
+        for unit, total in stated:
+            totals.setdefault(unit, {None: total})
+        for unit, total in stated:
+            if unit in totals and (first := totals[unit][None]) != total:
+                both = f"văn bản ghi cả {viet(first)} và {viet(total)} điểm"
+                self._form.leave(self.choices.names_of_units[unit], both)
+                del totals[unit]
+        self._form.read.append("tổng điểm lấy theo phần lời của văn bản")
+        return totals
+
+    def _columns(self, unit: str, row: SummaryRow) -> dict[FigureColumn, str | None]:
+        """Return the columns that are parts of a row's total, each with the code that it scores.
+
+        A bonus or a deduction has no code if the criteria have no single place for it.
+        """
+        columns = [c for c in row.table.columns.figures.values() if c.kind in _PARTS]
+        criteria = self.choices.criteria_of(unit) if columns else []
+        leaves = self.choices.leaves_of(unit) if columns else {}
+        below = {one.code: [one.code] for one in criteria if one.type}
+        parents = {one.code: one.parent for one in criteria}
+        for leaf in [*below]:
+            above = parents[leaf]
+            while above:
+                below.setdefault(above, []).append(leaf)
+                above = parents[above]
+        names = {one.code: one.name for one in criteria if one.code in below}
+        codes = dict[FigureColumn, str | None]()
+        for column in columns:
+            of_kind = [
+                top
+                for top in names
+                if not parents[top] and all(leaves[c].type == column.kind for c in below[top])
+            ]
+            code = group_in_heading(column.group, names) or (
+                of_kind[0] if len(of_kind) == 1 else None
+            )
+            if code or column.kind != "part":
+                codes[column] = below[code][0] if code and len(below[code]) == 1 else code
+        return codes
+
+    def _take_parts(
+        self,
+        unit: str,
+        row: SummaryRow,
+        columns: Mapping[FigureColumn, str | None],
+        totals: Mapping[str | None, Decimal],
+    ) -> Iterator[str]:
+        """Keep a row's figures if they add up to its total; else yield a doubt."""
+        layer = next((one for one in _LATEST_FIRST if one in totals), "own")
+        figures = {
+            column: -abs(figure) if column.kind == "penalty" else figure
+            for column in row.table.columns.figures.values()
+            if column.kind in _PARTS and column.layer in {None, layer}
+            if (figure := row.figures.get(column.at)) is not None
+        }
+        parts = {code: n for column, n in figures.items() if (code := columns.get(column))}
+        if layer == "own" or not parts:
+            return
+        card, summed = self.choices.card_with_groups(unit), sum(figures.values(), NOTHING)
+        is_once = len(parts) == sum(bool(columns.get(column)) for column in figures)
+        if is_once and totals[layer] in {summed, _total_with(card, parts)}:
+            self.parts[unit] = parts
+            for column in filter(columns.get, figures):
+                grid = row.table.sheet.grid
+                grid.records(row.number, column.at, figures[column])
+                grid.meanings[column.at] = "Điểm của mục" if column.kind == "part" else column.group
+        elif summed not in totals.values() and any(column.kind == "part" for column in figures):
+            yield (
+                f"các mục của {self.choices.names_of_units[unit]} cộng lại {viet(summed)} điểm, "
+                f"khác tổng {viet(totals[layer])}; sổ chỉ lấy tổng"
+            )
+
+    def _unsent(self, summary: ClusterSummary) -> Iterator[str]:
+        """Yield the places of cells that say «không gửi» of a self-score that the ledger lacks."""
+        for row in summary.rows:
+            unit = unit_named(row.unit, self.choices.names_of_units, whole=True)
+            for at, fault in row.broken.items():
+                is_own = "own" in row.table.columns.sums.get(at, ())
+                says_so = is_own and _UNSENT.fullmatch(plain(fault.found or ""))
+                if says_so and unit and not self.choices.card_of(unit).own:
+                    yield row.place(at)
+
+    def lines(self, unit: str, total: Decimal) -> dict[str, ReadLine]:
+        """Return all that the paper states of a unit: the figures that it names, then the total."""
+        card = self.choices.card_with_groups(unit)
+        reasons = [reason] if (reason := self.reasons.get(unit)) else self._said_of(unit)
+        if card.is_total_only:
+            return {TOTAL_LINE: line_of(total, ". ".join(reasons))}
+        parts = self.parts.get(unit) or self._named_in(unit, card, ". ".join(reasons), total)
+        parts = {c: n for c, n in parts.items() if c in card.leaves or c in card.groups}
+        if TOTAL_LINE in card.groups:
+            parts[TOTAL_LINE] = total
+        changed = [code for code, n in parts.items() if n != card.figure(code, Layer.COUNCIL)]
+        if _total_with(card, {c: n for c, n in parts.items() if c != TOTAL_LINE}) == total:
+            changed = [code for code in changed if code != TOTAL_LINE]
+        # A unit may have deducted a reprimand itself.
+        changed += (c for c, n in parts.items() if n < 0 and c not in changed)
+        notes = {code: list[str]() for code in parts}
+        for says in reasons:
+            for code in parts if reason else _explained(says, card, changed):
+                notes[code].append(says)
+        return {code: line_of(points, ". ".join(notes[code])) for code, points in parts.items()}
+
+    def _said_of(self, unit: str) -> list[str]:
+        """Return the sentences around the table that add or deduct points of a unit."""
+        return [
+            says
+            for says in sentences_of(self._form.prose)
+            if _CHANGES.search(plain(says)) and not _UNDECIDED.search(plain(says))
+            if _POINTS.search(says) and unit in units_mentioned(says, self.choices.names_of_units)
+        ]
+
+    def _named_in(
+        self, unit: str, card: Scorecard, note: str, total: Decimal
+    ) -> dict[str, Decimal]:
+        """Return the line that a reason changes: the one that it names, or that of deductions.
+
+        The person can still put the difference on the total instead.
+        """
+        now = card.sum(Layer.COUNCIL)[0]
+        if now is None or now == total:
+            return {}
+        codes = [code for code in (*card.leaves, *card.groups) if code != TOTAL_LINE]
+        figures = {code: card.figure(code, Layer.COUNCIL) or NOTHING for code in codes}
+        moved = (figures[c] + n for c in criteria_named(note) & {*codes} for n in (0, total - now))
+        code = criterion_named(note, codes, {abs(total - now), now, total, *moved})
+        change = total - now
+        if not code:
+            cited = (m for m in read_note(note).mentions if m.may_reprimand and not m.is_spared)
+            change = -sum((mention.amount or NOTHING for mention in cited), NOTHING)
+            penalties = [code for code, leaf in card.leaves.items() if leaf.type == "penalty"]
+            is_due = change and len(penalties) == 1 and self.choices.unapplied_reprimands(unit)
+            code = penalties[0] if is_due else ""
+        if not code:
+            return {}
+        low, high = card.span_of(code)
+        if not low <= (points := figures[code] + change) <= high:
+            return {}
+        name = self.choices.name_of_line(unit, code)
+        options = {
+            code: f"{name}: từ {viet(figures[code])} thành {viet(points)}",
+            TOTAL_LINE: "Tổng điểm, chưa chia theo tiêu chí",
+        }
+        asks = f"{self.choices.names_of_units[unit]} đổi từ {viet(now)} thành {viet(total)} điểm ở"
+        hint, key = f"Chọn sẵn vì văn bản ghi «{note}»", f"tieu-chi-{unit}"
+        is_kept = self._form.ask(self._table, key, asks, options, hint=hint) == code
+        return {code: points} if is_kept else {}
+
+    def of_lines(self, unit: str, read: ReadCard) -> Decimal | None:
+        """Return what a table's lines give a card that has only a total; None if one is lacking."""
+        name, summing = self.choices.names_of_units[unit], self.choices.summing_of(unit)
+        figures = {code: Decimal(0) for code, leaf in read.leaves.items() if leaf.may_be_blank}
+        figures |= {code: n.figure for code, n in read.lines.items() if n.figure is not None}
+        self._form.doubts.append(
+            f"phiếu của {name} chỉ có tổng điểm, nên sổ chỉ lấy tổng của bảng. Muốn ghi từng tiêu "
+            "chí, hãy bỏ việc chấm tổng điểm ở «Sửa sai», rồi nạp bảng của cụm, khối"
+        )
+        at = self.choices.card_of(unit).submitted_at
+        self._form.links[f"Tổng điểm của {name}"] = f"/events/{at}"
+        is_whole = figures.keys() == read.leaves.keys() and not read.is_stopped
+        return summing.total(figures) if summing and is_whole else None
+
+
+def _total_with(card: Scorecard, parts: Mapping[str, Decimal]) -> Decimal | None:
+    """Return the total that a card would have with some figures of criteria and groups."""
+    figures = card.figures(Layer.COUNCIL)
+    for code in sorted(parts, key=lambda one: inner_first(card.groups, one)):
+        figures |= card.as_line(code, parts[code], figures)
+    return card.knowing(TOTAL_LINE, (*card.leaves,)).group_figure(TOTAL_LINE, figures)
+
+
+def _explained(sentence: str, card: Scorecard, changed: Sequence[str]) -> Sequence[str]:
+    """Return those of the changed lines that a sentence can be the reason for."""
+    kinds = {c: card.summing.part(rest_of(c) if c in card.groups else c) for c in changed}
+    is_reprimand = any(mention.may_reprimand for mention in read_note(sentence).mentions)
+    kind = "bonus" if "diem thuong" in plain(sentence) else "penalty" if is_reprimand else "base"
+    named = [code for code in changed if code in criteria_named(sentence)]
+    of_kind = [code for code in changed if kinds[code] == kind and code != TOTAL_LINE]
+    return named or of_kind or ([TOTAL_LINE] if TOTAL_LINE in changed else changed)

@@ -1,0 +1,632 @@
+"""Make a season of a checked summary (giữ bảng làm năm thi đua), by a series of today's acts.
+
+Each step asks for what table and ledger lack, and goes on without the answer where it can. So one
+pass gives the whole form, and a pass with all answers gives the acts.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from datetime import date
+from decimal import Decimal
+from typing import Any
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.requests import request_of, typed_into
+from ledger.acts.organising.new_codes import code_from_name
+from ledger.acts.series import ActSeries
+from ledger.aggregates.body import BodyKind
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.role_binding import Held, RoleBinding
+from ledger.aggregates.scorecard import (
+    CardStage,
+    CriterionAdjusted,
+    ReviewCompleted,
+    ReviewOpened,
+    Scorecard,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.scorecard.stages import Layer
+from ledger.aggregates.season import Season
+from ledger.desk.forms.choices import ChoiceGroup
+from ledger.desk.forms.form_fields import FormField
+from ledger.desk.regulation_drafts.short_way import typed_draft
+from ledger.desk.regulation_drafts.written import WrittenDraft
+from ledger.importing.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
+from ledger.importing.enrolment.unit_list import UNIT_LIST
+from ledger.importing.season_files.files import WHOLE_CLUSTER
+from ledger.importing.summary_check.awards import TYPED, TypedAward
+from ledger.importing.summary_check.findings import CheckedSummary
+from ledger.importing.summary_check.order import by_sheet, grouped, named
+from ledger.importing.summary_check.scores import LinePoints, SummaryScores
+from ledger.importing.summary_check.sums import scale_in
+from ledger.kernel import patterns as re
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
+from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day, viet_whole
+from ledger.ledger import Ledger
+from ledger.questions.organising.coming_season import first_year
+from ledger.questions.organising.directory import NamesView, bodies_of_kinds, names_now
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.regulation import Regulation
+from ledger.tables.answers import Answers, Preview, answered
+from ledger.tables.cells import BadCell, a_text, points, typed_day
+from ledger.tables.file_table import FileRow, FileTable, TablePart
+from ledger.tables.paper_head import paper_head
+from ledger.tables.summary.columns import REASON
+from ledger.tables.summary.rows import SummaryRow
+from ledger.text.names import spelling
+
+_MOST_BUTTONS = 12
+_SCHOOL_BEGINS = 8
+_EARLIEST = date(2000, 1, 1)
+_OF_A_TABLE = (ReviewOpened, CriterionAdjusted, ReviewCompleted)
+_APART = "keep-apart"
+_LATER = {
+    "adjust": "Điều chỉnh: điểm đã được chấm lại sau bản trước",
+    "correct": "Sửa sai: sổ đã ghi nhầm theo bản trước",
+}
+
+
+@dataclass
+class _Card:
+    """A row with its unit, and those of its layers that the ledger lacks."""
+
+    row: SummaryRow
+    unit: str
+    cluster: str
+    own: LinePoints = field(default_factory=dict)
+    review: LinePoints = field(default_factory=dict)
+    before: LinePoints = field(default_factory=dict)
+    """The points from which the review begins."""
+    stated: LinePoints = field(default_factory=dict)
+    """The table's review, even if the ledger has it."""
+    stage: CardStage = CardStage.EMPTY
+    differs: bool = False
+    """Whether the ledger has other figures for these layers."""
+
+
+class SummarySeason:
+    """What keeping a summary asks, and what it records; sentences are in Vietnamese."""
+
+    def __init__(
+        self,
+        ledger: Ledger,
+        by: Actor,
+        checked: CheckedSummary,
+        *,
+        said: Mapping[str, str],
+        rules: Regulation | None,
+        typed: Sequence[TypedAward],
+        file: str | None,
+    ) -> None:
+        """Plan the acts. `rules` and `typed` are from the check; `file` is the table's SHA-256."""
+        self.series = ActSeries(ledger.expecting(filter(None, [file])), by)
+        self._ledger, self._by, self._said, self._file = self.series.ledger, by, said, file
+        self._rows, self._names = checked.summary.rows, {**names_now(ledger)}
+        self._head = paper_head(self._rows[0].table.sheet)
+        self._table = DocumentRef(printed=f"Bảng tổng hợp điểm (tệp {checked.file})", file=file)
+        held = ledger.state(RoleBinding, by.person).bindings
+        self._since = min(one.from_day for one in held if one.what == Held(by.body, by.role))
+        """The clerk's own acts cannot be dated before this day."""
+        self.fields: dict[str, FormField] = {}
+        self.faults: list[str] = []
+        self.records: list[str] = []
+        self.left_out: list[str] = []
+        self.units: dict[str, list[str]] = {}
+        """What is recorded of each unit, by its name."""
+        self.new_rules: Regulation | None = None
+        self.season = ""
+        self._apart, self._offers_apart = said.get(_APART, ""), False
+        with self._refusals():
+            if self._open(rules, typed) and (cards := self._enrol()):
+                self._score(cards)
+        if self._apart or (self.faults and self._offers_apart and not self.new_rules):
+            label = "Mở một năm riêng cho bảng này, với quy chế mới theo thang điểm của bảng"
+            self.fields = {
+                _APART: FormField(_APART, "offer", label, value=self._apart)
+            } | self.fields
+        if any(row.said("award") or row.said("grade") for row in self._rows):
+            self.left_out.append("Đề nghị khen thưởng, xếp loại: ghi sau, theo biên bản, tờ trình")
+        self.left_out.append("Thứ hạng: sổ tự xếp theo điểm")
+
+    @property
+    def is_ready(self) -> bool:
+        """Whether all is answered, and nothing refused."""
+        return not self.faults and not any(one.faults for one in self.fields.values())
+
+    # Asking
+
+    def _ask(self, name: str, label: str, hint: str = "", proposed: str = "") -> str:
+        """Ask for a line, and return it; empty if it is not there yet."""
+        value = self._said.get(name, proposed)
+        self.fields[name] = FormField(name, "line", label, hint, required=True, value=value)
+        try:
+            return a_text(value) if value else self._wrong(name, "còn để trống")
+        except BadCell as bad:
+            return self._wrong(name, bad.says)
+
+    def _wrong(self, name: str, says: str) -> str:
+        self.fields[name] = replace(self.fields[name], faults=self.fields[name].faults or (says,))
+        return ""
+
+    def _choose(self, name: str, label: str, choices: Mapping[str, str]) -> str:
+        """Return the only choice, or ask for one."""
+        if len(choices) == 1:
+            return next(iter(choices))
+        kind, value = "radio" if len(choices) <= _MOST_BUTTONS else "select", self._said.get(name)
+        groups = (ChoiceGroup("", choices),)
+        self.fields[name] = FormField(name, kind, label, "", True, value or "", groups=groups)  # noqa: FBT003
+        return value if value in choices and value else self._wrong(name, "chưa chọn")
+
+    def _paper(self, name: str, label: str, example: str, proposed: str = "") -> DocumentRef:
+        """Ask for a paper with its day; until it is named, one of today stands in."""
+        line = self._ask(name, label, f"Ghi cả ngày, như: {example}/{self._year}.", proposed)
+        day, today = printed_day(line), self._ledger.today()
+        if day is None or not _EARLIEST <= day <= today:
+            self._wrong(name, "cần có «ngày» và một ngày từ năm 2000 đến hôm nay")
+            return DocumentRef(printed=example, date=today)
+        return DocumentRef(printed=line, date=day, **printed_number(line))
+
+    @contextmanager
+    def _refusals(self) -> Iterator[None]:
+        try:
+            yield
+        except (Refused, Conflict, NotAllowed, Unknown) as refusal:
+            errors = [error.says for error in getattr(refusal, "errors", ())] or [refusal.says]
+            self.faults += map(NamesView(self._names, {}).within, dict.fromkeys(errors))
+
+    # The season and its regulation
+
+    def _open(self, chosen: Regulation | None, typed: Sequence[TypedAward]) -> bool:
+        """Find or open the season; False while it is not known which."""
+        ledger, years = self._ledger, self._head.years
+        if not years:
+            said = self._ask("keep-year", "Năm thi đua", "Như 2026, hoặc 2025-2026.")
+            years = [*map(int, re.findall(r"20\d\d", said))]
+            is_year = re.fullmatch(r"20\d\d(?: ?[-–] ?20\d\d)?", said)
+            if not is_year or years[-1] - years[0] != len(years) - 1:
+                return bool(self._wrong("keep-year", "ghi như 2026, hoặc 2025-2026"))
+        councils = ledger.states(Council)
+        served = (
+            c for c, of in councils.items() if of.standing_body(ledger.today()) == self._by.body
+        )
+        council = self._choose("keep-council", "Hội đồng", {c: self._names[c] for c in served})
+        if not council:
+            return False
+        self._year, seasons = years[-1], ledger.states(Season)
+        ours = {code: s for code, s in seasons.items() if s.council == council and s.starts_on}
+        days = {c: [d.year for d in (s.starts_on, s.ends_on) if d] for c, s in ours.items()}
+        same = {c: ours[c].name or c for c in ours if days[c] == [years[0], years[-1]]}
+        if same and not self._apart:
+            self.season = self._choose("keep-season", "Năm thi đua", same)
+        else:
+            begun = councils[council].from_day or date.min
+            month = (begun.month if begun.month > 1 else _SCHOOL_BEGINS) if years[1:] else 1
+            first = date(years[0], month, 1)
+            adopted = [one.regulation for season in ours.values() for one in season.regulations]
+            if not (regulation := self._regulation(council, first, chosen, typed, adopted)):
+                return False
+            new, code = first_year(first), str(first.year)
+            new["name"] += f" (bảng {len(same) + 1})" if same else ""
+            self._offers_apart = True
+            self.season = code if code not in seasons else code_from_name(new["name"], seasons)
+            self.series.put(
+                "season.open", code=self.season, name=new["name"], kind=new["kind"],
+                starts_on=first, ends_on=typed_day(new["ends_on"]), council=council,
+                regulation=regulation, on=max(first, self._since),
+            )  # fmt: skip
+            under = ledger.regulations.title(regulation)
+            span = f"từ {new['starts_on']} đến {new['ends_on']}"
+            self.records.append(f"Mở {new['name']}, {span}, theo {under}")
+        if not self.season:
+            return False
+        self._season = season = ledger.state(Season, self.season)
+        self._first = season.within(date.min)
+        self._rules = ledger.regulations.of(season, season.within(ledger.today()))
+        self._offers_apart |= self._rules.is_shipped
+        if not self._rules.scoring.self and SummaryScores(self._rows[:1], with_own=True).own:
+            self.left_out.append(f"Điểm tự chấm: {self._rules.title} không có bước tự chấm")
+        if chosen and chosen.id != self._rules.id and not self.new_rules:
+            self.left_out.append(f"Mốc đã dùng để soát: {season.name} theo {self._rules.title}")
+        return True
+
+    def _regulation(
+        self, council: str, first: date, chosen: Regulation | None, typed: Sequence[TypedAward],
+        adopted: Sequence[str],
+    ) -> str:  # fmt: skip
+        """Return the regulation of a new season; if none serves, issue what was typed."""
+        regulations = self._ledger.regulations
+        if chosen and chosen.id != TYPED and not self._apart:
+            return chosen.id
+        issued = (one.code(1) for one in regulations.issued() if one.council in {None, council})
+        known = {one: regulations.title(one) for one in (*issued, *adopted)}
+        if known and not self._apart:
+            return self._choose("keep-regulation", "Quy định của năm này", known)
+        example = "Quyết định số 1/QĐ-UBND ngày 05/01"
+        paper = self._paper("keep-rules", "Văn bản ban hành quy chế thi đua", example)
+        if not paper.symbol:
+            self._wrong("keep-rules", "cần có số và ký hiệu, như 1/QĐ-UBND")
+        scores = SummaryScores(self._rows[:1], with_own=True)
+        headless = self._said.get("keep-headless", "")
+        if scores.review:
+            label = "Cụm, khối không có trưởng: Thường trực Hội đồng chấm"
+            self.fields["keep-headless"] = FormField(
+                "keep-headless", "offer", label, value=headless
+            )
+        draft = typed_draft(self._ledger, paper, first, typed)
+        draft.set("scoring.0.scoring.self", "1" if scores.own else "")
+        draft.set("scoring.0.scoring.agreed", "")
+        draft.set("scoring.0.scoring.review", "" if headless else "1")
+        written = WrittenDraft(draft)
+        if written.faults or not (rules := written.checked.rules):
+            self.faults += (f"Quy chế: {says}" for of in written.faults.values() for says in of)
+            return ""
+        on = max(first, paper.date or first, self._since)
+        self.series.put(
+            "regulation.issue", text=written.text, council=council, document=paper, on=on
+        )
+        self.new_rules = rules
+        awards = "các mốc đã gõ" if typed else "chưa có mức khen thưởng nào, vì chưa gõ mốc"
+        self.records.append(f"{rules.title}, theo {paper.printed}: {awards}")
+        return rules.id
+
+    # Units and clusters
+
+    def _enrol(self) -> list[_Card]:
+        """Enrol the table's units as a list of units would; nothing while a name is unclear."""
+        known = {spelling(u): cluster for u, cluster, _ in units_listed(self._ledger, self.season)}
+        listed, tables = [], [*dict.fromkeys(row.table for row in self._rows)]
+        for n, row in enumerate(self._rows):
+            sheet, at = row.table.sheet.name, min(row.table.columns.all_of("unit"))
+            cluster = row.cluster or known.get(spelling(row.unit))
+            label = "Tên cụm, khối" + (f" của trang «{sheet}»" if tables[1:] else "")
+            cluster = cluster or self._ask(f"keep-cluster-{tables.index(row.table)}", label)
+            cells = {"n": n, "unit": row.unit, "cluster": cluster or f"Cụm, khối {sheet}".strip()}
+            listed.append(FileRow(row.number, cells, part=TablePart(sheet, {"unit": at})))
+            try:
+                for column in (c for c in UNIT_LIST.columns if c.name in cells):
+                    cells[column.name] = column.reader(str(cells[column.name]), Answers())
+            except BadCell as bad:
+                self.faults.append(str(row.at(at, bad.says)))
+        if self.faults:
+            return []
+        changes = UnitChanges(
+            self._ledger, FileTable(UNIT_LIST, tuple(listed), named=tables[0].file), self.season,
+            by=self._by, answers=answered(self._said, preview := Preview()),
+            terms=ListTerms(self._first, self._table.printed, file=self._file),
+        )  # fmt: skip
+        self.faults += (str(fault) for fault in changes.faults if not fault.asked)
+        for asked in (f.asked for f in (*preview.answered.values(), *changes.faults) if f.asked):
+            self._choose(asked.key, asked.asks, dict(asked.choices))
+        if changes.faults:
+            return []
+        changes.answers = Answers()  # nothing of the list was chosen on a preview
+        changes.record(None)
+        if changes.changed:
+            self.records.append(f"Đơn vị vào cụm, khối từ {viet_day(self._first)}, theo bảng này")
+        self.units = {unit.name: unit.changes for unit in changes.units.values()}
+        cards = [_Card(self._rows[row["n"]], unit, cluster) for row, unit, cluster in changes.rows]
+        for card in cards:
+            unit = changes.units[card.unit]
+            self._names |= {card.unit: unit.name, card.cluster: unit.cluster}
+        first = {card.unit: card for card in cards[::-1]}
+        if twice := [card.row for card in cards if card is not first[card.unit]]:
+            raise Refused(f"{named(twice)}: đơn vị này đã có ở một dòng khác")
+        return cards
+
+    # Criteria and points
+
+    def _score(self, cards: Sequence[_Card]) -> None:
+        """Ask for papers, reviewers and reasons; with all of them, add the acts on the cards."""
+        scores, criteria = {}, dict[str, list[Any]]()
+        for rows in grouped(self._rows, by_sheet):
+            scores[rows[0].table] = SummaryScores(rows, with_own=self._rules.scoring.self)
+        if not any(of.own or of.review for of in scores.values()):
+            raise Refused("bảng không có cột điểm tự chấm hay điểm của cụm, khối")
+        sets = [s for s in self._ledger.states(CriteriaSet, self.season).values() if s.latest]
+        leaves = {}
+        for card in cards:
+            of = scores[card.row.table]
+            ours = (s for s in sets if s.code(2) == card.cluster and s.covers(card.unit))
+            if issued := max(ours, key=lambda s: len(s.sets[s.latest].units), default=None):
+                leaves[card.unit] = issued.leaves(card.unit)
+            else:
+                new = criteria.setdefault(card.cluster, of.criteria(self._scale(of)))
+                leaves[card.unit] = {c.code: Leaf(c.type, c.max, "SELF", c.name) for c in new}
+            self._compare(card, of, leaves[card.unit])
+            if columns := of.left_out(by_group=len(leaves[card.unit]) > 1):
+                self.left_out.append(f"Các cột {', '.join(columns)}")
+        self.left_out[:] = dict.fromkeys(self.left_out)
+        if changed := [card for card in cards if card.differs]:
+            label = f"Bảng khác sổ ở {named([card.row for card in changed])}. Đó là"
+            if not (later := self._choose("keep-later", label, _LATER)):
+                return
+            if later == "correct":
+                reason = self._ask("keep-mistake", "Lý do sửa sai")
+                for card in changed if reason else ():
+                    with self._refusals():
+                        self._correct(card, reason)
+                cards = [card for card in cards if not card.differs]
+        self._record([card for card in cards if card.own or card.review], criteria)
+
+    def _scale(self, scores: SummaryScores) -> Decimal | None:
+        """Return the most points of a total: by the regulation, the table, or else the clerk."""
+        if isinstance(total := self._rules.scale.total, Decimal):
+            top = scale_in(scores.table) or max(
+                max(r.figures.values(), default=0) for r in self._rows
+            )
+            if top * 2 <= total:
+                says = f"điểm của bảng chỉ đến {viet_whole(Decimal(top))}, mà quy định của năm này"
+                self._offers_apart = True
+                raise Refused(f"{says} có thang {viet_whole(total)}; hãy chọn mở một năm riêng")
+            return total
+        if scores.groups or (scale := scale_in(scores.table)):
+            return None if scores.groups else scale
+        try:
+            return points(self._ask("keep-scale", "Tổng điểm tối đa", "Như 100."), Answers(","))
+        except BadCell as bad:
+            self._wrong("keep-scale", bad.says)
+            return None
+
+    def _compare(self, card: _Card, scores: SummaryScores, leaves: Mapping[str, Leaf]) -> None:
+        """Set the layers of a row that its card lacks, or has with other figures."""
+        state, row = self._card(card), card.row
+        lacking = []
+        leaves = {code: leaves.get(code, leaf) for code, leaf in state.leaves.items()} or leaves
+        for column, layer in ((scores.own, Layer.SELF), (scores.review, Layer.REVIEW)):
+            new: LinePoints | None = {}
+            if column and column.at in row.figures:
+                new = scores.points(row, column, leaves)
+                if new is None and state.sum(layer)[0] != row.figures[column.at]:
+                    says = "sổ chấm theo các tiêu chí mà bảng này không có; hãy ghi ở phiếu điểm"
+                    self.faults.append(str(row.at(column.at, f"{row.unit}: {says}")))
+            lacking.append(new or {})
+        own, review = lacking
+        card.stated = review
+        card.stage, sent = state.stage, state.figures(Layer.SELF)
+        is_unreviewed = not state.leaves or state.stage in {CardStage.SUBMITTED, CardStage.RETURNED}
+        card.own = own if own != sent or state.stage is CardStage.RETURNED else {}
+        card.before = card.own or state.figures(Layer.REVIEW)
+        card.review = review if is_unreviewed or review != card.before else {}
+        card.differs = bool((card.own and sent) or (card.review and not is_unreviewed))
+
+    def _correct(self, card: _Card, reason: str) -> None:
+        """Put right the entries that gave a card's wrong figures, the latest first."""
+        (sent, *events), was = self._entries(card), self._card(card)
+        first = card.own or was.figures(Layer.SELF)
+        steps = [e for e in events if isinstance(e.facts, CriterionAdjusted)]
+        last = {e.facts.criterion: e for e in steps}
+        if card.stated and was.stage not in {CardStage.SUBMITTED, CardStage.RETURNED}:
+            for wrong in (e for e in steps[::-1] if e is last[e.facts.criterion]):
+                code, right = wrong.facts.criterion, card.stated[wrong.facts.criterion]
+                is_only = sum(e.facts.criterion == code for e in steps) == 1
+                if right == wrong.facts.before or (is_only and right == first.get(code)):
+                    self.series.put(
+                        "event.declare-error",
+                        position=wrong.position,
+                        reason=reason,
+                        along="DEPENDENT",
+                    )
+                elif right != wrong.facts.after:
+                    self._replace("cluster.adjust", wrong, {code: right}, reason)
+        elif card.stated:
+            card.differs, card.own = False, {}  # its first review follows, as for any card
+        if sent.facts.entered_by:
+            unmoved = {c: p for c, p in card.stated.items() if c not in last}
+            if any(self._card(card).figures(Layer.REVIEW)[c] != p for c, p in unmoved.items()):
+                self._replace("scorecard.enter", sent, unmoved, reason)
+        elif first != was.figures(Layer.SELF):
+            reviewed = self._card(card).figures(Layer.REVIEW)
+            changed = (c for c in first if first[c] != was.own.get(c) and c not in last)
+            keep = all(card.stated.get(c) in {None, reviewed.get(c)} for c in changed)
+            self._replace("cluster.submit-scores", sent, first, reason, keep_stated=keep)
+        self._add_omitted(card, [sent, *events], reason)
+        self._tell_corrected(card, was)
+
+    def _entries(self, card: _Card) -> Sequence[AnyRecorded]:
+        """Return a card's last first points and their review. Refused: more has happened."""
+        events = standing(self._ledger.journal.history(self._card(card).stream))
+        sent = [n for n, e in enumerate(events) if isinstance(e.facts, SelfScoreSubmitted)][-1]
+        if not all(isinstance(event.facts, _OF_A_TABLE) for event in events[sent + 1 :]):
+            raise Refused(f"phiếu của {card.unit} đã có việc khác; hãy sửa sai ở lịch sử của phiếu")
+        return events[sent:]
+
+    def _tell_corrected(self, card: _Card, was: Scorecard) -> None:
+        for layer, name in ((Layer.SELF, "tự chấm"), (Layer.REVIEW, "đã chấm")):
+            old, new = was.figures(layer), self._card(card).figures(layer)
+            if old != new and (card.differs or layer is Layer.SELF):
+                self._tell(card, f"Sửa sai điểm {name}: {_total(old)} thành {_total(new)}")
+
+    def _add_omitted(self, card: _Card, events: Sequence[AnyRecorded], reason: str) -> None:
+        """Add to the last review, with its day and paper, the changes that no entry has."""
+        now = self._card(card).figures(Layer.REVIEW)
+        omitted = {c: p for c, p in card.stated.items() if card.differs and p != now.get(c)}
+        if omitted:
+            reviews = (
+                e for e in events if isinstance(e.facts, CriterionAdjusted | ReviewCompleted)
+            )
+            review = [events[0], *reviews][-1]
+            paper = review.source or next(iter(getattr(review.facts, "documents", ())), None)
+            self.records += [] if paper else [f"Điểm sửa của {card.row.unit}, theo bảng này"]
+            lines = [{"unit": card.unit, "seen": now[x["criterion"]], **x} for x in _lines(omitted)]
+            self.series.put(
+                "cluster.adjust", season=self.season, cluster=card.cluster, lines=lines,
+                reason=f"Sửa sai: {reason}", **_envelope(review),
+                documents=[paper or self._table],
+            )  # fmt: skip
+
+    def _card(self, card: _Card) -> Scorecard:
+        return self._ledger.state(Scorecard, self.season, card.unit)
+
+    def _replace(
+        self,
+        act: str,
+        wrong: AnyRecorded,
+        right: LinePoints,
+        reason: str,
+        *,
+        keep_stated: bool | None = None,
+    ) -> None:
+        """Record an entry in its own place (ADR 51), with other points and all else as it was."""
+        known = request_of(self._ledger, ACTIONS[act], [wrong])
+        typed = known | typed_into(ACTIONS[act].body, known) | _envelope(wrong)
+        if wrong.represented is Role.MEMBER:  # the act itself names the unit
+            typed |= {"on_behalf_of": None, "represented": None}
+        for line in typed["lines"]:
+            line["points"] = right.get(line["criterion"], line.get("points"))
+            line.update({"seen": wrong.facts.before} if act == "cluster.adjust" else {})
+        typed["corrects"] = {
+            "position": wrong.position,
+            "reason": reason,
+            "keep_stated": keep_stated,
+        }
+        names = {*ACTIONS[act].parameters, *ACTIONS[act].body.model_fields} & typed.keys()
+        self.series.put(act, **{name: typed[name] for name in names})
+
+    def _record(self, cards: Sequence[_Card], criteria: Mapping[str, Sequence[Any]]) -> None:
+        """Add criteria, self-scores and reviews, once all that they need is said."""
+        head, own, review = self._head, None, None
+        if any(card.own for card in cards):
+            own = self._paper("keep-own", "Văn bản tự chấm", "Bảng tự chấm điểm ngày 16/11")
+        if reviewed := [card for card in cards if card.review]:
+            dated = head.paper or (f"{head.title} ngày {viet_day(head.day)}" if head.day else "")
+            label, example = "Văn bản của nơi chấm điểm", "Biên bản số 3/BB-KTĐ ngày 25/11"
+            review = self._paper("keep-review", label, example, dated)
+            review = review.model_copy(update={"file": self._file})
+        days = [paper.date for paper in (own, review) if paper and paper.date]
+        if self.is_ready and days != sorted(days):
+            self._wrong("keep-review", "ngày chấm ở trước ngày tự chấm")
+        days = days or [self._first]
+        by_head = [*criteria] if self._rules.is_shipped else []  # only a head issues criteria there
+        heads = {c: self._reviewer(c, days[-1]) for c in (*by_head, *(c.cluster for c in reviewed))}
+        reason, missing = self._reasons(reviewed)
+        issuer = self._issuer() if criteria else None
+        if not self.is_ready:
+            return
+        for cluster, unit in heads.items():
+            self._appoint(cluster, unit, days[-1])
+        for cluster, lines in criteria.items():
+            author = self._holder(cluster, days[0]) if by_head else None
+            self.series.put(
+                "criteria.issue", season=self.season, cluster=cluster, group=WHOLE_CLUSTER,
+                criteria=lines, document=self._table, on=days[0], on_behalf_of=author or issuer,
+                represented=author and "HEAD", source=author and self._table,
+            )  # fmt: skip
+            listed = "; ".join(f"{line.name} ({viet_whole(line.max)} điểm)" for line in lines)
+            self.records.append(f"Tiêu chí của {self._names[cluster]}: {listed}")
+        for cluster in dict.fromkeys(card.cluster for card in cards):
+            ours = [card for card in cards if card.cluster == cluster]
+            with self._refusals():
+                if own and (sent := [card for card in ours if card.own]):
+                    self._submit(sent, own)
+                if review and (seen := [card for card in ours if card.review]):
+                    self._review(seen, review, heads[cluster], reason, missing)
+        self.records += [f"Điểm tự chấm, ghi thay từng đơn vị, theo {own.printed}"] if own else []
+        who = "ghi thay trưởng cụm, khối" if self._rules.scoring.review else "của Thường trực"
+        self.records += [f"Điểm đã chấm, {who}, theo {review.printed}"] if review else []
+
+    def _reasons(self, reviewed: Sequence[_Card]) -> tuple[str, str]:
+        """Ask why points changed, and why self-scores are missing, where the table does not say."""
+        reason = missing = ""
+        moved = (c for c in reviewed if c.before and c.before != c.review)
+        if silent := [card.row for card in moved if not card.row.said(REASON)]:
+            hint = f"Bảng không ghi lý do cho {named(silent)}."
+            reason = self._ask("keep-reason", "Lý do thay đổi điểm", hint)
+        unsent = [c.row for c in reviewed if not c.before and c.stage is CardStage.EMPTY]
+        if unsent and self._rules.scoring.self:
+            hint = f"Sổ sẽ ghi là không gửi điểm tự chấm: {named(unsent)}."
+            missing = self._ask("keep-missing", "Vì sao không có điểm tự chấm", hint)
+        return reason, missing
+
+    def _holder(self, cluster: str, on: date) -> str | None:
+        state = self._ledger.state(Cluster, cluster)
+        return state.holder("HEAD", self._season.within(on), self.season)
+
+    def _reviewer(self, cluster: str, on: date) -> str | None:
+        """Return a cluster's head, as the ledger or the clerk says; None where there are none."""
+        if not self._rules.scoring.review:
+            return None
+        roster = self._ledger.state(Cluster, cluster).roster(self._first)
+        units = {unit: self._names[unit] for unit in roster}
+        label = f"Đơn vị trưởng của {self._names[cluster]}"
+        return self._holder(cluster, on) or self._choose(f"keep-head-{cluster}", label, units)
+
+    def _appoint(self, cluster: str, unit: str | None, on: date) -> None:
+        if unit and not self._holder(cluster, on):
+            self.series.put(
+                "cluster.assign-leadership", cluster=cluster, unit=unit, role="HEAD",
+                on=max(self._first, self._since), season=self.season, from_day=self._first,
+                to_day=self._season.ends_on,
+            )  # fmt: skip
+            self.units.setdefault(self._names[unit], []).append("Làm trưởng cụm, khối")
+
+    def _issuer(self) -> str | None:
+        """Return in whose name the criteria are; None: the head's, or the standing body's."""
+        bodies = (
+            {} if self._rules.is_shipped else bodies_of_kinds(self._ledger, [BodyKind.DISTRICT])
+        )
+        if not self._rules.is_shipped and (council := self._season.council):
+            bodies[council] = self._names[council]
+        bodies["-"] = "Trưởng từng cụm, khối" if self._rules.scoring.review else "Thường trực"
+        issuer = self._choose("keep-issuer", "Nơi đặt ra tiêu chí, thang điểm", bodies)
+        self.records.append(f"Tiêu chí đứng tên: {bodies.get(issuer)}")
+        return None if issuer == "-" else issuer
+
+    def _submit(self, cards: Sequence[_Card], paper: DocumentRef) -> None:
+        lines = [{"unit": card.unit, **line} for card in cards for line in _lines(card.own)]
+        self.series.put(
+            "cluster.submit-scores", season=self.season, cluster=cards[0].cluster, lines=lines,
+            document=paper, on=paper.date,
+        )  # fmt: skip
+        for card in cards:
+            self._tell(card, f"Tự chấm {_total(card.own)}")
+
+    def _review(
+        self,
+        cards: Sequence[_Card],
+        paper: DocumentRef,
+        head: str | None,
+        reason: str,
+        missing: str,
+    ) -> None:
+        steps, lines = [], list[object]()
+        for card in cards:
+            is_first, why = not card.before, card.row.said(REASON) or reason
+            steps.append({
+                "unit": card.unit, "first": _lines(card.review) if is_first else (),
+                "unsent": is_first and self._rules.scoring.self,
+                "missing": (is_first and card.stage is CardStage.EMPTY and missing) or None,
+                "opened": bool(card.own) or card.stage is CardStage.SUBMITTED,
+                "completed": card.stage is not CardStage.REVIEWED,
+            })  # fmt: skip
+            moved = {c: p for c, p in card.review.items() if card.before.get(c, p) != p}
+            given = {"unit": card.unit, "reason": why}
+            lines += [
+                given | one | {"seen": card.before[one["criterion"]]} for one in _lines(moved)
+            ]
+            changed = f", trước là {_total(card.before)}; lý do: {why}" if moved else ""
+            self._tell(card, f"{'Chấm' if is_first else 'Chấm lại'} {_total(card.review)}{changed}")
+        self.series.put(
+            "cluster.adjust", season=self.season, cluster=cards[0].cluster, table=steps,
+            lines=lines, documents=[paper], on=paper.date, on_behalf_of=head,
+            represented=head and "HEAD", source=head and paper,
+        )  # fmt: skip
+
+    def _tell(self, card: _Card, says: str) -> None:
+        self.units[self._names[card.unit]].append(says)
+
+
+def _envelope(of: AnyRecorded) -> dict[str, Any]:
+    return {name: getattr(of, name) for name in ("on", "on_behalf_of", "represented", "source")}
+
+
+def _lines(figures: LinePoints) -> list[dict[str, Any]]:
+    return [{"criterion": code, "points": figure} for code, figure in figures.items()]
+
+
+def _total(figures: LinePoints) -> str:
+    return viet_whole(sum(figures.values(), Decimal(0)))

@@ -1,0 +1,109 @@
+"""The paper of a table: as its head names it, and its file as the copy."""
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.default_day import recorded_papers
+from ledger.desk.drafts.forms import Typed
+from ledger.desk.drafts.office_files import OfficeFile
+from ledger.desk.drafts.paper_files import SentFile
+from ledger.desk.drafts.uploads import READING_TURN
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.days import DAY
+from ledger.desk.forms.form_fields import FormField
+from ledger.desk.forms.paper_lines import details_in
+from ledger.importing.documents.authorship import AUTHOR, author_read, party_kind
+from ledger.importing.documents.inbox import sheets_or_fault
+from ledger.importing.documents.minutes.council_minutes import day_held
+from ledger.importing.documents.stated_days import days_stated
+from ledger.kernel.values import printed_day, viet_day
+from ledger.questions.organising.issuers import issuer_name
+from ledger.tables.answers import Preview
+from ledger.tables.paper_head import TableHead
+from ledger.tables.unread import has_table_of_contacts, unread_parts
+
+KEEPS = "keeps_file"
+_SPREADSHEETS = (".csv", ".ods", ".xls", ".xlsx")
+
+
+def from_heads(
+    heads: Sequence[TableHead], act: str, choices: Choices, names: Mapping[str, str]
+) -> dict[str, str]:
+    """Return the fields that the heads of a file's tables fill, where the heads agree."""
+    title, document = _only(h.title for h in heads), _only(h.document for h in heads)
+    issuer = issuer_of(heads, names)
+    dated = _only(viet_day(h.day) for h in heads if h.day)
+    paper = choices.paper_needed or (*recorded_papers(act), "document")[0]
+    paper = "document" if paper in choices.needless else paper
+    signed = printed_day(document)
+    if dated and signed and viet_day(signed) != dated:
+        document = ""  # that issued the blank form, which was filled in on another day
+    own = f"{title} ngày {dated}" if title and dated else title if choices.paper_needed else ""
+    document = document or _only(h.paper for h in heads)
+    held = _only(viet_day(day) for day in map(day_held, heads) if day)
+    fields = {
+        f"{paper}.printed": document or own,
+        f"{paper}.issuer": document and issuer,
+        DAY: "" if ACTIONS[act].offer.done_now else held or dated,
+        **days_stated(heads, act),
+        "rated_by": issuer if party_kind(issuer) else "",
+        "status": "OFFICIAL" if document.casefold().startswith("quyết định") else "",
+        AUTHOR: author_read(issuer, document, choices, names),
+    }
+    return {name: value for name, value in fields.items() if value}
+
+
+def issuer_of(heads: Sequence[TableHead], names: Mapping[str, str]) -> str:
+    """Return the body of the letterheads if they agree, by the ledger's name if it has one."""
+    return _only(issuer_name(h.issuer, names.values(), h.lines) for h in heads)
+
+
+def _only(texts: Iterable[str]) -> str:
+    said = {*texts} - {""}
+    return said.pop() if len(said) == 1 else ""
+
+
+def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
+    """Tell whether an act has its day from the fields beside its table, or from all its rows."""
+    lines = [one.value for one in fields if one.name.endswith(".printed")]
+    lines += [one.values[1] for one in fields if one.kind == "upload"]
+    if ACTIONS[act].offer.done_now or any(one.name == DAY and one.value for one in fields):
+        return True
+    row = dict(rows)
+    papers = [name.removesuffix("printed") for name in row if name.endswith(".document.printed")]
+    in_rows = bool(papers) and all(
+        row.get(f"{p}date") or printed_day(row[f"{p}printed"]) for p in papers
+    )
+    return in_rows or any("date" in details_in(line) for line in lines)
+
+
+def as_paper(file: OfficeFile, field: str = "") -> SentFile | None:
+    """Return a table's file as the copy of the document in a field; None: no such file is kept."""
+    paper = SentFile(field, file.name, file.content)
+    return None if paper.fault else paper
+
+
+def as_letter(file: OfficeFile, field: str = "") -> SentFile | None:
+    """Return a waiting file as the copy of a paper that is typed by hand.
+
+    None for a spreadsheet, and for a letter with a table of contacts: none of their columns was
+    read, so only the clerk may attach them.
+    """
+    if file.name.lower().endswith(_SPREADSHEETS):
+        return None
+    with READING_TURN.get()():
+        sheets = sheets_or_fault(file.name, file.content)
+    is_private = not isinstance(sheets, str) and any(map(has_table_of_contacts, sheets.sheets))
+    return None if is_private else as_paper(file, field)
+
+
+def keeping_offer(answers: Mapping[str, str], preview: Preview | None) -> FormField:
+    """Return the check box by which a table's file stays with its entry.
+
+    It is ticked at first only if all that the file holds was read, as `preview` shows.
+    """
+    says = "Lưu tệp này kèm văn bản, nếu có ghi tên văn bản. "
+    says += "Tệp đã lưu thì người đọc sổ mở được, và không xóa được"
+    if unread := unread_parts(preview) if preview else []:
+        says += f". Sổ không đọc {', '.join(unread)}: nếu ở đó có dữ liệu cá nhân thì đừng lưu"
+    return FormField(KEEPS, "offer", says, value=answers.get(KEEPS, "" if unread else "1"))

@@ -1,0 +1,327 @@
+"""An office's table as it is understood, for the page «Ghi từ tệp» and for `thidua record`."""
+
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from functools import cached_property
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.default_day import recorded_papers
+from ledger.acts.organising.new_codes import code_from_name
+from ledger.aggregates.body import BodyKind
+from ledger.aggregates.season import Season
+from ledger.desk.drafts import uploads
+from ledger.desk.drafts.forms import Form, Typed, with_values
+from ledger.desk.drafts.office_files import OfficeFile
+from ledger.desk.drafts.paper_files import SentFile
+from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.days import DAY, with_day_explained
+from ledger.desk.forms.fields import drawn
+from ledger.desk.forms.form_fields import Filled, FormField, every
+from ledger.desk.forms.proposals import proposed
+from ledger.importing.documents import (
+    KINDS,
+    FilledForm,
+    TableReading,
+    proposals,
+    ratings,
+    read_sheets,
+    reprimands,
+)
+from ledger.importing.documents.authorship import AUTHOR, party_kind
+from ledger.importing.documents.forwarding import list_heads
+from ledger.importing.documents.inbox import GLANCE, as_one_file
+from ledger.importing.documents.overlaps import PLAN, PLANNED_AT, plan_mark
+from ledger.importing.documents.plan import FilePlan
+from ledger.importing.documents.recognising import FileGlance
+from ledger.importing.documents.row_limits import check_row_limits
+from ledger.importing.documents.scores import reviews, verifications
+from ledger.importing.documents.scores.totals import prose_totals
+from ledger.importing.documents.scores.typed_table import CELLS, PAPER
+from ledger.importing.documents.table_papers import (
+    as_paper,
+    from_heads,
+    is_dated,
+    issuer_of,
+    keeping_offer,
+)
+from ledger.kernel import patterns as re
+from ledger.kernel.actors import Role
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import bodies_of_kinds, names_now
+from ledger.questions.organising.season_names import years_of
+from ledger.tables.answers import Answers
+from ledger.tables.candidates import YES, choose
+from ledger.tables.faults import FileFault
+from ledger.tables.files.sheets import Sheets
+from ledger.tables.headings import plain
+from ledger.tables.outsiders import ask_about_outsiders
+from ledger.tables.overruling import overruled
+from ledger.tables.paper_head import draft_word, paper_head
+from ledger.tables.prose_lists.prose_confirming import confirmed
+from ledger.tables.scores.printed_sums import is_doubt
+from ledger.tables.table import ask_for_missing
+
+NO_DAY = "Tệp không ghi ngày. Việc này làm ngày nào? Hãy ghi ở đây, hoặc trong tên văn bản"
+_SINGLE = frozenset({"line", "day", "radio", "select"})
+_OF_CLUSTER = re.compile(r"\b(?:cum|khoi)\b")
+_RATINGS = ratings.OF_UNITS, ratings.ACT
+ISSUED = reprimands.ACT, reviews.ACT, *_RATINGS, proposals.DECISION
+"""The acts whose files are other bodies' papers; what those do not say is shown or asked."""
+
+
+class UnderstoodTable:
+    """A file with the form that it fills; without a table in it there is no form."""
+
+    ledger: Ledger
+    file: OfficeFile
+    files: list[OfficeFile]
+    """The file, and those that are read with it."""
+    holder: Form
+    """Has the signed papers that were sent beside the file."""
+
+    @cached_property
+    def sheets(self) -> Sheets:
+        """Return the sheets of all its files."""
+        return Sheets(self.file.name, ()) if self.is_typed else as_one_file(self.files)
+
+    @property
+    def lacking_columns(self) -> list[str]:
+        """Return the headings of the needed columns that the table lacks; prose has no table."""
+        if all(sheet.marks.is_prose for sheet in self.sheets.visible):
+            return []
+        return [column.called for column in self.kind.columns if column.name in self.table.missing]
+
+    @property
+    def is_typed(self) -> bool:
+        """Tell whether the table was typed from its paper."""
+        return CELLS in self.file.answers
+
+    @property
+    def headless(self) -> str:
+        """Return the regulation's id if this is a cluster's review, and that has no heads."""
+        rules = self.choices.rules
+        return rules.id if self._is_clusters_review and not rules.scoring.review else ""
+
+    @property
+    def _is_clusters_review(self) -> bool:
+        is_clusters = any(plain(head.issuer).startswith(("cum ", "khoi ")) for head in self.heads)
+        return is_clusters and self.file.act == reviews.ACT
+
+    def _is_on_organisers_form(self, issuer: str) -> bool:
+        """Tell whether a review's title names a cluster, below the organiser's letterhead."""
+        is_titled = any(_OF_CLUSTER.search(plain(head.title)) for head in self.heads)
+        own = self.choices.rules.name_of("DISTRICT"), *self.choices.bodies_of(BodyKind.DISTRICT)
+        return self.file.act == reviews.ACT and is_titled and plain(issuer) in map(plain, own)
+
+    @property
+    def _draft_word(self) -> str:
+        """Return «dự thảo» or «dự kiến» if a title or a column heading has it."""
+        parts = () if self.files[1:] else self.table.parts
+        heads = [*self.heads, *(paper_head(part.sheet, part.header) for part in parts)]
+        headings = (part.header.heading(at) for part in parts for at in part.places.values())
+        return draft_word([*(line for head in heads for line in head.lines), *headings])
+
+    def _ask_about_draft(self) -> None:
+        """Ask before a draft grants awards, agrees scores or reprimands anybody."""
+        agrees = self.form and any(name.endswith(".agreed") for name, _ in self.form.typed)
+        is_final = bool(agrees) or self.file.act in {proposals.DECISION, reprimands.ACT}
+        is_final |= bool(self.plan.changed) and self.file.act == reviews.ACT
+        if is_final and (word := self._draft_word):
+            at = FileFault(self.table.file, 0, "", "văn bản chưa ban hành thì chưa ghi vào sổ")
+            asks = f"Tệp ghi «{word}». Văn bản đã được ký, ban hành đúng như tệp này chưa?"
+            choose(self.table, at, asks, {YES: "Đã ban hành đúng như vậy"})
+
+    def _ask_without_heads(self) -> None:
+        """Ask before a cluster's points are recorded as the standing body's."""
+        if self.headless:
+            at = FileFault(self.table.file, 0, "", "quy định đã ghi không có cụm, khối trưởng")
+            asks = "Đây là văn bản của cụm, khối. Sửa quy định trước, hay vẫn ghi?"
+            choose(self.table, at, asks, {YES: "Vẫn ghi, đứng tên Thường trực Hội đồng"})
+
+    def begun(self) -> Form:
+        """Return the form that the file goes into."""
+        by, act, place = self.file.by, self.file.act, self.file.place
+        typed = proposed(self.action, Choices(self.ledger, by, self.action, place), place)
+        cut, at = self.ledger.cut(None)
+        return Form("", by, act, place, typed, 0, at.recorded_at, None, cut.position)
+
+    def read(self, answers: Answers) -> None:
+        """Read the table, and fill the form with it."""
+        ledger, file, self._preview = self.ledger, self.file, answers.preview
+        self.kind, self.action = KINDS[file.act], ACTIONS[file.act]
+        self.choices = Choices(ledger, file.by, self.action, file.place)
+        is_listed = any(sheet.marks.listed for sheet in self.sheets.visible)
+        units = self.choices.named_in_season(*self.choices.names("unit")) if is_listed else {}
+        awards = self.choices.names("award") if is_listed else {}
+        sheets, unconfirmed = confirmed(self.sheets, answers, units, awards)
+        sheets = overruled(sheets, answers)
+        self.heads = [paper_head(sheet) for sheet in sheets.visible if not self.files[1:]]
+        self.heads = list_heads(sheets) if file.act == reprimands.ACT else self.heads
+        self.before = self.begun()
+        season = ledger.state(Season, self.choices.season)
+        years = years_of(season.starts_on, season.ends_on) if "season" in file.place else ()
+        self._starts_on = season.starts_on
+        self.table: TableReading = read_sheets(
+            sheets, self.kind.columns, answers, file.meanings, years
+        )
+        self.table.faults[:0] = unconfirmed
+        is_bare = file.act == reviews.ACT and reviews.has_no_scores(sheets)
+        is_scoring = file.act in {reviews.ACT, verifications.ACT}
+        if is_bare := is_bare or (is_scoring and bool(prose_totals(self.table, self.choices))):
+            self.table.faults.clear()  # it needs no table
+        self._lacking = self.table.missing
+        self.form: FilledForm | None = None
+        self.stated = from_heads(self.heads, file.act, self.choices, names_now(ledger))
+        is_draft = file.act in _RATINGS and self._draft_word
+        said = self.stated | ({"status": "PROVISIONAL"} if is_draft else {})
+        said |= {name: value for name, value in file.answers.items() if value}
+        self.plan = plan = FilePlan(ledger, file, said)
+        if not self.kind.has_layouts:
+            ask_for_missing(self.table)
+        if self.is_typed:
+            cells = json.loads(file.answers[CELLS]) | {PAPER: file.answers[PAPER]}
+            self.form = reviews.fill(self.table, self.choices, self.before.typed, cells)
+        elif is_bare or (self.table.parts and (self.kind.has_layouts or not self.table.missing)):
+            planned = {"plan": plan} if self.kind.is_planned else {}
+            self.form = self.kind.fill(self.table, self.choices, self.before.typed, **planned)
+            self.form.read += () if self.table.faults else plan.notes  # a row may be unread yet
+            self.form.is_known &= not (plan.acts or plan.unanswered)
+            check_row_limits(self.table, self.form, self.action)
+            self.table.name_left_out()
+            ask_about_outsiders(self.table)
+            self._ask_without_heads()
+            self._ask_about_draft()
+            differing = [says for says in self.table.remarks if is_doubt(says)]
+            self.form.doubts = [*differing, *self.form.doubts]
+            self.table.remarks = [r for r in self.table.remarks if r not in differing]
+
+    @property
+    def keeping(self) -> FormField:
+        """Return the question whether the file is kept, with its answer so far."""
+        return keeping_offer(self.file.answers, self._preview)
+
+    @property
+    def plan_noted(self) -> dict[str, str]:
+        """Return the answers by which its form's recording tells an outdated plan."""
+        noted = {PLAN: plan_mark(self.plan), PLANNED_AT: str(self.before.opened)}
+        return noted if self.kind.is_planned else {}
+
+    def missed_day(self) -> date | None:
+        """Return the due day that a hint names; only a page reads all clusters' duties for it."""
+        return None
+
+    def asked(self) -> list[FormField]:
+        """Return the fields for what no table has: its paper, its day, and what else is needed."""
+        ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
+        files = uploads.listed(ledger, self.holder)
+        read, doubts = self.stated, self.doubted()
+        blanks = dict.fromkeys(doubts, "")
+        typed = dict(self.before.typed) | read | blanks | dict(self.file.answers)
+        reason = FormField("reason", "area", "Lý do thay đổi", required=True)
+        why = self.file.answers.get("reason") or form.reason
+        found = [replace(reason, value=why)] if form.reason_in else []
+        for one in drawn(
+            self.action.body, Filled([*typed.items()], None, files), choices=self.choices
+        ):
+            parts = {part.name: replace(part, seldom=False) for part in every(one.parts)}
+            if one.name in recorded_papers(act) or f"{one.name}.printed" in read:
+                label = f"{one.label}: loại, số và ngày"
+                found.append(
+                    replace(parts.pop(f"{one.name}.printed"), label=label, required=one.required)
+                )
+                found += [p for name, p in parts.items() if p.kind == "upload" or name in read]
+            elif one.name in doubts:
+                found.append(replace(one, label=f"{one.label} ({doubts[one.name]})", seldom=False))
+            elif one.name == DAY or (one.required and one.kind in _SINGLE):
+                found.append(one)
+            elif one.name in form.asks or (
+                one.name == AUTHOR and (one.name in read or not one.seldom)
+            ):
+                found.append(replace(one, seldom=False))
+        # What the clerk dropped is for all clusters, unless it names one.
+        glance = FileGlance.of(typed[GLANCE]) if GLANCE in typed else None
+        for_all = glance and not (glance.chosen or glance.head.named(self.choices.names("cluster")))
+        for name, says in form.offers.items():
+            ticked = self.file.answers.get(name, "1" if for_all and name == "all_clusters" else "")
+            found.append(FormField(name, "offer", says, value=ticked))
+        cites = form.papers or any(one.kind == "upload" for one in found)
+        cites = cites or any(act.papers and not act.has_signed_copy for act in self.plan.acts)
+        if cites and any(map(as_paper, self.files)):
+            found.append(self.keeping)
+        # Only the clerk is asked for the day: others mostly record an act on the day they do it.
+        asks = self.file.by.role is Role.STANDING_BODY and not is_dated(act, found, form.typed)
+        return [
+            replace(one, hint=f"{NO_DAY}.", required=True)
+            if one.name == DAY and asks
+            else replace(one, hint="Theo phần đầu của tệp.")
+            if one.value and read.get(one.name) == one.value
+            else one
+            for one in with_day_explained(found, act, self.missed_day())
+        ]
+
+    def doubted(self) -> dict[str, str]:
+        """Return the fields whose likely value the file speaks against, each with the reason."""
+        act, behalf, doubts = self.file.act, self.choices.behalf, dict[str, str]()
+        issuer, read = issuer_of(self.heads, names_now(self.ledger)), self.stated
+        if act in ISSUED and behalf and behalf.required and AUTHOR not in read:
+            if issuer and not (self._is_clusters_review or self._is_on_organisers_form(issuer)):
+                doubts[AUTHOR] = f"đầu tệp ghi «{issuer}»"
+            if body := self.unregistered:
+                lacks = (
+                    f"sổ chưa có {'cơ quan này' if body['name'] else BodyKind(body['kind']).viet}"
+                )
+                doubts[AUTHOR] = "; ".join(filter(None, (doubts.get(AUTHOR), lacks)))
+        if act in _RATINGS and issuer and "rated_by" not in read:
+            doubts["rated_by"] = f"«{issuer}» không phải cơ quan đảng; chỉ ghi xếp loại của Đảng"
+        if act in _RATINGS and (word := self._draft_word):
+            doubts["status"] = f"tệp ghi «{word}»"
+        return doubts
+
+    @property
+    def unregistered(self) -> dict[str, str]:
+        """Return the fields that register a file's author, if the ledger has no such body."""
+        act, choices, names = self.file.act, self.choices, names_now(self.ledger)
+        issuer, kinds = issuer_of(self.heads, names), choices.behalf.kinds if choices.behalf else ()
+        if act not in ISSUED or not kinds or AUTHOR in self.stated:
+            return {}
+        if act == reprimands.ACT and choices.behalf and not choices.behalf.required:
+            return {}  # its author only forwards the papers, and the clerk may do that too
+        if act == proposals.DECISION:
+            typed = dict(self.form.typed if self.form else ())
+            granted = (n.removesuffix("outcome") for n, v in typed.items() if v == "GRANTED")
+            grantors = {choices.rules.grantor(typed[f"{row}level"]) for row in granted}
+            kinds = tuple(BodyKind.__members__.get(one, BodyKind.OTHER) for one in sorted(grantors))
+        elif act in _RATINGS:
+            kinds = (kind,) if (kind := party_kind(issuer)) else kinds[::-1]
+        is_new_rater = act in _RATINGS and party_kind(issuer) and issuer not in names.values()
+        if not kinds or (bodies_of_kinds(self.ledger, kinds) and not is_new_rater):
+            return {}
+        is_other = issuer in names.values() or (act in _RATINGS and not party_kind(issuer))
+        name, first = "" if is_other else issuer, self._starts_on or self.choices.today
+        code = code_from_name(name or kinds[0].viet, names)
+        return {"code": code, "name": name, "kind": kinds[0].value, "from_day": first.isoformat()}
+
+    def papers(self, typed: Mapping[str, str], asked: Sequence[FormField]) -> list[SentFile]:
+        """Return for each paper of the form the file that it was read from."""
+        cited = (one.name.removesuffix(".upload") for one in asked if one.kind == "upload")
+        files = dict.fromkeys([p for p in cited if typed.get(f"{p}.printed")][:1], self.file)
+        if self.files[1:]:
+            sheets = self.form.papers.items() if self.form else ()
+            files = {
+                p: f for p, sheet in sheets for f in self.files if sheet.endswith(f" ({f.name})")
+            }
+        elif self.form:
+            files |= dict.fromkeys(self.form.papers, self.file)
+        return [*filter(None, (as_paper(file, f"{p}.upload") for p, file in files.items()))]
+
+
+def with_reason(filled: FilledForm, reason: str) -> Typed:
+    """Return the fields with the reason for what differs, beside what the file says there."""
+    values = dict(filled.typed)
+    added = {
+        name: f"{reason}. {values[name]}" if values.get(name) else reason
+        for name in filled.reason_in
+    }
+    return with_values(filled.typed, added)

@@ -1,0 +1,99 @@
+"""Keep a campaign's awards (khen thưởng chuyên đề, đột xuất) apart from those of the year.
+
+The ledger has only the year's, and a unit gets each of them once. So a campaign's decision that
+was recorded as the year's must go before the year's own can be recorded.
+"""
+
+from collections.abc import Collection
+from datetime import date, timedelta
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.season import Season
+from ledger.desk.forms.choices import Choices
+from ledger.importing.documents.filled_form import FilledForm
+from ledger.importing.documents.plan import FilePlan, Key, PlannedAct
+from ledger.importing.documents.resent.entries import PaperEntry, paper_of
+from ledger.kernel.values import viet_day
+from ledger.tables.candidates import choose
+from ledger.tables.faults import FileFault
+from ledger.tables.proposals import Proposal, ProposalList
+from ledger.tables.questions import CHOICE
+from ledger.tables.table import TableReading
+
+YEAR, CAMPAIGN = "nam", "chuyen-de"
+_OCCASIONS = {
+    YEAR: "Khen thưởng tổng kết năm: ghi vào sổ",
+    CAMPAIGN: "Khen thưởng theo đợt, chuyên đề, đột xuất: không ghi",
+}
+THIS, RECORDED = "tep", "so"
+_KEY = "khen-thuong"
+
+
+def is_early(season: Season | None, day: date | None) -> bool:
+    """Tell whether a day is too early to sum up a season; schools do that before the summer."""
+    if not (day and season and season.ends_on):
+        return False
+    return day <= season.ends_on - timedelta(days=123 if season.kind == "SCHOOL" else 92)
+
+
+def of_the_year(
+    table: TableReading, form: FilledForm, read: ProposalList, choices: Choices, early: date | None
+) -> list[Proposal]:
+    """Return the rows that are the year's awards; `early` is the paper's day, if it is that.
+
+    A paper that gives cause waits for the answer. Of one that says nothing, the answer «the
+    year's» is shown, and stands until it is changed.
+    """
+    groups: dict[tuple[str, bool], list[Proposal]] = {}
+    for one in read.proposals:
+        words, names_year = read.occasions[one]
+        cause = f"Tệp ghi «{words}». " if words else ""
+        cause = cause or (f"Văn bản đề ngày {viet_day(early)}, khi chưa hết năm. " if early else "")
+        groups.setdefault((cause, bool(cause) or not names_year), []).append(one)
+    names, kept = choices.named_in_season(*choices.names("unit")), list[Proposal]()
+    for n, ((cause, is_open), rows) in enumerate(groups.items(), 1):
+        units = ", ".join(dict.fromkeys(names[one.unit] for one in rows))
+        key, asks = f"{_KEY}-{n}" if n > 1 else _KEY, f"{cause}Đây là khen thưởng nào?"
+        answer: str | None = YEAR
+        if cause:
+            at = FileFault(table.file, 0, "", "sổ chỉ ghi khen thưởng tổng kết năm")
+            asks += f" ({units})" if len(groups) > 1 else ""
+            answer = choose(table, at, asks, _OCCASIONS, CHOICE + key)
+        elif is_open:
+            answer = form.ask(table, key, "Tệp không ghi khen về việc gì. Đây là", _OCCASIONS)
+        if answer == CAMPAIGN:
+            form.leave_out(f"khen thưởng theo đợt, chuyên đề không ghi vào sổ này: {units}")
+        kept += rows if answer == YEAR else ()
+    return kept
+
+
+def ask_which_stands(
+    table: TableReading,
+    form: FilledForm,
+    plan: FilePlan,
+    choices: Choices,
+    held: dict[PaperEntry, Collection[Key]],
+) -> None:
+    """Ask about each other decision by which the ledger has awards of the file; plan its end."""
+    names, awards = choices.named_in_season(*choices.names("unit")), choices.names("award")
+    for entry, keys in held.items():
+        paper, position = paper_of(entry.lead), entry.events[0].position
+        cited = f"«{paper.printed}»" if paper else f"sự kiện số {position}"
+        same = "; ".join(f"{awards[level]} của {names[unit]}" for unit, level in keys)
+        units = dict.fromkeys(Award.part(r.stream, "unit") for r in entry.events)
+        every = ", ".join(names.get(unit, unit) for unit in units)
+        answers = {
+            THIS: f"Tệp này: bỏ cả lần ghi trước vì ghi nhầm ({every}), rồi ghi theo tệp",
+            RECORDED: "Quyết định đã ghi: giữ như sổ, không ghi những dòng này của tệp",
+        }
+        at = FileFault(table.file, 0, "", "mỗi năm, một đơn vị chỉ được tặng mỗi mức một lần")
+        asks = f"Sổ đã ghi {same} theo {cited}. Quyết định nào là khen thưởng tổng kết năm?"
+        answer = choose(table, at, asks, answers, f"{CHOICE}quyet-dinh-{position}")
+        plan.is_unfinished |= answer != RECORDED
+        if answer == RECORDED:
+            form.leave_out(f"không ghi, vì sổ đã có theo quyết định khác là {cited}: {same}")
+        elif answer == THIS:
+            typed = [("reason", f"{cited} không phải khen thưởng tổng kết năm"), ("along", "ACT")]
+            place = {"position": str(position)}
+            plan.acts.append(PlannedAct("event.declare-error", place, typed))
+            plan.goes_on = True

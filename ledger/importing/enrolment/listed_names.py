@@ -1,0 +1,141 @@
+"""Tell apart what one cell of a list of units says: names, titles (cụm trưởng) and remarks.
+
+Commas, line breaks and brackets are also parts of names, so what is not certain is asked.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+
+from ledger.kernel import patterns as re
+from ledger.tables.faults import shown
+from ledger.tables.headings import plain
+from ledger.tables.prose_lists.prose_names import LEADING
+
+Ask = Callable[[str, Mapping[str, str]], str | None]
+"""Asks a question at a cell, and returns the answer if there is one."""
+OUT = "bo-qua"
+TITLES = {"truong": "cụm, khối trưởng", "pho": "cụm, khối phó", "thanh-vien": "thành viên"}
+
+_PLACES = (
+    "ấp|thôn|khóm|khu phố", "xã|phường|thị trấn|đặc khu", "huyện|quận|thị xã|thành phố", "tỉnh",
+)  # fmt: skip
+"""By level: «Xã Một, huyện Hai» may be one unit with its address."""
+_OFFICES = "sở|phòng|ban|văn phòng|trung tâm|chi cục|cục|hội|đài|viện|công ty|ngân hàng"
+"""Their names may have commas, as «Sở Văn hóa, Thể thao và Du lịch» has."""
+_OTHERS = "trường|tổ|trạm|ubnd|ủy ban|bệnh viện|công an|thanh tra"
+_KINDS = rf"(?:{'|'.join(_PLACES)}|{_OFFICES}|{_OTHERS})\b(?! hội| chức|,? chống)"
+_KIND = re.compile(_KINDS, re.IGNORECASE)
+_ONLY_KIND = re.compile(
+    rf"{_KINDS}(?: (?:th\w{{,2}}|mn|mầm non|(?:tiểu|trung) học|trung học \w+ \w+))?", re.IGNORECASE
+)
+"""The first line of a name that was wrapped, as in «Trường THCS / Trường Chinh»."""
+_OPENING = re.compile(
+    rf"(?:(?:bao )?gồm )?(?:có )?(?:(\d{{1,3}}) |các )(?:đơn vị|thành viên|({_KINDS}))"
+    r"(?: thành viên)?(?:,? gồm(?: có)?:?| ?:)\s*|(?:bao )?gồm(?: có)?:?\s+",
+    re.IGNORECASE,
+)
+_CLOSING = re.compile(r"\s*\((\d{1,3}) đơn vị\)\.?$")
+_BULLET = re.compile(r"^(?:[-–+•*]|\(?\d{1,2}[.)/](?!\d)|[a-zđ]\))\s*")
+_OUTSIDE_BRACKETS = r"(?![^()]*\))"
+_LINES = re.compile(rf"[;\n](?!\(\D){_OUTSIDE_BRACKETS}")
+_COMMAS = re.compile(rf",(?! ?(?i:{LEADING})(?!:)){_OUTSIDE_BRACKETS}")
+_BEFORE_KIND = re.compile(
+    r"(?:, ?|(?<!HĐND)(?<!đồng nhân dân) và )"
+    rf"(?=(?i:{_KINDS}|{LEADING}:)){_OUTSIDE_BRACKETS}"
+)
+_REMARK = re.compile(
+    rf"\s*(?:\(([^()]*)\)|\[([^][]*)\]|(\*+)$|(?:[-–,:] ?| (?=là|{LEADING}))"
+    rf"((?:(?:là|làm|đơn vị|phó) )*(?:{LEADING}|(?<=[-–,:] )(?:(?:trưởng|phó|thành viên)$"
+    r"|(?:thư ký|thường trực|nhóm trưởng|nhóm phó|mới|đã|từ ngày|sáp nhập)\b)).*)|: (.+))",
+    re.IGNORECASE,
+)
+_PERSON = re.compile(r"(?:ông|bà|đồng chí|đ/c)\b", re.IGNORECASE)
+
+
+def title_in(text: str) -> str | None:
+    """Return the key in `TITLES` that some words mean; None if they say anything else.
+
+    >>> title_in("Đơn vị Khối trưởng"), title_in("Phó trưởng cụm"), title_in("Thư ký")
+    ('truong', 'pho', None)
+    """
+    said = plain(re.sub(r"[()]", " ", text))
+    said = "-".join(re.sub(r"\b(?:cum|khoi|don vi|thi dua|lam?|cac)\b", "", said).split())
+    if said in {"truong-nam-truoc", "pho-nam-truoc", "vien"}:
+        return "thanh-vien"
+    return "pho" if said == "pho-truong" else said if said in TITLES else None
+
+
+def asked_title(text: str, ask: Ask) -> str:
+    """Return the title that a cell beside a unit gives it, or `OUT`."""
+    asks = f"Đơn vị có ghi «{text}» là gì trong cụm, khối?"
+    return title_in(text) or ask(asks, TITLES | {OUT: "không ghi đơn vị này"}) or ""
+
+
+def units_in(text: str, ask: Ask) -> list[tuple[str, str]]:
+    """Return each unit that a cell names, with its title if it has one there."""
+    units = []
+    for written in _names(text, ask):
+        before, _, after = written.partition(":")
+        title = title_in(before) if after else None
+        name, remarked = without_remarks(after.strip() if title else written, ask, TITLES)
+        candidates = {"don-vi": "tên đơn vị", OUT: "tên người, không ghi"}
+        if not _PERSON.match(name) or ask(f"«{name}» là gì?", candidates) == "don-vi":
+            units.append((name, title or remarked))
+    return units
+
+
+def without_remarks(written: str, ask: Ask, titles: Mapping[str, str]) -> tuple[str, str]:
+    """Return a name without what is no part of it, and which of the `titles` that gives it."""
+    name, title = written, ""
+    candidates = {"ten": "một phần của tên", "ghi-chu": "lời ghi chú, không ghi"}
+    candidates |= {key: f"cho biết đơn vị là {says}" for key, says in titles.items()}
+    for remark in _REMARK.finditer(written):
+        says = "".join(filter(None, remark.groups()))
+        meant = title_in(says) if titles else None
+        meant = meant or ask(f"«{says}» ghi kèm tên là gì?", candidates) or ""
+        if meant != "ten":
+            name, title = name.replace(remark[0], "", 1), meant if meant in titles else title
+    return name.strip() or written, title
+
+
+def _names(text: str, ask: Ask) -> Sequence[str]:
+    """Return the names in a cell; none while it is asked where one ends."""
+    opening, closing = _OPENING.match(text), _CLOSING.search(text)
+    count = int((opening and opening[1]) or (closing and closing[1]) or 0)
+    listed = text[opening.end() if opening else 0 : closing.start() if closing else None]
+    lines = _split(_LINES, [listed])
+    by_kind = _split(_BEFORE_KIND, lines)
+    by_comma = _split(_COMMAS, by_kind)
+    by_and = (*by_comma[:-1], *_split(re.compile(" và "), by_comma[-1:]))
+    ways = [by_kind, lines, by_comma, by_and]
+    if opening and (kind := opening[2]):
+        ways = [tuple(n if _KIND.match(n) else f"{kind.capitalize()} {n}" for n in w) for w in ways]
+    if count and len(fitting := {way for way in ways if len(way) == count}) == 1:
+        return fitting.pop()
+    kinds = [_kind(name.rpartition(": ")[2]) for name in by_kind]
+    are_alike = all(kinds) and len({*kinds}) == 1 and not any(map(_ONLY_KIND.fullmatch, by_kind))
+    are_set_apart = by_kind == lines and all(
+        _BULLET.match(line) or title_in(line.partition(":")[0])
+        for line in re.split(r"(?<!;)\n(?!\(\D)", listed)[1:]
+    )
+    has_no_more = all(
+        (kind in _OFFICES.split("|") and (" và " in name or "," not in name))
+        or not (_COMMAS.search(name) or (opening and " và " in name))
+        for kind, name in zip(kinds, by_kind, strict=True)
+    )
+    if not count and has_no_more and (are_set_apart or are_alike):
+        return ways[0]
+    ways = [*dict.fromkeys([*ways, (" ".join(listed.split()),)])]
+    candidates = {str(n): f"{len(way)} đơn vị: «{'», «'.join(way)}»" for n, way in enumerate(ways)}
+    chosen = ask(f"Ô «{shown(' '.join(text.split()))}» ghi những đơn vị nào?", candidates)
+    return ways[int(chosen)] if chosen else ()
+
+
+def _kind(name: str) -> str:
+    """Return what a name begins by calling its unit; places of one level are of one kind."""
+    kind = begins[0].lower() if (begins := _KIND.match(name)) else ""
+    return next((level for level in _PLACES if kind in level.split("|")), kind)
+
+
+def _split(between: re.Pattern[str], texts: Sequence[str]) -> tuple[str, ...]:
+    parts = (" ".join(part.split()) for text in texts for part in between.split(text))
+    return tuple(filter(None, (_BULLET.sub("", part).strip(" ,.") for part in parts)))

@@ -1,0 +1,385 @@
+"""Enrol officials (thêm người): name, role, account and invitation in one transaction.
+
+Only a new person is invited. An address that a list gives for somebody whom the ledger knows
+changes nothing, because whoever reads that mailbox could take the account over.
+"""
+
+import secrets
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from datetime import date, timedelta
+from typing import Any, NamedTuple
+
+from ledger.accounts import local_accounts, sessions
+from ledger.accounts.local_accounts import LOCAL, Invitation, is_email
+from ledger.acts.act import ACTIONS, Desk
+from ledger.acts.organising.new_codes import person_code
+from ledger.acts.policy import Scope, require
+from ledger.acts.rights import granted_role
+from ledger.aggregates.account import Accounts
+from ledger.aggregates.council import Council
+from ledger.aggregates.name_register import NameRegister
+from ledger.aggregates.role_binding import ALSO_OF_UNITS, LEADS, Held, RoleBinding
+from ledger.desk.drafts import forms
+from ledger.importing.season_files.plan import Plan
+from ledger.journal.beside.accounts import IssuerAccount
+from ledger.journal.beside.names import all_named
+from ledger.journal.journal import Act, Mandate
+from ledger.journal.statements import Write
+from ledger.kernel import patterns as re
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import Event, State
+from ledger.kernel.refusals import Faults, Invalid, Refused
+from ledger.kernel.values import line, viet_moment
+from ledger.ledger import Ledger
+from ledger.mail import letters
+from ledger.mail.letters import NewLetter
+from ledger.questions.organising.accounts import accounts_of, ever_linked
+from ledger.questions.organising.directory import (
+    councils_served,
+    names_now,
+    roles_of,
+    standing_bodies,
+)
+from ledger.questions.organising.officials import official_names
+from ledger.rulebook.binding import Binding
+from ledger.tables.candidates import NO
+from ledger.tables.headings import plain
+from ledger.text.damage import damage_typed
+from ledger.text.names import spelling
+
+NAME_LONGEST = 200
+AN_ADDRESS = "một địa chỉ thư như nguyen.van.an@don-vi.vn"
+_TITLE = re.compile(r"^(?:ong|ba|anh|chi|thay|co|d c|dc|dong chi) ")
+_PLACES = "select {0}, name from reading.{0} where name is not null order by name"
+_LETTER = """Kính gửi anh/chị {name},
+
+Anh/chị được mời vào sổ cái thi đua. Hãy mở địa chỉ sau để đặt tên đăng nhập và mật khẩu:
+
+{address}
+
+Địa chỉ dùng một lần, đến {until}. Xin đừng chuyển thư này cho người khác.
+"""
+
+
+class Newcomer(NamedTuple):
+    """Somebody who is to hold a role of a body, a council or a unit."""
+
+    name: str
+    email: str
+    body: str
+    role: Role
+
+
+class Inviting(NamedTuple):
+    """How new people are invited: `address` is the service's; without `by_mail` all get slips."""
+
+    address: str
+    by_mail: bool = False
+
+
+class Enrolled(NamedTuple):
+    """A new person with their invitation, if they got one, and the address that it was sent to."""
+
+    person: str
+    name: str
+    invitation: Invitation | None = None
+    mailed_to: str = ""
+
+
+class Placed(NamedTuple):
+    """Who a newcomer turned out to be, and what is new about them."""
+
+    person: str
+    is_new: bool
+    gets_role: bool
+    other_email: bool = False
+    """Whether the address given is not that of their account."""
+
+
+class Enrolling:
+    """Plans what an administrator records about people, beside whatever else a plan has."""
+
+    def __init__(self, ledger: Ledger, by: Actor, council: str | None = None) -> None:
+        """Read who is there. NotAllowed: the author is no administrator today."""
+        self._ledger, self._by, self._today = ledger, by, ledger.today()
+        grant = ACTIONS["role.grant"]
+        require(ledger, grant.says, grant.clause, grant.may, by, self._today, Scope())
+        self._council = council or _council_of(ledger, by)
+        self._register = NameRegister.stream_id(self._council)
+        # The register is read before the names: whoever adds a person meanwhile changes it.
+        histories = ledger.journal.histories([self._register])
+        self.plan = Plan({**histories, **ledger.journal.below(RoleBinding.stream_prefix())})
+        self._names = {person: one.name for person, one in official_names(ledger).items()}
+        self._emails = local_accounts.emails(ledger)
+        self._bare = {person: _bare(name) for person, name in self._names.items()}
+        self._new: list[str] = []
+
+    def add(
+        self, one: Newcomer, from_day: date, to_day: date | None = None, *, same: str = NO
+    ) -> Placed:
+        """Plan a role for a newcomer, unless they hold it. Refused: it cannot be given.
+
+        A namesake is the same person if they work or will work there, or have the same address.
+        `same` is one of the answers of `resembling`.
+        """
+        person = self._known(one) if same == NO else same
+        is_new = person is None
+        if person is None:
+            person = person_code()
+            self._new.append(person)
+            self._names[person], self._emails[person] = one.name, one.email
+        gets_role = not self.roles(person).holds(one.body, one.role, max(from_day, self._today))
+        if gets_role:
+            self.grant(person, Held(one.body, one.role), from_day, to_day)
+        other = one.email.casefold() not in {"", self._emails.get(person, "").casefold()}
+        return Placed(person, is_new, gets_role, other)
+
+    def _known(self, one: Newcomer) -> str | None:
+        namesakes = [p for p, name in self._names.items() if spelling(name) == spelling(one.name)]
+        for person in namesakes:
+            there = (b for b in self.roles(person).bindings if b.what.body == one.body)
+            if any(b.overlaps(self._today, None) for b in there):
+                return person
+        same = (p for p in namesakes if self._emails.get(p, "").casefold() == one.email.casefold())
+        return next(same, None) if one.email else None
+
+    def resembling(self, one: Newcomer) -> dict[str, str]:
+        """Return the answers to who a newcomer is, with their words; none if that is certain.
+
+        They are `NO`, and the recorded people who have the same address, or the same name but for
+        its marks and a title before it.
+        """
+        if self._known(one):
+            return {}
+        name, email = _bare(one.name), one.email.casefold()
+        alike = {
+            person: held[0].body
+            for person, bare in self._bare.items()
+            if bare == name or (email and self._emails.get(person, "").casefold() == email)
+            if (held := self.roles(person).held(self._today))
+        }
+        if not alike:
+            return {}
+        places = names_now(self._ledger)
+        known = {p: f"là {self._names[p]}, {places.get(body, body)}" for p, body in alike.items()}
+        return known | {NO: "là người khác, chưa có trong sổ"}
+
+    def staying(self) -> list[tuple[str, str, Held]]:
+        """Return each role that somebody with a name holds tomorrow, after their code and name."""
+        day = self._today + timedelta(days=1)
+        return [(p, n, held) for p, n in self._names.items() for held in self.roles(p).held(day)]
+
+    def roles(self, person: str) -> RoleBinding:
+        """Return a person's roles, with those that are planned."""
+        return self.plan.state(RoleBinding, RoleBinding.stream_id(person))
+
+    def has_left(self, name: str, body: str) -> bool:
+        """Tell whether somebody of this name worked at a place, and does so no more."""
+        namesakes = [p for p, known in self._names.items() if spelling(known) == spelling(name)]
+        there = [b for p in namesakes for b in self.roles(p).bindings if b.what.body == body]
+        return bool(there) and not any(b.overlaps(self._today, None) for b in there)
+
+    def grant(self, person: str, held: Held, from_day: date, to_day: date | None) -> None:
+        """Plan to give a role."""
+        granted = self.roles(person).grant(*held, from_day=from_day, to_day=to_day)
+        self.put(RoleBinding, RoleBinding.stream_id(person), granted)
+
+    def put(self, kind: type[State], stream: str, event: Event) -> None:
+        """Plan an event of today."""
+        self.plan.put(kind, stream, lambda _: event, on=self._today)
+
+    def finished(
+        self, inviting: Inviting | None
+    ) -> tuple[list[Act[Any]], list[Write], list[Enrolled]]:
+        """Return the acts, the rows that are written with them, and the new people."""
+        enrolled = [Enrolled(person, self._names[person]) for person in self._new]
+        writes = [all_named(self._council, {one.person: one.name for one in enrolled})]
+        for one in enrolled:
+            named = NameRegister(stream=self._register).name(one.person, known=False, erased=False)
+            self.put(NameRegister, self._register, named)
+        if inviting and enrolled:
+            enrolled, invited = self._invited(enrolled, inviting)
+            writes += invited
+        acts = [replace(act, by=self._by) for act in self.plan.acts()]
+        return acts, writes if enrolled else [], enrolled
+
+    def _invited(
+        self, people: Sequence[Enrolled], inviting: Inviting
+    ) -> tuple[list[Enrolled], list[Write]]:
+        accounts = [IssuerAccount.new(LOCAL, secrets.token_hex(16), one.person) for one in people]
+        for account in accounts:
+            stream = Accounts.stream_id(account.person)
+            linked = Accounts(stream=stream).link(account.mark)
+            self.put(Accounts, stream, linked)
+        invitations, writes = local_accounts.invitations_for(accounts, self._emails)
+        invited, queued = [], []
+        for one, invitation in zip(people, invitations, strict=True):
+            to = self._emails[one.person] if inviting.by_mail else ""
+            invited.append(one._replace(invitation=invitation, mailed_to=to))
+            if to:
+                address, until = inviting.address + invitation.path, viet_moment(invitation.until)
+                text = _LETTER.format(name=one.name, address=address, until=until)
+                queued.append(NewLetter(one.person, "Lời mời vào sổ cái thi đua", text))
+        return invited, [*writes, *([letters.queueing(queued)] if queued else ())]
+
+    def record(self, inviting: Inviting | None, beside: Sequence[Write] = ()) -> list[Enrolled]:
+        """Record what was planned. Conflict: roles or names changed meanwhile."""
+        acts, writes, enrolled = self.finished(inviting)
+        first = not ever_linked(self._ledger)
+        Desk(self._ledger, Mandate(by=self._by, on=self._today), Scope()).record(
+            acts,
+            relies_on={stream: len(history) for stream, history in self.plan.histories.items()},
+            beside=[*writes, *beside],
+        )
+        if first:
+            end_sessions_if_invited(self._ledger, enrolled)
+        return enrolled
+
+
+def _bare(name: str) -> str:
+    """Return a name without its marks and the title before it.
+
+    >>> _bare("Đ/c Lê Thị Hòa"), _bare("Bà Lê Thị Hoa")
+    ('le thi hoa', 'le thi hoa')
+    """
+    return _TITLE.sub("", plain(name))
+
+
+def end_sessions_if_invited(ledger: Ledger, enrolled: Sequence[Enrolled]) -> None:
+    """End all sessions after a ledger's first invitation, as `local_accounts.invite` does."""
+    if any(one.invitation for one in enrolled):
+        sessions.end_all(ledger)
+
+
+def _council_of(ledger: Ledger, by: Actor) -> str:
+    """Return the council whose register keeps the names that an administrator enters."""
+    today = ledger.today()
+    served = councils_served(ledger, by.body, today, standing_bodies(ledger, today))
+    councils = served or [
+        s.partition("/")[2] for s in ledger.journal.streams(Council.stream_prefix())
+    ]
+    if not councils:
+        raise Refused("sổ chưa có Hội đồng nào để giữ tên người")
+    return councils[0]
+
+
+def places_for(ledger: Ledger) -> dict[str, dict[str, str]]:
+    """Return the names of the bodies, councils and units at which roles are held, by kind."""
+    with ledger.reading() as connection:
+        return {
+            kind: dict(connection.execute(_PLACES.format(kind)).fetchall())
+            for kind in ("body", "council", "unit")
+        }
+
+
+def enrol(
+    ledger: Ledger,
+    newcomers: Sequence[Newcomer],
+    *,
+    by: Actor,
+    from_day: date,
+    inviting: Inviting | None,
+    same: Sequence[str] | None = None,
+) -> tuple[list[Placed], list[Enrolled]]:
+    """Give each newcomer their role, and invite those who are new; all or none.
+
+    With `same`, each newcomer who resembles somebody needs an answer there.
+    NotAllowed: only an administrator may. Refused: with every fault, at the row's index and field.
+    """
+    enrolling, faults, places = Enrolling(ledger, by), Faults(), places_for(ledger)
+    placed = []
+    for n, given in enumerate(newcomers):
+        with faults.at(n):
+            one = _checked(given, places)
+            answers = enrolling.resembling(one) if same else {}
+            answer = same[n] if same and answers else NO
+            if answers and answer not in answers:
+                raise Refused("có thể là người đã có trong sổ; hãy chọn", field="same")
+            placed.append(enrolling.add(one, from_day, same=answer))
+    faults.refuse()
+    return placed, enrolling.record(inviting)
+
+
+def checked_name(faults: Faults, typed: str, field: str) -> str:
+    """Return a typed name as it is stored; if it cannot be one, add the fault at its field."""
+    try:
+        name = line(" ".join(typed.split()))
+    except Invalid as invalid:
+        faults.check(sound=False, says=invalid.says, field=field)
+        return ""
+    faults.check(len(name) <= NAME_LONGEST, f"dài quá {NAME_LONGEST} ký tự", field=field)
+    if damage := damage_typed(name):
+        faults.check(sound=False, says=f"tên {damage}", field=field)
+    return name
+
+
+def _checked(one: Newcomer, places: dict[str, dict[str, str]]) -> Newcomer:
+    """Return a newcomer with the name as it is stored. Refused: with all that is wrong."""
+    faults = Faults()
+    name = checked_name(faults, one.name, "name")
+    faults.check(not one.email or is_email(one.email), f"cần {AN_ADDRESS}", field="email")
+    offices = ("body", "council", *(["unit"] if one.role in ALSO_OF_UNITS else []))
+    kinds = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}.get(one.role, offices)
+    what = {Role.MEMBER: "một đơn vị", Role.COUNCIL: "một Hội đồng"}.get(one.role, "một cơ quan")
+    there = any(one.body in places[kind] for kind in kinds)
+    faults.check(there, f"cần chọn {what} cho vai trò {one.role.viet}", field="body")
+    faults.check(one.role not in LEADS, "vai trò này theo phân công của đơn vị", field="role")
+    faults.refuse()
+    return one._replace(name=name)
+
+
+def to_hand_over(ledger: Ledger, person: str) -> list[Binding[Held]]:
+    """Return the roles that a person holds today and would still hold tomorrow."""
+    today = ledger.today()
+    return [b for b in roles_of(ledger, person).bindings if b.covers(today) and b.to_day != today]
+
+
+def hand_over(
+    ledger: Ledger,
+    person: str,
+    roles: Collection[Held],
+    *,
+    by: Actor,
+    successor: str = "",
+    name: str = "",
+    email: str = "",
+    inviting: Inviting | None = None,
+) -> tuple[str, list[Enrolled]]:
+    """End roles after today, and give them to a successor from today, with the drafts.
+
+    The successor is a person of the ledger, or else a newcomer with a name; their code is returned.
+    Today belongs to both, since the predecessor may have recorded something today.
+    NotAllowed: only an administrator may. Refused: nothing was changed.
+    """
+    enrolling, today, faults = Enrolling(ledger, by), ledger.today(), Faults()
+    terms = [term for term in to_hand_over(ledger, person) if term.what in roles]
+    faults.check(terms, "cần chọn ít nhất một vai trò mà người này còn giữ", field="roles")
+    if successor:
+        faults.check(enrolling.roles(successor).version, "không có người này", field="successor")
+        faults.check(not name.strip(), "chỉ ghi khi người nhận chưa có trong sổ", field="name")
+    elif terms:
+        with faults.at():
+            newcomer = _checked(Newcomer(name, email, *terms[0].what), places_for(ledger))
+            successor = enrolling.add(newcomer, today, terms[0].to_day).person
+    faults.check(successor != person, "người nhận phải là người khác", field="successor")
+    faults.refuse()
+    is_new = RoleBinding.stream_id(successor) not in enrolling.plan.histories
+    faults.check(
+        all(term.what.role is not Role.ADMIN for term in terms)
+        or not accounts_of(ledger, person)
+        or (inviting if is_new else accounts_of(ledger, successor)),
+        "người nhận việc quản trị phải có tài khoản đăng nhập hoặc được mời",
+        field="successor",
+    )
+    faults.refuse()
+    for term in terms:
+        own = enrolling.roles(successor).bindings.clash(term.what, today, today)
+        if own is None or (own.to_day or date.max) < (term.to_day or date.max):
+            enrolling.grant(successor, term.what, today, term.to_day)
+        ended = enrolling.roles(person).end(*term.what, to_day=today, reason="Bàn giao công việc")
+        enrolling.put(RoleBinding, RoleBinding.stream_id(person), ended)
+    hats = [
+        (t.what.body, role) for t in terms for role in Role if granted_role(role) is t.what.role
+    ]
+    return successor, enrolling.record(inviting, [forms.passing_on(person, successor, hats)])

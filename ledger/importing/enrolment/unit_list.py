@@ -1,0 +1,484 @@
+"""The list of units (danh sách đơn vị) as offices keep it: one row a unit, or a cluster.
+
+The cluster stands in a column, perhaps merged or written only once, or in a row of its own above
+its units. «Khối trưởng» stands in a column, among the notes, or beside the name; or heads and
+deputies have columns of their own.
+"""
+
+import unicodedata
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from ledger.accounts.local_accounts import is_email
+from ledger.exports.workbooks.sheet import Tab, TabColumn, workbook
+from ledger.importing.enrolment.listed_names import (
+    OUT,
+    TITLES,
+    Ask,
+    asked_title,
+    title_in,
+    units_in,
+    without_remarks,
+)
+from ledger.importing.enrolment.officials import AN_ADDRESS, NAME_LONGEST
+from ledger.kernel import patterns as re
+from ledger.tables.answers import Answers
+from ledger.tables.candidates import (
+    NO,
+    YES,
+    at_header,
+    choose,
+    column_of,
+    with_named_column,
+)
+from ledger.tables.cells import BadCell, a_text, words
+from ledger.tables.faults import shown
+from ledger.tables.file_table import (
+    Column,
+    FileTable,
+    Layout,
+    TablePart,
+    fault_at,
+    spare,
+    unreadable_table,
+)
+from ledger.tables.files.opening import open_sheets
+from ledger.tables.files.sheets import Cell, Sheet, SheetRow
+from ledger.tables.headings import (
+    Header,
+    is_foot,
+    is_total,
+    number_and_words,
+    numbered,
+    plain,
+)
+from ledger.tables.left_out import around_left_out, row_words, rows_left_out, with_unread_asked
+from ledger.tables.overruling import overruled
+from ledger.tables.prose_lists.prose_confirming import confirmed
+from ledger.tables.prose_lists.prose_names import LEADING
+from ledger.tables.shorthand import is_none
+from ledger.tables.table import SheetLayout, TableReading, cell_at, find_table, split_by_comma
+from ledger.text.names import spelling
+from ledger.text.unreadable import UnreadableFile
+
+_LEADS = re.compile(LEADING, re.IGNORECASE)
+_NAMED_LEAD = re.compile(
+    rf"[-–,;( ]*({LEADING}) ?: ?(.+?)(?:\)?$|(?=[-–,; ]+{LEADING}))", re.IGNORECASE
+)
+_LEAD_CODES = {"truong": "HEAD", "pho": "DEPUTY"}
+_OWN_COLUMNS = {"head": "truong", "deputy": "pho"}
+_TICKS = {"x", "v", "1", "có", "✓", "✔", "√"}
+_A_TITLE = re.compile(
+    r"(?:[IVX]+[.)/] |(?i:nhóm|các|khu vực|ghi chú|lưu ý|danh sách)\b)[^:]*|.*:|\(.*\)"
+)
+_A_REMARK = re.compile(
+    r"\W*(?:ghi chú|lưu ý|tổng (?:số|cộng)|danh sách (?:này |trên )?(?:có|gồm))\b", re.IGNORECASE
+)
+_SIGNS = re.compile(
+    r"(?:tm|kt|tl) .*|da ky|(?:pho )?(?:truong (?:phong|ban)|chanh van phong|giam doc|hieu truong"
+    r"|chu tich|bi thu|nguoi lap(?: bieu| danh sach)?)(?: da ky.*)?"
+)
+"""A cell of the signatures, without accents."""
+_PARTY = re.compile(r"(?:chi|đảng) bộ ", re.IGNORECASE)
+_GROUP = re.compile(r"(?:(?:[IVX]+|[A-Z]|\d+)\s*[.)/-]\s*)?((?i:cụm|khối)\b.*)")
+_COUNT = re.compile(r"\s*[(,:–-]?\s*(?:gồm )?\d+(?:/\d+)? đơn vị\)?$", re.IGNORECASE)
+_NUMBER = re.compile(r"\d+(?:[.,]\d+)*\.?")
+_MOST_ROWS = 1_000
+"""Each name is compared with all that the ledger has."""
+_OTHER_ROWS = 500
+"""Room for titles, rows of clusters, signatures and other sheets."""
+_NO_CLUSTER = (
+    "tên cụm, khối ở cột «Cụm, khối», hoặc ở một dòng riêng phía trên các đơn vị; nếu đó là tên "
+    "bảng, hãy chọn «Nhóm» ở đầu dòng ấy"
+)
+
+
+def _one_line(cell: Cell) -> str:
+    return unicodedata.normalize("NFC", " ".join(words(cell).split()))
+
+
+def _a_name(cell: Cell, answers: Answers) -> str:
+    name = _one_line(a_text(cell, answers))
+    if len(name) > NAME_LONGEST or not any(map(str.isalnum, name)):
+        raise BadCell("không phải là một tên", f"tên dài không quá {NAME_LONGEST} ký tự")
+    return name
+
+
+def _a_lead(cell: Cell, _: Answers) -> str | None:
+    return _LEAD_CODES.get(words(cell))
+
+
+def _an_email(cell: Cell, _: Answers) -> str:
+    if not is_email(address := words(cell).removeprefix("mailto:")):
+        raise BadCell("không phải là một địa chỉ thư", AN_ADDRESS)
+    return address
+
+
+UNIT_LIST = Layout(
+    "danh-sach-don-vi.xlsx",
+    (
+        spare("number", a_text, "STT", "TT", "Số TT", "Số thứ tự"),
+        Column(
+            "unit",
+            _a_name,
+            headings=(
+                "Tên đơn vị", "Đơn vị", "Tên cơ quan, đơn vị", "Cơ quan, đơn vị", "Tên tập thể",
+                "Đơn vị thành viên", "Tên xã, phường", "Tên phường, xã", "Tên quận, huyện",
+                "Tên trường", "Tên cơ quan", "Thành viên", "Tên", "Các đơn vị thành viên",
+                "Các đơn vị", "Các thành viên", "Danh sách đơn vị",
+            ),
+        ),
+        spare(
+            "cluster", _a_name, "Cụm, khối", "Cụm, khối thi đua", "Cụm thi đua", "Khối thi đua",
+            "Khối, cụm", "Tên cụm, khối", "Thuộc cụm, khối", "Cụm", "Khối", "Tên cụm", "Tên khối",
+        ),
+        spare(
+            "lead", _a_lead, "Trưởng, phó", "Cụm trưởng, cụm phó", "Khối trưởng, khối phó",
+            "Trưởng hoặc phó", "Vai trò", "Vai trò trong cụm", "Vai trò trong khối",
+        ),
+        spare(
+            "person", _a_name, "Người liên hệ", "Cán bộ phụ trách", "Người phụ trách", "Đầu mối",
+            "Cán bộ đầu mối", "Đầu mối liên hệ", "Cán bộ thi đua", "Họ và tên", "Họ tên",
+            personal=True,
+        ),
+        spare(
+            "email", _an_email, "Thư điện tử", "Email", "E-mail", "Địa chỉ email", "Địa chỉ thư",
+            "Địa chỉ thư điện tử", "Hộp thư", personal=True,
+        ),
+        spare("party", _a_name, "Tổ chức đảng", "Chi bộ", "Chi bộ, đảng bộ", "Đảng bộ, chi bộ"),
+        spare(
+            "head", _a_name, "Cụm trưởng", "Khối trưởng", "Trưởng cụm", "Trưởng khối",
+            "Cụm, khối trưởng", "Đơn vị cụm trưởng", "Đơn vị khối trưởng", "Đơn vị trưởng",
+        ),
+        spare(
+            "deputy", _a_name, "Cụm phó", "Khối phó", "Phó cụm", "Phó khối", "Cụm, khối phó",
+            "Đơn vị cụm phó", "Đơn vị khối phó", "Đơn vị phó", "Phó trưởng cụm", "Phó trưởng khối",
+        ),
+        spare("note", a_text, "Ghi chú"),
+    ),
+)  # fmt: skip
+_READ = UNIT_LIST.columns[1:-3]
+_CONTACT = ("person", "email", "party")
+
+
+def read_unit_list(
+    file: str, raw: bytes, answers: Answers, units: Mapping[str, str] = {}
+) -> FileTable:
+    """Return the units in a file, each with its cluster; the errors are in `faults`.
+
+    A list in prose is checked against the ledger's `units`, and confirmed on the preview.
+    """
+    try:
+        sheets = open_sheets(file, raw, most_rows=_MOST_ROWS + _OTHER_ROWS)
+    except UnreadableFile as unreadable:
+        return unreadable_table(UNIT_LIST, file, unreadable)
+    sheets, unconfirmed = confirmed(sheets, answers, units)
+    sheets = overruled(sheets, answers)
+    columns = (c._replace(asked=c.name not in {"number", "note"}) for c in UNIT_LIST.columns)
+    table = find_table(Layout(UNIT_LIST.file, tuple(columns)), sheets, answers, read=_read)
+    if unconfirmed:
+        table.faults[:0] = unconfirmed
+    elif not table.readable and not table.questions:
+        says, accepts = "không thấy bảng đơn vị", "bảng có hai cột «Tên đơn vị» và «Cụm, khối»"
+        table.faults[-1] = table.faults[-1]._replace(says=says, accepts=accepts)
+    elif not table.rows and not table.faults:
+        table.faults.append(fault_at(file, TablePart(), 0, "", "bảng chưa có đơn vị nào"))
+    elif len(table.rows) > _MOST_ROWS:
+        most = f"tối đa {_MOST_ROWS:,} dòng mỗi lần gửi".replace(",", ".")
+        return unreadable_table(UNIT_LIST, file, UnreadableFile("có quá nhiều dòng", most))
+    return table
+
+
+def _read(reading: TableReading, sheet: Sheet, header: Header) -> None:
+    headings = {column.name: column.headings[0] for column in _READ}
+    if "cluster" not in header.places and not _has_group_rows(sheet, header):
+        before = len(reading.faults)
+        header = with_named_column(reading, sheet, header, "cluster", headings["cluster"])
+        if len(reading.faults) > before:
+            reading.whole = False
+            return
+    header = _with_telling_columns(reading, sheet, header, headings)
+    header = with_unread_asked(reading, sheet, header)
+    headings |= {name: header.headings[at] for name, at in header.places.items()}
+    part = TablePart(sheet.name, header.places, headings)
+    for unread in around_left_out(sheet, header):
+        reading.remark(unread)
+    _Listing(reading, sheet, header, part).read()
+
+
+@dataclass
+class _Listing:
+    """Reads the rows of one sheet from top to bottom."""
+
+    reading: TableReading
+    sheet: Sheet
+    header: Header
+    part: TablePart
+    cluster: str = ""
+    signed: bool = False
+    ruled_out: tuple[SheetRow, str] | None = None
+    """A row that was taken out, and its cluster; that is read only if a later row needs it."""
+
+    def read(self) -> None:
+        sheet, header = self.sheet, self.header
+        rows = sheet.rows[header.last + 1 :]
+        has_numbers = any(_is_counted(cell_at(row, header.places.get("number"))) for row in rows)
+        for row in sheet.rows[: header.first]:
+            if sheet.grid.ruled_rows.get(row.number) == "group":
+                self._title_row(row)
+        every = sorted([*sheet.rows, *self._ruled_out()], key=lambda row: row.number)
+        for met in self.reading.walk(SheetLayout.of(replace(sheet, rows=every), header), sums=True):
+            row, ruled = SheetRow(met.number, met.cells), met.ruled
+            cells = _cells(row, header)
+            role = ruled or self._role(row, cells, has_numbers=has_numbers)
+            if role == "out" and ruled and cells["cluster"]:
+                self.ruled_out = row, cells["cluster"]
+            elif role == "group" or (role == "heading" and _names_a_cluster(cells)):
+                self._group_row(row, cells)
+            elif role == "line":
+                self._line(row, cells)
+            elif not ruled:
+                self.reading.leave_out(met, "không phải là dòng của một đơn vị")
+                is_alone = plain(cell_at(row, 0)) == plain(row_words(row)) != ""
+                if is_alone and not any(cells.values()) and "cluster" not in header.places:
+                    self.cluster = ""  # a title in an unread column may begin another cluster
+        self.reading.name_left_out()
+
+    def _ruled_out(self) -> list[SheetRow]:
+        """Return the rows that a person has taken out; they may still name the next cluster."""
+        preview, sheet = self.reading.answers.preview, self.sheet
+        return [
+            row
+            for row in (preview.sheets[self.reading.file, sheet.name].rows if preview else ())
+            if sheet.grid.ruled_rows.get(row.number) in {"out", "heading"}
+            and row.number > sheet.rows[self.header.last].number
+            and row.cells
+            and not (self.header.again(row.cells) or split_by_comma(sheet, self.header, row))
+        ]
+
+    def _role(self, row: SheetRow, cells: Mapping[str, str], *, has_numbers: bool) -> str:
+        """Return what a row is; one that may be a title or a remark is asked about."""
+        if _names_a_cluster(cells):
+            return "group"
+        text, own, is_counted = (
+            cells["unit"] or cells["number"],
+            cells["cluster"],
+            _is_counted(cells["number"]),
+        )
+        is_filled = any(cells[name] for name in cells.keys() - {"number", "note"})
+        if any(is_total(one) or _A_REMARK.match(one) for one in (text, own, cells["number"])):
+            return "out"
+        said = [*filter(None, map(plain, row.cells or ()))]
+        self.signed = self.signed or (bool(said) and all(map(_SIGNS.fullmatch, said)))
+        is_below = is_foot([cells["number"]]) or (self.signed and has_numbers)
+        if is_counted or (own and cells["unit"] and not is_below):
+            return "line" if is_filled else "out"
+        self.signed = self.signed or is_foot(row.cells or ())
+        if self.signed or not (is_filled or plain(text)):
+            return "out"
+        if not text or (cells["unit"] and not has_numbers and not _A_TITLE.fullmatch(text)):
+            return "line"
+        candidates = {
+            "group": "tên cụm, khối của các đơn vị ở dưới",
+            "line": "đơn vị",
+            "out": "lời ghi chú, không ghi",
+        }
+        role = self._ask(row, "unit")(f"Dòng {row.number} «{shown(text)}» là gì?", candidates)
+        if role is None:
+            self.cluster = self.cluster or text  # the rows below need no errors of their own
+        return role or "out"
+
+    def _group_row(self, row: SheetRow, cells: dict[str, str]) -> None:
+        column = next((name for name in ("cluster", "unit") if cells[name]), "number")
+        if cells[column]:
+            self.signed = False
+            self._begin_cluster(row, column, number_and_words("", cells[column])[1])
+            self._add(row, cells, self._leaders(row, cells, column))
+            self.sheet.grid.took(row.number, "group", self.cluster)
+        else:
+            self._title_row(row)
+
+    def _title_row(self, row: SheetRow) -> None:
+        """Begin a cluster with the words of a row that does not follow the table's columns."""
+        self.ruled_out = None
+        title = number_and_words("", _one_line(row_words(row)))[1]
+        self.cluster = without_remarks(_COUNT.sub("", title), self._ask(row, ""), {})[0]
+        self.sheet.grid.took(row.number, "group", self.cluster)
+
+    def _begin_cluster(self, row: SheetRow, column: str, written: str) -> None:
+        self.ruled_out = None
+        name = _cluster(_NAMED_LEAD.sub("", written), self.part.headings["cluster"])
+        self.cluster = without_remarks(name, self._ask(row, column), {})[0]
+
+    def _line(self, row: SheetRow, cells: dict[str, str]) -> None:
+        if self.ruled_out and not cells["cluster"]:
+            self._begin_cluster(self.ruled_out[0], "cluster", self.ruled_out[1])
+        if cells["cluster"]:
+            self._begin_cluster(row, "cluster", cells["cluster"])
+        elif not self.cluster:
+            self._fault(row, "unit", "chưa rõ thuộc cụm, khối nào", cells["unit"], _NO_CLUSTER)
+        elif "cluster" in self.part.places:
+            self.reading.remark("đơn vị để trống ô cụm, khối được xếp vào cụm, khối ở dòng trên")
+        titles = [title for column, title in _OWN_COLUMNS.items() if _is_tick(cells[column])]
+        for column in ("lead", "note"):
+            said = _NAMED_LEAD.sub("", cells[column])
+            if not is_none(said) and (column == "lead" or any(map(str.isalpha, said))):
+                titles.append(asked_title(said, self._ask(row, column)))
+        if OUT in titles:
+            self.reading.remarks += rows_left_out(self.sheet, [row], "đã chọn không ghi")
+            return
+        column = "unit" if cells["unit"] or _is_counted(cells["number"]) else "number"
+        units = self._leaders(row, cells, "cluster")
+        if not units and not any(map(str.isalnum, cells[column])):
+            units.append(("unit", cells["unit"], ""))  # the column's reader names the error
+        for name, own in self._units(row, column):
+            units += [(column, name, title) for title in (own, *titles)]
+        self.sheet.grid.records(row.number, self.part.places.get("cluster"), self.cluster)
+        self._add(row, cells, units)
+        self.sheet.grid.took(row.number, "line", "" if cells["cluster"] else self.cluster)
+
+    def _leaders(
+        self, row: SheetRow, cells: Mapping[str, str], cluster_at: str
+    ) -> list[tuple[str, str, str]]:
+        """Return column, name and title of those in their own columns, or after «Cụm trưởng:»."""
+        return [
+            (column, name, title)
+            for column, title in _OWN_COLUMNS.items()
+            if not _is_tick(cells[column]) and not is_none(cells[column])
+            for name, _ in self._units(row, column)
+        ] + [
+            (column, name, title_in(title) or "")
+            for column in (cluster_at, "lead", "note")
+            for title, names in _NAMED_LEAD.findall(cells[column])
+            for name, _ in units_in(names, self._ask(row, column))
+        ]
+
+    def _units(self, row: SheetRow, column: str) -> list[tuple[str, str]]:
+        try:
+            text = a_text(cell_at(row, self.part.places.get(column)))
+        except BadCell as bad:
+            self._fault(row, column, bad.says, None, bad.accepts)
+            return []
+        lines = filter(None, map(_one_line, text.splitlines()))
+        return units_in("\n".join(lines), self._ask(row, column))
+
+    def _add(
+        self, row: SheetRow, cells: dict[str, str], units: Sequence[tuple[str, str, str]]
+    ) -> None:
+        """Add each unit of a row once, and note beside its cell what is recorded."""
+        named = {spelling(name): (column, name) for column, name, _ in units}
+        owners = {name for column, name in named.values() if column == "unit"}
+        if named and len(owners) != 1 and (contact := next(filter(cells.get, _CONTACT), "")):
+            names = {str(n): name for n, (_, name) in enumerate(named.values())}
+            asks = f"«{shown(cells[contact])}» là của đơn vị nào?"
+            chosen = self._ask(row, contact)(asks, names | {YES: "tất cả", NO: "không ghi"})
+            owners = {name for key, name in names.items() if chosen in {key, YES}}
+        recorded: dict[str, list[str]] = {}
+        for spelt, (column, name) in named.items():
+            leads = {
+                lead for _, one, lead in units if lead in _LEAD_CODES and spelling(one) == spelt
+            }
+            if len(leads) > 1:
+                self._fault(row, column, "được ghi vừa là trưởng, vừa là phó", name)
+            lead = max(leads, default="")
+            own = {"unit": name, "cluster": self.cluster, "lead": lead}
+            own = cells | own if name in owners else own
+            part = replace(self.part, places={**self.part.places, "unit": self.part.places[column]})
+            self.reading.taken.append(
+                self.reading.row(row.number, [(c, own.get(c.name, "")) for c in _READ], part)
+            )
+            recorded.setdefault(column, []).append(f"{name} ({TITLES[lead]})" if lead else name)
+        for column, listed in recorded.items():
+            self.sheet.grid.records(row.number, self.part.places[column], "; ".join(listed))
+
+    def _ask(self, row: SheetRow, column: str) -> Ask:
+        at = fault_at(self.reading.file, self.part, row.number, column, "chưa rõ cách đọc")
+        found = _one_line(cell_at(row, self.part.places.get(column))) or None
+        return partial(choose, self.reading, at._replace(found=found))
+
+    def _fault(
+        self,
+        row: SheetRow,
+        column: str,
+        says: str,
+        found: str | None = None,
+        accepts: str | None = None,
+    ) -> None:
+        self.reading.add(
+            fault_at(self.reading.file, self.part, row.number, column, says, found, accepts)
+        )
+
+
+def _cells(row: SheetRow, header: Header) -> dict[str, str]:
+    cells = {c.name: _one_line(cell_at(row, header.places.get(c.name))) for c in UNIT_LIST.columns}
+    return cells | {name: "" for name in _CONTACT if is_none(cells[name])}
+
+
+def _has_group_rows(sheet: Sheet, header: Header) -> bool:
+    named = (_names_a_cluster(_cells(row, header)) for row in sheet.rows[header.last + 1 :])
+    return "group" in sheet.grid.ruled_rows.values() or any(named)
+
+
+def _is_counted(cell: Cell) -> bool:
+    return _NUMBER.fullmatch(numbered(cell)) is not None
+
+
+def _is_tick(text: str) -> bool:
+    return text.lower() in _TICKS or title_in(text) in _LEAD_CODES
+
+
+def _with_telling_columns(
+    reading: TableReading, sheet: Sheet, header: Header, called: Mapping[str, str]
+) -> Header:
+    """Return the header with columns whose cells, not headings, say what they are, if confirmed."""
+    for name, tells in (("lead", _LEADS.fullmatch), ("email", is_email), ("party", _PARTY.match)):
+        for at in range(len(header.headings)):
+            if name in header.places or at in header.places.values():
+                continue
+            if any(tells(_one_line(cell)) for cell in column_of(sheet, header, at)):
+                fault = at_header(reading, sheet, header, at, f"có thể là cột «{called[name]}»")
+                asks = f"Đọc {header.label(at)} là «{called[name]}»?"
+                if choose(reading, fault, asks, {YES: "có", NO: "không, bỏ qua cột này"}) == YES:
+                    header = header.with_place(name, at)
+                header = header._replace(declined=header.declined | {at})  # It is asked only once.
+    for at, heading in enumerate(header.headings):
+        is_title = re.search(r"(?<!thủ )(?<!hiệu )\b(?:trưởng|phó)\b", _one_line(heading).lower())
+        if is_title and at not in header.places.values() and any(column_of(sheet, header, at)):
+            free = {c: TITLES[title] for c, title in _OWN_COLUMNS.items() if c not in header.places}
+            fault = at_header(reading, sheet, header, at, "có thể ghi đơn vị trưởng, phó")
+            asks = f"Các ô ở {header.label(at)} ghi đơn vị nào?"
+            if (chosen := choose(reading, fault, asks, free | {NO: "bỏ qua cột này"}) or NO) != NO:
+                header = header.with_place(chosen, at)
+            header = header._replace(declined=header.declined | {at})
+    if "email" in header.places and "person" not in header.places:
+        return with_named_column(reading, sheet, header, "person", called["person"])
+    return header
+
+
+def _names_a_cluster(cells: Mapping[str, str]) -> bool:
+    """Tell whether a row is a cluster's own, as «I. Cụm thi đua 1» is."""
+    texts = {cells[column.name] for column in _READ} - {""}
+    if len(texts) > 1 or not (group := _GROUP.fullmatch(texts.pop() if texts else cells["number"])):
+        return False
+    is_unit = _is_counted(cells["number"]) and "thi dua" not in plain(group[1])
+    return not is_unit and not _LEADS.match(group[1])
+
+
+def _cluster(written: str, heading: str) -> str:
+    """Return a cluster's name without the number of its units; a bare number gets its word.
+
+    >>> _cluster("Cụm 1 (5 đơn vị)", "Cụm"), _cluster("2", "Khối thi đua")
+    ('Cụm 1', 'Khối thi đua số 2')
+    """
+    if re.fullmatch(r"\d+|[IVX]+", written):
+        return f"{'Khối' if plain(heading).startswith('khoi') else 'Cụm'} thi đua số {written}"
+    return _COUNT.sub("", written)
+
+
+def unit_list_template(rows: Iterable[Sequence[str]] = ()) -> bytes:
+    """Return a workbook to fill in; rows have the unit, its cluster and what it leads."""
+    widths = (40, 30, 14, 26, 32, 34)
+    columns = [TabColumn(c.headings[0], width) for c, width in zip(_READ, widths, strict=True)]
+    filled = [[*row, *[None] * (len(columns) - len(row))] for row in rows]
+    return workbook([Tab("Đơn vị", columns, filled)])

@@ -1,0 +1,373 @@
+"""Bring the ledger into line with a folder's rows: record, correct and void as little as needed.
+
+However the folder came to its last state, the results must be those of loading that state into an
+empty ledger. `ledger.importing.matching` decides what each row is; this module acts on that.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from difflib import get_close_matches
+from functools import partial
+from typing import Literal
+
+from pydantic import ValidationError
+
+from ledger.acts.series import ActSeries
+from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.english.faults import in_english
+from ledger.english.phrases import phrase
+from ledger.importing.flat_files.facts import FILES, Fact, RecordedFact, RecordedFacts, Row
+from ledger.importing.flat_files.ordering import in_order
+from ledger.importing.flat_files.rewinding import Rewinding
+from ledger.importing.flat_files.row_acts import RowActs
+from ledger.importing.flat_files.row_matching import RowMatching
+from ledger.importing.flat_files.tables import ADJUSTMENTS, AWARDS, RATINGS, REPRIMANDS, WITHDRAWALS
+from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import both
+from ledger.kernel.chosen_language import as_recorded
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.json_input import fault_of
+from ledger.kernel.refusals import Fault, LedgerError, Refused
+from ledger.tables.answers import Answers
+from ledger.tables.faults import FileFault
+from ledger.tables.file_table import FileTable
+
+Outcome = Literal["new", "corrected", "equal", "voided", "unchecked", "faulty"]
+_COLUMNS = {
+    "points": "to_points", "amount": "to_points", "seen": "from_points", "units": "unit",
+    "documents": "document", "source": "document", "printed": "document", "outcome": "status",
+    "batch": "reprimand", "reprimands": "reprimand", "level": "party_rating",
+    "other_matter": "reprimand",
+}  # fmt: skip
+"""The columns for those fields of the acts that have another name."""
+_OF_THE_ROW_ALONE = {"unknown", "invalid", "out-of-range", "wrong-day"}
+"""The codes of faults that mending an earlier row would not remove."""
+_MOST_ACCEPTED = 12
+_LATE = phrase("Ghi lại cho đúng thứ tự, sau văn bản ghi muộn")
+
+
+class RowComparison:
+    """What becomes of each row. The acts are added to `series`.
+
+    Attributes:
+        faults: Why the folder cannot be loaded.
+        warnings: What a person should know about single rows.
+    """
+
+    def __init__(
+        self,
+        series: ActSeries,
+        season: str,
+        rows: Sequence[Row],
+        by: Actor,
+        answers: Answers,
+        correcting: str | None,
+    ) -> None:
+        self._series, self._answers, self._correcting = series, answers, correcting
+        ledger = series.ledger
+        self.acts = RowActs(ledger, season, by, correcting, rows)
+        self.entries = RecordedFacts(ledger, season)
+        self._rewinding = Rewinding(ledger, self.acts, self.entries)
+        self._rows = [stated for row in rows for stated in row.with_withdrawal()]
+        self._doubtful: list[Fact] = [row for row in self._rows if not row.source.sound]
+        self._outcomes: dict[Fact, Outcome] = dict.fromkeys(self._doubtful, "faulty")
+        self._turns = dict[object, int]()
+        """By the key of each row, its place in the order of recording."""
+        self._letters = defaultdict[object, list[Row]](list)
+        """The rows of reprimands, by their document."""
+        self.faults, self.warnings = list[FileFault](), list[FileFault]()
+
+    def run(self, tables: Sequence[FileTable]) -> None:
+        """Void the facts that are gone, correct those that changed, then record the rest."""
+        self._doubtful += (Fact(table.layout.file, {}) for table in tables if not table.readable)
+        rows = self._distinct_rows()
+        self._matching = matching = RowMatching(rows, self.entries, self._answers, self._correcting)
+        matching.ask_about_unlisted(tables, {fact.file for fact in self._doubtful})
+        rows, questions = in_order(rows, matching.facts, self._answers)
+        self.faults += (*matching.faults, *questions)
+        self.warnings += matching.warnings
+        self._outcomes |= dict.fromkeys(matching.skipped, "voided")
+        self._doubtful += [*matching.undecided, *(matching.unlisted if matching.faults else ())]
+        self._outcomes |= dict.fromkeys(matching.undecided, "faulty")
+        rows = [row for row in rows if row not in self._outcomes]
+        self._turns = {row.key: turn for turn, row in enumerate(rows)}
+        self._row_of = {matching.facts[row].key: row for row in rows if row in matching.facts}
+        self._places = self._places_of_unlisted()
+        awards = [e for e in self.entries if e.file == AWARDS.file and e.is_loaded]
+        for fact in sorted(matching.gone, key=self._order, reverse=True):
+            self._attempt(fact.as_row(), partial(self._void_gone, fact))
+        for row in (row for row in rows if row in matching.facts):
+            self._attempt(row, partial(self._restore_order, row))
+        for row in (row for row in rows if row in matching.changed):
+            self._attempt(row, partial(self._correct, row, matching.facts[row]))
+        for row in rows:
+            self._attempt(row, partial(self._make_room, row))
+        for row in sorted([*rows, *self._displaced()], key=self._order):
+            self._attempt(row, partial(self._record, row))
+            if any(self._may_rest_on(row, f) for f in self._doubtful if f.key != row.key):
+                self._outcomes.setdefault(row, "unchecked")
+        if not self.faults:
+            self._judge_again(awards)
+
+    @property
+    def digest(self) -> str:
+        """Return what identifies the facts that the rows list."""
+        return self._matching.digest
+
+    def counts(self, file: str) -> Counter[Outcome]:
+        """Return how many rows of a table had each outcome."""
+        return Counter(self._outcome(row) for row in self._rows if row.file == file)
+
+    def is_new(self, row: Row) -> bool:
+        """Return whether a row states a fact that the ledger lacked."""
+        return self._outcome(row) == "new"
+
+    def unlisted(self) -> list[RecordedFact]:
+        """Return the facts that the ledger keeps and the folder lacks."""
+        return [entry for entry in self.entries if entry.key not in self._turns]
+
+    def _outcome(self, row: Row) -> Outcome:
+        if row in self._outcomes:
+            return self._outcomes[row]
+        if row in self._matching.changed:
+            return "corrected"
+        return "equal" if row in self._matching.facts else "new"
+
+    def _order(self, fact: Fact) -> tuple[object, ...]:
+        """Return the order of recording: by day, then by table, then as the file has it."""
+        turn = self._turns.get(fact.key)
+        place = self._places.get(fact.key, (-1, 0)) if turn is None else (turn, 0)
+        return fact.day, FILES.index(fact.file), *place
+
+    def _places_of_unlisted(self) -> dict[object, tuple[int, int]]:
+        """Return, for each fact without a row, its place behind the row that it followed."""
+        places, last_turns = dict[object, tuple[int, int]](), dict[object, int]()
+        for nth, fact in enumerate(sorted(self.entries, key=lambda fact: fact.event.order), 1):
+            group = fact["unit"], fact.file, fact.day
+            if row := self._row_of.get(fact.key):
+                last_turns[group] = self._turns[row.key]
+            places[fact.key] = last_turns.get(group, -1), nth
+        return places
+
+    def _attempt(self, row: Row, step: Callable[[], None]) -> None:
+        """Take one step for a row, and turn its refusal into faults of the row's cells."""
+        if row in self._outcomes:
+            return
+        faults: Sequence[Fault] = ()
+        try:
+            step()
+        except ValidationError as error:
+            faults = [*map(fault_of, error.errors())]
+        except LedgerError as refusal:
+            faults = refusal.errors
+        if faults and any(self._may_rest_on(row, other) for other in self._doubtful):
+            faults = [fault for fault in faults if fault.code in _OF_THE_ROW_ALONE]
+        if faults:
+            self._outcomes[row] = "faulty"
+            # One cell can fill several fields of an act, and so be refused more than once.
+            self.faults += dict.fromkeys(_at_its_cell(row, fault) for fault in faults)
+            # The row may be meant for any unit or criterion, if its own is unknown.
+            unknown = (str(f.path[-1]) for f in faults if f.code == "unknown" and f.path)
+            self._doubtful.append(Fact(row.file, {**row.cells, **dict.fromkeys(unknown)}))
+
+    def _distinct_rows(self) -> list[Row]:
+        """Return the rows that name a unit of the season, and repeat no other row."""
+        firsts = dict[object, Row]()
+
+        def admit(row: Row) -> None:
+            self.acts.cluster_of(row)
+            if (first := firsts.setdefault(row.key, row)) is not row:
+                line = first.source.line
+                says = both(
+                    f"ghi lại việc của dòng {line}", f"This is the same fact as row {line}."
+                )
+                raise Refused(says, code="invalid")
+            if row.file == REPRIMANDS.file:
+                self._letters[row.key.document, row.day, row["sent_on"]].append(row)
+
+        for row in self._rows:
+            self._attempt(row, partial(admit, row))
+        return [*firsts.values()]
+
+    def _void_gone(self, gone: RecordedFact) -> None:
+        if fact := self.entries.find(gone):
+            is_blocked = self._rewinding.obstacle(fact, is_gone=True)
+            if is_blocked and (
+                fact.file == REPRIMANDS.file or self.entries.of_event(fact.event)[1:]
+            ):
+                raise _only_by_act(is_blocked.event)
+            self._rewinding.void(fact, self._correcting or "", alone=bool(is_blocked))
+            self.acts.close_empty_review(fact["unit"])
+
+    def _restore_order(self, row: Row) -> None:
+        """Void a row's fact if the ledger has it before one that should precede it."""
+        own = self._matching.facts[row]
+        for other in self.entries.of_unit(row["unit"]) if self.entries.find(own) else ():
+            if other.event.order <= own.event.order:
+                continue
+            wanted: Fact = self._row_of.get(other.key, other)
+            is_moved = row.day != own.day or wanted.day != other.day
+            is_swapped = row.day == wanted.day and wanted is not other and row.file == other.file
+            is_passed = (is_moved or is_swapped) and self._order(wanted) < self._order(row)
+            if is_passed and self._rewinding.is_same_subject(row, other):
+                self._require_reason(row, other)
+                self._rewind(own)
+                return
+
+    def _require_reason(self, row: Row, other: RecordedFact) -> None:
+        if not self._correcting:
+            says = both(
+                f"sổ ghi dòng này trước sự kiện số {other.event.position}; muốn sửa sổ thì thêm "
+                "--correct LÝ_DO",
+                f"The ledger has this row before event {other.event.position}, and the files have "
+                "it after. To correct the ledger, add --correct REASON.",
+            )
+            raise Refused(says, field=row.day_column, code="invalid")
+
+    def _rewind(self, fact: RecordedFact) -> None:
+        """Void a fact and those that build on it, so that they are recorded again in their turn."""
+        if obstacle := self._rewinding.obstacle(fact):
+            raise _only_by_act(obstacle.event)
+        self._rewinding.void(fact, self._correcting or as_recorded(_LATE))
+
+    def _correct(self, row: Row, recorded: RecordedFact) -> None:
+        """Record a row in place of its fact. If that is refused, void the fact instead."""
+        wrong = self.entries.find(recorded)
+        if wrong is None or self.entries.find(row):  # another row's step has seen to it
+            return
+        self.acts.require_in_season(row)
+        letter = self._letters[row.key.document, row.day, row["sent_on"]]
+        alike = {other["unit"] for other in letter if other.stated == row.stated} | {row["unit"]}
+        shared = (e for e in self.entries.of_event(wrong.event) if e["code"] == wrong["code"])
+        can_stay = {(e["unit"], e.key.topic) for e in shared} <= {(u, row.key.topic) for u in alike}
+        if not can_stay:
+            self._rewind(wrong)
+            return
+        try:
+            receipt = self.acts.record([row], wrong)
+        except LedgerError:
+            if self._rewinding.obstacle(wrong):
+                raise
+            self._rewind(wrong)  # A fault of the row itself is reported when it is recorded.
+            return
+        self.entries.add(receipt.events)
+        self.warnings += (row.remark("", says) for says in receipt.notices)
+
+    def _make_room(self, row: Row) -> None:
+        """Void the facts that should follow a row that is not recorded yet."""
+        if self.entries.find(row) or row.file == REPRIMANDS.file:
+            return
+        for fact in self.entries.of_unit(row["unit"]):
+            is_later = self._order(fact) > self._order(row)
+            if is_later and self.entries.find(fact) and self._rewinding.is_same_subject(row, fact):
+                self._rewind(fact)
+        for event in self.acts.card(row["unit"]).past if row.sets_points else ():
+            # Points are also set by steps that no table has, such as a formula's recomputation.
+            is_later = event.on > row.day and event.topic != SelfScoreSubmitted.topic
+            if is_later and any(self.acts.overlap(row, n[1]) for n in lines_set(event.facts)):
+                raise _only_by_act(event)
+        if row.file == ADJUSTMENTS.file:
+            self.entries.add(
+                self.acts.open_review_earlier(row, self._correcting or as_recorded(_LATE))
+            )
+
+    def _displaced(self) -> Iterator[Row]:
+        """Yield as rows the facts that were only in the way, and that the folder does not list."""
+        replaced = {*self._row_of, *(fact.key for fact in self._matching.gone)}
+        for fact in reversed(self._rewinding.voided):
+            if fact.key not in replaced:
+                row = fact.as_row()
+                if row.file == REPRIMANDS.file:
+                    self._letters[row.key.document, row.day, row["sent_on"]].append(row)
+                yield row
+
+    def _record(self, row: Row) -> None:
+        """Record a row that has no valid event; a reprimand with the other rows of its letter."""
+        if not (fact := self.entries.find(row)):
+            self.acts.require_in_season(row)
+            letter = self._letters[row.key.document, row.day, row["sent_on"]]
+            others = [r for r in letter if r is not row and r not in self._outcomes]
+            others = [r for r in others if r.file == row.file and not self.entries.find(r)]
+            former = self._matching.facts.get(row)
+            receipt = self.acts.record([row.completed_by(former), *others])
+            self.entries.add(receipt.events)
+            self._warn(row, receipt.notices, receipt.events)
+            fact = self.entries.find(row) or _misattributed(receipt.events)
+        if row["from_points"] is not None and fact["from_points"] not in {None, row["from_points"]}:
+            says = both(
+                f"trong sổ, sự kiện số {fact.event.position} tính từ {fact['from_points']} điểm",
+                f"In the ledger, event {fact.event.position} starts from {fact['from_points']}.",
+            )
+            raise Refused(says, field="from_points")
+
+    def _warn(self, row: Row, notices: Sequence[str], events: Sequence[AnyRecorded]) -> None:
+        if row.file != RATINGS.file:  # those would repeat one default for each unit
+            self.warnings += (row.remark("", says) for says in notices)
+        elif row.source["reason"] and not any("reason" in vars(event.facts) for event in events):
+            says = both(
+                "không ghi vào sổ: chỉ lần điều chỉnh xếp loại mới có lý do",
+                "Not recorded: only the revision of a rating has a reason.",
+            )
+            self.warnings.append(row.remark("reason", says))
+
+    def _judge_again(self, awards: Sequence[RecordedFact]) -> None:
+        """Record those loaded awards again for whose day this load has changed the facts.
+
+        An award that was entered by an act keeps the verdict that its author saw, and is flagged.
+        """
+        changed = {event.stream.rpartition("/")[2] for event in self._series.gathered}
+        changed.update(*(event.facts.concerns() for event in self._series.gathered))
+        changed.update(fact["unit"] for fact in self._rewinding.voided)
+        for stored in (award for award in awards if award["unit"] in changed):
+            award = self.entries.find(self._row_of.get(stored.key, stored))
+            if award and self.acts.is_outdated(award) and not self._rewinding.obstacle(award):
+                first = len(self._rewinding.voided)
+                self._attempt(award.as_row(), partial(self._rewind, award))
+                for row in (fact.as_row() for fact in self._rewinding.voided[first:][::-1]):
+                    self._attempt(row, partial(self._record, row))
+
+    def _may_rest_on(self, row: Row, faulty: Fact) -> bool:
+        """Return whether mending a faulty row could change what becomes of another."""
+        if faulty["unit"] not in {None, row["unit"]}:
+            return False
+        if faulty.file in {REPRIMANDS.file, WITHDRAWALS}:
+            cites = row.reprimand and faulty.reprimand in {None, row.reprimand}
+            return bool(cites) and row.file != REPRIMANDS.file
+        if faulty["unit"] is None and row["from_points"] is None:
+            return False  # Otherwise one misspelt unit would leave most rows unchecked.
+        return faulty.day <= row.day and self._rewinding.is_same_subject(row, faulty)
+
+
+def _only_by_act(event: AnyRecorded) -> Refused:
+    says = both(
+        f"phải ghi lại cả sự kiện số {event.position} ngày {event.on:%d/%m/%Y}, mà tệp không ghi "
+        "lại được việc đó; hãy dùng «thidua act»",
+        f"This would mean recording event {event.position} of {event.on} again, which a table "
+        "cannot do. Use «thidua act».",
+    )
+    return Refused(says, code="invalid")
+
+
+def _misattributed(events: Sequence[AnyRecorded]) -> RecordedFact:
+    """Refuse a row whose events name another author than it does."""
+    author = events[0].whose
+    says = both(f"việc này chỉ ghi được là của {author}", f"Only {author} can be its author.")
+    raise Refused(says, field="by", code="invalid")
+
+
+def _at_its_cell(row: Row, fault: Fault) -> FileFault:
+    """Return an act's fault as a fault of the cell that caused it."""
+    columns = {column.name for column in row.table.layout.columns}
+    renamed = _COLUMNS | dict.fromkeys(("on", "date", "day"), row.day_column)
+    if fault.path == ("document",) and row.key.reprimand:  # as the act of a deduction calls it
+        fault = fault._replace(path=("reprimand",))
+    named = (step if step in columns else renamed.get(str(step)) for step in reversed(fault.path))
+    column = str(next((name for name in named if name in columns), ""))
+    accepted = fault.expected if fault.code != "not-allowed" else ()
+    if accepted[_MOST_ACCEPTED:]:
+        nearest = get_close_matches(str(row[column]).upper(), accepted, _MOST_ACCEPTED, cutoff=0)
+        accepted = (*nearest, "…")
+    vietnamese = fault.says + (f" ({fault.under})" if fault.under else "")
+    english = in_english(fault._replace(expected=()))
+    return row.remark(column, both(vietnamese, english), ", ".join(accepted) or None)

@@ -1,0 +1,334 @@
+"""The rows of a folder and the events of a ledger in one form, so that they can be compared.
+
+An event is described by the row that would have recorded it, however it was really entered. That is
+how a second load recognises what the ledger already has.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import date
+from functools import cached_property
+from typing import Any, NamedTuple
+
+from ledger.aggregates.award import Award, AwardDecided
+from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded, PartyRatingRevised
+from ledger.aggregates.reprimand import (
+    ReprimandBatch,
+    ReprimandBatchForwarded,
+    ReprimandDocumentWithdrawn,
+)
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    CriterionScored,
+    ReprimandApplied,
+    ReprimandReversed,
+    Scorecard,
+)
+from ledger.english.phrases import phrase
+from ledger.importing.flat_files.tables import (
+    ADJUSTMENTS,
+    AWARDS,
+    COUNCIL,
+    LAYOUTS,
+    RATINGS,
+    REPRIMANDS,
+    WITHDRAWALS,
+)
+from ledger.importing.matching import (
+    UNSTATED,
+    differences,
+    document_name,
+    voided_on_purpose,
+    was_loaded,
+)
+from ledger.kernel.chosen_language import as_recorded
+from ledger.kernel.events import AnyRecorded, EnteredInError, voided
+from ledger.kernel.values import DocumentRef
+from ledger.ledger import Ledger
+from ledger.projections.entry_keys import entry_keys
+from ledger.rulebook.leadership import Leads
+from ledger.tables.faults import FileFault
+from ledger.tables.file_table import FileRow, FileTable
+
+FILES = (REPRIMANDS.file, WITHDRAWALS, *(layout.file for layout in LAYOUTS[1:]))
+"""The kinds of facts, in the order in which those of one day are recorded."""
+ROLES: tuple[Leads, ...] = ("HEAD", "DEPUTY")
+"""What the column `by` may have in place of a unit."""
+DEFAULT_STATUS = {RATINGS.file: "OFFICIAL", AWARDS.file: "GRANTED"}
+_DAY_COLUMNS = {
+    REPRIMANDS.file: "issued_on",
+    WITHDRAWALS: "withdrawn_on",
+    AWARDS.file: "decided_on",
+}
+_VALUES = ("kind", "issued_on", "withdrawn_on", "to_points", "party_rating", "status")
+"""The columns that say what was decided."""
+_DETAILS = ("reason", "subject", "sent_on", "rated_by", "file", "itemises", "by", "role")
+_KEPT_IF_EMPTY = ("reason", "subject", "sent_on", "rated_by")
+
+
+class Key(NamedTuple):
+    """What makes a row and an event the same fact. `topic` is the criterion or the award."""
+
+    file: str
+    unit: str
+    topic: str | None
+    day: date | None
+    document: str | None
+    reprimand: str | None
+
+
+@dataclass(frozen=True, eq=False)
+class Fact:
+    """The cells of one row of the table whose usual name is `file`."""
+
+    file: str
+    cells: Mapping[str, Any]
+
+    def __getitem__(self, column: str) -> Any:  # noqa: ANN401 — each column has its own type
+        return self.cells.get(column)
+
+    @property
+    def day_column(self) -> str:
+        """Return the name of the column that dates the fact."""
+        return _DAY_COLUMNS.get(self.file, "day")
+
+    @property
+    def day(self) -> date:
+        """Return the day of the fact. In a faulty row it may be unknown, and then comes first."""
+        return self[self.day_column] or date.min
+
+    @cached_property
+    def key(self) -> Key:
+        """Return its identity. That of a reprimand or its withdrawal is only unit and document."""
+        day = None if self.file in {REPRIMANDS.file, WITHDRAWALS} else self.day
+        applied = self.cited if self.file == ADJUSTMENTS.file else None
+        topic = self["criterion"] or self["level"]
+        return Key(self.file, self["unit"], topic, day, name_of(self["document"]), applied)
+
+    @property
+    def cited(self) -> str | None:
+        """Return the name of the reprimand for which it changes points."""
+        return name_of(self["reprimand"])
+
+    @property
+    def reprimand(self) -> str | None:
+        """Return the name of the reprimand that it is, withdraws or cites."""
+        return self.cited if self.key.day else self.key.document
+
+    @property
+    def stated(self) -> dict[str, object]:
+        """Return the cells that are compared, beside those of its key."""
+        details = {column: self[column] for column in _DETAILS} | {"reprimand": self.cited}
+        return dict(zip(_VALUES, self.values, strict=True)) | details
+
+    @property
+    def values(self) -> tuple[object, ...]:
+        """Return what was decided, without the reason and other details."""
+        columns = (c if c != "withdrawn_on" or self.file == WITHDRAWALS else "" for c in _VALUES)
+        return tuple(self[column] for column in columns)
+
+    @property
+    def sets_points(self) -> bool:
+        """Return whether it is an adjustment or a decision of the council."""
+        return self.file in {ADJUSTMENTS.file, COUNCIL.file}
+
+
+@dataclass(frozen=True, eq=False)
+class Row(Fact):
+    """A fact that the folder states. Its cells have their defaults, and `file` is a hash."""
+
+    table: FileTable
+    source: FileRow
+
+    def with_withdrawal(self) -> Iterator["Row"]:
+        """Yield the row; that of a withdrawn reprimand states a second fact."""
+        yield self
+        if self["withdrawn_on"]:
+            cells = {name: self[name] for name in ("unit", "document", "withdrawn_on")}
+            cells |= {"reason": self["withdrawal_reason"], "subject": self["withdrawal"]}
+            yield replace(self, file=WITHDRAWALS, cells=cells)
+
+    def completed_by(self, former: "RecordedFact | None") -> "Row":
+        """Return the row with the details of its voided fact for the cells that it leaves empty."""
+        if former is None:
+            return self
+        kept = {column: self[column] or former[column] for column in _KEPT_IF_EMPTY}
+        author = {} if self["by"] or self["role"] else {"role": former["role"]}
+        return replace(self, cells={**self.cells, **kept, **author})
+
+    def remark(self, column: str, says: str, accepts: str | None = None) -> FileFault:
+        """Return a fault or a warning about a cell; with an empty `column`, about the whole row."""
+        found = None if self.source[column] is None else str(self.source[column])
+        return self.table.fault(self.source, column, says, found, accepts)
+
+
+@dataclass(frozen=True, eq=False)
+class RecordedFact(Fact):
+    """A fact that an event states. It lacks the cells that the event does not keep."""
+
+    event: AnyRecorded
+    is_loaded: bool
+    """Whether it came from a flat table, and so has nothing that a row cannot state."""
+
+    @property
+    def stated(self) -> dict[str, object]:
+        """Return the cells that are compared. A row may contradict one that is empty."""
+        empty = (c for c in (*_DETAILS, "reprimand") if c in self.cells and self[c] is None)
+        return super().stated | dict.fromkeys(empty, UNSTATED)
+
+    def as_row(self) -> Row:
+        """Return a row that records the fact again, whatever the points before it are by then."""
+        file = REPRIMANDS.file if self.file == WITHDRAWALS else self.file
+        table = FileTable(next(layout for layout in LAYOUTS if layout.file == file))
+        cells = {**self.cells, "from_points": None}
+        if self.file == RATINGS.file:  # A first rating keeps no reason, and may become a revision.
+            rerated = phrase("Xếp loại lại theo {document}", document=self["document"])
+            cells["reason"] = self["reason"] or as_recorded(rerated)
+        return Row(self.file, cells, table, FileRow(0, self.cells))
+
+    @property
+    def cites_several(self) -> bool:
+        """Return whether its points rest on more documents than one row can name."""
+        facts = vars(self.event.facts)
+        cited = (facts.get(name, ()) for name in ("documents", "reprimands"))
+        return self.sets_points and any(len(documents) > 1 for documents in cited)
+
+
+class RecordedFacts:
+    """The facts that a ledger has for one season."""
+
+    def __init__(self, ledger: Ledger, season: str) -> None:
+        self._ledger = ledger
+        self._valid = defaultdict[str, list[RecordedFact]](list)
+        self._of_event: dict[int, list[RecordedFact]] = {}
+        self.voided_by_acts = list[RecordedFact]()
+        """The facts that were voided or corrected by something other than a load."""
+        kinds = (Scorecard, ReprimandBatch, PartyRating, Award)
+        streams = [s for k in kinds for s in ledger.journal.streams(k.stream_prefix(season))]
+        histories = ledger.journal.histories(streams, whole=True).values()
+        events = [event for history in histories for event in history]
+        entry_of = entry_keys(events)  # It knows the rows of the loads that have no mark, too.
+        self._loaded = {e.position for e in events if was_loaded(e) or entry_of(e) != e.act}
+        for history in histories:
+            void, by_act = voided(history), voided_on_purpose(history)
+            self.add(
+                e for e in history if e.position not in void and e.topic != EnteredInError.topic
+            )
+            for event in (e for e in history if e.position in by_act):
+                self.voided_by_acts += self._stated_by(event)
+
+    def add(self, events: Iterable[AnyRecorded]) -> None:
+        """Take the events of an act; it may void earlier ones."""
+        for event in events:
+            if was_loaded(event):
+                self._loaded.add(event.position)
+            if isinstance(event.facts, EnteredInError):
+                for entry in self._of_event.pop(event.facts.position, ()):
+                    self._valid[entry["unit"]].remove(entry)
+            for entry in self._stated_by(event):
+                self._valid[entry["unit"]].append(entry)
+                self._of_event.setdefault(event.position, []).append(entry)
+
+    def __iter__(self) -> Iterator[RecordedFact]:
+        return (entry for entries in self._valid.values() for entry in entries)
+
+    def of_unit(self, unit: str) -> list[RecordedFact]:
+        """Return a unit's valid facts."""
+        return [*self._valid.get(unit, ())]
+
+    def of_event(self, event: AnyRecorded) -> list[RecordedFact]:
+        """Return the facts that an event states, if it is valid."""
+        return [*self._of_event.get(event.position, ())]
+
+    def find(self, fact: Fact) -> RecordedFact | None:
+        """Return the valid fact that says the same as a row, or as a fact that was since copied."""
+        for entry in self._valid.get(fact["unit"], ()):
+            if entry.key == fact.key and not differences(entry.stated, fact.stated):
+                return entry
+        return None
+
+    def _stated_by(self, event: AnyRecorded) -> Iterator[RecordedFact]:
+        for file, cells in self._rows(event):
+            common = {"unit": event.stream.rpartition("/")[2], "day": event.on}
+            if "reason" in vars(event.facts) and not event.erased:
+                common["reason"] = event.facts.reason
+            first = (*(event.corrects.replaced if event.corrects else ()), event.position)[0]
+            yield RecordedFact(file, common | cells, event, first in self._loaded)
+
+    def _rows(self, event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]]]:
+        author = {"by": event.whose, "role": event.author.role.value}
+        match event.facts:
+            case CriterionAdjusted(restates=None) | CriterionScored() | ReprimandApplied() as line:
+                applied = line.document if isinstance(line, ReprimandApplied) else None
+                paper = next(iter(vars(line).get("documents", ())), event.source or applied)
+                yield ADJUSTMENTS.file, _points(line) | {
+                    "document": paper and paper.printed, "reprimand": applied and applied.printed,
+                } | author  # fmt: skip
+            case ReprimandReversed() as line:
+                yield ADJUSTMENTS.file, _points(line) | author | {
+                    "document": (event.source or line.document).printed,
+                    "reprimand": line.withdrawn.printed,
+                }  # fmt: skip
+            case CouncilScoreDetermined() as decision:
+                cited = (
+                    self._ledger.state(ReprimandBatch, *link.batch.split("/")[1:]).documents.get(
+                        link.code
+                    )
+                    for link in decision.reprimands
+                )
+                printed = next((letter.document.printed for letter in cited if letter), None)
+                for figure in (figure for figure in decision.lines if not figure.restates):
+                    yield COUNCIL.file, _points(figure) | {
+                        "document": decision.document.printed, "file": decision.document.file,
+                        "reprimand": printed,
+                    }  # fmt: skip
+            case _:
+                yield from _rows_of_registers(event)
+
+
+def _rows_of_registers(event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield the rows that state an event about reprimands, ratings or awards."""
+    match event.facts:
+        case ReprimandDocumentWithdrawn() as withdrawal:
+            for unit in withdrawal.units:
+                yield WITHDRAWALS, {
+                    "unit": unit, "document": withdrawal.withdrawn.printed,
+                    "withdrawn_on": event.on, "subject": withdrawal.document.printed,
+                }  # fmt: skip
+        case ReprimandBatchForwarded() as batch:
+            for reprimand in batch.documents:
+                document = reprimand.document
+                for unit in reprimand.units:
+                    yield REPRIMANDS.file, {
+                        "unit": unit, "kind": reprimand.kind, "issued_on": document.date,
+                        "document": document.printed, "subject": document.subject,
+                        "sent_on": batch.asked()["sent_on"], "code": reprimand.code,
+                    }  # fmt: skip
+        case PartyRatingRecorded() | PartyRatingRevised() as rating:
+            for unit in rating.covers:
+                yield RATINGS.file, {
+                    "unit": unit, "party_rating": rating.asked()["level"],
+                    "document": rating.document.printed, "status": rating.status,
+                    "rated_by": rating.rated_by,
+                }  # fmt: skip
+        case AwardDecided() as award:
+            yield AWARDS.file, {
+                "level": award.level, "status": award.outcome, "decided_on": event.on,
+                "document": award.document.printed,
+            }  # fmt: skip
+
+
+def name_of(document: str | None) -> str | None:
+    """Return what identifies the document that a cell cites."""
+    return document and document_name(DocumentRef(printed=document))
+
+
+def _points(change: object) -> dict[str, Any]:
+    """Return the cells that an event, or a line of one, gives for a change of points."""
+    fields = vars(change)
+    return {
+        "criterion": fields["criterion"], "from_points": fields.get("before"),
+        "to_points": fields["after"],
+    } | ({} if fields.get("itemises") is None else {"itemises": fields["itemises"]})  # fmt: skip

@@ -1,0 +1,391 @@
+"""Load a folder: found the ledger if it is empty, then the season and its facts, all or nothing.
+
+Everything goes into one series of existing acts. So there is one transaction, and a dry run knows
+every event that a real run would record.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import date
+from pathlib import Path
+from uuid import uuid4
+
+from ledger.acts.judging import rehearsing
+from ledger.acts.notices import notices_on, on_assumed_values
+from ledger.acts.policy import holds_role
+from ledger.acts.series import ActSeries
+from ledger.aggregates.award import Award, AwardReviewFlagged
+from ledger.aggregates.body import BodyKind, BodyRegistered
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.scorecard.stages import Layer
+from ledger.aggregates.season import Season
+from ledger.desk.drafts.paper_files import FILE_BYTES, KINDS, SentFile
+from ledger.importing.flat_files.comparing import Outcome, RowComparison
+from ledger.importing.flat_files.facts import DEFAULT_STATUS, FILES, ROLES, Row
+from ledger.importing.flat_files.folder import FlatFolder, read_folder
+from ledger.importing.flat_files.other_matters import is_no
+from ledger.importing.flat_files.row_acts import GENERIC_BODIES
+from ledger.importing.flat_files.tables import RATINGS, REPRIMANDS
+from ledger.importing.matching import load_key
+from ledger.importing.season_files import init, season_load
+from ledger.importing.season_files.files import SeasonToml
+from ledger.journal.cut import Cut
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.bilingual import both, english_of, prefer_english
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import NotAllowed
+from ledger.kernel.values import viet
+from ledger.ledger import Ledger
+from ledger.projections.entry_keys import LOAD
+from ledger.questions.awarding.award_register import AwardTold, quotas_and_awards
+from ledger.rulebook.leaf import NEW_POINTS
+from ledger.rulebook.total_line import TOTAL_LINE
+from ledger.tables.answers import Answers
+from ledger.tables.faults import Detail, FaultyFiles, FileFault, remark_on
+from ledger.tables.file_table import FileRow, FileTable
+from ledger.tables.left_out import overturns
+
+IMPORTER = Actor(person="import", body="PNV", role=Role.STANDING_BODY)
+"""The default author. It is no real person, who would be blamed for what they never typed."""
+_DEFAULTS = {
+    (REPRIMANDS.file, "sent_on"): both("ngày ban hành", "the day of issue, marked as assumed"),
+    (RATINGS.file, "rated_by"): both("tên của cấp ủy", "the name of the party committee"),
+    **{(file, "status"): both(status, status) for file, status in DEFAULT_STATUS.items()},
+}
+_MOST_NAMED = 10
+
+
+class FlatLoad:
+    """What loading a folder would record. Nothing is recorded before `record`.
+
+    Attributes:
+        faults: Why the folder cannot be loaded, by file and row. If there are any, `unchecked` is
+            the only other result.
+        unchecked: The number of rows that could not be checked because of those faults.
+        counts: For each table of facts, how many rows had each outcome.
+        defaults: The values that were taken where the files are silent, and can change a result.
+        details: The other defaults, and remarks that cannot change a result.
+        notes: What else a person should know.
+        against_rules: The awards against which the season's register holds something.
+    """
+
+    def __init__(
+        self,
+        ledger: Ledger,
+        folder: Path,
+        by: Actor | None,
+        answers: Answers,
+        correct: str | None = None,
+    ) -> None:
+        """Plan the load. `correct` is the reason for replacing events that differ from the files.
+
+        NotAllowed: the author may not load this season.
+        """
+        self._stored, self.by = ledger, by or IMPORTER
+        self._folder = (folder.parent if folder.is_file() else folder).resolve()
+        self._signed: dict[str, SentFile] = {}
+        self.faults, self.unchecked = list[FileFault](), 0
+        self.counts: dict[str, Counter[Outcome]] = {}
+        self.defaults, self.details, self.notes = list[str](), list[str](), list[str]()
+        self.against_rules = list[AwardTold]()
+        found = read_folder(ledger, folder, answers)
+        toml, tables = found.toml, found.facts
+        self.faults += found.faults
+        self.defaults += found.defaults
+        self.details += found.details
+        self.notes += found.unread
+        answers = answers._replace(dates=found.dates)
+        self.season: str = toml["id"]
+        rows = [self._row(table, row) for table in tables for row in table.rows]
+        self.faults += (fault for table in tables for fault in table.faults)
+        self.notes += (remark_on(t.place, says) for t in tables for says in t.remarks)
+        self._series = ActSeries(ledger.expecting(self._signed), self.by, LOAD)
+        self._prepare(toml, is_named=by is not None)
+        try:
+            self.loaded = season_load(
+                self._series.ledger, found, by=self.by, answers=answers, correcting=correct
+            )
+        except FaultyFiles as faulty:
+            self.faults[:0] = (*faulty.faults, *faulty.unjudged)
+            self.faults += _unknown_codes(found)
+            self.unchecked = sum(row.source.sound for row in rows)
+            return
+        comparison = RowComparison(self._series, self.season, rows, self.by, answers, correct)
+        comparison.run(tables)
+        self._digest = comparison.digest
+        self.counts = {table.place: comparison.counts(table.layout.file) for table in tables}
+        self.unchecked = sum(counts["unchecked"] for counts in self.counts.values())
+        self.faults += comparison.faults
+        names = [table.file for table in tables]
+        self.faults.sort(
+            key=lambda f: (names.index(f.file) if f.file in names else -1, f.sheet, f.line)
+        )
+        if not self.faults:
+            self._report(comparison, rows)
+
+    @property
+    def events(self) -> Sequence[AnyRecorded]:
+        """Return the events that `record` records, with the positions that they would get now."""
+        return self._series.gathered
+
+    @property
+    def cluster(self) -> str | None:
+        """Return one of the season's clusters, as an example."""
+        ledger = self._series.ledger
+        season = ledger.state(Season, self.season)
+        days = season.starts_on or date.min, season.ends_on
+        return min(
+            (
+                code
+                for code, cluster in ledger.states(Cluster).items()
+                if cluster.council == season.council
+                if any(term.overlaps(*days) for term in cluster.members)
+            ),
+            default=None,
+        )
+
+    def record(self) -> None:
+        """Record all in one transaction. FaultyFiles: there are faults. Conflict: try again."""
+        if self.faults:
+            raise FaultyFiles(tuple(self.faults))
+        if self.events:
+            cited = {getattr(vars(e.facts).get("document"), "file", None) for e in self.events}
+            self._series.record_all(
+                (),
+                [f.storing for h, f in self._signed.items() if h in cited],
+                load_key(self.season, f"{self._digest}.{uuid4().hex}"),
+            )
+
+    def _row(self, table: FileTable, source: FileRow) -> Row:
+        """Return a row with its default status, and with the hash of the signed copy it names."""
+        file, cells = table.layout.file, dict(source.cells)
+        cells["status"] = source["status"] or DEFAULT_STATUS.get(file)
+        if says := _unclear_status(table, source):
+            self.faults.append(table.fault(source, "status", says, None))
+            source = replace(source, broken=source.broken | {"status"})
+        cells["itemises"] = source["itemises"] and source["itemises"] == "yes"
+        if str(source["by"]).upper() in ROLES:
+            cells |= {"by": None, "role": source["by"].upper()}
+        if is_no(source["reprimand"]):
+            cells["reprimand"] = None
+        if source["file"]:
+            signed = self._signed_copy(source["file"])
+            if isinstance(signed, SentFile):
+                cells["file"], self._signed[signed.sha256] = signed.sha256, signed
+            else:
+                self.faults.append(table.fault(source, "file", signed, source["file"]))
+                source = replace(source, broken=source.broken | {"file"})
+        return Row(file, cells, table, source)
+
+    def _signed_copy(self, name: str) -> SentFile | str:
+        """Return a file of the folder, or why it cannot be stored."""
+        try:
+            path = (self._folder / name.replace("\\", "/")).resolve()
+            if not (path.is_relative_to(self._folder) and path.is_file()):
+                return both(
+                    "không có tệp này trong thư mục",
+                    "The folder has no such file. Give the path of the signed decision, inside "
+                    "the folder.",
+                )
+            with path.open("rb") as file:
+                signed = SentFile("", path.name, file.read(FILE_BYTES + 1))
+        except (OSError, RuntimeError):  # the latter is a loop of symbolic links
+            return both("không đọc được tệp này", "This file cannot be read.")
+        if not signed.fault:
+            return signed
+        endings = ", ".join(ending for ending, _ in KINDS.values())
+        return both(
+            signed.fault,
+            f"The signed copy must be one of {endings}, with content of that kind, and at most "
+            f"{FILE_BYTES // 1024**2} MB.",
+        )
+
+    def _prepare(self, toml: SeasonToml, *, is_named: bool) -> None:
+        """Found an empty ledger. NotAllowed: the author is no clerk of a founded one."""
+        ledger, by = self._series.ledger, self.by
+        if ledger.journal.head()[0]:
+            if by.role is not Role.STANDING_BODY or not holds_role(ledger, by, ledger.today()):
+                raise _no_clerk(by, is_named=is_named)
+        elif by.role is not Role.STANDING_BODY:
+            raise _no_clerk(by, is_named=is_named)
+        elif toml["starts_on"] and toml["council"]:  # otherwise the season's file has faults
+            init(
+                ledger, person=by.person, body=by.body, council=toml["council"], is_clerk=True,
+                from_day=min(toml["starts_on"], ledger.today()), bodies=GENERIC_BODIES,
+                kept_from=ledger.today(),
+            )  # fmt: skip
+            self.details.append(
+                both(
+                    f"Sổ còn trống nên được lập với Hội đồng {toml['council']}, thường trực "
+                    f"{by.body} và người quản trị «{by.person}».",
+                    f"The empty ledger is founded with the council {toml['council']}, its standing "
+                    f"body {by.body} and the administrator «{by.person}».",
+                )
+            )
+
+    def _report(self, comparison: RowComparison, rows: Sequence[Row]) -> None:
+        """Collect the defaults, the notes and the awards that break the rules."""
+        self.details += _generic_bodies(self.events)
+        self.details += _party_organisations(self.events)
+        for column, says in _empty_cells([row for row in rows if comparison.is_new(row)]):
+            (self.defaults if column == "status" else self.details).append(says)
+        self.notes += (warning.bilingual for warning in comparison.warnings)
+        self.notes += _steep_cuts(comparison, rows, self.events)
+        self.notes += _unlisted(comparison)
+        self.notes += _unscored(comparison)
+        self.notes += _flagged(self._series.ledger, self.events)
+        self.notes += (*self.loaded.notices, *self.loaded.remarks)
+        if self.events:  # The acts of a series yield no notices, for lack of read models.
+            notices = notices_on(rehearsing(self._stored), self.events)
+            among_defaults = {*on_assumed_values(self.events)}
+            self.notes += (notice for notice in notices if notice not in among_defaults)
+        notes, self.notes = dict.fromkeys(self.notes), []
+        for note in notes:
+            (self.details if isinstance(note, Detail) else self.notes).append(note)
+        self.against_rules += (a for a in _awards(self._series.ledger, self.season) if a.faults)
+
+
+def _unclear_status(table: FileTable, row: FileRow) -> str | None:
+    """Return why a row without a status cannot get the default one; None if it can."""
+    default = DEFAULT_STATUS.get(table.layout.file)
+    if not default or row["status"] or not row.reads("status"):
+        return None
+    if default in table.rows_by("status"):
+        return both(
+            f"để trống, trong khi dòng khác ghi {default}; hãy ghi rõ",
+            f"This cell is empty, while other rows say {default}. State the status.",
+        )
+    if overturns(reason := row["reason"] or ""):
+        return both(
+            f"không ghi, mà lý do là «{reason}»; hãy ghi rõ ở cột status",
+            f"No status is given, and «{reason}» may not mean {default}. State it in a column "
+            "«status».",
+        )
+    return None
+
+
+def _unknown_codes(folder: FlatFolder) -> Iterator[FileFault]:
+    """Yield the facts' units and criteria that the folder lacks, when no row can be tried."""
+    units, *_, criteria = folder.season_tables
+    for column, listing, key in (("unit", units, "unit"), ("criterion", criteria, "code")):
+        if not (listing.rows and listing.knows_all(key)):
+            continue
+        known = {None, TOTAL_LINE, *listing.rows_by(key)}
+        says = both(
+            f"không có trong {listing.place}", f"This is not in {prefer_english(listing.place)}."
+        )
+        for table in folder.facts:
+            unknown = (row for row in table.rows if row[column] not in known)
+            yield from (table.fault(row, column, says, row[column]) for row in unknown)
+
+
+def _no_clerk(by: Actor, *, is_named: bool) -> NotAllowed:
+    who = f"{by.person}:{by.body}:{by.role.value}" if is_named else by.person
+    return NotAllowed(
+        both(
+            f"«{who}» không nạp được vào sổ này; hãy nêu một người của Thường trực Hội đồng: "
+            "--as NGƯỜI:CƠ_QUAN:STANDING_BODY",
+            f"«{who}» may not load into this ledger. Name a person of the council's standing body "
+            "with --as PERSON:BODY:STANDING_BODY, or load into an empty data directory.",
+        )
+    )
+
+
+def _generic_bodies(events: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield the bodies that the load registers, to record the rows on their behalf."""
+    registered = (event for event in events if isinstance(event.facts, BodyRegistered))
+    bodies = [e for e in registered if e.facts.kind is not BodyKind.STANDING_BODY]
+    if bodies:
+        names = ", ".join(f"«{event.facts.name}»" for event in bodies)
+        kinds = ", ".join(f"{e.stream.partition('/')[2]} ({e.facts.kind.value})" for e in bodies)
+        yield both(
+            f"Các tệp không nêu cơ quan ra quyết định, nên sổ ghi tên chung: {names}.",
+            f"No file names the bodies that decide, so generic ones are registered: {kinds}.",
+        )
+
+
+def _party_organisations(events: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield what is assumed to record a rating, which belongs to a party organisation."""
+    if many := len({event.stream for event in events if PartyOrganisation.owns(event.stream)}):
+        yield both(
+            f"{many} đơn vị được xếp loại chưa có tổ chức đảng trong sổ, nên mỗi đơn vị được ghi "
+            "là có tổ chức đảng riêng.",
+            f"Each rated unit that had no party organisation gets its own: {many} in all.",
+        )
+
+
+def _empty_cells(rows: Sequence[Row]) -> Iterator[tuple[str, str]]:
+    """Yield each column in which new rows have empty cells, and a remark on what they get."""
+    for (file, column), value in _DEFAULTS.items():
+        if empty := [row for row in rows if row.file == file and row.source[column] is None]:
+            says = both(
+                f"{len(empty)} dòng không ghi {column} nên lấy {value}.",
+                f"No {column} in {len(empty)} of the rows; taken by default: {english_of(value)}.",
+            )
+            yield column, remark_on(empty[0].table.place, says)
+
+
+def _steep_cuts(
+    comparison: RowComparison, rows: Sequence[Row], events: Sequence[AnyRecorded]
+) -> Iterator[str]:
+    """Yield the rows that take away over three quarters: they may give the amount by mistake."""
+    new = {event.position for event in events}
+    earlier = {e.key: e["from_points"] for e in comparison.entries if e.event.position in new}
+    for row in rows:
+        before, after = earlier.get(row.key), row["to_points"]
+        if row["from_points"] is None and before and 0 <= after < before / 4:
+            says = both(
+                f"{row['criterion']} của {row['unit']} giảm từ {viet(before)} còn {viet(after)} "
+                "điểm; cột này ghi điểm mới, không ghi số điểm trừ. Nếu đúng, hãy ghi from_points",
+                f"{row['criterion']} of {row['unit']} falls from {before} to {after}. "
+                f"{NEW_POINTS} If the fall is meant, give from_points too.",
+            )
+            yield row.remark("to_points", says).bilingual
+
+
+def _unlisted(comparison: RowComparison) -> Iterator[str]:
+    """Yield, for each table, the events that no row lists."""
+    unlisted = comparison.unlisted()
+    for file in FILES:
+        if named := [f"{e.event.position} ({e['unit']})" for e in unlisted if e.file == file]:
+            events = ", ".join(named[:_MOST_NAMED]) + ", …" * bool(named[_MOST_NAMED:])
+            yield both(
+                f"{file}: {len(named)} việc trong sổ không có dòng nào, và vẫn được giữ: sự kiện "
+                f"số {events}",
+                f"{file}: No row lists {len(named)} of the ledger's facts. They are kept: events "
+                f"{events}.",
+            )
+
+
+def _unscored(comparison: RowComparison) -> Iterator[str]:
+    """Yield the units with changed points whose total is provisional."""
+    for unit in sorted({entry["unit"] for entry in comparison.entries if entry.sets_points}):
+        if missing := ", ".join(comparison.acts.card(unit).sum(Layer.COUNCIL)[1]):
+            yield both(
+                f"Tổng điểm của {unit} là tạm tính, vì tiêu chí {missing} chưa có điểm của nơi "
+                "được giao chấm; hãy thêm vào adjustments.csv",
+                f"{unit} has a provisional total, because its scorer has given no points for "
+                f"{missing}. Add them to adjustments.csv.",
+            )
+
+
+def _flagged(ledger: Ledger, events: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield the granted awards that these events leave in doubt."""
+    flags = {(e.stream, e.facts.level): e for e in events if type(e.facts) is AwardReviewFlagged}
+    for (stream, level), event in flags.items():
+        (award,), flag = ledger.states_of(Award, [stream]), event.facts
+        if award.granted(level) and award.decisions[level].flags:
+            unit = event.stream.rpartition("/")[2]
+            yield both(
+                f"{unit}: {flag.words()}",
+                f"{unit}: {flag.level} is flagged for review, because its grounds have changed.",
+            )
+
+
+def _awards(ledger: Ledger, season: str) -> Sequence[AwardTold]:
+    """Return the rows of the register of awards, as the planned events leave it."""
+    rules = ledger.regulations.of(ledger.state(Season, season), ledger.today())
+    reckoning = ledger.reckoning(Cut(ledger.journal.head()[0], None))
+    return quotas_and_awards(reckoning, season, rules.id)[1]

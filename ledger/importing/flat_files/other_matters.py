@@ -1,0 +1,40 @@
+"""The answer «no» in the column `reprimand`: a cut that names a reprimand is not for it.
+
+The answer is no part of the fact, so the row is compared with the ledger as if the cell were empty.
+"""
+
+from collections.abc import Iterable
+
+from ledger.acts.scoring.repeated_cuts import PointCut
+from ledger.importing.flat_files.facts import Row
+from ledger.kernel.values import DocumentRef, fold_marks
+
+_NO = frozenset({"no", "khong"})
+
+
+def is_no(cell: object) -> bool:
+    """Return whether a cell of the column `reprimand` says that its row is for none."""
+    return isinstance(cell, str) and fold_marks(cell).strip() in _NO
+
+
+def is_other_matter(row: Row, rows: Iterable[Row]) -> bool:
+    """Return whether the folder says that a row repeats no deduction for a reprimand.
+
+    `rows` are those of its unit. A row says so itself.
+    One that applies a reprimand has its answer from the rows that name it.
+    """
+    if not row.source.line:  # a fact that is only recorded again has passed this check
+        return True
+    if not row["reprimand"]:
+        return is_no(row.source["reprimand"])
+    reprimand = DocumentRef(printed=row["reprimand"])
+    answers = [
+        is_no(other.source["reprimand"])
+        for other in rows
+        if other.sets_points and not other["reprimand"]
+        if other.day <= row.day and other["document"]
+        if PointCut(
+            "", None, None, other["reason"], [DocumentRef(printed=other["document"])]
+        ).names(reprimand)
+    ]
+    return bool(answers) and all(answers)

@@ -1,0 +1,85 @@
+"""Void a recorded fact with the later ones that build on it, so that they can be recorded again.
+
+A folder must give the same results however it came to its last state. Most edits are corrections in
+place. A late row, a removed row or a new order is not: the ledger is rewound to before the fact,
+and the rows are then recorded as an empty ledger would get them.
+"""
+
+from collections.abc import Iterator
+
+from ledger.aggregates.scorecard import CardStage, Scorecard
+from ledger.importing.flat_files.facts import Fact, RecordedFact, RecordedFacts
+from ledger.importing.flat_files.row_acts import RowActs
+from ledger.importing.flat_files.tables import REPRIMANDS, WITHDRAWALS
+from ledger.kernel.bilingual import both
+from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.refusals import Refused
+from ledger.ledger import Ledger
+
+_OPEN = {CardStage.SUBMITTED, CardStage.REVIEW}
+
+
+class Rewinding:
+    """Voids facts that came from tables, and nothing that a table could not bring back."""
+
+    def __init__(self, ledger: Ledger, acts: RowActs, entries: RecordedFacts) -> None:
+        self._ledger, self._acts, self._entries = ledger, acts, entries
+        self.voided = list[RecordedFact]()
+        """The facts that were voided, whether they were wrong or only in the way."""
+
+    def obstacle(self, fact: RecordedFact, *, is_gone: bool = False) -> RecordedFact | None:
+        """Return a fact that would have to be voided too, and that only an act may change."""
+        falling = [other for other in self._falling_with(fact) if not is_gone or other is not fact]
+        return next((other for other in falling if not self._can_return(other)), None)
+
+    def void(self, fact: RecordedFact, reason: str, *, alone: bool = False) -> None:
+        """Void a fact, after those that build on it unless `alone`. Refused: more would fall."""
+        for falling in [fact] if alone else self._falling_with(fact):
+            if falling not in self._entries.of_unit(falling["unit"]):
+                continue
+            receipt = self._acts.void(falling.event.position, reason)
+            declared = (e.facts for e in receipt.events if isinstance(e.facts, EnteredInError))
+            for event in self._ledger.journal.chosen([error.position for error in declared]):
+                if event.position != falling.event.position and not _is_added_by_ledger(event):
+                    says = both(
+                        f"sự kiện số {event.position} dựa vào sự kiện số {falling.event.position}; "
+                        "hãy sửa bằng «thidua act»",
+                        f"Event {event.position} depends on event {falling.event.position}, and no "
+                        "table can record it again. Use «thidua act».",
+                    )
+                    raise Refused(says, code="invalid")
+            self.voided += self._entries.of_event(falling.event)
+            self._entries.add(receipt.events)
+
+    def _falling_with(self, fact: RecordedFact) -> list[RecordedFact]:
+        """Return a fact, the others of its event, and all that build on them; the latest first."""
+        falling, unvisited = dict[RecordedFact, None](), [fact]
+        while unvisited:
+            if (visited := unvisited.pop()) not in falling:
+                falling[visited] = None
+                unvisited += (*self._entries.of_event(visited.event), *self._building_on(visited))
+        return sorted(falling, key=lambda other: other.event.order, reverse=True)
+
+    def _building_on(self, fact: RecordedFact) -> Iterator[RecordedFact]:
+        for other in self._entries.of_unit(fact["unit"]):
+            if other.event.order > fact.event.order and self.is_same_subject(fact, other):
+                yield other
+
+    def _can_return(self, fact: RecordedFact) -> bool:
+        """Return whether a row can record a fact again, with all that its event says."""
+        if Scorecard.owns(fact.event.stream) and self._acts.card(fact["unit"]).stage not in _OPEN:
+            return False
+        return fact.is_loaded and not (fact.event.erased or fact.cites_several)
+
+    def is_same_subject(self, fact: Fact, other: Fact) -> bool:
+        """Return whether the order of two facts of one unit matters."""
+        if fact.sets_points and other.sets_points:
+            return other["criterion"] is None or self._acts.overlap(fact, other["criterion"])
+        if {fact.file, other.file} & {REPRIMANDS.file, WITHDRAWALS}:
+            return fact.reprimand == other.reprimand
+        return (fact.file, fact["level"]) == (other.file, other["level"])
+
+
+def _is_added_by_ledger(event: AnyRecorded) -> bool:
+    """Return whether the ledger records an event by itself, and so would record it again."""
+    return event.facts.nature == "DERIVED" or bool(vars(event.facts).get("restates"))

@@ -1,0 +1,305 @@
+"""What all checks of a season's files share: the files, the plan, and the errors found.
+
+A value that could not be read is replaced by a placeholder, so that everything else can still be
+checked. Its error remains, so nothing planned with a placeholder is ever recorded. Checks that need
+the real value are skipped, and the user is told that they were.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from dataclasses import dataclass, field
+from datetime import date
+from typing import Any, NamedTuple, TypeVar
+
+from ledger.acts.policy import TABLE
+from ledger.english.faults import in_english
+from ledger.importing.season_files.files import SEASON, SeasonFiles
+from ledger.importing.season_files.plan import Plan
+from ledger.journal.journal import Decided
+from ledger.journal.regulations import Adoptable
+from ledger.kernel.actors import CITY
+from ledger.kernel.bilingual import both, english_of, extended
+from ledger.kernel.events import AnyRecorded, Event, State, named_at, standing
+from ledger.kernel.refusals import Refused
+from ledger.projections.directory import Membership
+from ledger.rulebook.notation import is_rule, notation
+from ledger.rulebook.regulation import Regulation, regulation
+from ledger.tables.faults import FileFault, remark_on, shown
+from ledger.tables.file_table import FileRow, FileTable
+
+S = TypeVar("S", bound=State)
+
+CODED = {"unit": "đơn vị", "body": "cơ quan", "council": "Hội đồng", "cluster": "cụm, khối"}
+"""Kinds of streams that share one series of codes, because an actor is named only by a code."""
+
+STAND_IN = "CHUA-RO"
+"""Placeholder for a code or a text that could not be read."""
+
+EARLIEST, LATEST = date(2000, 1, 1), date(2100, 12, 31)
+"""Placeholders for the season's first and last day; every valid date lies between them."""
+
+DAY_ASSUMED = ("on",)
+"""The mark of an event whose day no file states."""
+
+IF_MISTYPED = both("", "If the ledger is wrong, load again with --correct REASON.")
+"""Ends the English advice on criteria and self-scores that differ from the ledger's."""
+
+_COLUMNS = {"from_day": "from", "to_day": "to", "document": "decision"}
+
+
+class At(NamedTuple):
+    """A cell by table, row and column; without a column, the whole row."""
+
+    table: FileTable
+    row: FileRow
+    column: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class KnownElsewhere:
+    """What the ledger holds outside the streams of the plan."""
+
+    memberships: Mapping[str, Sequence[Membership]] = field(default_factory=dict)
+    city: str = CITY
+    councils: tuple[str, ...] = ()
+    bodies: frozenset[str] = frozenset()
+    adoptable: Adoptable | None = None
+    """The regulation that the files name; if it cannot be adopted, `not_adoptable` says why."""
+    not_adoptable: str = ""
+    names: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    """The names of the council's units and of its clusters, by kind and code."""
+
+
+@dataclass(slots=True)
+class Check:
+    """The files, the plan built from them, and the errors found so far."""
+
+    files: SeasonFiles
+    plan: Plan
+    known: KnownElsewhere
+    on: date
+    correcting: str | None = None
+    """The reason for replacing what differs from the ledger; None: it is an error."""
+    faults: list[FileFault] = field(default_factory=list)
+    unjudged: list[FileFault] = field(default_factory=list)
+    remarks: dict[str, None] = field(default_factory=dict)
+    """What was read in which way, in order; a remark is made once."""
+    in_place: list[tuple[dict[str, str], dict[str, Any]]] = field(default_factory=list)
+    """Corrections of self-scores that were reviewed since: the path and body of each act."""
+
+    # The season according to the files
+
+    @property
+    def season(self) -> str:
+        """Return the season's id, or its placeholder."""
+        return str(self.files.season["id"] or STAND_IN)
+
+    @property
+    def days_known(self) -> bool:
+        """Tell whether the season's days could be read and are in order."""
+        first, last = self.files.season["starts_on"], self.files.season["ends_on"]
+        return first is not None and last is not None and first <= last
+
+    @property
+    def days(self) -> tuple[date, date]:
+        """Return the season's first and last day, or their placeholders."""
+        if self.days_known:
+            return self.files.season["starts_on"], self.files.season["ends_on"]
+        return EARLIEST, LATEST
+
+    @property
+    def council(self) -> str | None:
+        """Return the council's code."""
+        code: str | None = self.files.season["council"]
+        return code
+
+    @property
+    def adopted(self) -> Regulation | None:
+        """Return the season's regulation; None if the files name no existing one."""
+        return self.known.adoptable.rules if self.known.adoptable else None
+
+    @property
+    def regulation(self) -> Regulation:
+        """Return the season's regulation, or the default one as a placeholder."""
+        return self.adopted or regulation()
+
+    @property
+    def sums(self) -> Regulation | None:
+        """Return the sums that tables of criteria must have; None if unknown."""
+        return None if "bonus_inside" in self.files.season.broken else self.adopted
+
+    # The current state of the ledger
+
+    def held(self, kind: type[S], stream: str) -> S:
+        """Return a stream's current state, without what is planned."""
+        return kind.folded(stream, self.plan.histories.get(stream, ()))
+
+    def recorded(
+        self,
+        stream: str,
+        *kinds: type[Event],
+        fits: Callable[[Any], bool] = lambda _: True,
+    ) -> AnyRecorded | None:
+        """Return the last valid event of some kinds that matches; None if there is none."""
+        history = standing(self.plan.histories.get(stream, ()))
+        return next(
+            (r for r in reversed(history) if isinstance(r.facts, kinds) and fits(r.facts)), None
+        )
+
+    def naming(self, stream: str, name: str) -> AnyRecorded | None:
+        """Return the valid event that gave a name, as it is spelt now."""
+        history = self.plan.histories.get(stream, ())
+        position = named_at(history, name)
+        return next((r for r in history if r.position == position), None)
+
+    # Errors, and checks that had to be skipped
+
+    def faulty(self, *tables: FileTable) -> bool:
+        """Tell whether some tables have errors; checks that depend on them are skipped."""
+        files = {table.file for table in tables}
+        return any(fault.file in files for fault in (*self.files.faults, *self.faults))
+
+    def fault(self, at: At, says: str, accepts: str | None = None) -> None:
+        """Add an error, with the content of the cell."""
+        found = at.row[at.column]
+        shown = None if found is None else notation(found) if is_rule(found) else str(found)
+        self.faults.append(at.table.fault(at.row, at.column, says, shown, accepts))
+
+    def differs(self, at: At, held: object, recorded: AnyRecorded | None, way: str) -> None:
+        """Add an error for a cell that differs from the ledger, with the way to correct that."""
+        self.fault(at, otherwise(held, recorded, way))
+
+    def season_differs(
+        self, key: str, held: object, recorded: AnyRecorded | None, way: str
+    ) -> None:
+        """Add an error for an entry of `season.toml` that differs from the ledger."""
+        self.season_fault(key, otherwise(held, recorded, way))
+
+    def remark(self, file: str, says: str) -> None:
+        """Record how something in a file was understood."""
+        self.remarks[remark_on(file, says)] = None
+
+    def code_is_free(self, at: At, kind: str) -> None:
+        """Add an error if the ledger uses a code for something else; all codes are one series."""
+        code = at.row[at.column]
+        for other, viet in CODED.items():
+            if other != kind and self.plan.histories.get(f"{other}/{code}"):
+                self.fault(
+                    at,
+                    both(
+                        f"là mã của {viet} trong sổ cái; mỗi mã chỉ dùng một lần",
+                        f"The ledger has a {other} with this code; a code is used only once.",
+                    ),
+                )
+
+    def season_fault(self, key: str, says: str, accepts: str | None = None) -> None:
+        """Add an error in `season.toml`."""
+        season = self.files.season
+        found = season[key]
+        shown = None if found is None else str(found)
+        self.faults.append(FileFault(SEASON, season.lines.get(key, 0), key, says, shown, accepts))
+
+    def waits(self, file: str, says: str, line: int = 0, column: str = "") -> None:
+        """Record once what could not be checked, and why."""
+        what = english_of(says) or "what depends on this"
+        english = f"Not checked until the errors are corrected: {what}."
+        note = FileFault(file, line, column, both(f"chưa xét được {says}", english))
+        if note not in self.unjudged:
+            self.unjudged.append(note)
+
+    def put(
+        self,
+        at: At,
+        kind: type[S],
+        stream: str,
+        decision: Callable[[S], Decided],
+        *,
+        on: date,
+        behalf: str | None = None,
+    ) -> bool:
+        """Plan the events of a decision, or add its refusal as an error in the matching column."""
+        try:
+            self.plan.put(kind, stream, decision, on=on, behalf=behalf)
+        except Refused as refused:
+            named = _COLUMNS.get(refused.field or "", refused.field or "")
+            known = any(column.name == named for column in at.table.layout.columns)
+            self.fault(
+                at._replace(column=named) if known else at, with_clause(refused, self.regulation)
+            )
+            return False
+        return True
+
+
+def otherwise(held: object, recorded: AnyRecorded | None, way: str) -> str:
+    """Return the message that the ledger holds something other than the files."""
+    where = f"sự kiện số {recorded.position}" if recorded else "sổ cái"
+    held_text = "" if held is None else str(held).lower() if isinstance(held, bool) else str(held)
+    event = f" (event {recorded.position})" if recorded else ""
+    english = f"This differs from the ledger, which has «{shown(held_text)}»{event}."
+    return extended(
+        both(f"khác với sổ cái: {where} ghi «{shown(held_text)}»; ", english), after=way
+    )
+
+
+def by_act(name: str, more: str = "") -> str:
+    """Return which act corrects what the ledger holds.
+
+    >>> by_act("unit.rename")
+    'muốn đổi thì làm việc «Đổi tên đơn vị» (unit.rename)'
+    """
+    return both(
+        f"muốn đổi thì làm việc «{TABLE[name].says}» ({name}){more}",
+        f"To change that, use «thidua act {name}».",
+    )
+
+
+def by_declaring(recorded: AnyRecorded | None) -> str:
+    """Return how to correct an event that was never true: declare the error, then load again."""
+    act = "event.declare-error"
+    which = f" đối với sự kiện số {recorded.position}" if recorded else ""
+    return both(
+        f"nếu sổ cái ghi sai thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại",
+        f"If the ledger is wrong, void the event with «thidua act {act}», and load again.",
+    )
+
+
+def by_correcting(recorded: AnyRecorded | None) -> str:
+    """Return how to correct a name that an event misspelt."""
+    act = "event.correct-name"
+    which = f" đối với sự kiện số {recorded.position}" if recorded else ""
+    return both(
+        f"nếu sổ cái viết sai tên thì làm việc «{TABLE[act].says}» ({act}){which} rồi nạp lại",
+        f"If the ledger misspells it, use «thidua act {act}», and load again.",
+    )
+
+
+def by_renaming(recorded: AnyRecorded | None, name: str) -> str:
+    """Return how to correct a name: one that was wrong from the start, or one that has changed."""
+    return both(
+        f"{by_correcting(recorded)}; nếu đổi tên từ một ngày sau đó thì làm việc "
+        f"«{TABLE[name].says}» ({name}), có văn bản",
+        f"{english_of(by_correcting(recorded))} If the name has changed, use «thidua act {name}».",
+    )
+
+
+def with_clause(refused: Refused, rules: Regulation | None = None) -> str:
+    """Return a refusal's message with its clause, if the regulation has one."""
+    rules = rules or regulation()
+    faults = (fault._replace(under=rules.cite(fault.under)) for fault in refused.errors)
+    english = " ".join(in_english(fault) for fault in faults)
+    return both(refused.says + in_brackets(refused.under, rules), english)
+
+
+def in_brackets(clause: str | None, rules: Regulation) -> str:
+    """Return a clause as the end of a message; nothing where the regulation is silent."""
+    own = rules.cite(clause)
+    if own is None:
+        return ""
+    cited = f"điều khoản {own}" if rules.is_shipped else rules.cited(own)
+    return both(f" ({cited})", f"(clause {own})")
+
+
+def some(codes: AbstractSet[Any], most: int = 12) -> str:
+    """Return the first of some codes as examples of accepted values."""
+    known = sorted(c for c in codes if c is not None)
+    return ", ".join(known[:most]) + (", …" if len(known) > most else "")

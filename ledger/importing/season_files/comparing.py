@@ -1,0 +1,190 @@
+"""Check a summary (bảng tổng hợp), and compare it with the ledger; nothing is recorded."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.importing.summary_check.checking import check_summary
+from ledger.kernel.refusals import Invalid, Unknown
+from ledger.kernel.values import viet
+from ledger.ledger import Ledger
+from ledger.questions.organising.season_names import season_names, season_years
+from ledger.questions.scoring.scorecard import ScorecardTold, scorecard
+from ledger.questions.scoring.standings import Standing, standings
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
+from ledger.tables.cells import words
+from ledger.tables.faults import shown
+from ledger.tables.files.opening import open_sheets
+from ledger.tables.files.sheets import Sheets
+from ledger.tables.paper_head import other_year, years_in
+from ledger.tables.scores.printed_sums import LOOK_AGAIN, on_line
+from ledger.tables.summary.columns import LAYERS
+from ledger.tables.summary.group_headings import group_in_heading
+from ledger.tables.summary.rows import whole_summary
+from ledger.text.names import suggestion, unit_named
+
+_RANK = "thứ hạng"
+
+
+class FigureDifference(NamedTuple):
+    """A figure that differs: its place in the file, what it is, and both figures."""
+
+    place: str
+    what: str
+    file: Decimal
+    ledger: Decimal
+
+    def __str__(self) -> str:
+        """Return it as text for people."""
+        given, held = map(str if self.what.endswith(_RANK) else viet, (self.file, self.ledger))
+        return f"{self.place}: {self.what}: tệp ghi {given}, sổ cái có {held}"
+
+
+class ComparedFigures(NamedTuple):
+    """How many figures are equal, which differ, and how many the ledger lacks so far.
+
+    `strangers` are rows that name no unit of the cluster. `uncompared` has the places of the cells
+    that were not compared, by the reason.
+    """
+
+    equal: int
+    missing: int
+    differences: tuple[FigureDifference, ...]
+    strangers: tuple[str, ...]
+    uncompared: Mapping[str, Sequence[str]] = {}
+    remarks: tuple[str, ...] = ()
+
+    def words(self) -> str:
+        """Return the result as the command line prints it."""
+        left = sum(map(len, self.uncompared.values()))
+        if self.differences or (self.equal and not left and not self.missing):
+            first = f"{self.equal} số khớp, {len(self.differences)} số lệch với sổ cái"
+        elif self.equal:
+            first = f"Mới đối chiếu được một phần: {self.equal} số khớp"
+        else:
+            first = "Chưa đối chiếu được số nào"
+        more = f", {left} chỗ chưa đối chiếu" if left else ""
+        lines = [f"{first}, {self.missing} số sổ cái chưa có{more}.", *map(str, self.differences)]
+        lines += (f"Chưa đối chiếu {_places(at)}: {why}." for why, at in self.uncompared.items())
+        lines += (f"{says[:1].upper()}{says[1:]}." for says in self.remarks)
+        return "\n".join(lines)
+
+
+def _places(places: Sequence[str]) -> str:
+    """Return places with each sheet named once."""
+    of_sheet: dict[str, dict[str, None]] = {}
+    for place in places:
+        sheet, cell, name = place.rpartition(", ô ")
+        of_sheet.setdefault(sheet + cell, {})[name] = None
+    return "; ".join(sheet + ", ".join(names) for sheet, names in of_sheet.items())
+
+
+def compare_summary(
+    ledger: Ledger,
+    season: str,
+    cluster: str,
+    file: str,
+    raw: bytes,
+    answers: Answers = NOTHING_ANSWERED,
+) -> ComparedFigures:
+    """Compare the sums and ranks in a summary with those of the cluster's scorecards.
+
+    Invalid: the file is no summary. Unknown: there is no such season or cluster.
+    """
+    sheets = open_sheets(file, raw)
+    summary = whole_summary(sheets, answers)
+    if summary is None:
+        raise Invalid(f"{file} không phải là bảng tổng hợp điểm, mỗi dòng một đơn vị")
+    checked = check_summary(file, summary)
+    places = {row.unit: row for row in standings(ledger, season, cluster).rows}
+    names = season_names(ledger, season, places)
+    cards = {unit: _card(ledger, season, unit) for unit in places}
+    units = {row.unit: unit_named(row.unit, names) for row in summary.rows if row.figures}
+    equal = missing = 0
+    differences: list[FigureDifference] = []
+    for row, at, figure in ((one, *cell) for one in summary.rows for cell in one.figures.items()):
+        group, layer = row.table.columns.sums.get(at, ("", None))
+        is_rank = at in row.table.columns.all_of("rank")
+        if not is_rank and at not in row.table.columns.sums:
+            continue
+        if (unit := units[row.unit]) is None:
+            alike = f"; hãy ghi {one}" if (one := suggestion(row.unit, names)) else ""
+            summary.leave(
+                row.place(at), f"không rõ «{row.unit}» là đơn vị nào của cụm, khối{alike}"
+            )
+            continue
+        card, rank = cards[unit], places[unit].rank
+        if is_rank:
+            what, held = _RANK, Decimal(rank) if rank else None
+        elif group and card and _group(group, card) is None:
+            summary.leave(row.place(at), f"không rõ «{group}» là nhóm tiêu chí nào")
+            continue
+        else:
+            what = ", ".join(filter(None, (group, LAYERS[layer][1] if layer else "tổng điểm")))
+            held = _held(group, layer, places[unit], card)
+        missing += held is None
+        equal += held == figure
+        if held is not None and held != figure:
+            differences.append(FigureDifference(row.place(at), f"{row.unit}, {what}", figure, held))
+    if absent := [name for unit, name in names.items() if unit not in units.values()]:
+        summary.remarks.append(f"tệp không có số nào của {', '.join(absent)}")
+    summary.remarks += _other_years(sheets, season_years(ledger, season))
+    summary.remarks += (
+        f"sai ngay trong {f.at}"
+        for f in checked.findings
+        if f.unit and f.is_wrong and f.kind != "UNREADABLE"
+    )
+    strangers = tuple(name for name, unit in units.items() if unit is None)
+    return ComparedFigures(
+        equal, missing, tuple(differences), strangers, summary.unread, tuple(summary.remarks)
+    )
+
+
+def _other_years(sheets: Sheets, years: Sequence[int]) -> Iterator[str]:
+    """Yield a remark for each title or heading that names another year than the season's."""
+    for sheet in sheets.visible if years else ():
+        for row in sheet.rows:
+            for cell in row.cells or ():
+                if other := other_year(years_in(words(cell)), years):
+                    says = f"«{shown(words(cell))}» ghi năm {other}; {LOOK_AGAIN}"
+                    yield on_line(sheet.name, row.number, says)
+
+
+def _card(ledger: Ledger, season: str, unit: str) -> ScorecardTold | None:
+    try:
+        return scorecard(ledger, season, unit)
+    except Unknown:
+        return None
+
+
+def _held(
+    group: str, layer: str | None, place: Standing, card: ScorecardTold | None
+) -> Decimal | None:
+    """Return the ledger's sum for a figure; None if there is none yet."""
+    if card is None:
+        return None
+    if not group:
+        return getattr(card.totals, layer) if layer else place.figure
+    top = _group(group, card)
+    if top is None or layer is None:
+        return None
+    parents = {line.criterion: line.parent for line in card.lines}
+    below = [
+        getattr(line, layer)
+        for line in card.lines
+        if not line.heading and _is_within(line.criterion, top, parents)
+    ]
+    return None if not below or None in below else sum(below, Decimal("0.00"))
+
+
+def _group(heading: str, card: ScorecardTold) -> str | None:
+    """Return the criterion that a heading such as «I. Kinh tế - xã hội (600 điểm)» names."""
+    tops = {line.criterion: line.name for line in card.lines if line.parent is None}
+    return group_in_heading(heading, tops)
+
+
+def _is_within(code: str, top: str, parents: Mapping[str, str | None]) -> bool:
+    found: str | None = code
+    while found and found != top:
+        found = parents.get(found)
+    return found == top

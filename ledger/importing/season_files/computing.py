@@ -1,0 +1,76 @@
+"""Plan self-scores that are computed by comparing the units of a cluster (tính theo cụm, khối).
+
+Each scorecard is planned using those planned before it. The lines that it changes on other cards
+are planned directly after it, and name its future position as their cause. So each has the day of
+its cause, and the files' points are checked against the result. `Desk.record` adds all else.
+"""
+
+from collections.abc import Sequence
+from datetime import date
+from functools import partial
+
+from ledger.acts.scoring.recomputing import Compared, compared, decision
+from ledger.aggregates.cluster import Cluster, MemberAdmitted
+from ledger.aggregates.scorecard import Scorecard
+from ledger.importing.season_files.check import Check
+from ledger.importing.season_files.files import SeasonFiles
+from ledger.journal.journal import Decided
+from ledger.ledger import Ledger
+
+
+def compared_in(check: Check, criteria: str) -> Compared:
+    """Return the scorecards under a criteria set, with their planned changes."""
+    cluster = check.plan.state(Cluster, Cluster.stream_id(criteria.split("/")[2]))
+    streams = [
+        Scorecard.stream_id(check.season, u) for u in dict.fromkeys(b.what for b in cluster.members)
+    ]
+    cards = [check.plan.state(Scorecard, stream) for stream in streams]
+    return compared(criteria, cards, cluster, check.days[1])
+
+
+def recompute(check: Check, criteria: str, unit: str, on: date) -> None:
+    """Plan the changes that the last planned scorecard causes on others."""
+    _recompute(check, criteria, unit, on, len(check.plan.planned) - 1)
+
+
+def recompute_joined(check: Check) -> None:
+    """Plan the changes caused by units that join a cluster again where they have a scorecard."""
+    for nth, (stream, event, on, _) in enumerate(tuple(check.plan.planned)):
+        if isinstance(event, MemberAdmitted):
+            card = check.plan.state(Scorecard, Scorecard.stream_id(check.season, event.unit))
+            if card.compares and card.criteria.split("/")[2] == stream.split("/")[1]:
+                _recompute(check, card.criteria, event.unit, min(on, check.on), nth)
+
+
+def _recompute(check: Check, criteria: str, unit: str, on: date, nth: int) -> None:
+    """Plan the lines whose figures change because of the nth planned event, which is a unit's."""
+    for card, due in compared_in(check, criteria).due():
+        made = decision(card, due, nth, None if card.code(2) == unit else unit)
+        check.plan.put(Scorecard, card.stream, partial(_made, made), on=on)
+
+
+def _made(decided: Decided, _: Scorecard) -> Decided:
+    return decided
+
+
+def cards_about(ledger: Ledger, files: SeasonFiles, units: Sequence[str]) -> list[str]:
+    """Return the scorecards that a load reads: its units', and all others of the season."""
+    season = files.season["id"]
+    found = [Scorecard.stream_id(season, unit) for unit in units]
+    return [*dict.fromkeys([*found, *ledger.journal.streams(Scorecard.stream_prefix(season))])]
+
+
+def cards_compared(check: Check) -> dict[str, int]:
+    """Return the versions of the scorecards with which a load's self-scores were compared."""
+    sent = [p.stream for p in check.plan.planned if Scorecard.owns(p.stream)]
+    if not sent:
+        return {}
+    cards = [check.plan.state(Scorecard, stream) for stream in sent]
+    sets = {card.criteria for card in cards if card.compares}
+    found = {}
+    for criteria in sorted(sets):
+        cluster = check.plan.state(Cluster, Cluster.stream_id(criteria.split("/")[2]))
+        for unit in {b.what for b in cluster.members}:
+            stream = Scorecard.stream_id(check.season, unit)
+            found[stream] = len(check.plan.histories.get(stream, ()))
+    return found

@@ -1,0 +1,157 @@
+"""Check and plan the tables of criteria (tiêu chí) of the clusters' groups.
+
+Each must be a tree whose sums are right (B.I). Even if its sums are wrong, it still shows which
+criteria its units are scored on. Issuing is in `ledger.importing.season_files.issues`.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.criteria.criteria import cannot_reward
+from ledger.importing.season_files.check import At, Check, in_brackets, some
+from ledger.importing.season_files.files import SCORERS
+from ledger.importing.season_files.groups import Group, check_groups, group_of, stream_of, tables_of
+from ledger.importing.season_files.issues import bonus_inside, issue
+from ledger.importing.season_files.members import cluster_stands
+from ledger.importing.season_files.rules import of_type
+from ledger.kernel.bilingual import both, extended
+from ledger.rulebook.formulas import SCALE, rule_problems
+from ledger.rulebook.leaf import Leaf
+from ledger.rulebook.scale import CriterionRow, scale_problems
+from ledger.tables.file_table import FileRow
+from ledger.tables.scores.issued import dropped_zero
+
+NOTHING = Decimal("0.00")
+
+
+class Tabled(NamedTuple):
+    """A group's table as far as it is known, and its stream.
+
+    `leaves` are its scored criteria, None for one whose row has an error. `version` is the version
+    in the ledger now or after recording the plan, None if there will be none. `whole` tells whether
+    every row could be read.
+    """
+
+    stream: str
+    leaves: Mapping[str, Leaf | None]
+    version: int | None
+    whole: bool
+
+
+def check_criteria(check: Check) -> dict[Group, Tabled]:
+    """Plan to issue the tables that the ledger lacks; return every group's table."""
+    tables = tables_of(check)
+    check_groups(check, tables)
+    found = {}
+    for group, rows in tables.of_group.items():
+        whole = all(row.sound for row in rows) and tables.sure(group[0])
+        sound = _rows_sound(check, rows)
+        if not whole:
+            says = f"tiêu chí của {group[0]}, nhóm {group[1]} có cộng đúng thang điểm hay không"
+            says = both(f"{says}, vì còn dòng chưa đọc được", f"the sums of cluster {group[0]}")
+            check.waits(check.files.criteria.file, says)
+        elif not _adds_up(check, rows):
+            sound = False
+        stands = sound and whole and cluster_stands(check, group[0])
+        version = issue(check, tables, group) if stands else None
+        found[group] = Tabled(stream_of(check, group), _leaves(rows), version, whole)
+    for group, held in tables.held.items():
+        if group not in found:
+            found[group] = Tabled(held.stream, {}, issue(check, tables, group), whole=True)
+    return found
+
+
+# Figures
+
+
+def _rows_sound(check: Check, rows: Sequence[FileRow]) -> bool:
+    """Check that rows name the scorer if required, and that each rule is possible."""
+    before = len(check.faults)
+    table = check.files.criteria
+    units = () if check.regulation.is_shipped else check.files.units.rows_by("unit")
+    for row in rows:
+        readable = row.reads("type", "scored_by")
+        if readable and row["type"] is not None and row["scored_by"] is None:
+            check.fault(
+                At(table, row, "scored_by"),
+                both("chưa ghi người chấm", "A scored criterion must name its scorer."),
+                _scorers(check),
+            )
+        if readable and row["type"] is None and row["scored_by"] is not None:
+            check.fault(
+                At(table, row, "scored_by"),
+                both(
+                    "không ghi cho mục không có loại", "Leave this empty in a row without a type."
+                ),
+            )
+        if row["scored_by"] not in {None, *SCORERS, *check.known.bodies, *units}:
+            says = both(
+                "không phải là cơ quan có trong sổ cái",
+                "This is neither a scoring role nor a known body.",
+            )
+            check.fault(At(table, row, "scored_by"), says, _scorers(check))
+        if readable and row["rewards"] and (says := cannot_reward(row["type"])):
+            check.fault(At(table, row, "rewards"), says)
+        for says in _rule_problems(row, in_brackets(SCALE, check.regulation)):
+            check.fault(At(table, row, "rule"), says)
+    return len(check.faults) == before
+
+
+def _rule_problems(row: FileRow, clause: str = "") -> Iterator[str]:
+    """Yield why a row cannot have its rule, as far as its cells can be read (B.I)."""
+    rule = of_type(row["rule"], row["type"])
+    if rule is None or not row.reads("code", "type", "max"):
+        return
+    if row["type"] is None:
+        yield both("không ghi cho mục không có loại", "Leave this empty in a row without a type.")
+        return
+    if row["max"] is not None:
+        for says in rule_problems(row["code"], row["type"], row["max"], rule):
+            yield extended(says, after=clause)
+
+
+def _adds_up(check: Check, rows: Sequence[FileRow]) -> bool:
+    """Check that a table is a tree with correct sums; add an error if not (B.I)."""
+    before = len(check.faults)
+    table = check.files.criteria
+    tree = [
+        CriterionRow(row["code"], row["parent"], row["max"] or NOTHING, row["type"], row["cap"])
+        for row in rows
+    ]
+    last = {row["code"]: row for row in rows}
+    for problem in scale_problems(tree, check.sums, bonus_inside=bonus_inside(check)):
+        row = last[problem.code] if problem.code else rows[0]
+        says = extended(problem.says, after=in_brackets(problem.clause, check.regulation))
+        if problem.code is None:
+            cluster, group = group_of(row)
+            whose = f"Cluster {cluster}" + (f", group {group}:" if row["group"] else ":")
+            says = extended(
+                says, before=both("", whose), after=f": tiêu chí của {cluster}, nhóm {group}"
+            )
+            check.fault(At(table, row), says)
+        else:
+            if problem.kind == "duplicate":
+                says = extended(says, after=dropped_zero(problem.code))
+            check.fault(At(table, row, problem.field), says)
+    return len(check.faults) == before
+
+
+def _scorers(check: Check) -> str:
+    return some({*SCORERS, *check.known.bodies})
+
+
+def _leaves(rows: Sequence[FileRow]) -> dict[str, Leaf | None]:
+    """Return the scored criteria of these rows, whether or not the sums are right."""
+    parents = {row["parent"] for row in rows}
+    found: dict[str, Leaf | None] = {}
+    for row in rows:
+        code, most = row["code"], row["max"]
+        if code is None or (code in parents and row["type"] is None):
+            continue
+        known = row.reads("type", "max", "parent", "rule") and row["type"] and code not in parents
+        leaf = known and most is not None and most > 0 and not any(_rule_problems(row))
+        rule = of_type(row["rule"], row["type"])
+        scorer = row["scored_by"] or "SELF"
+        found[code] = Leaf(row["type"], most, scorer, rule=rule) if leaf else None
+    return found

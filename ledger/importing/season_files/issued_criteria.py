@@ -1,0 +1,582 @@
+"""Read a table of criteria as it was issued (bảng tiêu chí), for the head's page and for a season.
+
+Printed tables number their rows anew in each group, and say neither what a row belongs to nor who
+scores it. The tree follows from the numbers, bonuses and deductions from the headings above them.
+The maxima of groups and the printed total check the rows below them.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from decimal import Decimal
+from functools import wraps
+from typing import Any, NamedTuple
+
+from ledger.aggregates.criteria import LeafType, RewardedFact
+from ledger.aggregates.scorecard.stages import SCORERS
+from ledger.importing.season_files.numbering import Numbering
+from ledger.importing.season_files.rules import a_rule, of_type
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
+from ledger.kernel.code_names import names_of
+from ledger.kernel.values import MOST_POINTS, viet
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
+from ledger.tables.candidates import (
+    NO,
+    YES,
+    at_header,
+    choose,
+    column_of,
+    remark,
+    with_named_column,
+)
+from ledger.tables.cells import a_choice, a_code, a_criterion, a_text, bare_maximum, points, words
+from ledger.tables.faults import FileFault, shown
+from ledger.tables.file_table import Column
+from ledger.tables.files.sheets import Cell
+from ledger.tables.grids import IGNORED
+from ledger.tables.headings import (
+    RowNumber,
+    is_figure,
+    is_number,
+    is_total,
+    outside_named,
+    plain,
+    row_number,
+)
+from ledger.tables.scores.arithmetic import Equation, Summand, ask_about_sums, likelier
+from ledger.tables.scores.printed_sums import LOOK_AGAIN, differs, figure
+from ledger.tables.scores.self_scores import CAP, FORM
+from ledger.tables.table import RowReading, SheetLayout, TableReading
+from ledger.text.damage import no_value
+
+
+@wraps(a_code, assigned=())
+def a_scorer(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
+    """Return a scorer's code; the roles may be written by name, or in any case."""
+    for role, name in SCORERS.items():
+        if plain(cell) == plain(name):
+            return role
+    given = a_code(cell)
+    return given.upper() if given.upper() in SCORERS else given
+
+
+def _a_maximum(cell: Cell, answers: Answers = NOTHING_ANSWERED) -> Decimal:
+    return points(bare_maximum(cell), answers)
+
+
+COLUMNS = (
+    Column("name", a_text, headings=(*FORM["name"], "Tên")),
+    Column("max", _a_maximum, headings=tuple(FORM["max"]), asked=True),
+    Column("code", a_criterion, optional=True, headings=tuple(FORM["number"])),
+    Column("parent", a_criterion, optional=True, headings=("Thuộc mục", "Mục cha")),
+    Column(
+        "type", a_choice(names=names_of(LeafType)), optional=True, headings=("Cách chấm", "Loại")
+    ),
+    Column("scored_by", a_scorer, optional=True, headings=("Người chấm", "Đơn vị chấm")),
+    Column("rule", a_rule, optional=True, headings=("Cách tính",)),
+    Column("cap", points, optional=True, headings=CAP),
+    Column(
+        "rewards",
+        a_choice(names=names_of(RewardedFact)),
+        optional=True,
+        headings=("Đối chiếu với",),
+    ),
+)
+DEFAULTS = {
+    "type": ("cách chấm", both("chấm theo mức", "graded")),
+    "scored_by": ("người chấm", both("đơn vị tự chấm", "SELF")),
+}
+"""The columns that issued tables mostly lack: what each is called, and what is then taken."""
+_NAMED = 8
+"""How many of the criteria that lack something are named."""
+_NONE, _LEAST = Decimal("0.00"), Decimal("0.01")
+_BEFORE = r"(?:(?:phan|cac|noi dung|tieu chi|truong hop|bi|duoc) )*"
+_KINDS = {
+    "bonus": re.compile(
+        r"(?:diem (?:thuong(?! xuyen)|cong(?! tac)|khuyen khich)|cong diem|thuong diem)\b"
+    ),
+    "penalty": re.compile(r"(?:diem (?:tru|phat(?! (?:trien|dong|huy)))|tru diem)\b"),
+}  # fmt: skip
+"""Words that begin the names of rows with points outside the others."""
+_BOTH = re.compile(
+    r"\b(?:thuong|cong)(?: diem| va| hoac)* (?:tru|phat(?! (?:trien|dong|huy)))\b"
+    r"|\b(?:tru|phat)(?: diem| va| hoac)* (?:thuong|cong)(?: diem)?$"
+)
+_UNNUMBERED = {"bonus": "THUONG", "penalty": "TRU"}
+"""The codes of such rows if they have no number."""
+_SHORT = 4
+"""The most words of such a heading."""
+_TAKES_OFF = re.compile(r"(?:\(|\btrừ)\s*[-−–]\s*[0-9]|\btrừ [0-9]|\bbị phê bình", re.IGNORECASE)
+_MAXIMUM_IN_NAME = re.compile(r"\(((?:tối đa:? )?[0-9][0-9.,]* điểm)\)[.:]?$", re.IGNORECASE)
+
+
+class ReadCriterion(NamedTuple):
+    """A row of the table; `max` and `cap` are texts, as a form has them."""
+
+    code: str
+    parent: str
+    name: str
+    max: str
+    type: str
+    scored_by: str
+    rule: Any
+    cap: str
+    row: RowReading
+    rewards: str = ""
+
+
+def criteria_rows(table: TableReading) -> Iterator[RowReading]:
+    """Settle which sheets and columns are read, and return the rows of the table.
+
+    Of a table in several parts, the numbered heading above each part is a row too.
+    """
+    table.parts = tuple(filter(None, (_with_numbers(table, part) for part in _one_table(table))))
+    table.name_ignored()
+    for part in table.parts:
+        for row in part.sheet.rows[: part.header.first][-1:] if len(table.parts) > 1 else ():
+            title = " ".join(map(words, row.cells or ())).strip()
+            if row_number("", title).number or _kind_named(title):
+                yield RowReading(table, part, row.number, [*[""] * part.places["name"], title])
+        yield from table.walk(part, sums=True)
+
+
+def _one_table(table: TableReading) -> tuple[SheetLayout, ...]:
+    """Return the sheets to read: a person says which one, or that they are parts of one table."""
+    if len(table.parts) <= 1:
+        return table.parts
+    first = table.parts[0]
+    candidates = {str(n): f"trang «{part.sheet.name}»" for n, part in enumerate(table.parts, 1)}
+    says = f"tệp có {len(candidates)} bảng tiêu chí"
+    fault = at_header(table, first.sheet, first.header, 0, says)
+    candidates["0"] = "tất cả các trang, nối tiếp nhau"
+    chosen = choose(table, fault, "Bộ tiêu chí này ở trang nào?", candidates)
+    return tuple(part for n, part in enumerate(table.parts, 1) if chosen in {str(n), "0"})
+
+
+def _with_numbers(table: TableReading, part: SheetLayout) -> SheetLayout | None:
+    """Return a table with its column of numbers, if a person must name it; None while asked."""
+    sheet, header = part.sheet, part.header
+    unknown = (
+        at for at, heading in enumerate(header.headings[: header.places["name"]])
+        if plain(heading) and at not in header.places.values()
+    )  # fmt: skip
+    if "code" in header.places:
+        return part
+    if not any(any(map(is_number, column_of(sheet, header, at))) for at in unknown):
+        return _with_unheaded_numbers(part)
+    before = len(table.questions)
+    named = with_named_column(table, sheet, header, "code", "Số thứ tự")
+    return None if len(table.questions) > before else part.with_header(named)
+
+
+def _with_unheaded_numbers(part: SheetLayout) -> SheetLayout:
+    """Return a table with the column before the names as its numbers, if no word heads it."""
+    at = part.places["name"] - 1
+    if at < 0 or plain(heading := part.header.heading(at)) or heading == IGNORED:
+        return part
+    if not any(map(is_number, column_of(part.sheet, part.header, at))):
+        return part
+    return part.with_header(part.header.with_place("code", at))
+
+
+def read_criteria(
+    table: TableReading, given: Iterable[RowReading], scale: object = None
+) -> dict[str, ReadCriterion]:
+    """Return the criteria by their codes; every other row is a check, an error or left out.
+
+    `scale` is what they must add up to, if it is a figure.
+    """
+    rows: dict[str, ReadCriterion] = {}
+    totals: list[tuple[RowReading, str]] = []
+    numbering, last = Numbering(), ""
+    lines = _to_the_end([(row, row_number(row.text("code"), row.text("name"))) for row in given])
+    has_numbers = any(written.words and is_number(written.number) for _, written in lines)
+    for (row, written), (after, below) in zip(lines, _following(lines), strict=True):
+        number, _, name = written
+        if row.ruled and not name and not is_number(number):
+            number, name = "", row.text("code")  # merged over both columns
+        most = bare_maximum(row.text("max"))
+        has_points = is_figure(most) or no_value(words(most)) or _MAXIMUM_IN_NAME.search(name)
+        heads = "" if number else _heads(name, after.number, has_points=bool(has_points))
+        if row.ruled == "group" and not number:
+            heads = _UNNUMBERED.get(_kind_named(name), "")
+        is_sum = row.ruled == "total" if row.ruled else is_total(name or number)
+        if is_sum:
+            totals += _total(row, last)
+        elif begun := _part_begun(row, written, rows):
+            rows[begun.code], last = begun, numbering.part(begun.code)
+        elif not (has_points or row.ruled) and not (
+            name and " " not in number and (number or heads) and not _is_header(row, written)
+        ):
+            table.leave_out(row, "không có số mục và điểm tối đa")
+        elif not name:
+            table.fault(
+                row,
+                "max",
+                both("có điểm nhưng không ghi tên tiêu chí", "This row has points, but no name."),
+            )
+        elif not number and has_numbers and not (heads or row.ruled) and not _is_criterion(row):
+            table.leave_out(row, "không có số mục")
+        elif (
+            code := numbering.code(written, after)
+            if number
+            else _free_code(numbering, row, heads, written, below)
+        ) in rows:
+            table.fault(
+                row,
+                "code",
+                both(
+                    f"mục {code} đã có ở dòng {rows[code].row.number}",
+                    f"The code {code} is already in row {rows[code].row.number}.",
+                ),
+            )
+        else:
+            parent = row.text("parent").rstrip(".-–—") or _parent(row, code, written, rows)
+            rows[code], last = _read(row, code, parent, name, rows), code
+    _ask_about_deductions(table, rows, [figure(row.text("max")) for row, _ in totals])
+    _compare(table, rows, totals, scale if isinstance(scale, Decimal) else None)
+    return _shown(_with_groups(table, rows))
+
+
+def _total(row: RowReading, last: str) -> list[tuple[RowReading, str]]:
+    """Return a total with the code of the row before it; one without a figure is left out."""
+    if not row.is_usable() or not (row.ruled or is_figure(bare_maximum(row.text("max")))):
+        row.table.leave_out(row, "dòng tổng không có số để đối chiếu")
+        return []
+    row.took("total")
+    return [(row, last)]
+
+
+def _is_header(row: RowReading, written: RowNumber) -> bool:
+    """Tell whether a row calls the maxima below it bonuses or deductions, as a new header does."""
+    return not (row.ruled or is_number(written.number)) and bool(outside_named(row.text("max")))
+
+
+def _part_begun(
+    row: RowReading, written: RowNumber, rows: Mapping[str, ReadCriterion]
+) -> ReadCriterion | None:
+    """Return the part of bonuses or deductions that a further header begins.
+
+    It is asked whether a row is such a header, unless it has a heading for the numbers too.
+    """
+    kind = outside_named(row.text("max"))
+    if not _is_header(row, written) or any(one.type == kind for one in [*rows.values()][-1:]):
+        return None
+    name = "Điểm thưởng" if kind == "bonus" else "Điểm trừ"
+    asks = f"Các dòng dưới dòng {row.number} có phải là {name.lower()} không?"
+    at = _at(row, "có thể là tiêu đề của một bảng khác")._replace(found=row.text("max"))
+    if row.text("code") == "#" or plain(row.text("code")) in map(plain, FORM["number"]):
+        remark(row.table, f"các dòng dưới tiêu đề ở dòng {row.number} được đọc là {name.lower()}")
+    elif choose(row.table, at, asks, {YES: f"là {name.lower()}", NO: "không phải"}) == NO:
+        return None
+    code = f"N{row.number}" if _UNNUMBERED[kind] in rows else _UNNUMBERED[kind]
+    return ReadCriterion(code, "", name, "", kind, "SELF", None, "", row)
+
+
+def _to_the_end(lines: list[tuple[RowReading, RowNumber]]) -> list[tuple[RowReading, RowNumber]]:
+    """Return the rows without further sections of the paper, such as «II. Nhận xét».
+
+    They may begin below the last points, where a number and its words share the cell for numbers.
+    """
+    end = len(lines)
+    for n, (row, written) in reversed([*enumerate(lines)]):
+        if row.ruled or figure(row.text("max")) or _MAXIMUM_IN_NAME.search(written.words):
+            break
+        if written.words and not row.text("name") and not _kind_named(written.words):
+            end = n
+    if end == len(lines):
+        return lines
+    row = lines[end][0]
+    asks = f"Từ dòng {row.number} «{shown(row.text('code'))}» trở xuống có còn là tiêu chí không?"
+    candidates = {NO: "không, bảng đã hết", YES: "vẫn là tiêu chí"}
+    at = _at(row, "có thể không thuộc bảng tiêu chí")._replace(found=row.text("code"))
+    if choose(row.table, at, asks, candidates) == YES:
+        return lines
+    for row, _ in lines[end:]:
+        row.table.leave_out(row, "ở dưới bảng tiêu chí")
+    return lines[:end]
+
+
+def _following(lines: Sequence[tuple[RowReading, RowNumber]]) -> list[tuple[RowNumber, RowNumber]]:
+    """Return for each row the next one with a number, and the next with a number or points."""
+    following = [(RowNumber(), RowNumber())] * len(lines)
+    for n in range(len(lines) - 1, 0, -1):
+        (row, written), (after, below) = lines[n], following[n]
+        after = written if is_number(written.number) else after
+        following[n - 1] = after, written if after is written or row.text("max") else below
+    return following
+
+
+def _free_code(
+    numbering: Numbering, row: RowReading, heads: str, written: RowNumber, below: RowNumber
+) -> str:
+    """Return the code of a row without a number."""
+    if heads:
+        return numbering.part(heads)
+    if row.ruled == "group":
+        return numbering.group(f"N{row.number}", below)
+    return numbering.free(written.mark)
+
+
+def _shown(rows: dict[str, ReadCriterion]) -> dict[str, ReadCriterion]:
+    """Return the rows, and note for the preview what each has become."""
+    for code, one in rows.items():
+        kind = {"bonus": ", điểm thưởng", "penalty": ", điểm trừ"}.get(one.type, "")
+        one.row.took("line" if one.type else "group", f"mục {code}{kind}")
+        one.row.records("max", figure(one.max))
+    return rows
+
+
+def _kind_named(name: str) -> str:
+    """Return `bonus` or `penalty` if a name begins by saying so."""
+    text = re.sub(f"^{_BEFORE}", "", plain(name))
+    return next((kind for kind, says in _KINDS.items() if says.match(text)), "")
+
+
+def _heads(name: str, after: str, *, has_points: bool) -> str:
+    """Return the code of a part «Điểm thưởng» or «Điểm trừ» that has no number; else nothing.
+
+    `after` is the next number. Where the count goes on, the row only explains the one above it.
+    """
+    is_part = after == "1" or (has_points and (not after or after[0].isupper()))
+    is_short = len(plain(name).split()) <= _SHORT
+    return _UNNUMBERED.get(_kind_named(name), "") if is_part and is_short else ""
+
+
+def _is_criterion(row: RowReading) -> bool:
+    """Tell whether rows with points and no number are criteria; a person says so once for all."""
+    table, says = row.table, "có điểm nhưng không ghi số mục"
+    asks = "Các dòng có điểm mà không ghi số mục là gì?"
+    if any(fault.asked and fault.asked.asks == asks for fault in table.faults):
+        return True
+    candidates = {YES: "tiêu chí nhỏ của mục ở ngay trên", NO: "lời giải thích, không ghi"}
+    return choose(table, _at(row, says), asks, candidates) != NO
+
+
+def _at(row: RowReading, says: str) -> FileFault:
+    return FileFault(
+        row.table.file, row.number, "", says, row.text("name"), sheet=row.part.sheet.name
+    )
+
+
+def _ask_about_deductions(
+    table: TableReading, rows: dict[str, ReadCriterion], totals: Sequence[Decimal | None]
+) -> None:
+    """Ask about each lone row that speaks of taking points off, unless a total counts it."""
+    groups = {one.parent for one in rows.values()}
+    if {*totals} & {*_sums(_counting(rows))[:2]}:
+        return
+    for code, one in rows.items():
+        is_open = one.type == "graded" and not (
+            one.parent or code in groups or one.row.text("type")
+        )
+        if is_open and _TAKES_OFF.search(one.name):
+            asks = f"Mục {code} «{shown(one.name)}» là điểm trừ hay tiêu chí được điểm?"
+            candidates = {"tru": f"điểm trừ, nhiều nhất {one.max}", "diem": "tiêu chí được điểm"}
+            if choose(table, _at(one.row, "có thể là điểm trừ"), asks, candidates) != "diem":
+                rows[code] = one._replace(type="penalty")
+
+
+def _with_groups(table: TableReading, rows: dict[str, ReadCriterion]) -> dict[str, ReadCriterion]:
+    """Return the rows with groups as they are issued: not scored, and with a maximum."""
+    below: dict[str, list[ReadCriterion]] = {}
+    for code, one in reversed([*rows.items()]):
+        within, most = below.get(code, ()), one.max
+        kinds = {row.type if row.type in _KINDS else "" for row in within}
+        if not most and kinds in ({""}, {"bonus"}) and all(row.max for row in within):
+            most = str(sum(figure(row.cap or row.max) or _NONE for row in within)).replace(".", ",")
+            remark(table, f"mục {code} không ghi điểm tối đa, lấy tổng các dòng của nó: {most}")
+        elif not most and not within:
+            then = f"nếu có giới hạn thì {LOOK_AGAIN}" if one.type == "penalty" else LOOK_AGAIN
+            remark(table, f"mục {code} «{shown(one.name)}» không ghi điểm tối đa, {then}")
+        rows[code] = one._replace(max=most)
+        below.setdefault(one.parent, []).append(rows[code])
+    groups = {one.parent for one in rows.values()}
+    return {
+        code: one._replace(type="", scored_by="", rule=None) if code in groups else one
+        for code, one in rows.items()
+    }
+
+
+def lacking(rows: Mapping[str, ReadCriterion], column: str) -> list[str]:
+    """Return the criteria that have the default in a column of `DEFAULTS`."""
+    return [
+        code
+        for code, one in rows.items()
+        if one.type and not one.row.value(column) and (column != "type" or one.type not in _KINDS)
+    ]
+
+
+def lack_said(codes: Sequence[str], column: str) -> str:
+    """Return in Vietnamese of which criteria a file does not say something."""
+    named = ", ".join(codes[:_NAMED]) + ("…" if len(codes) > _NAMED else "")
+    return f"tệp không ghi {DEFAULTS[column][0]} của {len(codes)} tiêu chí ({named})"
+
+
+def as_issued(rows: Mapping[str, ReadCriterion]) -> dict[str, ReadCriterion]:
+    """Return the rows with the maximum that issuing gives to a deduction without one."""
+    gains = (figure(row.max) or _NONE for row in rows.values() if row.type not in {"", "penalty"})
+    most = str(min(sum(gains, _NONE), MOST_POINTS)).replace(".", ",")
+    return {
+        code: row._replace(max=row.max or most) if row.type == "penalty" else row
+        for code, row in rows.items()
+    }
+
+
+def total_of(rows: Mapping[str, ReadCriterion]) -> Decimal:
+    """Return the sum of the maxima without deductions."""
+    return _sums(_counting(rows))[0]
+
+
+def _parent(
+    row: RowReading, code: str, written: RowNumber, rows: Mapping[str, ReadCriterion]
+) -> str:
+    """Return the nearest row above whose code begins a row's own, unless a ruling says otherwise.
+
+    A row that was ruled a line has no rows without numbers below it. One that was ruled a group,
+    and has no rows by their numbers, takes those that follow beside it, up to the next such group.
+    """
+    parent = code
+    while parent and parent not in rows:
+        parent = parent.rpartition(".")[0]
+    if parent and not written.number and rows[parent].row.ruled == "line":
+        parent = rows[parent].parent
+    if row.part.sheet.grid.ruled_rows and row.ruled != "group" and not _kind_named(written.words):
+        below = code
+        for above in reversed([*rows.values()]):
+            if parent in {above.code, above.parent}:
+                takes = above.row.ruled == "group" and not below.startswith(f"{above.code}.")
+                return above.code if takes else parent
+            below = above.code
+    return parent
+
+
+def _read(
+    row: RowReading, code: str, parent: str, name: str, rows: Mapping[str, ReadCriterion]
+) -> ReadCriterion:
+    """Return a row; one below «Điểm trừ» is a penalty too, and so is one with a minus."""
+    row.is_usable()  # adds the errors; the row keeps its place in the tree
+    written = row.text("max").strip("-–—")
+    most = row.value("max") if written else None
+    cap = row.value("cap") if row.said("cap") or is_figure(row.text("cap")) else None
+    if not written and (named := _MAXIMUM_IN_NAME.search(name)):
+        most, name = figure(named[1], row.table.answers.decimal), name[: named.start()] or name
+    kind = _kind_named(name)
+    if not kind and parent in rows and rows[parent].type in _KINDS:
+        kind = _kind_below(rows[parent], row, name)
+    kind = row.value("type") or ("penalty" if most and most < 0 else kind or "graded")
+    return ReadCriterion(
+        code=code,
+        parent=parent,
+        name=" ".join(name.lstrip("-–—−+•* ").split()),
+        max=written if most is None else str(abs(most)).replace(".", ","),
+        type=kind,
+        scored_by=row.value("scored_by") or "SELF",
+        rule=of_type(row.value("rule"), kind),
+        cap="" if cap is None else str(abs(cap)).replace(".", ","),
+        row=row,
+        rewards=row.value("rewards") or "",
+    )
+
+
+def _kind_below(part: ReadCriterion, row: RowReading, name: str) -> str:
+    """Return the kind of a row's part; below «Điểm cộng, điểm trừ» a sign or a person says it."""
+    sign = row.text("max")[:1]
+    if not _BOTH.search(plain(part.name)) or row.text("type") or sign in {*"-−–"}:
+        return part.type
+    asks = f"Dòng {row.number} «{shown(name)}» là điểm thưởng hay điểm trừ?"
+    at, candidates = _at(row, "chưa rõ cộng hay trừ"), {"thuong": "điểm thưởng", "tru": "điểm trừ"}
+    is_penalty = sign != "+" and choose(row.table, at, asks, candidates) == "tru"
+    return "penalty" if is_penalty else "bonus"
+
+
+def _sums(rows: Sequence[ReadCriterion]) -> tuple[Decimal, ...]:
+    """Return the sum of some maxima without penalties, without bonuses too, and with both."""
+    return tuple(
+        sum((figure(row.max) or _NONE for row in rows if row.type not in outside), _NONE)
+        for outside in (("penalty",), ("bonus", "penalty"), ())
+    )
+
+
+def _compare(
+    table: TableReading,
+    rows: Mapping[str, ReadCriterion],
+    totals: Sequence[tuple[RowReading, str]],
+    scale: Decimal | None,
+) -> None:
+    """Remark on each group and total that is not the sum of its rows, and ask at the likely cell.
+
+    `totals` has each with the code of the row before it, whose group it may also be the sum of.
+    """
+    below: dict[str, list[ReadCriterion]] = {}
+    for one in rows.values():
+        below.setdefault(one.parent, []).append(one)
+    sums = {code: _sums(within) for code, within in below.items()}
+    whole = _sums(_counting(rows))
+    counting = [one for one in _counting(rows) if one.type != "penalty"]
+    checks = [
+        (row.row, f"mục {c}", (*sums[c][::-1], figure(row.cap) or sums[c][0]), below[c])
+        for c, row in rows.items()
+        if c in below
+    ]
+    for row, last in totals:
+        ended = (
+            c for c in sums if c and last and (last.startswith(f"{c}.") or rows[last].parent == c)
+        )
+        groups = (one for c in ended for one in sums[c])
+        checks.append((row, "tổng cộng", (*whole[:2], *groups), counting))
+
+    def term(row: RowReading) -> Summand:
+        value = abs(figure(row.text("max"), table.answers.decimal) or _NONE)
+        at = Summand(row.part.sheet.name, row.number, row.part.places["max"], value, _LEAST)
+        return at._replace(most=scale) if scale else at
+
+    base = [term(one.row) for one in counting if one.type != "bonus"]
+    equations: list[Equation] = []
+    for row, what, right, parts in checks:
+        if (printed := figure(row.text("max"), table.answers.decimal)) is not None:
+            says = differs(row.part.sheet.name, row.number, what, printed, right[0])
+            excess = _NONE if abs(printed) in right else right[0] - abs(printed)
+            table.remarks += [says] if excess else []
+            ways = [Equation([term(one.row) for one in parts], term(row), excess, says)]
+            says = differs(row.part.sheet.name, row.number, what, printed, whole[1])
+            without_bonus = Equation(base, term(row), whole[1] - abs(printed), says)
+            ways += [without_bonus] if parts is counting else []
+            equations.append(likelier(ways, equations))
+    if scale:
+        agreeing = [term(row) for row, _ in totals if term(row).value in whole[:2]]
+        blamed = [] if scale in whole[:2] else agreeing[:1]  # the whole table is of another scale
+        ways = [
+            Equation(
+                blamed or terms,
+                None,
+                summed - scale,
+                both(
+                    f"các tiêu chí cộng lại {viet(summed)} điểm, thang điểm là {viet(scale)}",
+                    f"The maxima add up to {summed}; they must add up to {scale}.",
+                ),
+            )
+            for terms, summed in (([term(one.row) for one in counting], whole[0]), (base, whole[1]))
+        ]
+        equations.append(likelier(ways, equations))
+        for one in rows.values():
+            if one.type in _KINDS and (own := term(one.row)).value > scale:
+                says = f"mục {one.code} ghi {viet(own.value)}, lớn hơn thang điểm {viet(scale)}"
+                equations.append(Equation([own], None, own.value, says))
+    if not table.faults:  # an unread cell or an open question may be the cause
+        ask_about_sums(table, equations)
+
+
+def _counting(rows: Mapping[str, ReadCriterion]) -> list[ReadCriterion]:
+    """Return the leaves; a capped group stands in the place of its own, with its cap."""
+    groups = {row.parent for row in rows.values()}
+    capped: set[str] = set()
+    found = []
+    for row in rows.values():
+        if row.parent in capped:
+            capped.add(row.code)
+        elif row.code not in groups:
+            found.append(row)
+        elif row.cap:
+            capped.add(row.code)
+            found.append(row._replace(max=row.cap))
+    return found

@@ -1,0 +1,135 @@
+"""Check and plan the terms in leaders.csv of cluster Heads and Deputies (cụm, khối trưởng, phó)."""
+
+from datetime import date, timedelta
+
+from ledger.aggregates.cluster import Cluster, LeadershipAssigned, LeadershipEnded
+from ledger.importing.season_files.check import At, Check, by_act, by_declaring
+from ledger.importing.season_files.members import (
+    Days,
+    cluster_stands,
+    each_once,
+    in_file,
+    meets_season,
+)
+from ledger.kernel.bilingual import both
+from ledger.kernel.events import AnyRecorded
+from ledger.rulebook.binding import Binding, years_later
+from ledger.rulebook.leadership import Leader
+from ledger.tables.file_table import FileRow
+
+
+def check_leaders(check: Check, doubtful: set[str]) -> None:
+    """Plan to assign the Heads and Deputies that the ledger lacks (A.I.2).
+
+    `doubtful` are the units whose membership has errors; what they lead is not checked.
+    """
+    table, clusters, units = check.files.leaders, check.files.clusters, check.files.units
+    twice = each_once(check, table, ("unit", "role", "from"))
+    for row in table.rows:
+        found = [
+            in_file(check, At(table, row, column), other, other.rows_by(column).keys())
+            for column, other in (("cluster", clusters), ("unit", units))
+        ]
+        strange = not found[1] or (not found[0] and clusters.knows_all("cluster"))
+        if not row.sound or row.line in twice or strange:
+            continue
+        if not meets_season(check, table, row):
+            continue
+        if row["unit"] in doubtful or not cluster_stands(check, row["cluster"]):
+            who = f"{row['unit']} có là thành viên của {row['cluster']}"
+            check.waits(
+                table.file,
+                both(
+                    f"{who} khi được phân công hay không",
+                    f"whether {row['unit']} is a member of {row['cluster']}",
+                ),
+            )
+        elif not _held(check, row):
+            _assign(check, row)
+
+
+def _assign(check: Check, row: FileRow) -> None:
+    if not check.regulation.scoring.review:
+        check.fault(
+            At(check.files.leaders, row, "role"),
+            both(
+                "quy định không có cụm, khối trưởng, phó",
+                "The regulation has no heads or deputies.",
+            ),
+        )
+        return
+    days = Days.of(row)
+    check.put(
+        At(check.files.leaders, row, "unit"),
+        Cluster,
+        Cluster.stream_id(row["cluster"]),
+        lambda cluster: cluster.assign(
+            row["unit"],
+            row["role"],
+            from_day=days.first,
+            to_day=days.last or _whole_term(check, days.first),
+            season=check.season,
+        ),
+        on=days.first,
+        behalf=check.council,
+    )
+
+
+def _whole_term(check: Check, first: date) -> date:
+    """Return the last day of a term; the season's, where the regulation sets no term."""
+    term = check.regulation.leadership
+    return years_later(first, term.term_years) - timedelta(days=1) if term else check.days[1]
+
+
+def _held(check: Check, row: FileRow) -> bool:
+    """Tell whether the ledger has this term already; add an error if it differs.
+
+    If an act ended the term early after the files were written, that is no error.
+    """
+    table, days, role = check.files.leaders, Days.of(row), row["role"]
+    held = check.held(Cluster, Cluster.stream_id(row["cluster"])).leadership.terms
+    of_role = [t for t in held if (t.what.role, t.what.season) == (role, check.season)]
+    own = [t for t in of_role if t.what.unit == row["unit"]]
+    same = [t for t in own if t.from_day == days.first]
+    meeting = [t for t in own if t.overlaps(days.first, days.last)]
+    if there := same or meeting:
+        _same_term(check, row, there[-1])
+        return True
+    others = [t for t in of_role if t.overlaps(days.first, days.last)]
+    if others:
+        by = _assigned(check, row, others[-1].what, others[-1])
+        way = by_act("cluster.hand-over-leadership")
+        check.differs(At(table, row, "unit"), others[-1].what.unit, by, way)
+    return bool(others)
+
+
+def _same_term(check: Check, row: FileRow, held: Binding[Leader]) -> None:
+    table, stream = check.files.leaders, Cluster.stream_id(row["cluster"])
+    by = _assigned(check, row, held.what, held)
+    if row["from"] != held.from_day:
+        check.differs(At(table, row, "from"), held.from_day, by, by_declaring(by))
+        return
+    last = row["to"] or _whole_term(check, row["from"])
+    if last in {held.to_day, by.facts.to_day if by else None}:
+        return
+    unit, role = held.what[:2]
+    ended = check.recorded(
+        stream,
+        LeadershipEnded,
+        fits=lambda e: (e.unit, e.role, e.to_day) == (unit, role, held.to_day),
+    )
+    at = At(table, row, "to")
+    if ended is None and held.to_day is not None and last < held.to_day:
+        check.differs(at, held.to_day, by, by_act("cluster.end-leadership", ", có lý do"))
+    else:
+        check.differs(at, held.to_day, ended or by, by_declaring(ended or by))
+
+
+def _assigned(
+    check: Check, row: FileRow, leader: Leader, held: Binding[Leader]
+) -> AnyRecorded | None:
+    return check.recorded(
+        Cluster.stream_id(row["cluster"]),
+        LeadershipAssigned,
+        fits=lambda e: (e.unit, e.role, e.season, e.from_day) == (*leader, held.from_day),
+    )

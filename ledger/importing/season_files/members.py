@@ -1,0 +1,567 @@
+"""Check and plan a season's clusters, units and memberships (thành phần của năm thi đua).
+
+What the ledger holds already, with the same values, is skipped, so a directory can be loaded again
+after it has grown. Different values are errors: renaming, moving or ending something is an act of
+its own, with a document.
+"""
+
+from collections.abc import Sequence
+from collections.abc import Set as AbstractSet
+from datetime import date, timedelta
+from functools import partial
+from typing import NamedTuple
+
+from ledger.acts.organising.clusters import admission
+from ledger.aggregates.cluster import (
+    Cluster,
+    ClusterEstablished,
+    MemberAdmitted,
+    MemberLeft,
+)
+from ledger.aggregates.paper import same_paper
+from ledger.aggregates.unit import Unit, UnitDissolved, UnitKind, UnitRegistered
+from ledger.importing.season_files.check import (
+    CODED,
+    STAND_IN,
+    At,
+    Check,
+    by_act,
+    by_declaring,
+    by_renaming,
+    in_brackets,
+    some,
+)
+from ledger.kernel.bilingual import both, extended, joined
+from ledger.kernel.events import standing
+from ledger.kernel.refusals import Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, viet_day
+from ledger.rulebook.binding import Binding, Names
+from ledger.tables.candidates import NO, YES, choose
+from ledger.tables.file_table import FileRow, FileTable
+from ledger.tables.headings import plain
+from ledger.tables.scores.printed_sums import LOOK_AGAIN
+from ledger.tables.table import TableReading
+from ledger.text.names import Namesakes, spelling
+
+ONE_DAY = timedelta(days=1)
+ELSEWHERE = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm"
+_MEMBERS = clause_about("cluster.members")
+
+
+def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
+    """Warn of each new unit or cluster that may be one of the ledger or of an earlier row.
+
+    A page asks, unless the names differ only in marks: with own codes, Thạnh is not Thành.
+    """
+    known = Namesakes(check.known.names.get(kind, {}))
+    asking = TableReading(table.layout, table.file, check.files.answers)
+    for code, (row, *_) in table.rows_by(kind).items():
+        name = row["name"]
+        if not code or not name or standing(check.plan.histories.get(f"{kind}/{code}", ())):
+            continue
+        if alike := known.of(name):
+            at = table.fault(row, "name", "có thể là một tên đã có, viết cách khác", name)
+            candidates = {other: f"là «{called}» (mã {other})" for other, called in alike.items()}
+            candidates[NO] = f"không, là {CODED[kind]} khác"
+            answer = choose(asking, at, f"«{name}» (mã {code}) có ghi trùng không?", candidates)
+            is_settled = all(
+                plain(c) == plain(name) and spelling(c) != spelling(name) for c in alike.values()
+            )
+            if answer in alike:
+                says = (
+                    f"ghi trùng với «{alike[answer]}»; hãy dùng mã {answer} và tên đó trong các tệp"
+                )
+                check.fault(At(table, row, kind), says)
+            elif not answer and asking.answers.preview and not is_settled:
+                check.faults.append(asking.faults[-1])
+            elif not answer:
+                others = ", ".join(f"«{called}» (mã {other})" for other, called in alike.items())
+                asking.remark(
+                    both(
+                        f"«{name}» (mã {code}) được ghi riêng, dù giống {others}; {LOOK_AGAIN}",
+                        f"«{name}» ({code}) is recorded apart, though its name resembles that of "
+                        f"{', '.join(alike)}.",
+                    )
+                )
+        known.add(code, name)
+    for says in asking.remarks:
+        check.remark(table.file, says)
+
+
+def _ask_about_lost_zeros(check: Check, table: FileTable, kind: str) -> None:
+    """Ask about each new code that differs from another only in its leading zeros."""
+    asking = TableReading(table.layout, table.file, check.files.answers)
+    by_number = {code.lstrip("0"): code for code in check.known.names.get(kind, {})}
+    for code, (row, *_) in table.rows_by(kind).items():
+        if not code or not code.isdigit():
+            continue
+        other = by_number.setdefault(code.lstrip("0"), code)
+        if other == code or standing(check.plan.histories.get(f"{kind}/{code}", ())):
+            continue
+        says = both(
+            f"chỉ khác mã {other} ở số 0 đứng đầu, mà bảng tính thường làm mất",
+            f"This differs from the code {other} only in leading zeros, which spreadsheets drop.",
+        )
+        at = table.fault(row, kind, says, code)
+        is_apart = {YES: both(f"là {CODED[kind]} khác", f"it is another {kind}")}
+        choose(asking, at, f"Mã {code} có phải là {CODED[kind]} khác với {other} không?", is_apart)
+    check.faults.extend(asking.faults)
+
+
+# Clusters
+
+
+def check_clusters(check: Check) -> None:
+    """Plan to establish the clusters that the ledger lacks (A.I.1)."""
+    table = check.files.clusters
+    seen: dict[str, FileRow] = {}
+    for row in table.rows:
+        code = row["cluster"]
+        if code is None:
+            continue
+        if code in seen:
+            check.fault(
+                At(table, row, "cluster"),
+                both(
+                    f"đã ghi ở dòng {seen[code].line}", f"This is already in row {seen[code].line}."
+                ),
+            )
+            continue
+        seen[code] = row
+        check.code_is_free(At(table, row, "cluster"), "cluster")
+        if (issued := row["criteria_on"]) and not check.days[0] <= issued <= check.days[1]:
+            check.fault(
+                At(table, row, "criteria_on"),
+                both("nằm ngoài năm thi đua", "This is outside the season."),
+            )
+        if check.held(Cluster, Cluster.stream_id(code)).from_day is None:
+            _establish(check, row)
+        else:
+            _same_cluster(check, row)
+    if not table.knows_all("cluster"):
+        _stand_in(check, seen)
+    _ask_about_lost_zeros(check, table, "cluster")
+    _ask_about_namesakes(check, table, "cluster")
+
+
+def _begins(check: Check, row: FileRow) -> date:
+    """Return a cluster's first day: as given, or else that of its first member."""
+    units = check.files.units.rows_by("cluster").get(row["cluster"], ())
+    first: date = row["from"] or min((u["from"] for u in units if u["from"]), default=check.days[0])
+    return first
+
+
+def _establish(check: Check, row: FileRow) -> None:
+    code = row["cluster"]
+    from_day = _begins(check, row)
+    check.put(
+        At(check.files.clusters, row, "cluster"),
+        Cluster,
+        Cluster.stream_id(code),
+        lambda cluster: cluster.establish(
+            row["name"] or STAND_IN,
+            kind=row["kind"] or "CUM",
+            council=check.council or STAND_IN,
+            from_day=from_day,
+            document=DocumentRef(printed=row["decision"] or STAND_IN),
+        ),
+        on=from_day,
+        behalf=_founder(check),
+    )
+
+
+def _stand_in(check: Check, rows: dict[str, FileRow]) -> None:
+    """Assume that clusters named by units exist if clusters.csv cannot be read fully."""
+    units = check.files.units
+    for row in units.rows:
+        code = row["cluster"]
+        if code is None or code in rows or cluster_stands(check, code):
+            continue
+        from_day = min(u["from"] or check.days[0] for u in units.rows_by("cluster")[code])
+        try:
+            check.plan.put(
+                Cluster,
+                Cluster.stream_id(code),
+                lambda c, first=from_day: c.establish(  # type: ignore[misc]
+                    STAND_IN,
+                    kind="CUM",
+                    council=check.council or STAND_IN,
+                    from_day=first,
+                    document=DocumentRef(printed=STAND_IN),
+                ),
+                on=from_day,
+            )
+        except Refused:
+            continue  # clusters.csv may lack this code too; that is reported once it can be read
+
+
+def cluster_stands(check: Check, code: str) -> bool:
+    """Tell whether a cluster exists or is planned; otherwise what needs it is not checked."""
+    return check.plan.state(Cluster, Cluster.stream_id(code)).from_day is not None
+
+
+def _same_cluster(check: Check, row: FileRow) -> None:
+    """Add errors where the files' cluster differs from the ledger's with the same code."""
+    table, stream = check.files.clusters, Cluster.stream_id(row["cluster"])
+    held = check.held(Cluster, stream)
+    if later_year(check, held.from_day):
+        _establish_earlier(check, row)
+        return
+    names = names_in_season(check, held.names)
+    if row.reads("name") and row["name"] not in names:
+        named = check.naming(stream, names[-1])
+        way = by_renaming(named, "cluster.rename")
+        check.differs(At(table, row, "name"), names[-1], named, way)
+    established = check.recorded(stream, ClusterEstablished)
+    if established is None:
+        return
+    facts: ClusterEstablished = established.facts
+    recorded = {"kind": facts.kind, "from": facts.from_day, "decision": facts.document.printed}
+    for column, value in recorded.items():
+        given = row.reads(column) and row[column] is not None
+        if (
+            given
+            and row[column] != value
+            and not _stated_before(check, stream, column, row[column])
+        ):
+            way = by_declaring(established)
+            check.differs(At(table, row, column), value, established, way)
+    if check.council and facts.council != check.council:
+        says = both(
+            f"trong sổ cái thuộc Hội đồng {facts.council} (sự kiện số {established.position})",
+            f"In the ledger, this cluster belongs to the council {facts.council}.",
+        )
+        check.fault(At(table, row, "cluster"), says)
+
+
+def _names(cell: object, document: DocumentRef | None) -> bool:
+    """Tell whether a cell names a document."""
+    return bool(cell and document and same_paper(DocumentRef(printed=str(cell)), document))
+
+
+def _stated_before(check: Check, stream: str, column: str, value: object) -> bool:
+    """Tell whether another year's files said this about a cluster known from earlier."""
+
+    def fits(e: ClusterEstablished) -> bool:
+        return value == e.from_day if column == "from" else _names(value, e.document)
+
+    return column != "kind" and check.recorded(stream, ClusterEstablished, fits=fits) is not None
+
+
+def _establish_earlier(check: Check, row: FileRow) -> None:
+    """Let a cluster exist in a year that is entered after a later one (A.I.1)."""
+    from_day = _begins(check, row)
+    check.put(
+        At(check.files.clusters, row, "from"),
+        Cluster,
+        Cluster.stream_id(row["cluster"]),
+        lambda cluster: cluster.establish_earlier(
+            row["name"] or STAND_IN,
+            from_day=from_day,
+            document=DocumentRef(printed=row["decision"] or STAND_IN),
+        ),
+        on=from_day,
+        behalf=_founder(check),
+    )
+
+
+def later_year(check: Check, from_day: date | None) -> bool:
+    """Tell whether the ledger's record begins only after the files' season."""
+    return check.days_known and from_day is not None and from_day > check.days[1]
+
+
+def names_in_season(check: Check, names: Names) -> list[str]:
+    """Return the names used on any day of the season, the latest last."""
+    first, last = check.days
+    return [names.on(first), *(name for since, name in names.rows if first < since <= last)]
+
+
+# Units
+
+
+def check_units(check: Check) -> set[str]:
+    """Plan to register the units that the ledger lacks, and admit each to its cluster.
+
+    Return the units whose membership has errors or could not be checked.
+    """
+    table, clusters = check.files.units, check.files.clusters
+    codes = clusters.rows_by("cluster").keys()
+    of_unit: dict[str, list[FileRow]] = {}
+    for row in table.rows:
+        if row["unit"] is not None:
+            of_unit.setdefault(row["unit"], []).append(row)
+        in_file(check, At(table, row, "cluster"), clusters, codes)
+    twice = each_once(check, table, ("unit", "cluster", "from"))
+    for code, rows in of_unit.items():
+        _register(check, code, rows)
+    _ask_about_lost_zeros(check, table, "unit")
+    _ask_about_namesakes(check, table, "unit")
+    doubtful: set[str] = set()
+    for row in table.rows:
+        if row["unit"] is None or row.line in twice:
+            continue
+        of_same = of_unit[row["unit"]]
+        if not _admit(check, row, of_same[: of_same.index(row)]):
+            doubtful.add(row["unit"])
+    return doubtful
+
+
+def in_file(check: Check, at: At, other: FileTable, codes: AbstractSet[object]) -> bool:
+    """Tell whether another file has a code; add an error if not, or record that it is unknown."""
+    code = at.row[at.column]
+    if code is None or code in codes:
+        return code is not None
+    if other.knows_all(at.column):
+        check.fault(
+            at,
+            both(f"không có trong {other.file}", f"{other.file} has no such {at.column}."),
+            some(codes),
+        )
+    else:
+        says = f"các mã ở cột {at.column} có trong {other.file} hay không"
+        check.waits(
+            at.table.file,
+            both(
+                f"{says}, vì {other.file} còn phần chưa đọc được",
+                f"whether {other.file} has each {at.column}",
+            ),
+        )
+    return False
+
+
+def each_once(check: Check, table: FileTable, columns: tuple[str, str, str]) -> set[int]:
+    """Find duplicate or contradictory rows with the same beginning; return their lines.
+
+    The first one of each is not included.
+    """
+    seen: dict[tuple[object, ...], FileRow] = {}
+    twice: set[int] = set()
+    for row in table.rows:
+        key = tuple(row[column] for column in columns)
+        if None in key:
+            continue
+        if (first := seen.setdefault(key, row)) is not row:
+            check.fault(
+                At(table, row, columns[-1]),
+                both(f"đã ghi ở dòng {first.line}", f"This repeats row {first.line}."),
+            )
+            twice.add(row.line)
+    return twice
+
+
+def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
+    table, first = check.files.units, rows[0]
+    at = At(table, first, "unit")
+    for column in ("name", "kind"):
+        given = [row for row in rows if row[column] is not None]
+        for row in given[1:]:
+            if row[column] != given[0][column]:
+                says = both(
+                    f"khác với dòng {given[0].line}: «{given[0][column]}»",
+                    f"Row {given[0].line} has «{given[0][column]}» for the same unit.",
+                )
+                check.fault(At(table, row, column), says)
+    check.code_is_free(at, "unit")
+    if code in check.files.clusters.rows_by("cluster"):
+        check.fault(
+            at,
+            both(
+                "là mã của cụm, khối trong clusters.csv; mỗi mã chỉ dùng một lần",
+                "A cluster has this code; a code is used only once.",
+            ),
+        )
+    held = check.held(Unit, Unit.stream_id(code))
+    from_day = min((row["from"] for row in rows if row["from"]), default=None)
+    name = next((row["name"] for row in rows if row["name"]), STAND_IN)
+    if from_day and later_year(check, held.from_day):
+        register = partial(Unit.register_earlier, name=name, from_day=from_day)
+        check.put(at, Unit, held.stream, register, on=from_day)
+        return
+    if held.from_day is not None:
+        _same_unit(check, rows, held)
+        return
+    if from_day is None:
+        return
+    kind = next((row["kind"] for row in rows if row["kind"]), UnitKind.OTHER)
+    check.put(
+        at,
+        Unit,
+        Unit.stream_id(code),
+        lambda unit: unit.register(name, from_day=from_day, kind=UnitKind(kind)),
+        on=from_day,
+    )
+
+
+def _same_unit(check: Check, rows: Sequence[FileRow], held: Unit) -> None:
+    """Add errors where the files' unit differs from the ledger's with the same code."""
+    table = check.files.units
+    registered = check.recorded(held.stream, UnitRegistered)
+    first = next((row for row in rows if row["name"] is not None), rows[0])
+    names = names_in_season(check, held.names)
+    if first["name"] not in {None, *names}:
+        named = check.naming(held.stream, names[-1])
+        way = by_renaming(named, "unit.rename")
+        check.differs(At(table, first, "name"), names[-1], named, way)
+    kind = next((row for row in rows if row["kind"] is not None), None)
+    if kind is not None and kind["kind"] != held.kind:
+        way = by_declaring(registered)
+        check.differs(At(table, kind, "kind"), held.kind, registered, way)
+
+
+def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
+    """Plan to admit a unit to its cluster, unless the ledger has that membership (A.I.1).
+
+    Tell whether the unit is, or will be, a member as the row says.
+    """
+    table, unit = check.files.units, row["unit"]
+    if not row.reads("cluster", "from", "to"):
+        says = both(
+            f"{unit} thuộc cụm, khối nào vào ngày nào, vì dòng {row.line} còn ô chưa đọc được",
+            f"the membership of {unit} in row {row.line}",
+        )
+        check.waits(table.file, says)
+        return False
+    days, stream = Days.of(row), Cluster.stream_id(row["cluster"])
+    for other in earlier:
+        if other.reads("from", "to") and days.meet(Days.of(other)):
+            says = both(
+                f"trùng thời gian với dòng {other.line} ({other['cluster']}); {ELSEWHERE}",
+                f"These days overlap row {other.line}; a unit is in one cluster at a time.",
+            )
+            says = extended(says, after=in_brackets(_MEMBERS, check.regulation))
+            check.fault(At(table, row, "from"), says)
+            return False
+    known = check.known.memberships.get(unit, ())
+    if later := [m.from_day for m in known if later_year(check, m.from_day)]:
+        eve = min(later) - ONE_DAY  # this is before the memberships from a later year's files
+        days = days._replace(last=min(days.last or eve, eve))
+    held = [b for b in check.held(Cluster, stream).members if b.what == unit]
+    same = [b for b in held if b.from_day == days.first]
+    if there := same or [b for b in held if b.overlaps(days.first, days.last)]:
+        return _same_membership(check, row, days.last, there[-1])
+    if not meets_season(check, table, row) or not _lives(check, row):
+        return False
+    joining = check.plan.state(Unit, Unit.stream_id(unit))
+    others = [check.held(Cluster, Cluster.stream_id(m.cluster)) for m in known]
+    if joining.from_day is None or not cluster_stands(check, row["cluster"]):
+        return False
+    clusters = check.files.clusters.rows_by("cluster")
+    of_cluster = (r["decision"] for r in clusters.get(row["cluster"], ()))
+    paper = row["decision"] or next(of_cluster, None) or STAND_IN
+    return check.put(
+        At(table, row, "unit"),
+        Cluster,
+        stream,
+        lambda cluster: admission(cluster, joining, others, *days, DocumentRef(printed=paper)),
+        on=days.first,
+        behalf=_founder(check),
+    )
+
+
+def _lives(check: Check, row: FileRow) -> bool:
+    """Add an error for a membership outside the time in which the unit exists."""
+    table, stream = check.files.units, Unit.stream_id(row["unit"])
+    held = check.held(Unit, stream)
+    there = held.exists(row["from"]) or check.plan.state(Unit, stream).exists(row["from"])
+    if held.from_day is None or there:
+        return True
+    begun = row["from"] >= held.from_day
+    by = check.recorded(stream, UnitDissolved if begun else UnitRegistered)
+    if begun and held.to_day is not None:
+        says = f"đơn vị đã kết thúc hoạt động sau ngày {viet_day(held.to_day)}"
+    else:
+        says = f"sổ cái có đơn vị này từ ngày {viet_day(held.from_day)}"
+    where = f" (sự kiện số {by.position})" if by else ""
+    english = f"In the ledger, this unit exists from {held.from_day} to {held.to_day or 'now'}."
+    check.fault(At(table, row, "from"), both(f"{says}{where}; {by_declaring(by)}", english))
+    return False
+
+
+def _same_membership(check: Check, row: FileRow, last: date | None, held: Binding[str]) -> bool:
+    """Tell whether the ledger's membership equals the row's; add an error if not.
+
+    If an act ended it after the files were written, that is no error.
+    """
+    table, unit, stream = check.files.units, row["unit"], Cluster.stream_id(row["cluster"])
+    before = len(check.faults)
+    admitted = check.recorded(
+        stream, MemberAdmitted, fits=lambda e: (e.unit, e.from_day) == (unit, held.from_day)
+    )
+    first: date | None = admitted.facts.to_day if admitted else held.to_day
+    if row["from"] != held.from_day:
+        where = f" (sự kiện số {admitted.position})" if admitted else ""
+        says = both(
+            f"{unit} đã là thành viên từ ngày {viet_day(held.from_day)}{where}; giữ nguyên ngày đó",
+            f"In the ledger, {unit} has been a member since {held.from_day}.",
+        )
+        if held.from_day >= check.days[0]:
+            says = joined("", [says, both("; ", " "), by_declaring(admitted)])
+        check.fault(At(table, row, "from"), says)
+    if last not in {first, held.to_day, _goes_on_to(check, stream, held)}:
+        if held.to_day is None:
+            way = by_act("cluster.leave", ", có văn bản")
+            check.differs(At(table, row, "to"), None, admitted, way)
+        else:
+            left = check.recorded(
+                stream, MemberLeft, fits=lambda e: (e.unit, e.to_day) == (unit, held.to_day)
+            )
+            by = left or admitted
+            check.differs(At(table, row, "to"), held.to_day, by, by_declaring(by))
+    paper = admitted.facts.document if admitted else None
+    if row["decision"] is not None and not _names(row["decision"], paper):
+        stated = paper.printed if paper else None
+        check.differs(At(table, row, "decision"), stated, admitted, by_declaring(admitted))
+    return len(check.faults) == before
+
+
+def _goes_on_to(check: Check, stream: str, held: Binding[str]) -> date | None:
+    """Return the last day of a membership and of those that follow it without a gap."""
+    members = [b for b in check.held(Cluster, stream).members if b.what == held.what]
+    last = held.to_day
+    while last and (after := next((b for b in members if b.from_day == last + ONE_DAY), None)):
+        last = after.to_day
+    return last
+
+
+# Days
+
+
+class Days(NamedTuple):
+    """The first and the last day of a row, both included; without a last day it is open-ended."""
+
+    first: date
+    last: date | None
+
+    @classmethod
+    def of(cls, row: FileRow) -> "Days":
+        """Return the days of a row in which both can be read."""
+        return cls(row["from"], row["to"])
+
+    def meet(self, other: "Days") -> bool:
+        """Tell whether two ranges have at least one day in common."""
+        return (self.last is None or other.first <= self.last) and (
+            other.last is None or self.first <= other.last
+        )
+
+
+def meets_season(check: Check, table: FileTable, row: FileRow) -> bool:
+    """Add an error for days entirely outside the season, which must be a mistake."""
+    starts_on, ends_on = check.days
+    if Days.of(row).meet(Days(starts_on, ends_on)):
+        return True
+    column = "from" if row["from"] > ends_on else "to"
+    season = f"{viet_day(starts_on)}–{viet_day(ends_on)}"
+    check.fault(
+        At(table, row, column),
+        both(
+            f"nằm ngoài năm thi đua ({season})",
+            f"This is outside the season, {starts_on} to {ends_on}.",
+        ),
+    )
+    return False
+
+
+def _founder(check: Check) -> str | None:
+    """Return for whom clusters are recorded: the City, or nobody under an office's own rules."""
+    return check.known.city if check.regulation.is_shipped else None

@@ -1,0 +1,386 @@
+"""Record an office's directory of files (nạp năm thi đua) as events, all of them or none.
+
+The load is an act of the standing body; each event names on whose behalf it is recorded, and its
+effective date. The same files again are the same command and get its first result; a directory that
+has grown records only what is new.
+"""
+
+from collections import Counter
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date
+from decimal import Decimal
+from pathlib import Path, PurePath
+from typing import Any, NamedTuple
+from uuid import uuid4
+
+from psycopg import Connection
+
+from ledger.acts.act import ACTIONS, Desk
+from ledger.acts.correcting.in_place import doubts_of_correction
+from ledger.acts.correcting.stated_points import (
+    FOLLOW_CHOICE,
+    asks_to_keep,
+    keep_stated,
+)
+from ledger.acts.judging import Rehearsing
+from ledger.acts.notices import notices_on
+from ledger.acts.overrulings import noting_rulings
+from ledger.acts.policy import SEASON_LOAD, Scope, require
+from ledger.acts.rehearsal import rehearse
+from ledger.acts.submitting import put
+from ledger.aggregates.body import BodyKind
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
+from ledger.aggregates.scorecard.stages import Layer
+from ledger.aggregates.season import RegulationAdopted, Season
+from ledger.importing.matching import load_key, was_loaded
+from ledger.importing.season_files.check import CODED, Check, KnownElsewhere
+from ledger.importing.season_files.computing import cards_about, cards_compared
+from ledger.importing.season_files.criteria import check_criteria
+from ledger.importing.season_files.files import LAYOUTS, SEASON, FoundFiles, SeasonFiles, find_files
+from ledger.importing.season_files.leaders import check_leaders
+from ledger.importing.season_files.members import check_clusters, check_units
+from ledger.importing.season_files.plan import Plan
+from ledger.importing.season_files.scores import check_self_scores
+from ledger.importing.season_files.seasons import check_season
+from ledger.journal.journal import Act, Mandate
+from ledger.journal.mapper import canonical
+from ledger.kernel.actors import CITY, Actor
+from ledger.kernel.bilingual import both, english_of, joined
+from ledger.kernel.chosen_language import marked
+from ledger.kernel.events import AnyRecorded, voided
+from ledger.kernel.refusals import NotAllowed, Refused, Unknown
+from ledger.kernel.values import viet
+from ledger.ledger import Ledger
+from ledger.projections.directory import memberships
+from ledger.questions.organising.namesakes import names_in_use
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
+from ledger.tables.faults import FaultyFiles, FileFault
+from ledger.tables.overruling import rulings_said
+from ledger.tables.scores.printed_sums import LOOK_AGAIN, is_doubt
+from ledger.tables.scores.self_scores import SELF_SCORES
+from ledger.text.damage import damage_typed
+
+_ORDER = {
+    PurePath(name).stem: n for n, name in enumerate((SEASON, *(layout.file for layout in LAYOUTS)))
+}
+_COUNTED = {
+    "season.opened.v1": both("năm thi đua", "seasons"),
+    "cluster.established.v1": both("cụm, khối", "clusters"),
+    "unit.registered.v1": both("đơn vị", "units"),
+    "cluster.member-admitted.v1": both("lần vào cụm, khối", "memberships"),
+    "cluster.leadership-assigned.v1": both("nhiệm kỳ trưởng, phó", "terms of heads and deputies"),
+    "criteria.set-issued.v1": both("bộ tiêu chí", "tables of criteria"),
+    "scorecard.self-score-submitted.v1": both("phiếu tự chấm", "self-scores"),
+    "scorecard.line-recomputed.v1": both("dòng điểm tính lại", "recomputed lines"),
+    "scorecard.recomputation-flagged.v1": both(
+        "dòng điểm đã khóa cần xem lại", "locked lines to review"
+    ),
+    "award.review-flagged.v1": both(
+        "khen thưởng đã tặng cần xem xét lại", "granted awards to review"
+    ),
+}
+
+Totals = tuple[tuple[str, Decimal | None], ...]
+InPlace = Sequence[tuple[dict[str, str], dict[str, Any]]]
+_SUBMIT, _ANYWAY = "cluster.submit-scores", (FOLLOW_CHOICE, "co")
+
+
+class Loaded(NamedTuple):
+    """The events of a load, if the ledger lacked any; `again`: this repeats its first result.
+
+    `remarks` say what was ignored in the files, and what was read in which way. `totals` has the
+    name and the self-scored total of each unit whose scorecard is new.
+    """
+
+    season: str
+    events: tuple[AnyRecorded, ...]
+    again: bool = False
+    remarks: tuple[str, ...] = ()
+    totals: Totals = ()
+
+    @property
+    def doubts(self) -> tuple[str, ...]:
+        """Return the remarks that are warnings, such as a printed total that differs."""
+        return tuple(filter(is_doubt, self.remarks))
+
+    @property
+    def counts(self) -> dict[str, int]:
+        """Return how many items of each kind were recorded, by their Vietnamese names."""
+        topics = Counter(recorded.topic for recorded in self.events)
+        return {name: topics[topic] for topic, name in _COUNTED.items() if topics[topic]}
+
+    @property
+    def notices(self) -> tuple[str, ...]:
+        """Return remarks for a person to check, such as a regulation that has ended."""
+        adopted = (e.facts for e in self.events if isinstance(e.facts, RegulationAdopted))
+        return tuple(
+            both(e.words(), f"The regulation {e.regulation} applies only until {e.served_until}.")
+            for e in adopted
+            if e.served_until
+        )
+
+    def words(self) -> str:
+        """Return the summary that the command line prints."""
+        totals = (
+            both(f"{name}: tự chấm {viet(total)} điểm", f"{name}: self-score {total}")
+            for name, total in self.totals
+        )
+        remarks = sorted(self.remarks, key=is_doubt, reverse=True)
+        return joined("\n", map(marked, (self._summary(), *totals, *self.notices, *remarks)))
+
+    def _summary(self) -> str:
+        if not self.events:
+            return both(
+                f"Năm thi đua {self.season}: sổ cái đã có đủ, không ghi thêm gì.",
+                f"Season {self.season}: the ledger has all of this; nothing was recorded.",
+            )
+        what = ", ".join(f"{many} {name}" for name, many in self.counts.items())
+        counts = ", ".join(f"{english_of(name)}: {many}" for name, many in self.counts.items())
+        first, last = self.events[0].position, self.events[-1].position
+        if self.again:
+            return both(
+                f"Năm thi đua {self.season}: các tệp này đã nạp trước đó (sự kiện {first}–{last}).",
+                f"Season {self.season}: these files were loaded before (events {first}–{last}).",
+            )
+        return both(
+            f"Năm thi đua {self.season}: đã ghi {what} (sự kiện {first}–{last}).",
+            f"Season {self.season}: recorded events {first}–{last} ({counts}).",
+        )
+
+
+def season_load(
+    ledger: Ledger,
+    directory: Path | FoundFiles,
+    *,
+    by: Actor,
+    on: date | None = None,
+    command: str | None = None,
+    answers: Answers = NOTHING_ANSWERED,
+    correcting: str | None = None,
+) -> Loaded:
+    """Record what an office's files contain and the ledger lacks, in one transaction.
+
+    `answers` decide what the files leave open, such as whether 1.000 is a thousand. `correcting` is
+    the reason for replacing self-scores and criteria that differ from the ledger's; without it they
+    are errors. A self-score that was reviewed since is corrected first, in its own transaction.
+
+    FaultyFiles: the files have errors, and all are reported. NotAllowed: the person does not belong
+    to the council's standing body on that day. Conflict: the ledger changed meanwhile. Nothing was
+    recorded then, except corrections of reviewed self-scores.
+    """
+    if says := damage_typed(correcting or ""):
+        raise FaultyFiles((FileFault("lý do thay", 0, "", says, correcting),))
+    day = on or ledger.today()
+    found = directory if isinstance(directory, FoundFiles) else find_files(directory)
+    of_cells = (answers.decimal, answers.dates, answers.year, answers.unit)
+    # Without choices, files loaded before keep their digest.
+    digest = found.digest(*of_cells, correcting, *answers.chosen)
+    of_season, _ = found.season()
+    season = of_season["id"]
+    mandate = Mandate(
+        by=by,
+        on=day,
+        command=command or load_key(season, digest[:32]),
+        regulation=of_season["regulation"],
+    )
+    content = canonical({"act": SEASON_LOAD.act, "season": season, "digest": digest})
+    while season and (first := ledger.journal.first_answer(mandate, content)):
+        if command or not _is_overtaken(ledger, first.events):
+            return Loaded(season, first.events, again=True, remarks=found.left_out)
+        mandate = replace(mandate, command=load_key(first.events[0].position, digest[:32]))
+    council = of_season["council"]
+    if council and ledger.journal.history(
+        Council.stream_id(council)
+    ):  # otherwise the files have errors
+        scope = Scope(season=season, council=council)
+        row = SEASON_LOAD
+        require(ledger, row.says, row.clause, row.may, by, day, scope)
+    rules = None
+    with suppress(Unknown):  # reported when the files are checked
+        rules = ledger.regulations.by_id(mandate.regulation)
+    acts, relies_on, remarks, totals, in_place = _planned(
+        ledger, found.read(answers, rules), day, correcting
+    )
+    if isinstance(ledger.journal, Rehearsing) and len(in_place) + bool(acts) > 1:
+        says = "trang này mỗi lần chỉ thay một phiếu đã rà soát; dùng lệnh thidua season load"
+        raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),))
+    corrected, said = _correct(ledger, by, in_place, answers)
+    remarks += said
+    if not acts:
+        ledger.journal.wait_replicated()  # «nothing new» vouches for what was read
+        return Loaded(season, corrected, remarks=remarks)
+    acts += noting_rulings(by, rulings_said(answers.preview) if answers.preview else ())
+    desk = Desk(ledger, replace(mandate, rules=rules), Scope(), content)
+    receipt = desk.record(acts, relies_on=relies_on)
+    remarks += (*notices_on(ledger, receipt.events),)
+    return Loaded(season, corrected + receipt.events, receipt.again, remarks, totals)
+
+
+def _is_overtaken(ledger: Ledger, events: Sequence[AnyRecorded]) -> bool:
+    """Return whether a load was since voided in part, or followed by one of other files."""
+    positions = {event.position for event in events}
+    histories = ledger.journal.histories([*{event.stream for event in events}]).values()
+    return any(
+        not positions.isdisjoint(voided(history))
+        or any(was_loaded(event) and event.position > events[-1].position for event in history)
+        for history in histories
+    )
+
+
+def _correct(
+    ledger: Ledger, by: Actor, requests: InPlace, answers: Answers
+) -> tuple[tuple[AnyRecorded, ...], tuple[str, ...]]:
+    """Correct reviewed self-scores; return the events, and remarks on the agreed totals that move.
+
+    Each is a transaction of its own, so all are tried first. After a crash, a new load resumes.
+    """
+    model = ACTIONS[_SUBMIT].body
+    answer = {"keep_stated": keep_stated(dict(answers.chosen).get(FOLLOW_CHOICE))}
+    bodies = [
+        (path, model.model_validate(body | {"corrects": body["corrects"] | answer}))
+        for path, body in requests
+    ]
+    moved = list[str]()
+    for path, body in bodies:
+        try:
+            moved += doubts_of_correction(
+                ledger, rehearse(ledger, _SUBMIT, path, body, by=by).events
+            )
+        except (Refused, NotAllowed) as refusal:
+            says = f"chưa thay được điểm của {dict(body)['lines'][0].unit}: {refusal.says}"
+            if asks_to_keep(refusal):
+                keep, follow = (f"--choose {FOLLOW_CHOICE}={word}" for word in ("khong", "co"))
+                says = both(
+                    f"{says}. Muốn giữ thì thêm {keep}; muốn đổi thì thêm {follow}",
+                    f"{english_of(refusal.says)} Add {keep} to keep it, or {follow} to change it.",
+                )
+            raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),)) from None
+    is_previewed = isinstance(ledger.journal, Rehearsing) or answers.preview
+    if moved and not (is_previewed or _ANYWAY in answers.chosen):
+        way = f"vẫn sửa thì thêm --choose {'='.join(_ANYWAY)}"
+        raise FaultyFiles(
+            tuple(FileFault(SELF_SCORES.file, 0, "", f"{s}. Nếu {way}") for s in moved)
+        )
+    receipts = [
+        put(ledger, _SUBMIT, path, body, by=by, command=load_key(path["season"], uuid4().hex))
+        for path, body in bodies
+    ]
+    remarks = (
+        *(f"{says}; {LOOK_AGAIN}" for says in moved),
+        *(n for r in receipts for n in r.notices),
+    )
+    return tuple(event for receipt in receipts for event in receipt.events), remarks
+
+
+def _planned(
+    ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None
+) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...], Totals, InPlace]:
+    """Return the acts, the versions that they rely on, remarks, totals, and corrections in place.
+
+    FaultyFiles: there are errors. The content of the files is no longer needed afterwards, and may
+    take much memory.
+    """
+    check = checked(ledger, files, on, correcting)
+    if faults := (*files.faults, *check.faults):
+        raise FaultyFiles(_in_order(faults), _in_order(check.unjudged))
+    relies_on = {**cards_compared(check), **_relied_on(check.plan)}
+    relies_on |= check.known.adoptable.relies_on if check.known.adoptable else {}
+    return (
+        check.plan.acts(),
+        relies_on,
+        (*files.remarks, *check.remarks),
+        _totals(check),
+        check.in_place,
+    )
+
+
+def _totals(check: Check) -> Totals:
+    """Return the name and the total of each unit whose self-score is planned."""
+    plan, units = check.plan, check.files.units.rows_by("unit")
+    sent = (one for one in plan.planned if isinstance(one.event, SelfScoreSubmitted))
+    cards = (plan.state(Scorecard, one.stream) for one in sent)
+    return tuple((units[card.code(2)][-1]["name"], card.sum(Layer.SELF)[0]) for card in cards)
+
+
+def checked(ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None = None) -> Check:
+    """Return the files, checked by themselves and against the ledger, with the planned events."""
+    season = files.season["id"]
+    units = sorted({row["unit"] for row in files.units.rows if row["unit"]})
+    of_cluster = (*files.clusters.rows, *files.units.rows)
+    clusters = sorted({row["cluster"] for row in of_cluster if row["cluster"]})
+    streams = [
+        *ledger.journal.streams(Cluster.stream_prefix()),
+        Council.stream_id(files.season["council"]),
+        *(f"{kind}/{code}" for code in (*units, *clusters) for kind in CODED),
+    ]
+    if season:
+        streams += [Season.stream_id(season), *cards_about(ledger, files, units)]
+        streams += ledger.journal.streams(CriteriaSet.stream_prefix(season))
+    histories = ledger.journal.histories(streams, whole=True)
+    known = _known(ledger, units)
+    if named := files.season["regulation"]:
+        try:
+            adoptable = ledger.regulations.to_adopt(named, files.season["council"])
+            known = replace(known, adoptable=adoptable)
+        except Unknown as unknown:
+            known = replace(known, not_adoptable=unknown.says)
+    check = Check(files, Plan(histories), known, on, correcting)
+    councils = [check.council] if check.council else []
+    in_use = {k: names_in_use(ledger, k, check.days[0], councils) for k in ("unit", "cluster")}
+    check.known = replace(known, names=in_use)
+    check_season(check)
+    check_clusters(check)
+    check_leaders(check, check_units(check))
+    check_self_scores(check, check_criteria(check))
+    return check
+
+
+def _relied_on(plan: Plan) -> dict[str, int]:
+    """Return the expected versions of streams, which are checked again under the append lock.
+
+    They ensure that no other kind of stream has taken a new code, that no other cluster has
+    admitted one of the units, and that no other group's table names one of them.
+    """
+    moving = {p.stream for p in plan.planned}
+    others = {
+        stream: len(history)
+        for stream, history in plan.histories.items()
+        if stream.startswith((Cluster.stream_prefix(), CriteriaSet.stream_prefix()))
+        and stream not in moving
+    }
+    new = [p.stream.split("/") for p in plan.planned if not plan.histories.get(p.stream)]
+    unused = {
+        f"{other}/{path[1]}": 0 for path in new if path[0] in CODED for other in CODED
+        if other != path[0]
+    }  # fmt: skip
+    return {**others, **unused}
+
+
+def _known(ledger: Ledger, units: Sequence[str]) -> KnownElsewhere:
+    with ledger.reading() as connection:
+        city = _codes(connection, "select body from reading.body where kind = %s", BodyKind.CITY)
+        return KnownElsewhere(
+            memberships={unit: memberships(connection, unit) for unit in units},
+            city=city[0] if len(city) == 1 else CITY,
+            councils=tuple(_codes(connection, "select council from reading.council")),
+            bodies=frozenset(_codes(connection, "select body from reading.body")),
+        )
+
+
+def _codes(connection: Connection[Any], query: str, *params: str) -> list[str]:
+    rows = connection.execute(f"{query} order by 1", params).fetchall()
+    return [row[0] for row in rows]
+
+
+def _in_order(faults: Sequence[FileFault]) -> tuple[FileFault, ...]:
+    """Return errors sorted by file and line."""
+    return tuple(
+        sorted(
+            faults, key=lambda f: (_ORDER.get(PurePath(f.file).stem.partition("-")[0], -1), f.line)
+        )
+    )

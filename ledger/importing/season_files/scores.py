@@ -1,0 +1,576 @@
+"""Check and plan the units' self-scores (điểm tự chấm).
+
+A self-score is sent by its unit (B.II.1), on whose behalf it is recorded. If the ledger has a
+scorecard with the same lines, it is skipped; different lines are errors. For a criterion with a
+rule, the file gives the achieved result. Points next to it must equal those computed after planning
+the whole load, because other scorecards may change them.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from datetime import date
+from decimal import Decimal
+
+from ledger.acts.scoring.cited_numbers import with_noted_papers
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.scorecard import (
+    CardStage,
+    Line,
+    LineNote,
+    Scorecard,
+    SelfScored,
+    SelfScoreSubmitted,
+)
+from ledger.importing.matching import (
+    Values,
+    compare,
+    differences,
+    goes_by_file,
+    voided_on_purpose,
+    was_loaded,
+)
+from ledger.importing.season_files.check import (
+    DAY_ASSUMED,
+    IF_MISTYPED,
+    At,
+    Check,
+    by_act,
+    by_declaring,
+    in_brackets,
+    some,
+    with_clause,
+)
+from ledger.importing.season_files.computing import compared_in, recompute, recompute_joined
+from ledger.importing.season_files.criteria import Tabled
+from ledger.importing.season_files.files import WHOLE_CLUSTER
+from ledger.importing.season_files.groups import Group, group_of
+from ledger.importing.season_files.line_points import as_meant
+from ledger.importing.season_files.members import cluster_stands, in_file
+from ledger.importing.season_files.rules import is_measure
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both, english_of, extended
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.refusals import Refused
+from ledger.kernel.topics import clause_about
+from ledger.kernel.values import DocumentRef, viet, viet_day
+from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
+from ledger.rulebook.leaf import Leaf, compares
+from ledger.rulebook.tariffs import TARIFF_LINE
+from ledger.tables.cells import MEASURED
+from ledger.tables.faults import Detail, FileFault
+from ledger.tables.file_table import FileRow
+from ledger.tables.scores.issued import dropped_zero
+from ledger.tables.scores.printed_sums import LOOK_AGAIN
+from ledger.tables.table import TableReading
+
+_WITH_REASON = "nạp lại kèm lý do thay (--correct)"
+_BULLET = re.compile(r"^\s*[-+•*]\s+")
+
+
+def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
+    """Plan the self-scores that the ledger lacks, each unit's whole scorecard at once."""
+    recompute_joined(check)
+    table, units = check.files.self_scores, check.files.units
+    codes = units.rows_by("unit").keys()
+    of_unit = {unit: rows for unit, rows in table.rows_by("unit").items() if unit is not None}
+    _ask_about_unlisted(check, of_unit.keys())
+    void = set[str]()
+    for unit, rows in of_unit.items():
+        at = At(table, rows[0], "unit")
+        on = _sent_on(check, rows)
+        if not in_file(check, at, units, codes):
+            continue
+        home = _home(check, unit, on)
+        tabled = tables.get(home) if home else None
+        leaves = _leaves(check, unit, tabled) if tabled else {}
+        rows = of_unit[unit] = as_meant(check, rows, leaves)  # noqa: PLW2901 — read in full now
+        if home is None:
+            where = f"{unit} được chấm theo bảng tiêu chí nào"
+            check.waits(
+                table.file,
+                both(f"{where}, vì dòng của đơn vị này còn lỗi", f"the points of {unit}"),
+            )
+        elif _repeats_void(check, unit, rows) and not _is_revived(check, at):
+            void.add(unit)
+        elif tabled:
+            _card(check, unit, rows, on, tabled)
+        else:
+            _no_table(check, at, home, tables)
+    for unit, rows in of_unit.items():
+        if unit not in void:
+            _computed_points(check, unit, rows)
+
+
+def _standing(check: Check, unit: str) -> AnyRecorded | None:
+    return check.recorded(Scorecard.stream_id(check.season, unit), SelfScoreSubmitted)
+
+
+def _stated_day(check: Check, rows: Sequence[FileRow]) -> date | None:
+    day: date | None = next(
+        (r["on"] for r in rows if r["on"]), check.files.season["self_scored_on"]
+    )
+    return day
+
+
+def _repeats_void(check: Check, unit: str, rows: Sequence[FileRow]) -> bool:
+    """Return whether rows repeat a self-score that an act, not a load, has voided or corrected."""
+    history = check.plan.histories.get(Scorecard.stream_id(check.season, unit), ())
+    valid, positions = _standing(check, unit), voided_on_purpose(history)
+    taken_back = (
+        e for e in history if e.position in positions and type(e.facts) is SelfScoreSubmitted
+    )
+    void = [(unit, _recorded_card(sent, rows)) for sent in taken_back]
+    stated: dict[str, object] = {"on": _stated_day(check, rows)}
+    stated["criteria"] = _codes(row["code"] for row in rows)
+    stated |= {f"{r['code']} {name}": cell for r in rows for name, cell in _stated_cells(r).items()}
+    recorded = {unit: _recorded_card(valid, rows)} if valid else {}
+    return bool(void and compare({unit: stated}, recorded, void).former)
+
+
+def _recorded_card(sent: AnyRecorded, rows: Sequence[FileRow]) -> Values:
+    """Return a self-score's values under the labels that `_repeats_void` gives to the rows."""
+    lines = _lines(sent)
+    return {"on": sent.on, "criteria": _codes(lines)} | {
+        f"{row['code']} {column}": value
+        for row in rows
+        for column, value in _recorded_cells(row, lines.get(row["code"]), sent).items()
+    }
+
+
+def _codes(codes: Iterable[str | None]) -> list[str]:
+    return sorted(code for code in codes if code and code != TARIFF_LINE)
+
+
+def _is_revived(check: Check, at: At) -> bool | None:
+    says = both(
+        "điểm tự chấm này từng có trong sổ, sau đó đã được sửa hoặc đã bỏ",
+        "The ledger had this self-score, and it was since corrected or voided.",
+    )
+    return _goes_by_file(check, at.table.fault(at.row, at.column, says, at.row["unit"]))
+
+
+def _goes_by_file(check: Check, at: FileFault) -> bool | None:
+    table = check.files.self_scores
+    reading = TableReading(table.layout, table.file, check.files.answers)
+    answer = goes_by_file(reading, at, check.correcting)
+    check.faults += reading.faults
+    return answer
+
+
+def _ask_about_unlisted(check: Check, listed: AbstractSet[str]) -> None:
+    """Ask whether to void the self-scores that were loaded with these, and have no rows now."""
+    table = check.files.self_scores
+    units = (Scorecard.part(s, "unit") for s in check.plan.histories if Scorecard.owns(s))
+    recorded = {unit: sent for unit in units if (sent := _standing(check, unit))}
+    loads = {_first_load(check, sent) for unit, sent in recorded.items() if unit in listed}
+    for unit in sorted(recorded.keys() - listed) if table.knows_all("unit") else ():
+        sent = recorded[unit]
+        if not (was_loaded(sent) and _first_load(check, sent) in loads):
+            continue
+        says = both(
+            f"không còn điểm tự chấm của {unit} (sự kiện số {sent.position})",
+            f"The self-score of {unit}, event {sent.position}, has no rows any more.",
+        )
+        if not _goes_by_file(check, at := FileFault(table.file, 0, "", says)):
+            continue
+        if _corrects(check, check.held(Scorecard, sent.stream)):
+            then = both(f", nên đã bỏ khỏi sổ; {LOOK_AGAIN}", "It is voided.")
+            check.remark(table.file, extended(says, after=then))
+        else:
+            way = extended(by_declaring(sent), before=both("; ", ""))
+            check.faults.append(at._replace(says=extended(says, after=way)))
+
+
+def _first_load(check: Check, sent: AnyRecorded) -> object:
+    """Return the transaction that first gave a unit a self-score, though that was corrected."""
+    return check.plan.histories[sent.stream][0].act
+
+
+def _no_table(check: Check, at: At, home: Group, tables: Mapping[Group, Tabled]) -> None:
+    """Add an error that there is no table, or record that this could not be checked."""
+    cluster, group = home
+    criteria, others = check.files.criteria, {g for of, g in tables if of == cluster}
+    unsure = not criteria.reads("cluster", "group") or not cluster_stands(check, cluster)
+    if unsure or (group == WHOLE_CLUSTER and others):
+        says = both(
+            f"điểm của {at.row['unit']}, vì chưa rõ đơn vị được chấm theo bảng tiêu chí nào",
+            f"the points of {at.row['unit']}",
+        )
+        check.waits(at.table.file, says)
+    else:
+        says = both(
+            f"không có tiêu chí của {cluster}, nhóm {group} trong criteria.csv",
+            f"criteria.csv has no criteria for this unit's cluster {cluster}, or for its group.",
+        )
+        check.fault(at, says, some(others) or None)
+
+
+def _sent_on(check: Check, rows: Sequence[FileRow]) -> date:
+    """Return the date on which a unit sent its self-score; add errors for invalid dates."""
+    dated = [row for row in rows if row["on"] is not None]
+    for row in dated[1:]:
+        if row["on"] != dated[0]["on"]:
+            says = both(
+                f"khác với dòng {dated[0].line}: «{dated[0]['on']}»; một phiếu gửi trong một ngày",
+                f"Row {dated[0].line} has {dated[0]['on']}; a unit's self-score has one day.",
+            )
+            check.fault(At(check.files.self_scores, row, "on"), says)
+    if dated and dated[0]["on"] < check.days[0]:
+        check.fault(
+            At(check.files.self_scores, dated[0], "on"),
+            both("trước ngày đầu năm thi đua", "This is before the season."),
+        )
+    return _stated_day(check, rows) or check.files.assumed_days.get(rows[0]["unit"], check.on)
+
+
+def _home(check: Check, unit: str, on: date) -> Group | None:
+    """Return the cluster that scores a unit: on the day of the self-score, or else the last one."""
+    rows = check.files.units.rows_by("unit")[unit]
+    if not all(r.reads("cluster", "group") for r in rows):
+        return None
+    if len(groups := {group_of(r) for r in rows}) == 1:
+        return groups.pop()
+    if len(groups) > len({r["cluster"] for r in rows}):
+        return None  # two groups of one cluster: reported already
+    if "self_scored_on" in check.files.season.broken or not all(
+        r.reads("from", "to") for r in rows
+    ):
+        return None
+    then = [r for r in rows if r["from"] <= on and (r["to"] is None or on <= r["to"])]
+    return group_of(then[-1] if then else max(rows, key=lambda r: r["from"]))
+
+
+def _leaves(check: Check, unit: str, tabled: Tabled) -> Mapping[str, Leaf | None]:
+    """Return the criteria that a unit scores, as issued or else as the files have them."""
+    if tabled.version is None:
+        return tabled.leaves
+    return check.plan.state(CriteriaSet, tabled.stream).leaves(unit, tabled.version)
+
+
+def _card(check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Tabled) -> None:
+    """Check a unit's lines against its table, one by one, then plan the whole scorecard."""
+    table = check.files.self_scores
+    before = len(check.faults)
+    leaves = _leaves(check, unit, tabled)
+    seen: dict[str, FileRow] = {}
+    for row in rows:
+        if (code := row["code"]) is None:
+            continue
+        if (first := seen.setdefault(code, row)) is not row:
+            says = both(
+                f"đơn vị {unit} đã chấm tiêu chí này ở dòng {first.line}",
+                f"{unit} has this criterion already in row {first.line}.",
+            )
+            check.fault(At(table, row, "code"), extended(says, after=dropped_zero(code)))
+        else:
+            _line(check, row, leaves, tabled)
+    whole = table.knows_all("unit") and all(row["code"] is not None for row in rows)
+    if missing := [code for code, leaf in leaves.items() if leaf is not None and code not in seen]:
+        _missing(check, At(table, rows[0], "unit"), missing, whole=whole)
+    sound = whole and len(check.faults) == before and all(row.sound for row in rows)
+    _send(check, unit, rows, on, tabled, sound=sound)
+
+
+def _send(
+    check: Check, unit: str, rows: Sequence[FileRow], on: date, tabled: Tabled, *, sound: bool
+) -> None:
+    """Compare a unit's rows with its scorecard; plan them, or a correction, if they are `sound`."""
+    card = check.held(Scorecard, Scorecard.stream_id(check.season, unit))
+    stated, sent = _stated_day(check, rows), _standing(check, unit)
+    assumed = None if stated else DAY_ASSUMED
+    if sent and card.leaves and card.stage is not CardStage.RETURNED:
+        differ = len(check.faults)
+        _same_card(check, card, rows, on)
+        is_dated_now = stated and sent.facts.assumed and card.stage is CardStage.SUBMITTED
+        if not (check.faults[differ:] or is_dated_now) or not check.correcting or card.compares:
+            return
+        if card.stage is not CardStage.SUBMITTED and (
+            sent.facts.entered_by or not sound or {r["code"] for r in rows} - card.leaves.keys()
+        ):
+            return
+        del check.faults[differ:]
+        if not _corrects(check, card):
+            _in_place(check, card, rows, sent)
+            return
+        on, assumed = (on, None) if stated else (sent.on, sent.facts.assumed)
+    elif _is_sent(check, card, rows):
+        return
+    if sound and tabled.version is not None:
+        criteria = check.plan.state(CriteriaSet, tabled.stream)
+        _submit(check, unit, rows, on, criteria, assumed=assumed)
+
+
+def _line(check: Check, row: FileRow, leaves: Mapping[str, Leaf | None], tabled: Tabled) -> None:
+    """Check that a line's criterion is in the unit's table, and its points in range (B.I)."""
+    table, code, points = check.files.self_scores, row["code"], row["points"]
+    if code not in leaves and not tabled.whole:
+        says = both(
+            "các mã tiêu chí có trong bảng tiêu chí hay không, vì bảng còn dòng chưa đọc được",
+            "whether the criteria exist",
+        )
+        check.waits(table.file, says)
+    elif code not in leaves:
+        says = both(
+            "không phải là tiêu chí chấm điểm của đơn vị này",
+            "This unit is not scored on such a criterion.",
+        )
+        check.fault(At(table, row, "code"), says, some(set(leaves)))
+    elif (leaf := leaves[code]) is not None and leaf.rule is not None:
+        _achieved(check, row, leaf)
+    elif leaf is not None:
+        if points is None and row.reads("points"):
+            check.fault(At(table, row, "points"), both("để trống", "This cell must not be empty."))
+        if row["measured"] is not None and not is_measure(row["measured"]):
+            says = both(
+                "không phải là số; chỉ tiêu chí tra bảng hoặc đạt, không đạt mới ghi mức",
+                "This is not a number.",
+            )
+            check.fault(At(table, row, "measured"), says, MEASURED)
+        if points is not None:
+            try:
+                leaf.check(code, points)
+            except Refused as refused:
+                check.fault(At(table, row, "points"), with_clause(refused, check.regulation))
+
+
+def _achieved(check: Check, row: FileRow, leaf: Leaf) -> None:
+    """Check a result for a criterion with a rule, and its points if no other card matters."""
+    if not row.reads("unit", "measured"):
+        return
+    points = None if leaf.compares else row["points"]
+    try:
+        leaf.settled(row["code"], points, Measured(row["unit"], row["measured"]))
+    except Refused as refused:
+        column = "points" if refused.field == "points" else "measured"
+        check.fault(
+            At(check.files.self_scores, row, column), with_clause(refused, check.regulation)
+        )
+
+
+def _missing(check: Check, at: At, codes: Sequence[str], *, whole: bool) -> None:
+    """Add errors for criteria that a unit did not score, if all its lines can be read (B.II.1)."""
+    if whole:
+        under = in_brackets(clause_about("score.self"), check.regulation)
+        named = ", ".join(codes)
+        english = f"The unit {at.row['unit']} has no row for these criteria: {named}."
+        check.fault(at, extended(both(f"đơn vị chưa chấm tiêu chí {named}", english), after=under))
+    else:
+        says = both(
+            "các đơn vị đã chấm đủ tiêu chí hay chưa, vì còn dòng chưa đọc được",
+            "whether each unit has every criterion",
+        )
+        check.waits(at.table.file, says)
+
+
+# Sending
+
+
+def _submit(
+    check: Check,
+    unit: str,
+    rows: Sequence[FileRow],
+    on: date,
+    criteria: CriteriaSet,
+    *,
+    assumed: tuple[str, ...] | None,
+) -> None:
+    table, stream = check.files.self_scores, Scorecard.stream_id(check.season, unit)
+    if not check.regulation.scoring.self:
+        check.fault(
+            At(table, rows[0], "unit"),
+            both(
+                "quy định không có bước đơn vị tự chấm điểm", "The regulation has no self-scoring."
+            ),
+        )
+        return
+    leaves = criteria.leaves(unit)
+    lines = [_scored(row, leaves[row["code"]]) for row in rows]
+    is_compared = any(leaf.compares for leaf in leaves.values())
+    others = compared_in(check, criteria.stream).others_of(unit) if is_compared else {}
+    notes = [LineNote(criterion=row["code"], note=row["note"]) for row in rows if row["note"]]
+    sent = check.put(
+        At(table, rows[0], "unit"),
+        Scorecard,
+        stream,
+        lambda card: with_noted_papers(
+            card.submit(
+                lines,
+                leaves,
+                criteria=criteria.stream,
+                criteria_version=criteria.latest,
+                rescaling=criteria.rescaling(unit),
+                scale=criteria.scale(),
+                others=others,
+                notes=notes,
+                assumed=assumed,
+            )
+        ),
+        on=on,
+        behalf=unit,
+    )
+    if sent and assumed:
+        says = both(
+            f"không tệp nào ghi ngày tự chấm (self_scored_on), nên tạm lấy {viet_day(on)}",
+            f"No file has self_scored_on, the day of the self-scores; {on} is assumed.",
+        )
+        check.remark(table.file, Detail(says))
+    if sent and is_compared:
+        recompute(check, criteria.stream, unit, on)
+
+
+def _scored(row: FileRow, leaf: Leaf) -> SelfScored:
+    """Return a line as the unit gives it, without points that other cards may change."""
+    by_key = isinstance(leaf.rule, Lookup | PassFail)
+    fields = {
+        "criterion": row["code"],
+        "points": None if leaf.compares else row["points"],
+        "key" if by_key else "measured": row["measured"],
+        "evidence": _papers(row["evidence"]),
+    }
+    return SelfScored.model_validate({k: v for k, v in fields.items() if v is not None})
+
+
+def _computed_points(check: Check, unit: str, rows: Sequence[FileRow]) -> None:
+    """Add errors for points of compared lines that differ from the computed ones (B.I).
+
+    The points that the unit sent before other scorecards changed them are accepted too.
+    """
+    card = check.plan.state(Scorecard, Scorecard.stream_id(check.season, unit))
+    sent = check.recorded(card.stream, SelfScoreSubmitted)
+    lines = _lines(sent) if sent else {}
+    for row in rows:
+        code, points = row["code"], row["points"]
+        leaf = card.leaves.get(code)
+        same = _measure(row["measured"]) == _measure(card.entered.get(code))
+        if points is None or leaf is None or not leaf.compares or not same:
+            continue
+        first = lines[code].points if code in lines else None
+        if points not in {first, card.own[code]}:
+            says = f"theo cách tính của bộ tiêu chí là {viet(card.own[code])} điểm; ghi đúng số "
+            says += f"này hoặc để trống{in_brackets(SCALE, check.regulation)}"
+            english = f"The rule gives {card.own[code]}. Write that, or leave the cell empty."
+            check.fault(At(check.files.self_scores, row, "points"), both(says, english))
+
+
+def _papers(evidence: str | None) -> tuple[DocumentRef, ...]:
+    """Return the documents in a cell: one a line, or separated by vertical bars."""
+    printed = (_BULLET.sub("", part).strip() for part in re.split(r"[|\n]", evidence or ""))
+    return tuple(DocumentRef(printed=paper) for paper in printed if paper)
+
+
+# The current state of the ledger
+
+
+def _is_sent(check: Check, card: Scorecard, rows: Sequence[FileRow]) -> bool:
+    """Tell whether a returned scorecard already has these lines: then nothing new is sent."""
+    sent = check.recorded(card.stream, SelfScoreSubmitted)
+    if sent is None or not card.own:
+        return False
+    lines = _lines(sent)
+    return card.own.keys() == {row["code"] for row in rows} and not any(
+        _other(row, lines.get(row["code"]), sent) for row in rows
+    )
+
+
+def _corrects(check: Check, card: Scorecard) -> bool:
+    """Declare a self-score entered in error, so that the file's replaces it; tell whether it did.
+
+    Once the review has begun, later steps rest on it. Points that depend on other units
+    are corrected by the unit itself.
+    """
+    sent = check.recorded(card.stream, SelfScoreSubmitted)
+    if not check.correcting or sent is None or card.compares:
+        return False
+    if card.stage is not CardStage.SUBMITTED:
+        return False
+    check.plan.declare_error(Scorecard, sent, reason=check.correcting, on=check.on)
+    return True
+
+
+def _in_place(check: Check, card: Scorecard, rows: Sequence[FileRow], sent: AnyRecorded) -> None:
+    """Plan to correct a reviewed self-score where it stood; without a paper it cites the file."""
+    unit, file = card.code(2), rows[0].part.file or check.files.self_scores.file
+    scored = ((row, _scored(row, card.leaves[row["code"]])) for row in rows)
+    body = {
+        "lines": [
+            {"unit": unit, "note": row["note"], **line.model_dump(exclude_unset=True)}
+            for row, line in scored
+        ],
+        "document": sent.facts.document or {"printed": f"Bảng điểm tự chấm, tệp {file}"},
+        "on": _stated_day(check, rows),
+        "corrects": {"position": sent.position, "reason": check.correcting},
+    }
+    cluster = CriteriaSet.part(sent.facts.criteria, "cluster")
+    check.in_place.append(({"season": check.season, "cluster": cluster}, body))
+
+
+def _same_card(check: Check, card: Scorecard, rows: Sequence[FileRow], on: date) -> None:
+    """Add errors where the files' scorecard differs from the one that the unit sent."""
+    table = check.files.self_scores
+    sent = check.recorded(card.stream, SelfScoreSubmitted)
+    if sent is None:
+        return
+    lines = _lines(sent)
+    way = by_act("scorecard.submit", " khi phiếu chưa mở rà soát; sau đó đơn vị giải trình")
+    redating = by_declaring(sent)
+    if not (card.compares or sent.facts.entered_by):
+        redating = both(f"sổ ghi nhầm thì {_WITH_REASON}", english_of(IF_MISTYPED))
+        correct = both(f"; sổ ghi nhầm thì {_WITH_REASON}", english_of(IF_MISTYPED))
+        way = extended(way, after=correct)
+    for row in rows:
+        for column, held in _other(row, lines.get(row["code"]), sent).items():
+            check.differs(At(table, row, column), held, sent, way)
+    dated = next((row for row in rows if row["on"] is not None), None)
+    if sent.on != on and dated is not None:
+        check.differs(At(table, dated, "on"), sent.on, sent, redating)
+    elif sent.on != on and check.files.season["self_scored_on"] is not None:
+        way = both(
+            f"{redating}, hoặc ghi cột on của {card.code(2)} trong self_scores.csv",
+            english_of(redating),
+        )
+        check.season_differs("self_scored_on", sent.on, sent, way)
+
+
+def _lines(sent: AnyRecorded) -> dict[str, Line]:
+    return {line.criterion: line for line in sent.facts.lines}
+
+
+def _other(row: FileRow, line: Line | None, sent: AnyRecorded) -> dict[str, object]:
+    """Return the columns in which a row differs from a recorded line, with the recorded values."""
+    if line is None:
+        return {"points": None} if row["code"] is not None else {}
+    differing = differences(_recorded_cells(row, line, sent), _stated_cells(row))
+    return {difference.label: difference.recorded for difference in differing}
+
+
+def _recorded_cells(row: FileRow, line: Line | None, sent: AnyRecorded) -> Values:
+    """Return a recorded line as cells, without erased notes and points that the ledger computes."""
+    if line is None:
+        return {}
+    notes = {note.criterion: note.note for note in sent.facts.notes}
+    is_computed = line.rule is not None and (row["points"] is None or compares(line.rule))
+    return {
+        "points": None if is_computed else line.points,
+        "measured": _measure(line.key or line.measured),
+        "evidence": " | ".join(paper.printed for paper in line.evidence),
+        "note": None if sent.erased else notes.get(line.criterion, ""),
+    }
+
+
+def _stated_cells(row: FileRow) -> Values:
+    """Return the cells of the columns that a row's table has; an empty one states emptiness."""
+    cells = {
+        "points": "" if row["points"] is None else row["points"],
+        "measured": _measure(row["measured"]),
+        "evidence": " | ".join(paper.printed for paper in _papers(row["evidence"])),
+        "note": row["note"] or "",
+    }
+    return {column: cell for column, cell in cells.items() if column in row.cells}
+
+
+def _measure(value: str | None) -> str:
+    """Return a measured value without the zeros at its end, which do not matter."""
+    try:
+        return f"{Decimal(value or '').normalize():f}"
+    except ArithmeticError:
+        return value or ""

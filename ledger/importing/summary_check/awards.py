@@ -1,0 +1,234 @@
+"""Compare the awards that a summary proposes with its totals, and with rules if there are any."""
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import date
+from decimal import Decimal
+from functools import cache
+from hashlib import sha256
+from typing import NamedTuple
+
+from ledger.importing.summary_check.findings import (
+    CellFindingKind,
+    CheckedSummary,
+    RelationGrounds,
+    exactly,
+)
+from ledger.importing.summary_check.order import by_cluster, by_sheet, grouped, named
+from ledger.importing.summary_check.sums import scale_in
+from ledger.kernel import patterns as re
+from ledger.kernel.refusals import Invalid
+from ledger.rulebook.case import Facts
+from ledger.rulebook.construction import SourcePaper
+from ledger.rulebook.placing import Entrant, Placing, fill_places, places_among
+from ledger.rulebook.quota import Candidate, places
+from ledger.rulebook.regulation import AwardRule, ClauseText, Regulation, ScaleRule
+from ledger.tables.answers import Answers
+from ledger.tables.cells import BadCell, points
+from ledger.tables.faults import shown
+from ledger.tables.headings import plain
+from ledger.tables.proposals import award_named
+from ledger.tables.shorthand import AWARD_BEGINS, several
+from ledger.tables.summary.rows import SummaryRow
+
+TYPED = "moc-da-go"
+"""The id of rules that were only typed."""
+_FORMS = [
+    re.compile(rf"\b(?:{form})\b")
+    for form in ("huân chương", "cờ|co thi dua", "bằng khen|bang khen|bk", "giấy khen|giay khen|gk")
+]
+"""Whoever grants them, a table without rules is expected to give these in this order."""
+_NO_REASON = re.compile("(?:don vi )?(?:(?:cum|khoi) (?:truong|pho))?")
+
+
+class TypedAward(NamedTuple):
+    """An award with its least total, and how many units of a cluster may get it."""
+
+    name: str
+    threshold: Decimal | None = None
+    places: int | None = None
+
+
+def typed_award(name: str, threshold: str = "", number: str = "") -> TypedAward:
+    """Return an award as somebody typed it. Invalid: a part cannot be read; all such are named."""
+    faults, least = [] if name.strip() else ["chưa ghi tên mức khen thưởng"], None
+    try:
+        least = points(threshold, Answers(decimal=",")) if threshold.strip() else None
+    except BadCell:
+        faults.append(f"mốc điểm «{shown(threshold)}» không phải là số như 90 hoặc 92,5")
+    if not re.fullmatch("[0-9]{0,4}", number := number.strip()):
+        faults.append(f"số lượng «{shown(number)}» không phải là số như 2")
+    if faults:
+        raise Invalid("; ".join(faults))
+    return TypedAward(" ".join(name.split()), least, int(number) if number else None)
+
+
+def typed_rules(awards: Iterable[TypedAward]) -> Regulation:
+    """Return rules that have only these awards, the one with the highest threshold first."""
+    ladder = sorted(awards, key=lambda award: -(award.threshold or 0))
+    rungs = (AwardRule(clause="1", code=f"A{n}", **a._asdict()) for n, a in enumerate(ladder))
+    return Regulation(
+        id=TYPED, title="các mốc đã gõ", valid_from=date.min, awards=tuple(rungs),
+        paper=SourcePaper(issuer="", symbol="", year=date.min.year, subject=""),
+        scale=ScaleRule(clause="1", total="CRITERIA"), clauses=(ClauseText(id="1"),),
+        digest=sha256(repr(ladder).encode()).hexdigest(),
+    )  # fmt: skip
+
+
+def check_awards(checked: CheckedSummary) -> None:
+    """Find the awards that pass over a better unit, in its cluster or else in the whole table."""
+    rows = [*checked.totals]
+    clusters = grouped(rows, by_cluster)
+    found = [one for group in clusters for one in _passing_over(checked, group)]
+    if checked.ranked_whole:
+        whole = [one for group in grouped(rows, by_sheet) for one in _passing_over(checked, group)]
+        is_shared_out = all(any(row.said("award") for row in group) for group in clusters)
+        if not is_shared_out or _faults(whole) <= _faults(found):
+            found = whole
+    for row, (kind, says) in dict(found[::-1]).items():
+        at, asks = row.words["award"][0], "Có phải ô trống là không được đề nghị không?"
+        grounds = RelationGrounds(
+            is_stated=kind != "PASSED_OVER" or not row.table.sheet.marks.hides_merges
+        )
+        if checked.accepts(grounds, row.table, at, "ô đề nghị để trống có thể là ô gộp", asks):
+            checked.find(kind, row, at, says)
+
+
+_Found = tuple[SummaryRow, tuple[CellFindingKind, str]]
+
+
+def _faults(found: Iterable[_Found]) -> int:
+    return len({row for row, (kind, _) in found if kind != "TIE"})
+
+
+def _passing_over(checked: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterator[_Found]:
+    """Yield those who hold a form or a higher one, and are not among that many best units."""
+    forms = {row: _form(row.said("award")) for row in rows if row.said("award")}
+    keys = {row: str(n) for n, row in enumerate(rows)}
+    totals, merits = checked.totals, checked.merits
+
+    def order(row: SummaryRow) -> Decimal:
+        return -merits[row]
+
+    for form in sorted({*forms.values(), len(_FORMS)}):
+        holders = [row for row, its in forms.items() if its <= form]
+        others = [row for row in rows if row not in forms or form < forms[row] < len(_FORMS)]
+        others.sort(key=order)
+        contest = [Candidate(keys[row], merits[row]) for row in (*holders, *others)]
+        inside = {*places(contest, len(holders)).inside}
+        unexplained = [row for row in others if _NO_REASON.fullmatch(plain(row.said("reason")))]
+        for row in (row for row in holders if keys[row] not in inside):
+            has = f"được đề nghị {row.said('award')} với {exactly(totals[row])} điểm"
+            better = others[: bisect_left(others, order(row), key=order)]
+            if passed := unexplained[: bisect_left(unexplained, order(row), key=order)]:
+                lower = "chỉ được mức thấp hơn" if passed[0] in forms else "không được"
+                yield row, ("PASSED_OVER", f"{has}, trong khi {named(passed, totals)} {lower}")
+            elif better:
+                note = f"ghi chú: «{better[0].said('reason')}»"
+                yield row, ("EXPLAINED", f"{has}, thay cho {named(better, totals)}; {note}")
+            elif alike := others[: bisect_right(others, order(row), key=order)]:
+                yield row, ("TIE", f"{has}, bằng điểm {named(alike)} ở suất cuối")
+
+
+def _form(award: str) -> int:
+    return next((n for n, form in enumerate(_FORMS) if form.search(award.casefold())), len(_FORMS))
+
+
+def check_rules(checked: CheckedSummary, rules: Regulation) -> None:
+    """Find the grades and awards that rules do not give; facts that a table lacks count as good."""
+    names = {award.code: award.name for award in rules.awards}
+    code_of = cache(lambda text: award_named(text, awards=names))
+    unchecked = dict.fromkeys(_beyond_a_table(rules))
+    checked.scale = _scale(checked, rules)
+    for rows in grouped(checked.totals, by_cluster):
+        entrants = {
+            row: Entrant(str(n), Facts("", checked.totals[row], scale=checked.scale))
+            for n, row in enumerate(rows)
+        }
+        placing = fill_places([*entrants.values()], rules)
+        _tell_allowed(checked, entrants, placing, rules)
+        proposed: dict[str | None, list[SummaryRow]] = {}
+        for row in rows:
+            for text in several(row.said("award"), AWARD_BEGINS):
+                proposed.setdefault(code_of(text), []).append(row)
+                if not code_of(text):
+                    says = f"chưa soát được đề nghị «{text}», vì quy định không có mức nào như vậy"
+                    checked.find("UNMATCHED", row, row.words["award"][0], says)
+        for code, places_ in placing.awards.items():
+            if places_.number is None and (
+                code in proposed or places_.inside or places_.unnumbered
+            ):
+                unchecked[f"số lượng {names[code]}: chưa biết mỗi cụm, khối có mấy suất"] = None
+            holders = {row: entrants[row] for row in proposed.get(code, ())}
+            _check_award(checked, holders, code, placing, rules)
+    checked.unchecked += unchecked
+
+
+def _scale(checked: CheckedSummary, rules: Regulation) -> Decimal | None:
+    """Return the regulation's scale, unless the table's is another by far, and not by a bonus."""
+    stated, own = scale_in(checked.summary.rows[0].table), rules.scale.total
+    if not isinstance(own, Decimal):
+        return stated
+    if not stated or own / 2 < stated < own * 2:
+        return own
+    says = f"bảng có thang {exactly(stated)}, quy định có thang {exactly(own)}"
+    checked.understood.append(f"{says}; các mốc điểm được tính theo tỷ lệ")
+    return stated
+
+
+def _check_award(
+    checked: CheckedSummary,
+    holders: Mapping[SummaryRow, Entrant],
+    code: str,
+    placing: Placing,
+    rules: Regulation,
+) -> None:
+    """Find those who are proposed for an award and lack its points, or exceed its number."""
+    number = placing.awards[code].number
+    inside = {*places_among([*holders.values()], code, number, (), rules).inside}
+    for row, entrant in holders.items():
+        at, verdict = row.words["award"][0], placing.grounds[entrant.unit].verdict(code)
+        for unmet in (one for one in verdict.findings if one.effect == "UNMET"):
+            under = "" if rules.id == TYPED else f" ({rules.cited(unmet.clause)})"
+            checked.find("RULES", row, at, f"{unmet.says[0].lower()}{unmet.says[1:]}{under}")
+        if entrant.unit not in inside:
+            says = f"có {len(holders)} đề nghị {rules.award_name(code)}, quá {number} suất"
+            checked.find("RULES", row, at, says)
+
+
+def _tell_allowed(
+    checked: CheckedSummary,
+    entrants: Mapping[SummaryRow, Entrant],
+    placing: Placing,
+    rules: Regulation,
+) -> None:
+    """Set what the rules give each row, and find a grade that is higher."""
+    rows = {entrant.unit: row for row, entrant in entrants.items()}
+    checked.allowed |= {row: [] for row in entrants}
+    grades = {plain(grade.name): n for n, grade in enumerate(rules.grades)}
+    for unit, verdict in placing.grades.items():
+        row, best = rows[unit], rules.grade_rank.get(verdict.highest or "", len(grades))
+        given = [grade.name for grade in rules.grades[best:][:1]]
+        checked.allowed[row] += given
+        if grades.get(plain(row.said("grade")), best) < best:
+            says = f"xếp loại «{row.said('grade')}», nhưng theo quy định "
+            says += f"chỉ đến «{given[0]}»" if given else "không được xếp loại"
+            checked.find("RULES", row, row.words["grade"][0], says)
+    for code, of in placing.awards.items():
+        for unit in (*of.inside, *of.contending):
+            tie = " (ngang điểm ở suất cuối)" if unit in of.contending and of.tied else ""
+            checked.allowed[rows[unit]].append(rules.award_name(code) + tie)
+
+
+def _beyond_a_table(rules: Regulation) -> Iterator[str]:
+    """Yield what rules ask for that no summary has."""
+    conduct = rules.shortcomings, rules.discipline_forms, rules.prosecution
+    asked = {
+        "xếp loại tổ chức đảng": rules.party_levels,
+        "khuyết điểm, kỷ luật": any(conduct),
+        "thanh tra, vụ việc chưa kết luận": rules.deferrals or rules.matters,
+        "tỷ lệ phiếu bầu": any(a.ballot_percent or a.cluster_ballot_percent for a in rules.awards),
+        "tiêu chí bị 0 điểm": any(grade.no_zero for grade in rules.grades),
+        "các điều kiện khác của quy định": rules.conditions,
+    }
+    yield from (f"{what}: bảng không có" for what, is_asked in asked.items() if is_asked)

@@ -1,0 +1,157 @@
+"""What the check of a summary finds, and whether that is wrong, a question or unchecked."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from decimal import Decimal
+from typing import Literal, NamedTuple
+
+from ledger.kernel.values import viet_whole
+from ledger.tables.answers import NOTHING_ANSWERED, Answers
+from ledger.tables.candidates import NO, YES, at_header, choose
+from ledger.tables.faults import FileFault
+from ledger.tables.file_table import Layout
+from ledger.tables.files.sheets import letters
+from ledger.tables.grids import plain_figure
+from ledger.tables.summary.rows import ClusterSummary, SummaryRow, SummaryTable
+from ledger.tables.table import TableReading
+
+CellFindingKind = Literal[
+    "UNREADABLE", "SUM", "MAXIMUM", "TWICE", "RANK", "PASSED_OVER", "RULES", "CHANGED",
+    "MOVED", "TIE", "EXPLAINED", "ORDER", "UNRANKED", "UNMATCHED",
+]  # fmt: skip
+OPEN = frozenset({"EXPLAINED", "UNMATCHED"})
+"""The remarks on an award that only a person can judge."""
+REMARKS = OPEN | {"MOVED", "TIE", "ORDER", "UNRANKED"}
+"""The kinds that a sound table may have."""
+NO_CHANCE = 3
+"""So many rows do not agree by chance."""
+
+
+class RelationGrounds(NamedTuple):
+    """What speaks for a relation. Identical rows count once among the `witnesses`."""
+
+    witnesses: int = 0
+    against: int = 0
+    is_stated: bool = False
+
+    @property
+    def suffice(self) -> bool:
+        """Whether the table states the relation, or nearly all rows bear it out."""
+        needed = self.against * (3 if self.against < NO_CHANCE else 6)
+        return self.is_stated or self.witnesses >= max(needed, 2)
+
+
+A_GUESS = RelationGrounds()
+
+
+class CellFinding(NamedTuple):
+    """A fault or a remark; `at` has its cell and its words."""
+
+    kind: CellFindingKind
+    unit: str
+    at: FileFault
+
+    @property
+    def is_wrong(self) -> bool:
+        """Whether it is a fault of its own table."""
+        return self.kind not in REMARKS and self.kind != "CHANGED"
+
+
+@dataclass(eq=False)
+class CheckedSummary:
+    """A summary with what follows from it."""
+
+    file: str
+    summary: ClusterSummary
+    findings: list[CellFinding] = field(default_factory=list)
+    understood: list[str] = field(default_factory=list)
+    """What the table was taken to mean, such as which columns add up."""
+    unchecked: list[str] = field(default_factory=list)
+    printed: dict[SummaryRow, Decimal] = field(default_factory=dict)
+    """The last total of each row that has one."""
+    totals: dict[SummaryRow, Decimal] = field(default_factory=dict)
+    """The same, but the sum of its parts where that differs."""
+    merits: dict[SummaryRow, Decimal] = field(default_factory=dict)
+    """What each row is ranked by: its total, its per cent, or its sum before a cut."""
+    ranked_whole: bool = False
+    """Whether its units are ranked across clusters."""
+    places: dict[SummaryRow, int] = field(default_factory=dict)
+    """The ranks that `merits` give."""
+    allowed: dict[SummaryRow, list[str]] = field(default_factory=dict)
+    """The names of the grade and the awards that the rules give each row."""
+    scale: Decimal | None = None
+    """The points in all to which the rules were applied."""
+    earlier: str = ""
+    """The file with the version that it was compared with."""
+    answers: Answers = NOTHING_ANSWERED
+    doubts: list[FileFault] = field(default_factory=list)
+    """The questions about relations that too few rows bear out."""
+    covered: set[tuple[SummaryRow, int]] = field(default_factory=set)
+    """The cells that were compared with something."""
+    unread: list[FileFault] = field(default_factory=list)
+    """The cells that have something else where a figure is needed."""
+
+    @property
+    def questions(self) -> list[FileFault]:
+        """Return all that a person has yet to answer."""
+        return [*self.summary.faults, *self.doubts]
+
+    def accepts(
+        self, grounds: RelationGrounds, table: SummaryTable, at: int, says: str, asks: str
+    ) -> bool:
+        """Tell whether cells that differ from a relation are wrong; on weak grounds, ask first.
+
+        What a person has not confirmed is named as unchecked.
+        """
+        if grounds.suffice or self.answer(table, at, says, asks, "không, bỏ qua") == YES:
+            return True
+        self.unchecked.append(says)
+        return False
+
+    def answer(self, table: SummaryTable, at: int, says: str, asks: str, no: str) -> str | None:
+        """Return a person's yes or no about a column; ask if there is none yet."""
+        asking = TableReading(Layout(self.file, ()), self.file, self.answers)
+        fault = at_header(asking, table.sheet, table.columns.header, at, f"{says}. {asks[:-1]}")
+        fault = fault._replace(
+            column=letters(at), in_word=table.sheet.marks.in_word.get(fault.line, "")
+        )
+        answer = choose(asking, fault, asks, {YES: "đúng, nêu các ô lệch", NO: no})
+        asked = {one.question for one in self.doubts}
+        self.doubts += (one for one in asking.faults if one.question not in asked)
+        return answer
+
+    def find(self, kind: CellFindingKind, row: SummaryRow, at: int, says: str) -> None:
+        """Add a finding at a cell of a row."""
+        self.findings.append(CellFinding(kind, row.unit, row.at(at, f"{row.unit}: {says}")))
+
+    @property
+    def faults(self) -> list[FileFault]:
+        """Return each cell that is wrong, with all that is wrong there."""
+        return self._by_cell(remarks=False)
+
+    @property
+    def remarks(self) -> list[FileFault]:
+        """Return each cell that needs a look, though it may be right."""
+        return self._by_cell(remarks=True)
+
+    def _by_cell(self, *, remarks: bool) -> list[FileFault]:
+        cells: dict[tuple[str, str, int, str], FileFault] = {}
+        for _, unit, at in (one for one in self.findings if (one.kind in REMARKS) is remarks):
+            first = cells.setdefault(key := (at.file, at.sheet, at.line, at.cell), at)
+            if first is not at:
+                cells[key] = first._replace(says=f"{first.says};{at.says.removeprefix(f'{unit}:')}")
+        return [*cells.values()]
+
+
+def exactly(figure: Decimal | None) -> str:
+    """Return a figure as points are written, but with all of its decimals."""
+    return plain_figure(figure) if figure and figure != round(figure, 2) else viet_whole(figure)
+
+
+def notes_on(file: str, results: Iterable[CheckedSummary]) -> list[FileFault]:
+    """Return what a copy of one of the files gets as notes."""
+    notes = (
+        (*one.faults, *(at._replace(says=f"Lưu ý. {at.says}") for at in one.remarks))
+        for one in results
+    )
+    return [at for of_one in notes for at in of_one if at.file == file]

@@ -1,0 +1,372 @@
+"""Compare the ranks of a summary with its totals, and tell whose place the review changed.
+
+Offices rank by cluster or as a whole, and number ties as 1, 1, 3 or 1, 1, 2. The way that fits
+most rows is taken, and is told.
+"""
+
+from bisect import bisect_right
+from collections import Counter, defaultdict
+from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from decimal import Decimal
+from functools import partial
+from itertools import pairwise, product
+from typing import NamedTuple
+
+from ledger.importing.summary_check.findings import (
+    A_GUESS,
+    CheckedSummary,
+    RelationGrounds,
+    exactly,
+)
+from ledger.importing.summary_check.sums import own_total, total_of
+from ledger.kernel import patterns as re
+from ledger.rulebook.placing import ranks_of
+from ledger.tables.answers import Answers
+from ledger.tables.candidates import NO
+from ledger.tables.cells import BadCell, points
+from ledger.tables.headings import plain
+from ledger.tables.summary.columns import SummaryColumns
+from ledger.tables.summary.rows import SummaryRow
+
+Figures = Mapping[SummaryRow, Decimal]
+Scope = Callable[[SummaryRow], Hashable]
+
+_NOTED = re.compile(r"(?i)(?:theo phần trăm:|cộng được) (\d[\d.,]*\d)")
+"""Finds the figure that a note says a unit is ranked by, as the ledger's own workbooks do."""
+_CALLED = {"total": "tổng điểm", "note": "số ở ghi chú", "grade": "xếp loại, rồi tổng điểm"}
+_GRADES = ("khong|yeu|kem", "trung binh", "kha", "tot", "xuat sac|rat tot")
+_MOST_NAMED = _FEW = 3
+_SAMPLE = 60
+_NO_RANK = 10_000
+"""Above every rank that is read."""
+
+
+def by_cluster(row: SummaryRow) -> Hashable:
+    """Return what the rows of one cluster have in common."""
+    return row.table, row.cluster
+
+
+def by_sheet(row: SummaryRow) -> Hashable:
+    """Return what the rows of one table have in common."""
+    return row.table
+
+
+def grouped(rows: Iterable[SummaryRow], scope: Scope) -> list[list[SummaryRow]]:
+    """Return the rows that are compared with each other."""
+    groups = defaultdict(list)
+    for row in rows:
+        groups[scope(row)].append(row)
+    return [*groups.values()]
+
+
+def ranked(rows: Iterable[SummaryRow], figures: Figures) -> dict[SummaryRow, int]:
+    """Return the ranks of those of the rows that have a figure."""
+    keyed = {str(n): row for n, row in enumerate(rows) if row in figures}
+    ranks = ranks_of({key: figures[row] for key, row in keyed.items()})
+    return {keyed[key]: rank for key, rank in ranks.items()}
+
+
+def named(rows: Sequence[SummaryRow], figures: Figures | None = None) -> str:
+    """Return the names of a few rows, with their figures if given."""
+    names = (
+        r.unit + (f" ({exactly(figures[r])} điểm)" if figures else "") for r in rows[:_MOST_NAMED]
+    )
+    more = len(rows) - _MOST_NAMED
+    return ", ".join(names) + (f" và {more} đơn vị khác" if more > 0 else "")
+
+
+class _Way(NamedTuple):
+    """A way to rank: `by` the total, the notes, the grade first, or the place of a column."""
+
+    scope: Scope
+    by: str | int = "total"
+    sign: int = 1
+    dense: bool = False
+    """Whether ties are numbered 1, 1, 2."""
+
+    def figures(self, rows: Iterable[SummaryRow], totals: Figures) -> dict[SummaryRow, Decimal]:
+        """Return what each row is ranked by."""
+        if isinstance(self.by, int):
+            return {r: self.sign * r.figures[self.by] for r in rows if self.by in r.figures}
+        own = {row: totals[row] for row in rows if row in totals}
+        if self.by == "grade":
+            return {row: _grade(row) * _NO_RANK + total for row, total in own.items()}
+        return {r: (self.by == "note" and _noted(r)) or self.sign * t for r, t in own.items()}
+
+    def strays(self, written: Figures, totals: Figures) -> set[SummaryRow]:
+        """Return the fewest rows without which ranks and figures are in the same order."""
+        figures = self.figures(written, totals)
+        strays = {*figures}
+        for group in grouped(figures, self.scope):
+            ends: list[SummaryRow] = []  # of the best run of each length
+            before: dict[SummaryRow, list[SummaryRow]] = {}
+            for row in sorted(group, key=lambda row: (-figures[row], written[row])):
+                n = bisect_right(ends, written[row], key=written.__getitem__)
+                before[row], ends[n : n + 1] = ends[n - 1 : n] if n else [], [row]
+            last = ends[-1:]
+            while last:
+                strays.remove(last[0])
+                last = before[last[0]]
+        return strays
+
+    def called(self, columns: SummaryColumns) -> str:
+        """Return what it ranks by, in words."""
+        by = columns.figures[self.by].name if isinstance(self.by, int) else _CALLED[self.by]
+        return by + (", số nhỏ đứng trước" if self.sign < 0 else "")
+
+    def misfits(self, written: Figures, totals: Figures) -> dict[SummaryRow, int]:
+        """Return the right rank of each row that has another. Ties may have been decided."""
+        figures, wrong = self.figures(written, totals), dict[SummaryRow, int]()
+        for group in grouped(figures, self.scope):
+            ranks = ranked(group, figures)
+            decided = ranked(group, {r: -ranks[r] - written[r] / _NO_RANK for r in group})
+            fewest = min((self._differing(written, one) for one in (ranks, decided)), key=len)
+            wrong |= fewest
+        return wrong
+
+    def _differing(self, written: Figures, ranks: dict[SummaryRow, int]) -> dict[SummaryRow, int]:
+        dense = {rank: n for n, rank in enumerate(dict.fromkeys(ranks.values()), 1)}
+        right = {row: dense[rank] for row, rank in ranks.items()} if self.dense else ranks
+        return {row: rank for row, rank in right.items() if written[row] != rank}
+
+
+def _noted(row: SummaryRow) -> Decimal | None:
+    with suppress(BadCell):
+        for figure in _NOTED.findall(row.said("reason")):
+            return points(figure, Answers(decimal=","))
+    return None
+
+
+def _grade(row: SummaryRow) -> int:
+    said = plain(row.said("grade"))
+    return max((n for n, words in enumerate(_GRADES) if re.search(words, said)), default=1)
+
+
+def _rank_columns(row: SummaryRow) -> tuple[int, ...]:
+    columns = row.table.columns
+    return *columns.all_of("rank"), *(c.at for c in columns.figures.values() if c.kind == "place")
+
+
+def check_ranks(checked: CheckedSummary) -> None:
+    """Find the ranks that do not fit the figures, and set the places that the totals give."""
+    sheets = {
+        own[0].table: _rank_columns(own[0]) for own in grouped(checked.summary.rows, by_sheet)
+    }
+    for rows in grouped(checked.summary.rows, lambda row: sheets[row.table]):
+        ways: dict[int, _Way] = {}
+        for at in sheets[rows[0].table]:
+            if way := _check_column(checked, rows, at, ways.values()):
+                ways[at] = way
+        headed = rows[0].table.columns.all_of("rank") or ([*ways] if len(ways) == 1 else ())
+        final = [w for w in ways.values() if w.by == "total"] or [
+            ways[at] for at in headed if at in ways
+        ]
+        way = final[0] if final else _Way(by_cluster)
+        if isinstance(way.by, int) and checked.totals.keys().isdisjoint(rows):
+            checked.printed |= (totals := way._replace(sign=1).figures(rows, {}))
+            checked.totals |= totals
+        totals = {row: checked.totals[row] for row in rows if row in checked.totals}
+        checked.merits |= totals | way.figures(totals, totals)
+        checked.ranked_whole |= len(grouped(rows, way.scope)) < len(grouped(rows, by_cluster))
+        for group in grouped(rows, way.scope):
+            checked.places |= ranked(group, checked.merits)
+            _tell_moves(checked, group)
+
+
+def _ways(checked: CheckedSummary, written: Figures, at: int) -> Iterator[_Way]:
+    """Yield the ways in which a column may rank, the likeliest first.
+
+    The only rank of a table with a total follows no part of it, and no self-score.
+    """
+    first = next(iter(written))
+    columns, scopes = first.table.columns, _scopes(written)
+    usual = ["note"] * any(map(_noted, written)) + ["total"] + ["grade"] * bool(first.said("grade"))
+    yield from (_Way(scope, by) for by, scope in product(usual, scopes))
+    is_free = _rank_columns(first)[1:] or not columns.sums or at in columns.figures
+    last = max(columns.sums, default=0)
+    others: list[str | int] = [
+        c.at
+        for c in sorted(columns.figures.values(), key=lambda c: abs(c.at - at))
+        if c.kind != "place"
+        and (is_free or c.kind == "percent" or c.at > last)
+        and len({row.figures.get(c.at) for row in written}) > min(len(written) / 3, 5)
+    ]
+    for scope in scopes:
+        largest = max(grouped(written, scope), key=len)
+        sample = sorted(largest, key=written.__getitem__)
+        sample = sample[:: len(sample) // _SAMPLE + 1]
+        signs = (1, -1) if sum(len(row.figures) > 1 for row in sample) > _FEW else (1,)
+        for way in (_Way(scope, by, sign) for sign in signs for by in ("total", *others)):
+            figures = way.figures(sample, checked.totals).values()
+            if sum(a < b for a, b in pairwise(figures)) <= max(len(figures) / 4, 1):
+                yield way
+
+
+def _scopes(written: Figures) -> list[Scope]:
+    """Return the different ways to divide rows; a column of words does if ranks begin anew."""
+    scopes: list[Scope] = [by_cluster, by_sheet, lambda _: None]
+    firsts = [row for row, rank in written.items() if rank == 1]
+    if len({*written.values()}) < len(written) * 0.7 and firsts[1:]:
+        scopes += (partial(_by_text, at) for at in firsts[0].texts if at not in firsts[0].figures)
+    parts = {tuple(map(len, grouped(written, scope))): scope for scope in scopes[::-1]}
+    kept = [s for sizes, s in parts.items() if s is by_cluster or len(sizes) * 2 <= len(written)]
+    return sorted(kept, key=scopes.index)
+
+
+def _by_text(at: int, row: SummaryRow) -> Hashable:
+    return row.table, row.texts.get(at)
+
+
+def _meant_way(checked: CheckedSummary, written: Figures, at: int) -> _Way | None:
+    """Return how a column ranks; ask before the lowest is best, or a part outweighs the total."""
+    first = next(iter(written))
+    columns, is_only = first.table.columns, first in checked.totals and not _rank_columns(first)[1:]
+    parts = {
+        c.at
+        for c in columns.figures.values()
+        if c.kind == "part" or (c.kind == "other" and (first, c.at) not in checked.covered)
+    }
+
+    def is_usual(way: _Way) -> bool:
+        return way.sign > 0 and not (is_only and way.by in parts)
+
+    way = _best_way(checked, written, _ways(checked, written, at))
+    if not way or is_usual(way):
+        return way
+    says = f"{columns.header.label(at)} không xếp tổng điểm cao lên trước"
+    asks = f"Có phải bảng xếp hạng theo {way.called(columns)} không?"
+    answer = checked.answer(first.table, at, says, asks, "không, điểm cao đứng trước")
+    if answer == NO:
+        return _best_way(checked, written, filter(is_usual, _ways(checked, written, at)))
+    return way if answer else None
+
+
+def _best_way(checked: CheckedSummary, written: Figures, ways: Iterable[_Way]) -> _Way | None:
+    """Return the way that needs the fewest cells to be wrong."""
+    costs: dict[_Way, float] = {}
+    versions = [checked.printed] + [checked.totals] * (checked.totals != checked.printed)
+    for plain_way in ways:
+        if plain_way in costs or len(plain_way.figures(written, checked.totals)) * 2 < len(written):
+            continue
+        strays = min(len(plain_way.strays(written, totals)) for totals in versions)
+        if plain_way.sign < 0 and strays * 6 > len(written):
+            continue
+        for way in (plain_way, plain_way._replace(dense=True)):
+            misfits = min(len(way.misfits(written, totals)) for totals in versions)
+            if not misfits:
+                return way
+            costs[way] = misfits + strays
+    return min(costs, key=costs.__getitem__, default=None)
+
+
+def _check_column(
+    checked: CheckedSummary, rows: Sequence[SummaryRow], at: int, taken: Container[_Way]
+) -> _Way | None:
+    """Check one column of ranks; return how it ranks, if that can be told."""
+    written = {row: row.figures[at] for row in rows if at in row.figures}
+    if not (written and (way := _meant_way(checked, written, at))):
+        return None
+    table, figures = next(iter(written)).table, way.figures(rows, checked.printed)
+    columns, clear = table.columns, {row: rank for row, rank in written.items() if row in figures}
+    by = way.called(columns)
+    unclear = [
+        row
+        for row in rows
+        if at in row.broken or (row not in figures and (row in written or not columns.sums))
+    ]
+    leeway = Counter(map(way.scope, unclear))  # each of them may stand before any other row
+    as_printed, as_added = (way.misfits(clear, own) for own in (checked.printed, checked.totals))
+    wrong = {r: n for r, n in as_printed.items() if not 0 < clear[r] - n <= leeway[way.scope(r)]}
+    mended = {row for row in wrong if checked.printed.get(row) != checked.totals.get(row)}
+    # A rank that only follows from another row's sum is not told.
+    wrong = {row: n for row, n in wrong.items() if row in mended or row in as_added}
+    strays = way.strays(clear, checked.printed) if wrong else set()
+    tied = {(way.scope(row), figures[row]) for row in strays}  # a stray shifts those it ties with
+    wrong = {
+        r: n for r, n in wrong.items() if r in strays or (way.scope(r), figures[r]) not in tied
+    }
+    sizes = Counter(map(way.scope, rows))
+    beyond = [row for row in wrong if clear[row] > sizes[way.scope(row)]]
+    is_slip = len(wrong) == 1 and all(clear[row] - n <= _FEW for row, n in wrong.items())
+    if (strays and len(wrong) > len(strays) * 2 + _FEW) or any("/" in r.texts[at] for r in beyond):
+        # One figure out of order has shifted all ranks between, or the table is an extract.
+        wrong = {row: n for row, n in wrong.items() if row in strays}
+    is_stated = way.by == "total" and at not in columns.figures and len(strays) < _FEW
+    witnesses = {(way.scope(r), figures[r], clear[r]) for r in clear.keys() - strays}
+    is_loose = len(strays) * 8 > len(clear) or (wrong and way in taken)
+    if is_loose and at in columns.figures and _rank_columns(rows[0])[1:]:
+        return None  # one of several ranks may follow figures that the table lacks
+    are_prizes = len(wrong) > 1 and len({*clear.values()}) < len({figures[row] for row in clear})
+    has_gaps = not strays and (beyond or are_prizes or len(wrong) > _FEW)
+    is_partial = any(lost.sheet == table.sheet.name for lost in checked.summary.lost) or (
+        (table.sheet.marks.hides_merges or table.sheet.delimiter) and len(clear) < len(figures)
+    )
+    is_open = (has_gaps and not (is_stated and is_slip)) or (is_partial and wrong and not strays)
+    grounds = A_GUESS if is_open else RelationGrounds(len(witnesses), len(strays), is_stated)
+    says = f"{columns.header.label(at)} không khớp {by} ở {named([*wrong])}"
+    asks = f"Có phải chỉ các đơn vị này được xếp hạng, theo {by} không?"
+    if wrong and not checked.accepts(grounds, table, at, says, asks):
+        return None
+    wrong = {
+        r: n
+        for r, n in wrong.items()
+        if r in strays or not (is_partial and strays and clear[r] > n)
+    }
+    for row, rank in wrong.items():
+        has = f"{exactly(checked.printed[row])} điểm" if way.by == "total" else f"theo {by}"
+        says = f"xếp hạng {clear[row]}, nhưng {has} là hạng {rank}"
+        if row not in as_added:
+            says += f"; hạng {clear[row]} khớp với số cộng lại, {exactly(checked.totals[row])} điểm"
+        checked.find("RANK", row, at, says)
+    if unclear:
+        checked.unchecked.append(f"thứ hạng quanh {named(unclear)}: thiếu số để so")
+    if way.by == "total":
+        _tell_ties(
+            checked,
+            dict.fromkeys(rows, at),
+            {r: n for r, n in clear.items() if r not in as_added},
+            way.scope,
+        )
+    _tell_way(checked, way, [*clear], at)
+    return way
+
+
+def _tell_way(checked: CheckedSummary, way: _Way, rows: Sequence[SummaryRow], at: int) -> None:
+    """Say how a column ranks, and count its cells as checked."""
+    columns = rows[0].table.columns
+    for row in rows:
+        total = columns.figures[way.by] if isinstance(way.by, int) else total_of(row)
+        checked.covered |= {(row, at), (row, total.at if total else at)}
+    within = "trong từng cụm, khối" if grouped(rows, way.scope)[1:] else "chung cả bảng"
+    ties = f"sau hai đơn vị cùng hạng 1 là hạng {2 if way.dense else 3}"
+    checked.understood.append(f"xếp hạng {within}, theo {way.called(columns)}; {ties}")
+
+
+def _tell_ties(
+    checked: CheckedSummary, cells: Mapping[SummaryRow, int], ranks: Figures, scope: Scope
+) -> None:
+    """Remark on equal totals with different ranks, and on a good total without a rank."""
+    totals = checked.totals
+    for group in grouped(ranks, lambda row: (scope(row), totals[row])):
+        first = min(group, key=ranks.__getitem__)
+        for row in (row for row in group if ranks[row] != ranks[first]):
+            says = f"cùng {exactly(totals[row])} điểm với {first.unit}, xếp hạng {ranks[row]}"
+            checked.find("TIE", row, cells[row], f"{says} so với {ranks[first]}")
+    lowest = {scope(own[0]): min(map(totals.__getitem__, own)) for own in grouped(ranks, scope)}
+    for row, at in cells.items():
+        is_blank = row in totals and at not in row.figures and at not in row.broken
+        if is_blank and totals[row] > lowest.get(scope(row), totals[row]):
+            checked.find("UNRANKED", row, at, "không xếp hạng, dù hơn điểm đơn vị có hạng")
+
+
+def _tell_moves(checked: CheckedSummary, rows: Sequence[SummaryRow]) -> None:
+    """Remark on each cut or raise that moved its unit."""
+    own = {r: total for r in rows if r in checked.totals and (total := own_total(r)) is not None}
+    before, after = ranked(own, own), ranked(own, checked.totals)
+    for row, claimed in own.items():
+        change, column = checked.totals[row] - claimed, total_of(row)
+        if column and change * (before[row] - after[row]) > 0:
+            how = f"{'được cộng' if change > 0 else 'bị trừ'} {exactly(abs(change))} điểm"
+            way = f"từ thứ {before[row]} {'lên' if change > 0 else 'xuống'} thứ {after[row]}"
+            checked.find("ORDER", row, column.at, f"{how} so với tự chấm, {way}")

@@ -1,0 +1,99 @@
+"""The criteria and points that scorecards take from a summary."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal
+
+from ledger.aggregates.criteria import Criterion
+from ledger.importing.summary_check.sums import Term, additions, totals_in
+from ledger.kernel import patterns as re
+from ledger.rulebook.leaf import Leaf
+from ledger.tables.cells import BadCell, points
+from ledger.tables.faults import FileFault
+from ledger.tables.headings import plain
+from ledger.tables.summary.columns import FigureColumn
+from ledger.tables.summary.rows import SummaryRow
+
+LinePoints = dict[str, Decimal]
+_MAXIMUM = re.compile(r"\s*\([^()]*\d[^()]*\)")
+
+
+def unfit_for_cards(rows: Sequence[SummaryRow]) -> Iterator[FileFault]:
+    """Yield what a check accepts and a scorecard does not: no total, or one that is not points."""
+    for table in dict.fromkeys(row.table for row in rows if not totals_in(row.table)):
+        says = "chưa rõ cột nào là tổng điểm; hãy chọn ở đầu cột"
+        yield FileFault(table.file, 0, "", says, sheet=table.sheet.name)
+    for row in rows:
+        for at in (total.at for total in totals_in(row.table) if total.at in row.figures):
+            try:
+                points(
+                    f"{row.figures[at]:.2f}%" if at in row.percentages else float(row.figures[at])
+                )
+            except BadCell as bad:
+                yield row.at(at, bad.says)
+
+
+class SummaryScores:
+    """A table's columns with the self-score and the review; a council's figures are neither."""
+
+    def __init__(self, rows: Sequence[SummaryRow], *, with_own: bool) -> None:
+        """Take the rows of one table; without `with_own`, its self-scores are left out."""
+        self.table = table = rows[0].table
+        totals = totals_in(table)
+        last = "council" if any(column.layer == "council" for column in totals) else "review"
+        by_layer = {column.layer or last: column for column in totals}
+        self.own = by_layer.get("own") if with_own else None
+        self.review = by_layer.get("review") or by_layer.get("agreed")
+        added = {one.total: one.terms for one in additions(table, rows)}
+        self._groups = {
+            total: {_MAXIMUM.sub("", term[-1].group): term for term in added.get(total, ())}
+            for total in filter(None, (self.own, self.review))
+        }
+        first = next(iter(self._groups.values()), {})
+        is_whole = all(
+            groups.keys() == first.keys()
+            and all(name and term[-1].most for name, term in groups.items())
+            and all(self._by_group(row, total) for row in rows if total.at in row.figures)
+            for total, groups in self._groups.items()
+        )
+        self.groups = {name: term[-1] for name, term in first.items() if is_whole}
+        """The groups for which each of the two layers has all figures, by name."""
+
+    def criteria(self, scale: Decimal | None) -> list[Criterion]:
+        """Return a criterion for each group, or else one of `scale` points for the total."""
+        lines = [
+            Criterion(
+                code=str(n), name=name, max=column.most, scored_by="SELF",
+                type=column.kind if column.kind in ("bonus", "penalty") else "graded",
+            )
+            for n, (name, column) in enumerate(self.groups.items(), 1)
+        ]  # fmt: skip
+        return lines or [
+            Criterion(code="1", name="Tổng điểm", max=scale, type="graded", scored_by="SELF")
+        ]
+
+    def points(
+        self, row: SummaryRow, total: FigureColumn, leaves: Mapping[str, Leaf]
+    ) -> LinePoints | None:
+        """Return a layer of a row by the codes of a card's lines; None if it has other lines."""
+        if len(leaves) == 1:
+            return dict.fromkeys(leaves, row.figures[total.at])
+        codes = {plain(leaf.name): code for code, leaf in leaves.items()}
+        points = {codes.get(plain(n), ""): p for n, p in self._by_group(row, total).items()}
+        return points if points.keys() == leaves.keys() else None
+
+    def left_out(self, *, by_group: bool) -> list[str]:
+        """Return the names of the columns with figures that no card takes."""
+        terms = (term for groups in self._groups.values() for term in groups.values())
+        taken = {*self._groups, *(column for term in terms for column in term if by_group)}
+        return [c.name for c in self.table.columns.figures.values() if c not in taken]
+
+    def _by_group(self, row: SummaryRow, total: FigureColumn) -> LinePoints:
+        """Return a layer of a row by group; nothing unless that adds up to its total."""
+        points = {name: _points(row, term) for name, term in self._groups[total].items()}
+        are_points = all(figure == round(figure, 2) for figure in points.values())
+        return points if are_points and sum(points.values()) == row.figures[total.at] else {}
+
+
+def _points(row: SummaryRow, term: Term) -> Decimal:
+    figure = next((row.figures[c.at] for c in term[::-1] if c.at in row.figures), Decimal(0))
+    return 0 - abs(figure) if term[-1].kind == "penalty" else figure

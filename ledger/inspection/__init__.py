@@ -1,0 +1,1 @@
+"""An inspector's tools: signals, the list of matters, case files and their reports."""

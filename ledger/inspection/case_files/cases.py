@@ -1,0 +1,178 @@
+"""Opening a case, and who sees it: its inspectors, while they hold the role."""
+
+import secrets
+from collections.abc import Iterator
+from contextlib import contextmanager
+from hashlib import sha256
+from typing import Any
+
+from psycopg import Connection
+from psycopg.rows import class_row
+
+from ledger.inspection.case_files.contents import CaseHeading
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.refusals import Conflict, Faults, Invalid, NotAllowed, Refused, Unknown
+from ledger.kernel.values import on_one_line, text, viet_count
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import people, roles_of, season_listed
+
+INSPECTING = frozenset({Role.INSPECTOR, Role.INSPECTORATE})
+TITLE_LENGTH = 200
+NO_CASE = "không có hồ sơ kiểm tra này"
+"""Said alike of a case that does not exist and of one that is somebody else's."""
+
+_OWN = """
+    select id, title, season, scope, version, c.person, c.at,
+           (select count(*) from desk.case_pins where case_id = c.id) as pinned
+      from desk.cases c join desk.case_inspectors i on i.case_id = c.id
+     where i.person = %s order by c.at desc
+"""
+_JOIN = "insert into desk.case_inspectors (case_id, person) values (%s, %s) on conflict do nothing"
+
+
+def inspecting_as(ledger: Ledger, person: str) -> tuple[Actor, ...]:
+    """Return the roles in which a person inspects today; none for all others."""
+    held = roles_of(ledger, person).held(ledger.today())
+    return tuple(Actor(person=person, body=b, role=role) for b, role in held if role in INSPECTING)
+
+
+def all_inspectors(ledger: Ledger) -> list[str]:
+    """Return everybody who inspects today."""
+    ever = (one.person for one in people(ledger) if any(r.role in INSPECTING for r in one.roles))
+    return [person for person in ever if inspecting_as(ledger, person)]
+
+
+def expect_inspector(ledger: Ledger, person: str) -> None:
+    """Raise NotAllowed for somebody who does not inspect today."""
+    if not inspecting_as(ledger, person):
+        raise NotAllowed("chỉ người đang được giao vai trò thanh tra mới có hồ sơ kiểm tra")
+
+
+def cases_of(ledger: Ledger, person: str) -> list[CaseHeading]:
+    """Return the cases that a person sees, the latest first."""
+    if not inspecting_as(ledger, person):
+        return []
+    with ledger.glancing() as connection:
+        cursor = connection.cursor(row_factory=class_row(CaseHeading))
+        return cursor.execute(_OWN, (person,)).fetchall()
+
+
+def case_heading(ledger: Ledger, case: str, person: str) -> CaseHeading:
+    """Return a case that a person sees. Unknown: there is none, or it is not theirs."""
+    found = next((one for one in cases_of(ledger, person) if one.id == case), None)
+    if found is None:
+        raise Unknown(NO_CASE)
+    return found
+
+
+@contextmanager
+def writing_in(ledger: Ledger, case: str, person: str) -> Iterator[Connection[Any]]:
+    """Lend a transaction in which nobody else writes in a case. Unknown: it is not the person's."""
+    case_heading(ledger, case, person)
+    with ledger.glancing() as connection, connection.transaction():
+        connection.execute("select from desk.cases where id = %s for update", (case,))
+        still = "select from desk.case_inspectors where case_id = %s and person = %s"
+        if not connection.execute(still, (case, person)).rowcount:
+            raise Unknown(NO_CASE)
+        yield connection
+
+
+def random_id() -> str:
+    """Return an id that nobody can guess."""
+    return secrets.token_hex(8)
+
+
+def id_once(once: str, *parts: str) -> str:
+    """Return the same id for the same thing from one form, whose random token is `once`.
+
+    The token is not stored, so the id does not give away a text that is erased later.
+    """
+    return sha256("\0".join((once or random_id(), *parts)).encode()).hexdigest()[:16]
+
+
+def checked_text(faults: Faults, typed: str, *, field: str, missing: str = "") -> str:
+    """Return a typed text as it is stored; `missing` is the fault of an empty one, if it is one."""
+    if not typed.strip():
+        if missing:
+            faults.add(Refused(missing, field=field))
+        return ""
+    try:
+        return text(typed.replace("\r\n", "\n").strip())
+    except Invalid as error:
+        faults.add(Refused(error.says, field=field))
+        return ""
+
+
+def open_case(
+    ledger: Ledger, person: str, *, title: str, season: str, scope: str = "", once: str = ""
+) -> str:
+    """Open a case with one inspector, and return its id. NotAllowed, Refused.
+
+    `once` names the form, so that one which is sent twice opens one case.
+    """
+    expect_inspector(ledger, person)
+    faults = Faults()
+    title, scope = _described(faults, title, scope)
+    try:
+        season_listed(ledger, season)
+    except Unknown:
+        faults.add(Refused("hãy chọn một năm thi đua có trong sổ", field="season"))
+    faults.refuse()
+    case = id_once(once, person, season, title, scope)
+    with ledger.glancing() as connection, connection.transaction():
+        opened = connection.execute(
+            "insert into desk.cases (id, title, season, scope, person) values (%s, %s, %s, %s, %s)"
+            " on conflict do nothing",
+            (case, title, season, scope, person),
+        ).rowcount
+        if opened:
+            connection.execute(_JOIN, (case, person))
+    if not opened:
+        ledger.journal.wait_replicated()
+    return case
+
+
+def describe_case(
+    ledger: Ledger, case: str, person: str, *, title: str, scope: str, version: int
+) -> None:
+    """Change the title and the scope. Conflict: they were changed since that version."""
+    with writing_in(ledger, case, person) as connection:
+        faults = Faults()
+        title, scope = _described(faults, title, scope)
+        faults.refuse()
+        changed = connection.execute(
+            "update desk.cases set title = %(title)s, scope = %(scope)s,"
+            " version = version + ((title, scope) <> (%(title)s, %(scope)s))::int"
+            " where id = %(case)s"
+            " and (version = %(version)s or (title, scope) = (%(title)s, %(scope)s))",
+            {"title": title, "scope": scope, "case": case, "version": version},
+        )
+        if not changed.rowcount:
+            says = "tên hoặc phạm vi vừa được người khác sửa; hãy so với bản mới rồi lưu lại"
+            raise Conflict(says, field="version")
+
+
+def add_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> None:
+    """Let another inspector see a case and write in it. Refused: they do not inspect today."""
+    inspects = fellow in all_inspectors(ledger)
+    with writing_in(ledger, case, person) as connection:
+        if not inspects:
+            raise Refused("hãy chọn một người đang được giao vai trò thanh tra", field="fellow")
+        connection.execute(_JOIN, (case, fellow))
+
+
+def remove_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> None:
+    """Take a case from another inspector; what they wrote stays. Its opener keeps it."""
+    opener = case_heading(ledger, case, person).person
+    if fellow in {person, opener}:
+        raise Refused("không bớt được chính mình hoặc người mở hồ sơ", field="fellow")
+    with writing_in(ledger, case, person) as connection:
+        gone = "delete from desk.case_inspectors where case_id = %s and person = %s"
+        connection.execute(gone, (case, fellow))
+
+
+def _described(faults: Faults, title: str, scope: str) -> tuple[str, str]:
+    title = on_one_line(checked_text(faults, title, field="title", missing="hãy đặt tên cho hồ sơ"))
+    if len(title) > TITLE_LENGTH:
+        faults.add(Refused(f"tên dài nhất là {viet_count(TITLE_LENGTH)} ký tự", field="title"))
+    return title, checked_text(faults, scope, field="scope")

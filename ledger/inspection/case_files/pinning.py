@@ -1,0 +1,174 @@
+"""Pinning (ghim): a snapshot is taken from the ledger, at the position that a page showed."""
+
+from datetime import date
+from typing import NamedTuple
+from zlib import crc32
+
+from pydantic import TypeAdapter
+
+from ledger.inspection.case_files.cases import case_heading, random_id, writing_in
+from ledger.inspection.case_files.contents import PinKind, PinnedFigure, PinnedSignal
+from ledger.inspection.scrutiny.matters import SeasonMatter, season_matters
+from ledger.inspection.signals.view import SignalKind, SignalView
+from ledger.kernel import patterns as re
+from ledger.kernel.refusals import Refused, Unknown
+from ledger.kernel.values import position_written, viet_day
+from ledger.ledger import Ledger
+from ledger.projections.card_score import LAYER_FIELDS
+from ledger.questions.inspecting.history import event
+from ledger.questions.organising.directory import directory
+from ledger.questions.scoring.explanation import explanation
+from ledger.questions.working_year.calendar import DutyFinding
+from ledger.questions.working_year.finding_kinds import TITLES, basis_of, kind_by_code
+
+STORED_SIGNAL = TypeAdapter(PinnedSignal)
+"""Pins are read for ever, so a new field of a signal needs a default."""
+
+_SAME = """
+    select id from desk.case_pins
+     where case_id = %s and kind = %s and subject = %s and snapshot = %s::jsonb
+"""
+_PIN = """
+    insert into desk.case_pins (case_id, kind, subject, snapshot, id, position, valid_on, person)
+    values (%s, %s, %s, %s::jsonb, %s, %s, %s, %s)
+"""
+_WORKED_ON = """
+    select from desk.case_notes where pin = %(pin)s union all
+    select from desk.case_closings where pin = %(pin)s union all
+    select from desk.case_questions where pin = %(pin)s
+"""
+
+
+class ToPin(NamedTuple):
+    """What a page showed, and at which point in time.
+
+    `subject` is the key of a signal, `unit` or `unit/criterion`, or the position of an event.
+    """
+
+    kind: PinKind
+    subject: str
+    position: int
+    valid_on: date | None = None
+
+
+def pin(ledger: Ledger, case: str, person: str, what: ToPin) -> str:
+    """Pin something of the case's season, and return the id of the matter.
+
+    What is there already, and unchanged, is not pinned again. Unknown: it did not exist then.
+    """
+    season = case_heading(ledger, case, person).season
+    same = (case, what.kind, what.subject, snapshot_of(ledger, season, what))
+    with writing_in(ledger, case, person) as connection:
+        if row := connection.execute(_SAME, same).fetchone():
+            return str(row[0])
+        matter = random_id()
+        connection.execute(_PIN, (*same, matter, what.position, what.valid_on, person))
+    return matter
+
+
+def unpin(ledger: Ledger, case: str, person: str, matter: str) -> None:
+    """Take a matter out. Refused: somebody has written or asked about it."""
+    with writing_in(ledger, case, person) as connection:
+        gone = "delete from desk.case_pins where case_id = %s and id = %s"
+        worked_on = connection.execute(_WORKED_ON, {"pin": matter}).rowcount
+        if connection.execute(gone, (case, matter)).rowcount and worked_on:
+            raise Refused("nội dung này đã có ghi chú, câu hỏi hoặc kết luận, nên không gỡ được")
+
+
+def snapshot_of(ledger: Ledger, season: str, what: ToPin) -> str:
+    """Return as JSON what a pin keeps; of an event nothing, since the journal has it. Unknown."""
+    at = (what.position, what.valid_on)
+    if what.kind == "FIGURE":
+        return figure_at(ledger, season, what.subject, *at).model_dump_json()
+    if what.kind == "SIGNAL":
+        signal = signals_at(ledger, season, *at).get(what.subject)
+        if signal is None:
+            raise Unknown("ở mốc đã xem không có dấu hiệu này")
+        return STORED_SIGNAL.dump_json(signal).decode()
+    position = position_written(what.subject)
+    if not position or str(position) != what.subject:
+        raise Unknown("không có sự kiện này")
+    event(ledger, position, as_of=what.position, valid_on=what.valid_on)
+    return "{}"
+
+
+def signals_at(
+    ledger: Ledger, season: str, position: int, valid_on: date | None = None
+) -> dict[str, PinnedSignal]:
+    """Return by key a season's signals and findings, in the order of its list of matters.
+
+    The first of each matter carries the others, so that one pin keeps the whole matter.
+    """
+    season_list = season_matters(ledger, season, position, valid_on, whole=True)
+    pinnable = {}
+    for matter in season_list.matters:
+        signals = signals_of(matter)
+        for signal in signals:
+            others = tuple(signals[1:]) if signal is signals[0] else ()
+            pinnable[signal.key] = PinnedSignal(**vars(signal), others=others)
+    findings = map(finding_as_signal, season_list.findings.findings)
+    for signal in (*season_list.signals.signals, *findings):  # steps that nobody recorded
+        pinnable.setdefault(signal.key, PinnedSignal(**vars(signal)))
+    return pinnable
+
+
+def signals_of(matter: SeasonMatter) -> list[SignalView]:
+    """Return a matter's signals and findings in the form in which they are pinned, lead first."""
+    return [
+        remark.item if remark.source == "signal" else finding_as_signal(remark.item)
+        for remark in dict.fromkeys((matter.lead, *matter.remarks))
+        if remark.source in {"signal", "finding"}
+    ]
+
+
+def finding_as_signal(finding: DutyFinding) -> SignalView:
+    """Return a finding in the form in which it is pinned, followed and concluded."""
+    title = TITLES.get(finding.finding) or kind_by_code(finding.finding).name
+    cured = f"; đã khắc phục ngày {viet_day(finding.cured_on)}" if finding.cured_on else ""
+    says = finding.says.removesuffix(finding.detail)
+    wording = crc32(re.sub(r"[\d.]+ ngày", "", says).encode())  # days overdue grow
+    where = finding.unit or ("" if finding.positions else finding.cluster)
+    about = finding.finding, where, finding.arose_on, *finding.positions[:1], wording
+    rule_out = "Việc đã làm trên giấy mà chưa ghi vào sổ."
+    return SignalKind("FINDING", title, rule_out, basis_of(finding.finding)).seen(
+        f"{finding.says}{cured}.",
+        cluster=finding.cluster or "",
+        units=[finding.unit] if finding.unit else [],
+        positions=(*finding.positions, *finding.cured_by),
+        strong=False,
+        about=[str(part) for part in about if part],
+    )
+
+
+def figure_at(
+    ledger: Ledger, season: str, subject: str, position: int, valid_on: date | None = None
+) -> PinnedFigure:
+    """Return a total or a line in the last step that gave it points. Unknown: it had none."""
+    unit, _, criterion = subject.partition("/")
+    card = explanation(ledger, season, unit, criterion or None, as_of=position, valid_on=valid_on)
+    layers = card.lines[0] if criterion else card.totals
+    reached = [layer for layer, name in LAYER_FIELDS.items() if getattr(layers, name) is not None]
+    if not reached:
+        raise Unknown("ở mốc đã xem chưa có số điểm này")
+    layer, points = reached[-1], getattr(layers, LAYER_FIELDS[reached[-1]])
+    if not criterion and card.layer and card.figure is not None:
+        layer, points = card.layer, card.figure
+    steps = (step for line in card.lines for step in line.steps if not step.voided_by)
+    return PinnedFigure(
+        unit=unit,
+        criterion=criterion or None,
+        name=card.lines[0].name if criterion else "",
+        points=points,
+        layer=layer,
+        own=layers.own,
+        positions=tuple(
+            sorted({step.position for step in steps if criterion or step.before != step.after})
+        ),
+    )
+
+
+def season_of_event(ledger: Ledger, what: ToPin) -> str | None:
+    """Return the season in whose stream an event stands; None if it belongs to none."""
+    snapshot_of(ledger, "", what)
+    code = ledger.journal.at(int(what.subject)).stream.split("/")[1:2]
+    return next((one.season for one in directory(ledger).seasons if [one.season] == code), None)

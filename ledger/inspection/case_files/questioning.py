@@ -1,0 +1,84 @@
+"""Asking about a matter: the question is an event that names no case; the case keeps the link."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from pydantic import BaseModel
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
+from ledger.inspection.case_files.cases import checked_text, inspecting_as
+from ledger.inspection.case_files.reading import case_file
+from ledger.kernel.actors import Actor
+from ledger.kernel.refusals import Faults, Invalid, Refused
+from ledger.kernel.values import day
+from ledger.ledger import Ledger
+from ledger.questions.cuts import day_written
+
+_ASK = "inquiry.ask"
+_GONE = "hồ sơ không có nội dung này; có thể người khác vừa gỡ"
+_LINK = """
+    insert into desk.case_questions (pin, position)
+    select id, (select position from ledger.head) from desk.case_pins
+     where case_id = %s and id = %s on conflict do nothing
+"""
+"""Links the event that its own transaction has appended."""
+
+
+class MatterQuestion(NamedTuple):
+    """What an inspector asks about a matter: of a unit, or with `of_head` of the unit's head."""
+
+    matter: str
+    unit: str
+    text: str
+    of_head: bool = False
+    due: str = ""
+    """The day for the answer, as it was typed."""
+
+
+def rehearse_question(ledger: Ledger, case: str, person: str, asked: MatterQuestion) -> Rehearsal:
+    """Return the event that asking would record. Refused, as `put_question` would be."""
+    path, body, by = _act(ledger, case, person, asked)
+    return rehearse(ledger, _ASK, path, body, by=by)
+
+
+def put_question(
+    ledger: Ledger,
+    case: str,
+    person: str,
+    asked: MatterQuestion,
+    *,
+    command: str,
+    marks: Sequence[str],
+) -> int:
+    """Record a rehearsed question and its link in one transaction; return its position."""
+    path, body, by = _act(ledger, case, person, asked)
+    link = [(_LINK, (case, asked.matter))]
+    receipt = record_as_seen(
+        ledger, _ASK, path, body, by=by, command=command, marks=marks, beside=link
+    )
+    return receipt.position
+
+
+def _act(
+    ledger: Ledger, case: str, person: str, asked: MatterQuestion
+) -> tuple[dict[str, str], BaseModel, Actor]:
+    """Return the path, the body and the author of the act."""
+    whole = case_file(ledger, case, person)
+    matter = next((one for one in whole.matters if one.id == asked.matter), None)
+    if matter is None:
+        raise Refused(_GONE, field="question")
+    faults = Faults()
+    faults.check(asked.unit in matter.units, "hãy chọn người cần giải trình", field="whom")
+    text = checked_text(faults, asked.text, field="question", missing="hãy nêu điều cần giải trình")
+    due = None
+    if asked.due.strip():
+        with suppress(ValueError, Invalid):
+            due = (written := day_written(asked.due.strip())) and day(written)
+        faults.check(due, "hãy ghi hạn trả lời như 20/12/2024", field="due")
+    faults.refuse()
+    events = [event.position for event in matter.events]
+    body = {"question": text, "of_head": asked.of_head, "due": due, "events": events}
+    path = {"season": whole.season, "unit": asked.unit}
+    return path, ACTIONS[_ASK].body.model_validate(body), inspecting_as(ledger, person)[0]

@@ -1,0 +1,71 @@
+"""What inspectors add to a case: notes, and closings of signals.
+
+Each is a row of its own that nobody changes, so two who write at once lose nothing. `once` names
+the form that was filled in: the same text from the same form is stored once.
+"""
+
+from ledger.inspection.case_files.cases import case_heading, checked_text, id_once, writing_in
+from ledger.inspection.case_files.contents import CLOSED_AS
+from ledger.inspection.case_files.pinning import signals_at
+from ledger.kernel.refusals import Faults, Refused
+from ledger.ledger import Ledger
+
+_NOTE = """
+    insert into desk.case_notes (id, case_id, pin, written, person) values (%s, %s, %s, %s, %s)
+        on conflict do nothing
+"""
+_CLOSE = """
+    insert into desk.case_closings (id, pin, outcome, written, position, positions, person)
+    values (%s, %s, %s, %s, %s, %s, %s) on conflict do nothing
+"""
+_MATTER = "select kind, subject from desk.case_pins where case_id = %s and id = %s"
+
+
+def write_note(
+    ledger: Ledger, case: str, person: str, text: str, *, matter: str | None = None, once: str = ""
+) -> None:
+    """Add a note to a matter, or to the whole case; there too if the matter was just unpinned."""
+    with writing_in(ledger, case, person) as connection:
+        faults = Faults()
+        text = checked_text(faults, text, field="note", missing="hãy viết ghi chú")
+        faults.refuse()
+        if not connection.execute(_MATTER, (case, matter)).rowcount:
+            matter = None
+        note = id_once(once, case, matter or "", person, text)
+        connection.execute(_NOTE, (note, case, matter, text, person))
+
+
+def remove_note(ledger: Ledger, case: str, person: str, note: str) -> None:
+    """Remove a note, if it is the person's own."""
+    with writing_in(ledger, case, person) as connection:
+        gone = "delete from desk.case_notes where case_id = %s and id = %s and person = %s"
+        connection.execute(gone, (case, note, person))
+
+
+def close_signal(
+    ledger: Ledger,
+    case: str,
+    person: str,
+    matter: str,
+    *,
+    outcome: str,
+    reason: str,
+    position: int | None = None,
+    once: str = "",
+) -> None:
+    """Close a pinned signal as it stood at the position that the inspector saw; by default now."""
+    season = case_heading(ledger, case, person).season
+    faults = Faults()
+    if outcome not in CLOSED_AS:
+        faults.add(Refused(f"hãy chọn: {' hoặc '.join(CLOSED_AS.values())}", field="outcome"))
+    reason = checked_text(faults, reason, field="reason", missing="hãy nêu lý do")
+    faults.refuse()
+    seen = ledger.cut(position)[0].position
+    then = signals_at(ledger, season, seen)
+    with writing_in(ledger, case, person) as connection:
+        row = connection.execute(_MATTER, (case, matter)).fetchone()
+        if row is None or row[0] != "SIGNAL":
+            raise Refused("hồ sơ không có dấu hiệu này; có thể người khác vừa gỡ", field="reason")
+        positions = [*then[row[1]].positions] if row[1] in then else []
+        closing = id_once(once, matter, person, outcome, reason)
+        connection.execute(_CLOSE, (closing, matter, outcome, reason, seen, positions, person))

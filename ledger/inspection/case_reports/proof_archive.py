@@ -1,0 +1,132 @@
+"""The archive (bộ chứng cứ) of a report: bundles for all its events, the verifier, and an index.
+
+The bundles are ordinary ones (ADR 19), so making them is on record; they name no case. Only the
+index, which is never stored, says which matter each event belongs to. The verifier reads its
+lines, also in archives of earlier releases (`ledger.audit.evidence.archive`).
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ledger.acts.act import ACTIONS
+from ledger.acts.submitting import put
+from ledger.aggregates.evidence_bundle import EvidenceBundleMade, EvidenceBundles
+from ledger.aggregates.scorecard import Scorecard
+from ledger.audit.evidence.archive import INDEX
+from ledger.audit.evidence.bundle import bundle
+from ledger.audit.evidence.selection import is_of_season
+from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.verifier import LIMITS
+from ledger.audit.evidence.zip import packed
+from ledger.inspection.case_reports.sections import ReportSection
+from ledger.kernel.actors import Actor
+from ledger.kernel.events import standing
+from ledger.kernel.refusals import Conflict
+from ledger.ledger import Ledger
+from ledger.questions.inspecting.proof import published_log
+
+PURPOSE = "Phục vụ công tác kiểm tra"
+"""The reason of every bundle made for a report; all roles read it."""
+_MAKE = "evidence-bundle.make"
+
+
+class ProofPlan(NamedTuple):
+    """Which bundle shows each event of a report."""
+
+    shown: dict[int, int]
+    """By the event's position, that of the bundle's event."""
+    lacking: dict[str, list[int]]
+    """The events for which a bundle is still to be made, by the unit that it will be about."""
+    outside: set[int]
+    """Those for which no bundle can be made."""
+    why_outside: str
+
+    def is_covered(self, ledger: Ledger) -> bool:
+        """Tell whether a published checkpoint covers all the bundles."""
+        sizes = published_log(ledger).sizes()
+        return max(self.shown.values(), default=0) <= max(sizes, default=0)
+
+
+def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -> ProofPlan:
+    """Return for each event the latest bundle with reasons that shows it, whoever made that.
+
+    An event of a card belongs into its unit's bundle, where the verifier adds up the totals. Any
+    other event of the season goes with a unit of its matter.
+    """
+    made = sorted(
+        (r.position, {head.stream for head in r.facts.streams})
+        for history in ledger.journal.below(EvidenceBundles.stream_prefix(season)).values()
+        for r in standing(history)
+        if isinstance(r.facts, EvidenceBundleMade) and not r.facts.without_reasons
+    )
+    cards = {
+        s: s.rpartition("/")[2] for s in ledger.journal.streams(Scorecard.stream_prefix(season))
+    }
+    shown: dict[int, int] = {}
+    lacking: defaultdict[str, list[int]] = defaultdict(list)
+    outside = set()
+    for section in sections:
+        scored = (unit for unit in section.matter.units if unit in cards.values())
+        host = next(scored, next(iter(cards.values()), None))
+        for event in ledger.journal.chosen(section.positions):
+            showing = [
+                at for at, streams in made if at > event.position and event.stream in streams
+            ]
+            if showing:
+                shown[event.position] = showing[-1]
+            elif is_of_season(event.stream, season) and (unit := cards.get(event.stream, host)):
+                lacking[unit].append(event.position)
+            else:
+                outside.add(event.position)
+    why = "ở ngoài năm thi đua này" if cards else "năm thi đua này chưa có phiếu chấm điểm nào"
+    return ProofPlan(shown, dict(lacking), outside, why)
+
+
+def make_bundles(ledger: Ledger, season: str, plan: ProofPlan, by: Actor) -> None:
+    """Record the bundles that a plan lacks. NotAllowed: the role makes none."""
+    for unit, events in sorted(plan.lacking.items()):
+        body = ACTIONS[_MAKE].body(season=season, unit=unit, events=events, reason=PURPOSE)
+        put(ledger, _MAKE, {}, body, by=by)
+
+
+def proof_archive(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -> bytes:
+    """Return the archive, whole or not at all.
+
+    Conflict: a bundle is still to be made, or no published checkpoint covers it yet. Unknown: the
+    ledger keeps no log.
+    """
+    plan = proof_plan(ledger, season, sections)
+    if plan.lacking:
+        raise Conflict("báo cáo có sự kiện chưa nằm trong gói nào; hãy lập gói chứng cứ trước")
+    if not plan.is_covered(ledger):
+        raise Conflict("nhân chứng chưa xác nhận các gói vừa lập; hãy tải lại sau ít phút")
+    bundles = {_file(at): bundle(ledger, at) for at in {*plan.shown.values()}}
+    index = "\r\n".join(_index(sections, plan)).encode("utf-8-sig")
+    return packed({**bundles, "verify.py": single_file().encode(), INDEX: index})
+
+
+def _file(position: int) -> str:
+    return f"goi-chung-cu-{position}.zip"
+
+
+def _index(sections: Sequence[ReportSection], plan: ProofPlan) -> Iterator[str]:
+    def where(position: int) -> str:
+        made = plan.shown.get(position)
+        file = _file(made) if made else f"không gói nào chứng minh, vì {plan.why_outside}"
+        return f"sự kiện số {position} | {file}"
+
+    yield "MỤC LỤC BỘ CHỨNG CỨ"
+    yield ""
+    yield "Mỗi dòng: số liệu | giá trị | sự kiện | gói. Số liệu tính ra không có trong gói nào."
+    yield "Kiểm tra cả bộ, như khi nhận: python verify.py BỘ_CHỨNG_CỨ.zip --policy CHÍNH_SÁCH"
+    yield "Tệp chính sách phải nhận bằng đường khác; cũng nên lấy verify.py từ nơi mình tin."
+    yield f"Giới hạn: {LIMITS}."
+    yield "Mục lục này thuộc hồ sơ kiểm tra; các gói không chứa gì của hồ sơ."
+    for section in sections:
+        yield ""
+        yield section.heading
+        for name, value, position, source in section.figures:
+            yield f"- {name} | {value} | {where(position) if position else source.lower()}"
+        yield from (f"- Việc đã ghi | {where(position)}" for position in section.positions)
+    yield ""

@@ -1,0 +1,283 @@
+"""The report (báo cáo kết quả kiểm tra) as a paper by Nghị định 30/2020.
+
+It names units and bodies, and of persons only those who signed a cited file. Number, day,
+conclusion and its own signer's name are left to be filled in.
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import suppress
+from datetime import date, datetime
+
+from ledger.aggregates.body import BodyKind
+from ledger.aggregates.paper import distinct_papers
+from ledger.aggregates.scorecard import Scorecard
+from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
+from ledger.exports.documents.parts import (
+    Cell,
+    Heading,
+    Paragraph,
+    Part,
+    PrintedPaper,
+    PrintedRow,
+    PrintedTable,
+    head,
+)
+from ledger.exports.documents.result_statement import steps_table
+from ledger.inspection.case_files.contents import CLOSED_AS, CaseFile, CaseNote, PinnedMatter
+from ledger.inspection.case_reports.sections import ReportSection, report_sections
+from ledger.kernel.refusals import Unknown
+from ledger.kernel.values import VIETNAM, DocumentRef, viet, viet_day
+from ledger.ledger import Ledger
+from ledger.projections.papers import every_paper
+from ledger.proofs.paper_signatures.verdicts import FAULTY
+from ledger.questions.answer import EventTold
+from ledger.questions.awarding.result_sentences import result_sentences
+from ledger.questions.awarding.unit_result import unit_result
+from ledger.questions.inspecting.attribution import attribution, concerning, objections_at
+from ledger.questions.inspecting.log_root import made_from
+from ledger.questions.inspecting.signatures import AS_ISSUED, papers_with_files, signatures_of
+from ledger.questions.organising.clauses import event_clause, rules_at_hand
+from ledger.questions.organising.directory import (
+    NamesView,
+    bodies_of_kinds,
+    names_in_season,
+    season_called,
+)
+from ledger.questions.plain_words import for_officials, role_at, sentence, with_titles
+from ledger.rulebook.regulation import Regulation
+
+_ROOM = Paragraph("…" * 33)
+"""A line to write on."""
+_ERASED = "Nội dung đã được xóa khỏi sổ."
+
+
+def report_paper(
+    ledger: Ledger, case: CaseFile, office: str, notes: Collection[str] = ()
+) -> PrintedPaper:
+    """Return the report that an inspecting body issues, with the notes that have these ids."""
+    rules, year = rules_at_hand(ledger, case.season), season_called(ledger, case.season)
+    words, sections = _Wording(ledger, case.season, notes), report_sections(ledger, case)
+    issuer, at = words.names.get(office, office), case.as_of
+    above = _body_above(ledger, rules)
+    settings = OfficeSettings(
+        over=None if above == issuer else above,
+        name=issuer,
+        signs_as=("Người kiểm tra",),
+        receivers=("Lưu: VT, hồ sơ kiểm tra",),
+    )
+    proof = made_from(ledger, at.position, at.recorded_at, None, rules)
+    letter = Letterhead(settings, Particulars(), "BC", proof)
+    return letter.paper(
+        title="Báo cáo",
+        about=f"Kết quả kiểm tra việc chấm điểm, bình xét thi đua {year}",
+        parts=(
+            *_results(ledger, case, words.names),
+            Heading("I. PHẠM VI KIỂM TRA"),
+            Paragraph(f"{sentence(case.title)} Hồ sơ mở ngày {viet_day(_day(case.at))}.", "Hồ sơ:"),
+            *_paragraphs(case.scope, "Phạm vi:"),
+            Paragraph(sentence(rules.title), "Quy định đối chiếu:"),
+            Heading("II. NHỮNG GÌ ĐÃ XEM XÉT"),
+            *_examined(sections, at.position),
+            *words.notes(case.notes),
+            Heading("III. KẾT QUẢ TỪNG NỘI DUNG"),
+            *(part for section in sections for part in words.section(section)),
+            *(() if sections else (Paragraph("Hồ sơ chưa có nội dung nào."),)),
+            Heading("IV. KẾT LUẬN, KIẾN NGHỊ"),
+            *(_ROOM,) * 5,
+            letter.closing(f"Trên đây là báo cáo kết quả kiểm tra của {issuer}", ()),
+        ),
+    )
+
+
+def _results(ledger: Ledger, case: CaseFile, names: NamesView) -> Iterator[Part]:
+    """Yield the result of each unit that a matter is mainly about."""
+    for unit in dict.fromkeys(unit for matter in case.matters for unit in matter.units[:1]):
+        with suppress(Unknown):
+            result = unit_result(ledger, case.season, unit, as_of=case.as_of.position)
+            yield Heading(f"Kết quả thi đua của {names.get(unit, unit)} (tính ra từ sổ)")
+            said = result_sentences(ledger, result, names)
+            yield from (Paragraph(text, lead) for lead, text in said.items())
+            yield from steps_table(ledger, result, names, with_rivals=True)
+
+
+def _body_above(ledger: Ledger, rules: Regulation) -> str | None:
+    """Return the body that organises the emulation: as its regulation names it, or the only one."""
+    if not rules.is_shipped and (named := rules.names.get("DISTRICT")):
+        return named
+    registered = [*bodies_of_kinds(ledger, [BodyKind.DISTRICT]).values()]
+    return registered[0] if len(registered) == 1 else None
+
+
+def _examined(sections: Sequence[ReportSection], last: int) -> Iterator[Part]:
+    events = {position for section in sections for position in section.positions}
+    yield Paragraph(
+        f"Đã xem xét {len(sections)} nội dung với {len(events)} sự kiện của sổ cái thi đua, tính "
+        f"đến hết sự kiện số {last}. Số liệu đã ghi trong sổ có kèm số của sự kiện; số liệu so "
+        "sánh, cộng dồn được ghi là tính ra. Dấu hiệu chỉ là điều quan sát được từ sổ, chưa phải "
+        "kết luận về sai phạm."
+    )
+    if sections:
+        rows = (PrintedRow((Cell(one.heading), Cell(_state(one.matter)))) for one in sections)
+        yield PrintedTable((None, 42), head("Nội dung", "Đánh giá"), tuple(rows))
+
+
+def _state(matter: PinnedMatter) -> str:
+    if matter.closing:
+        return CLOSED_AS[matter.closing.outcome].capitalize()
+    if matter.came_back:
+        return "Cần xem lại"
+    return "Chưa kết luận" if matter.signal else "Để đối chiếu"
+
+
+class _Wording:
+    """Words the matters of one season, with names in place of codes."""
+
+    def __init__(self, ledger: Ledger, season: str, notes: Collection[str]) -> None:
+        self._ledger, self._notes = ledger, notes
+        self._objections = objections_at(ledger)
+        self.names = names_in_season(ledger, season, None, None)
+
+    def section(self, section: ReportSection) -> Iterator[Part]:
+        """Yield all that is said of a matter."""
+        matter, signal = section.matter, section.matter.signal
+        yield Heading(section.heading)
+        if signal:
+            seen = " ".join(self._plain(s, matter) for s in (signal.says, signal.at_stake) if s)
+            yield Paragraph(seen, "Dấu hiệu (tính ra từ sổ):")
+            for other in signal.others:
+                yield Paragraph(self._plain(other.says, matter), f"{other.title}:")
+            yield Paragraph(self._plain(signal.rule_out, matter), "Có thể có lý do chính đáng:")
+        until = (
+            f", với các việc đến hết ngày {viet_day(matter.valid_on)}" if matter.valid_on else ""
+        )
+        cut = f"Theo sổ đến hết sự kiện số {matter.position}{until}."
+        yield Paragraph(f"{cut} {self._since(matter)}".strip(), italic=True)
+        if section.figures:
+            rows = tuple(
+                PrintedRow((Cell(name), Cell(value, "right"), Cell(source, italic=not at)))
+                for name, value, at, source in section.figures
+            )
+            yield PrintedTable((None, 20, 34), head("Số liệu", "Giá trị", "Nguồn"), rows, size=11)
+        if matter.events:
+            yield self._events(matter.events, matter.units)
+        if matter.added:
+            yield Paragraph("Đến nay dấu hiệu có thêm các sự kiện sau.", italic=True)
+            yield self._events(matter.added, matter.units)
+        yield from self._explanations(matter)
+        yield from self._signatures(section.positions)
+        yield from self._closing(matter)
+        yield from self.notes(matter.notes)
+
+    def notes(self, notes: Iterable[CaseNote]) -> Iterator[Paragraph]:
+        """Yield the notes that the inspector chose."""
+        for note in notes:
+            if note.id in self._notes:
+                yield from _paragraphs(note.text, f"Ghi chú ngày {viet_day(_day(note.at))}:")
+
+    def _since(self, matter: PinnedMatter) -> str:
+        """Return what has become of a matter since it was pinned; nothing if it is the same."""
+        signal, figure = matter.signal_now, matter.figure_now
+        if matter.signal and signal is None:
+            return "Đến nay sổ không còn cho thấy dấu hiệu này."
+        if matter.signal and signal and signal.says != matter.signal.says:
+            return f"Đến nay (tính ra): {self._plain(signal.says, matter)}"
+        if matter.figure and figure and figure.points != matter.figure.points:
+            return f"Đến nay (tính ra) là {viet(figure.points)} điểm."
+        return ""
+
+    def _events(self, events: Iterable[EventTold], units: tuple[str, ...]) -> PrintedTable:
+        columns = head("Sự kiện", "Ai, khi nào", "Việc đã ghi, lý do", "Văn bản, điều khoản")
+        events = [*events]
+        recorded = self._ledger.journal.chosen([event.position for event in events])
+        cited = {stored.position: every_paper(stored.facts, stored.source) for stored in recorded}
+        rows = tuple(self._event(event, cited[event.position], units) for event in events)
+        return PrintedTable((14, 42, None, 44), columns, rows, size=11)
+
+    def _event(
+        self, event: EventTold, cited: Sequence[DocumentRef], units: tuple[str, ...]
+    ) -> PrintedRow:
+        written = _day(event.first_recorded_at)
+        when = f"Ngày {viet_day(event.on)}"
+        when += f"; ghi vào sổ ngày {viet_day(written)}" if written != event.on else ""
+        documents = distinct_papers([*event.documents, *cited])
+        papers = [*dict.fromkeys(paper.printed for paper in documents)]
+        about = (*event.stream.split("/")[1:], event.author.body)
+        what = [sentence(for_officials(event.says, self.names, event.on, about=about, keep=papers))]
+        if Scorecard.owns(event.stream) and units != (about[1],):
+            what.insert(0, f"{self.names.on(about[1], event.on)}.")
+        if event.reason or event.erased:
+            what.append(f"Lý do: {_stated(event)}")
+        what += [one.words(self.names) for one in concerning(self._objections, {event.position})]
+        clause = event_clause(self._ledger, event)
+        grounds = [*(papers or ["Không dẫn văn bản"]), *([clause] if clause else [])]
+        return PrintedRow((
+            Cell(str(event.position), "center"), Cell(f"{self._author(event)}.\n{when}."),
+            Cell("\n".join(what)), Cell("\n".join(map(sentence, grounds))),
+        ))  # fmt: skip
+
+    def _signatures(self, positions: Iterable[int]) -> Iterator[Paragraph]:
+        papers = papers_with_files(self._ledger.journal.chosen([*positions]))
+        answers = signatures_of(self._ledger, (paper.file for paper in papers))
+        for paper in papers:
+            if answer := answers.get(str(paper.file)):
+                said = (
+                    paper.printed, answer.says, answer.signers,
+                    answer.notes[0] if answer.verdict in FAULTY else "",
+                    AS_ISSUED[answer.as_issued] if answer.as_issued else "",
+                    "Xét theo chứng thư sổ có khi lập báo cáo" if answer.signatures else "",
+                )  # fmt: skip
+                lead = "Văn bản cần đối chiếu:" if answer.verdict in FAULTY else "Tệp đính kèm:"
+                yield Paragraph(" ".join(map(sentence, filter(None, said))), lead)
+
+    def _explanations(self, matter: PinnedMatter) -> Iterator[Paragraph]:
+        for event in matter.volunteered:
+            yield self._said("Lý do nêu khi ghi:", event)
+        for one in matter.inquiries:
+            whom = self.names.get(one.asked_of, one.asked_of)
+            due = f", hạn {viet_day(one.due)}" if one.due else ""
+            yield self._said("Yêu cầu giải trình:", one.question, f", gửi {whom}{due}")
+            for answer in one.answers:
+                yield self._said("Giải trình:", answer)
+            if one.is_waiting:
+                yield Paragraph("Chưa nhận được.", "Giải trình:")
+
+    def _said(self, lead: str, event: EventTold, more: str = "") -> Paragraph:
+        papers = "".join(f"; kèm {paper.printed}" for paper in event.documents)
+        source = f"{self._author(event)}, ngày {viet_day(event.on)}{more}{papers}"
+        return Paragraph(f"{_stated(event)} ({source}; sự kiện số {event.position}.)", lead)
+
+    def _closing(self, matter: PinnedMatter) -> Iterator[Paragraph]:
+        if matter.closings:
+            last = matter.closings[-1]
+            said = (
+                f"Ngày {viet_day(_day(last.at))}, xác định dấu hiệu {CLOSED_AS[last.outcome]}. "
+                f"{sentence(last.reason) if last.reason else _ERASED}"
+            )
+            again = " Sau đó các sự kiện đã thay đổi, nên cần xem xét lại." * matter.came_back
+            yield Paragraph(said + again, "Đánh giá:")
+        elif matter.signal:
+            yield Paragraph("Chưa kết luận.", "Đánh giá:")
+
+    def _author(self, event: EventTold) -> str:
+        by, behalf = event.author, self.names.on(event.on_behalf_of or "", event.on)
+        title = with_titles(self._ledger, by.role_name, (by.body,), event.on)
+        named = role_at(title, self.names.on(by.body, event.on))
+        who = "\u00a0".join(named.rsplit(" ", 1))  # no line begins with a name's last word
+        return f"{who}{attribution(event, behalf, self._objections)}"
+
+    def _plain(self, text: str, matter: PinnedMatter) -> str:
+        return sentence(for_officials(text, self.names, about=matter.units))
+
+
+def _stated(event: EventTold) -> str:
+    return f"«{event.reason}»" if event.reason else _ERASED
+
+
+def _paragraphs(text: str, lead: str) -> Iterator[Paragraph]:
+    """Yield a typed text line by line; the first has the lead."""
+    for n, line in enumerate(filter(str.strip, text.splitlines())):
+        yield Paragraph(line, "" if n else lead)
+
+
+def _day(at: datetime) -> date:
+    return at.astimezone(VIETNAM).date()

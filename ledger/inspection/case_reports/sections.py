@@ -1,0 +1,109 @@
+"""What a report says of each matter: its figures with their source, its events, its questions."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.inspection.case_files.contents import CaseFile, PinnedFigure, PinnedMatter
+from ledger.inspection.signals.view import SignalFigure
+from ledger.kernel.values import viet, viet_whole
+from ledger.ledger import Ledger
+from ledger.questions.organising.directory import NamesView, names_in_season
+
+COMPUTED = "Tính ra từ sổ"
+_NAMED_UNITS = 3
+"""A heading names no more units."""
+
+
+class ReportedFigure(NamedTuple):
+    """A figure as it is printed. `position` is the event that holds it, and `source` says so."""
+
+    name: str
+    value: str
+    position: int | None
+    source: str
+
+
+@dataclass(frozen=True)
+class ReportSection:
+    """One matter of a report; `heading` begins with its number."""
+
+    heading: str
+    matter: PinnedMatter
+    figures: tuple[ReportedFigure, ...]
+
+    @property
+    def positions(self) -> list[int]:
+        """Return every event that the section names, ascending."""
+        asked = (event for one in self.matter.inquiries for event in (one.question, *one.answers))
+        events = (*self.matter.events, *self.matter.added, *asked, *self.matter.volunteered)
+        named = {position for event in events for position in (event.position, event.voided_by)}
+        return sorted(filter(None, named | {figure.position for figure in self.figures}))
+
+
+def report_sections(ledger: Ledger, case: CaseFile) -> list[ReportSection]:
+    """Return the sections of a case's report, in the order of its matters."""
+    names = names_in_season(ledger, case.season, None, None)
+    return [
+        ReportSection(
+            f"{number}. {_title(matter, names)}",
+            matter,
+            tuple(_reported(ledger, figure, names) for figure in _figures(matter)),
+        )
+        for number, matter in enumerate(case.matters, 1)
+    ]
+
+
+def _title(matter: PinnedMatter, names: NamesView) -> str:
+    if matter.signal:
+        what, whose = matter.signal.title, matter.units or (matter.signal.cluster,)
+    elif matter.figure:
+        what, whose = _figure_name(matter.figure), matter.units
+    else:
+        what, whose = f"Sự kiện số {matter.events[0].position}", matter.units
+    named = ", ".join(names.get(code, code) for code in whose)
+    return f"{what}: {named}" if 0 < len(whose) <= _NAMED_UNITS else what
+
+
+def _figure_name(figure: PinnedFigure) -> str:
+    return f"Điểm tiêu chí {figure.criterion}" if figure.criterion else "Tổng điểm"
+
+
+def _figures(matter: PinnedMatter) -> Iterator[SignalFigure]:
+    """Yield a signal's figures, or a pinned figure with what the unit gave itself."""
+    if matter.signal:
+        yield from matter.signal.figures
+    if figure := matter.figure:
+        if figure.own is not None and figure.own != figure.points:
+            first = min(figure.positions, default=None)
+            yield SignalFigure(name="Điểm ban đầu", value=figure.own, position=first)
+        last = max(figure.positions, default=None)
+        yield SignalFigure(name=_figure_name(figure), value=figure.points, position=last)
+
+
+def _reported(ledger: Ledger, figure: SignalFigure, names: NamesView) -> ReportedFigure:
+    """Return a figure, as recorded only if that very number stands in its event."""
+    name, unit = names.within(figure.name), names.get(figure.unit or "", "")
+    held = (
+        _numbers(ledger.journal.at(figure.position).facts.model_dump()) if figure.position else ()
+    )
+    position = figure.position if figure.value in held else None
+    otherwise = "Theo quy định" if figure.part == "MARK" else COMPUTED
+    return ReportedFigure(
+        name if unit in name else f"{name} ({unit})",
+        viet_whole(figure.value) if figure.is_count else viet(figure.value),
+        position,
+        f"Sự kiện số {position}" if position else otherwise,
+    )
+
+
+def _numbers(facts: object) -> Iterator[Decimal]:
+    match facts:
+        case Decimal():
+            yield facts
+        case dict():
+            yield from _numbers([*facts.values()])
+        case list() | tuple():
+            for one in facts:
+                yield from _numbers(one)

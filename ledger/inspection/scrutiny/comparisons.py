@@ -1,0 +1,105 @@
+"""Tables that compare what was done to the units of a season, from the record of its signals."""
+
+from collections.abc import Mapping
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.inspection.signals.changes import points_of
+from ledger.inspection.signals.lenient import cluster_cuts
+from ledger.inspection.signals.record import ClusterRecord, SeasonRecord
+from ledger.inspection.signals.uneven import PricedPaper, priced_papers, usual_prices
+from ledger.rulebook.total_line import TOTAL_LINE
+
+_MUCH = 5
+"""From so many points of 1000 on, a cell of the grid is drawn dark."""
+
+
+class ClusterCompared(NamedTuple):
+    """How a cluster's reviewers treated its units: by the sum of each unit's judged changes."""
+
+    code: str
+    reviewed: int
+    """How many units are past their review; `lowered` and `raised` are among these."""
+    lowered: int
+    raised: int
+    head: Decimal | None
+    """None if the head's unit has no self-score."""
+    others: tuple[Decimal, ...]
+    """Those of all other units, ascending."""
+    unexplained: int
+
+
+class ChangeCell(NamedTuple):
+    """All changes of one line of one unit."""
+
+    points: Decimal
+    positions: tuple[int, ...]
+    is_much: bool
+    is_explained: bool
+
+
+class ChangeRow(NamedTuple):
+    """A criterion that was changed, with its cells by unit."""
+
+    code: str
+    name: str
+    cells: Mapping[str, ChangeCell]
+
+
+class PaperCharged(NamedTuple):
+    """A unit's reprimand, and the least and most that it costs.
+
+    `is_unusual`: that is not the usual price, or it was taken twice.
+    """
+
+    priced: PricedPaper
+    cost: tuple[Decimal, Decimal]
+    is_unusual: bool
+
+
+def clusters_compared(record: SeasonRecord) -> list[ClusterCompared]:
+    """Return the clusters with self-scores, first those that lowered the smallest share."""
+    rows = [
+        ClusterCompared(
+            cluster.code,
+            len(cuts.reviewed),
+            cuts.cut,
+            sum(unit.net > 0 for unit in cuts.reviewed),
+            next((unit.net for unit in units if unit.code == cluster.head), None),
+            tuple(sorted(unit.net for unit in units if unit.code != cluster.head)),
+            sum(not change.explained for unit in units for change in unit.changes),
+        )
+        for cuts in cluster_cuts(record)
+        if (units := (cluster := cuts.cluster).units.values())
+    ]
+    return sorted(rows, key=lambda row: (not row.reviewed, row.lowered / (row.reviewed or 1)))
+
+
+def change_grid(cluster: ClusterRecord) -> list[ChangeRow]:
+    """Return the criteria, groups and totals that were changed, in the order of the cards.
+
+    Where cards give one code to different criteria, each has its row.
+    """
+    rows: dict[tuple[str, str], dict[str, ChangeCell]] = {}
+    for _, units, criteria in cluster.tables:
+        for code, name in (*((row.code, row.name) for row in criteria), (TOTAL_LINE, "Tổng điểm")):
+            cells = rows.setdefault((code, name), {})
+            for unit in units:
+                if changes := [c for c in unit.changes if c.criterion == code]:
+                    points = points_of(changes)
+                    cells[unit.code] = ChangeCell(
+                        points,
+                        tuple(change.position for change in changes),
+                        abs(points) >= unit.scaled(_MUCH),
+                        all(change.explained for change in changes),
+                    )
+    return [ChangeRow(code, name, cells) for (code, name), cells in rows.items() if cells]
+
+
+def papers_charged(record: SeasonRecord) -> list[PaperCharged]:
+    """Return each reprimand of each unit with what it cost, the unusual ones first."""
+    rows, prices = [], usual_prices(record.units.values())
+    for priced in (p for one in record.clusters.values() for p in priced_papers(one, prices)):
+        is_twice = bool(priced.paper.deductions[1:])
+        rows.append(PaperCharged(priced, priced.paper.held, priced.is_uneven or is_twice))
+    return sorted(rows, key=lambda row: (not row.is_unusual, -row.cost[1]))

@@ -1,0 +1,35 @@
+"""Findings and signals about the same matter. Pages tell it once; routes and feeds keep both."""
+
+from collections.abc import Iterable, Sequence
+
+from ledger.inspection.signals.view import SignalView
+from ledger.questions.supposing.foreseen_findings import ForeseenFinding
+from ledger.questions.working_year.calendar import DutyFinding
+
+SIGNAL_OF = {
+    "MOVED_AFTER_AWARD": "AWARD_MOVED",
+    "AGAINST_RULES": "AWARD_AGAINST_RULES",
+    "OUTSIDE_PLACES": "AWARD_AGAINST_RULES",
+    "OVER_QUOTA": "AWARD_AGAINST_RULES",
+    "BALLOT_UNMET": "AGAINST_BALLOT",
+    "REPRIMAND_TWICE": "TWICE",
+    "UNAPPLIED_REPRIMAND": "UNEVEN",
+    "OFF_TARIFF": "UNEVEN",
+}
+"""By a finding's code, the kind of signal that can say the same."""
+
+
+def tells(signal: SignalView, finding: DutyFinding, units: Sequence[str]) -> bool:
+    """Return whether a signal is about the same thing as an open finding on some units."""
+    if finding.cured_on or [*signal.units[:1]] != [*units[:1]]:
+        return False
+    if finding.finding == "MOVED_AFTER_NOTICE":
+        return signal.signal in {"CROSSED", "OVERRIDE", "BACKDATED"}
+    is_alike = signal.signal == SIGNAL_OF.get(finding.finding)
+    return is_alike and not {*signal.positions}.isdisjoint(finding.positions)
+
+
+def not_among(raised: Sequence[SignalView], caused: Iterable[ForeseenFinding]) -> list[SignalView]:
+    """Return the signals of an act that say more than the findings which it causes."""
+    told = {(SIGNAL_OF.get(one.code), unit) for one in caused for unit in one.units}
+    return [signal for signal in raised if (signal.signal, *signal.units[:1]) not in told]

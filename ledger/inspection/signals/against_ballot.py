@@ -1,0 +1,55 @@
+"""AGAINST_BALLOT: an award stands although a body's last ballot on it had too few votes."""
+
+from collections.abc import Iterator
+
+from ledger.aggregates.award import AwardBallotRecorded, AwardProposed
+from ledger.aggregates.award.terms import VOTERS
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.grants import standing_grants
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import SignalKind, SignalView
+from ledger.kernel.bilingual import joined
+
+AGAINST_BALLOT = SignalKind(
+    "AGAINST_BALLOT",
+    phrase("Khen thưởng khi không đủ phiếu"),
+    phrase("Đã bỏ phiếu lại mà sổ chưa ghi, hoặc ghi nhầm số phiếu."),
+    rests_on="FACT",
+)
+
+
+def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one strong signal for each such award, with its ballots, proposals and decision."""
+    for grant in standing_grants(record):
+        level = grant.decided.facts.level
+        steps = [r for r in grant.history if getattr(r.facts, "level", None) == level]
+        last = {r.facts.voters: r for r in steps if type(r.facts) is AwardBallotRecorded}
+        if failed := [r for r in last.values() if not r.facts.met]:
+            counts = joined(
+                " ",
+                (
+                    phrase(
+                        "{voters} có {votes}/{members} phiếu đồng ý, cần {needed}.",
+                        voters=phrase(VOTERS[b.voters]),
+                        votes=b.in_favour,
+                        members=b.members,
+                        needed=b.needed,
+                    )
+                    for b in (r.facts for r in failed)
+                ),
+            )
+            proposals = (r for r in steps if type(r.facts) is AwardProposed)
+            yield AGAINST_BALLOT.seen(
+                phrase(
+                    "{unit} được tặng {award} dù thiếu phiếu. {counts}",
+                    unit=grant.name,
+                    award=grant.award,
+                    counts=counts,
+                ),
+                cluster=grant.cluster,
+                units=[grant.unit],
+                about=[grant.unit, level],
+                positions=(r.position for r in (*failed, *proposals, grant.decided)),
+                strong=True,
+                stake=grant.stake(record.rules),
+            )

@@ -1,0 +1,115 @@
+"""AWARD_AGAINST_RULES: an award or a nomination stands that the rules did not allow.
+
+Nothing is judged here. The decision records its own verdict, and the findings say who is outside
+the places of an award that has only so many.
+"""
+
+from collections.abc import Iterator
+
+from ledger.aggregates.award import AwardDecided, AwardNominated
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.grants import (
+    award_as_recorded,
+    nomination_stake,
+    nominations,
+    standing_grants,
+    verdict_said,
+)
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import SignalKind, SignalView
+from ledger.kernel.bilingual import joined
+from ledger.questions.awarding.nominations import dropped_in
+from ledger.questions.working_year.findings.awards import is_lowered_twice, over_quota
+from ledger.rulebook.placing import depends_on_cluster
+
+AWARD_AGAINST_RULES = SignalKind(
+    "AWARD_AGAINST_RULES",
+    phrase("Khen thưởng khác kết quả xét theo quy định"),
+    phrase("Khi quyết định đã có văn bản hoặc số liệu mà sổ chưa ghi."),
+    rests_on="FACT",
+)
+
+
+def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one strong signal for each such award, and each such nomination that is undecided."""
+    yield from _nominated(record)
+    grants = [*standing_grants(record)]
+    findings = (
+        over_quota(record.dossier)
+        if grants and (record.result.quotas or depends_on_cluster(record.rules))
+        else ()
+    )
+    outside = {one.positions[0] for one in findings if one.code == "OUTSIDE_PLACES"}
+    for grant in grants:
+        decision = grant.decided.facts
+        if decision.against_rules and not is_lowered_twice(record.dossier, grant.decided):
+            why = _verdict_then(decision)
+        elif any(r.position in outside and r.facts.level == decision.level for r in grant.history):
+            why = phrase("theo thứ hạng hiện có, đơn vị ở ngoài số suất")
+        else:
+            continue
+        yield AWARD_AGAINST_RULES.seen(
+            phrase(
+                "{unit} được tặng {award} theo {document}; {why}.",
+                unit=grant.name,
+                award=grant.award,
+                document=decision.document.printed,
+                why=why,
+            ),
+            cluster=grant.cluster,
+            units=[grant.unit],
+            about=[grant.unit, decision.level],
+            positions=[grant.decided.position],
+            strong=True,
+            stake=grant.stake(record.rules),
+            figures=grant.figures(),
+        )
+
+
+def _verdict_then(step: AwardDecided | AwardNominated) -> str:
+    verdict = verdict_said(step.verdict, step.said)
+    return phrase("xét theo quy định khi đó: {verdict}", verdict=verdict)
+
+
+def _nominated(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield the nominations against their verdict, and those that came when the number was full."""
+    standing = [*nominations(record)]
+    units, dropped = record.result.units, dropped_in(record.result)
+    live = ((r, unit) for r, unit in standing if (unit.code, r.facts.level) not in dropped)
+    taking = [r for r, unit in live if units[unit.code].award.stages_in_quota(r.facts.level)]
+    for r, unit in standing:
+        level, rule = r.facts.level, record.rules.award(r.facts.level)
+        number = record.result.quotas.get(level, rule.places) if rule else None
+        before = sum(o.facts.level == level and o.order < r.order for o in taking)
+        why = []
+        if r.facts.against_rules:
+            why.append(_verdict_then(r.facts))
+        if number is not None and before >= number and r in taking:
+            why.append(
+                phrase(
+                    "cụm, khối có {number} suất và đã suy tôn {before} đơn vị khác",
+                    number=number,
+                    before=before,
+                )
+            )
+        # A later decision on any award of the ladder answers it; a title stands by itself.
+        titles, award = record.rules.titles, record.result.units[unit.code].award
+        later = (
+            d.facts.level for d in award.past if type(d.facts) is AwardDecided and d.order > r.order
+        )
+        if why and not any(of == level or not ({of, level} & {*titles}) for of in later):
+            name = award_as_recorded(r.facts.said, level)
+            yield AWARD_AGAINST_RULES.seen(
+                phrase(
+                    "{unit} được suy tôn {award}; {why}.",
+                    unit=unit.name,
+                    award=name,
+                    why=joined("; ", why),
+                ),
+                cluster=record.code,
+                units=[unit.code],
+                about=[unit.code, level],
+                positions=[r.position],
+                strong=True,
+                stake=nomination_stake(record.rules, level, name),
+            )

@@ -1,0 +1,109 @@
+"""AWARD_MOVED: an award stands on a total or a verdict that has changed since it was granted.
+
+The new verdict is that of the award's last flag, or today's if the change has no flag.
+"""
+
+from collections.abc import Iterator, Sequence
+from itertools import takewhile
+
+from ledger.aggregates.award.terms import CAUSES
+from ledger.aggregates.award.wording import Wording
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.grants import (
+    standing_grants,
+    verdict_said,
+)
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.stake import rank_of
+from ledger.inspection.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView, Stake
+from ledger.kernel.bilingual import both
+from ledger.kernel.events import AnyRecorded
+from ledger.questions.awarding.award_grounds import AwardGrounds
+
+AWARD_MOVED = SignalKind(
+    "AWARD_MOVED",
+    phrase("Căn cứ thay đổi sau khi đã khen thưởng"),
+    phrase("Cấp quyết định đã xem lại và giữ nguyên khen thưởng."),
+    rests_on="FACT",
+)
+_AS_THEN = phrase("Nếu điểm không đổi sau khi tặng")
+
+
+def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one signal for each such award; strong if the change takes or gives an award.
+
+    A change that was undone is none, nor is a corrected slip that leaves the conclusion.
+    """
+    for grant in standing_grants(record):
+        grounds = AwardGrounds(record.result.units[grant.unit], grant.decided)
+        at, then, flags = grant.decided.position, grounds.then, grounds.flags
+        last = flags[-1].facts if flags else None
+        unit = record.units.get(grant.unit)
+        changes = [c for c in unit.changes if c.event.order > grant.decided.order] if unit else []
+        corrected, unflagged = grounds.corrected, grounds.unflagged
+        had = corrected.points if corrected else then.points
+        gained = unit.total - had if unit and had is not None else NO_POINTS
+        if last and last.after.conclusion != then.conclusion:
+            now = last.after.model_copy(update={"points": unit.total}) if unit else last.after
+            cause = _deciding_flag(flags).facts.cause
+            since = phrase(
+                "sau đó {cause}, nay xét theo quy định: {verdict}",
+                cause=phrase(CAUSES[cause]),
+                verdict=verdict_said(now, last.said),
+            )
+        elif not flags and (better := grounds.improved):
+            since = phrase(
+                "nay xét theo quy định: {verdict}",
+                verdict=verdict_said(better, Wording.of(record.rules)),
+            )
+        elif unit and gained and (changes or flags or unflagged):
+            since = phrase("tổng điểm nay là {total}", total=unit.total)
+        else:
+            continue
+        stake = NO_STAKE
+        if unit and gained and unit.lasting(changes)[1] == gained:
+            stake = record.stakes.of(unit, without=[c.position for c in changes], lead=_AS_THEN)
+        elif unit and gained:  # a correction or a voiding has moved the total
+            stake = record.stakes.of_points(unit, gained, lead=_AS_THEN)
+        is_unmet = grounds.is_unmet if unflagged else last and last.contradicts
+        if is_unmet and not (grant.decided.facts.against_rules or stake.is_award):
+            rank = rank_of(record.rules, grant.decided.facts.level)
+            stake = Stake(
+                "AWARD", phrase("Không còn đủ điều kiện: {award}", award=grant.award), rank=rank
+            )
+        total = "" if then.points is None else phrase(" khi có {points} điểm", points=then.points)
+        if corrected:
+            total = both(
+                f" khi {corrected.says}",
+                f", with {then.points} points (since corrected to {corrected.points})",
+            )
+        yield AWARD_MOVED.seen(
+            phrase(
+                "{unit} được tặng {award} ngày {day}{total}; {since}.",
+                unit=grant.name,
+                award=grant.award,
+                day=grant.decided.on,
+                total=total,
+                since=since,
+            ),
+            cluster=grant.cluster,
+            units=[grant.unit],
+            about=[grant.unit, grant.decided.facts.level],
+            positions=[
+                at,
+                *([unflagged.position] if unflagged else ()),
+                *(change.position for change in changes),
+                *(position for r in flags for position in (r.facts.because_of, r.position)),
+            ],
+            strong=stake.is_award,
+            points=gained,
+            stake=stake,
+            figures=[*grant.figures(), *(unit.figures(changes) if unit else ())],
+        )
+
+
+def _deciding_flag(flags: Sequence[AnyRecorded]) -> AnyRecorded:
+    """Return the flag since which the conclusion has been that of the last one."""
+    conclusion = flags[-1].facts.after.conclusion
+    *_, first = takewhile(lambda flag: flag.facts.after.conclusion == conclusion, reversed(flags))
+    return first

@@ -1,0 +1,88 @@
+"""BACKDATED: changes recorded after the notice of a result, but dated before it.
+
+The order of positions counts, never the delay until recording: a season that is entered afterwards
+is late throughout.
+"""
+
+from collections.abc import Iterator, Sequence
+
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import ScoreChange
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import SignalKind, SignalView
+from ledger.kernel.events import AnyRecorded, standing, voided
+from ledger.questions.awarding.bilingual_figures import signed_change
+from ledger.questions.inspecting.overrides import has_day_of_document
+
+BACKDATED = SignalKind(
+    "BACKDATED",
+    phrase("Ghi muộn, sau thông báo kết quả"),
+    phrase("Giấy tờ được nhập vào sổ không theo thứ tự; hãy so với tổng điểm trong thông báo."),
+    rests_on="FACT",
+)
+
+
+def backdated(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one signal for each unit with such changes.
+
+    It is strong if they decide an award, unless only somebody's later change made them decide it.
+    """
+    for unit in record.units.values():
+        if (notice := unit.notice) is None:
+            continue
+        late = (c for c in unit.changes if c.position > notice.position and c.on < notice.on)
+        changes, points = unit.lasting(
+            [c for c in late if not _was_notified(record, c.event, notice)]
+        )
+        if not changes:
+            continue
+        stake = record.stakes.of_changes(unit, changes)
+        days = sorted({change.on for change in changes})
+        dated = phrase(
+            "{first} đến {last}" if days[1:] else "{first}", first=days[0], last=days[-1]
+        )
+        entered = phrase("đề ngày {days} nhưng được ghi vào sổ", days=dated)
+        if all(has_day_of_document(change.event) for change in changes):
+            entered = phrase("theo văn bản ngày {days} được ghi muộn,", days=dated)
+        yield BACKDATED.seen(
+            phrase(
+                "Thay đổi {points} điểm của {unit} {entered} sau thông báo kết quả ngày {day}.",
+                points=signed_change(points),
+                unit=unit.name,
+                entered=entered,
+                day=notice.on,
+            ),
+            cluster=unit.cluster,
+            units=[unit.code],
+            positions=[notice.position, *(change.position for change in changes)],
+            strong=stake.is_award and not _became_decisive_later(record, unit.code, changes),
+            points=points,
+            stake=stake,
+            figures=unit.figures(changes),
+        )
+
+
+def _became_decisive_later(
+    record: ClusterRecord, unit: str, changes: Sequence[ScoreChange]
+) -> bool:
+    """Return whether changes moved nobody's outcome, and later points then moved the unit's."""
+    positions = {change.position for change in changes}
+    is_overtaken = False
+    for history in record.outcomes.values():
+        for step in (step for step in history.steps if step.moved):
+            if not step.corrector and positions & {*map(record.present, step.events)}:
+                return False
+            if history.unit == unit and step.position > max(positions):
+                sets_points = any(lines_set(event.facts) for event in step.events)
+                is_overtaken |= sets_points or step.corrector is not None
+    return is_overtaken
+
+
+def _was_notified(record: ClusterRecord, change: AnyRecorded, notice: AnyRecorded) -> bool:
+    """Tell whether a change only types again one that the notice had and that was voided since."""
+    history = record.histories.get(change.stream, ())
+    then, void = standing([r for r in history if r.position < notice.position]), voided(history)
+    return any(
+        r.position in void and [*lines_set(r.facts)] == [*lines_set(change.facts)] for r in then
+    )

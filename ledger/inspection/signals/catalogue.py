@@ -1,0 +1,118 @@
+"""All kinds of signals, and the order in which a season's signals are read.
+
+A new kind is a module with a function of a cluster's record, and a line in `FINDERS`. Those that
+compare clusters are called by name below.
+"""
+
+from collections.abc import Callable, Container, Iterable, Sequence
+from datetime import date
+
+from ledger.inspection.signals.against_ballot import against_ballot
+from ledger.inspection.signals.award_against_rules import award_against_rules
+from ledger.inspection.signals.award_moved import award_moved
+from ledger.inspection.signals.backdated import backdated
+from ledger.inspection.signals.contradicted import contradicted
+from ledger.inspection.signals.copied import copied
+from ledger.inspection.signals.crossed import crossed
+from ledger.inspection.signals.interested_vote import interested_vote
+from ledger.inspection.signals.lenient import lenient
+from ledger.inspection.signals.overturned import overturned
+from ledger.inspection.signals.own_cluster import own_cluster
+from ledger.inspection.signals.own_unit import own_unit
+from ledger.inspection.signals.passed_over import passed_over
+from ledger.inspection.signals.postdated import postdated
+from ledger.inspection.signals.record import (
+    ClusterRecord,
+    SeasonRecord,
+    cluster_record,
+    season_record,
+)
+from ledger.inspection.signals.rival import rival
+from ledger.inspection.signals.same_file import same_file
+from ledger.inspection.signals.self_scores import sent_scores
+from ledger.inspection.signals.signed_late import signed_late
+from ledger.inspection.signals.twice import twice
+from ledger.inspection.signals.uneven import Prices, uneven, usual_prices
+from ledger.inspection.signals.unexplained import unexplained
+from ledger.inspection.signals.view import SignalView
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.questions.inspecting.signatures import CitedPdf
+
+FINDERS: tuple[Callable[[ClusterRecord], Iterable[SignalView]], ...] = (
+    own_unit, rival, unexplained, backdated, twice, contradicted, award_against_rules,
+    against_ballot, award_moved, own_cluster, passed_over, postdated, overturned,
+)  # fmt: skip
+
+
+def signals_in(
+    read: Reckoning, record: SeasonRecord, pdfs: Sequence[CitedPdf] = ()
+) -> tuple[SignalView, ...]:
+    """Return the signals of some clusters and between them, in no order."""
+    signals = _of_clusters(read, record.season, (*record.clusters,), record.on)
+    late = {position for cluster in record.clusters.values() for position in cluster.late}
+    return _without_repeats((*signals, *signed_late(record, pdfs)), late)
+
+
+def signals_within(read: Reckoning, record: ClusterRecord) -> tuple[SignalView, ...]:
+    """Return the signals that a cluster has without a comparison with others, in no order."""
+    season, on = record.dossier.code, record.dossier.on
+    own = _of_cluster(read, season, record.code, on, usual_prices(record.units.values()))
+    return _without_repeats((*own, *_of_self_scores(read, season, (record.code,), on)), record.late)
+
+
+@reckoned
+def _of_clusters(
+    read: Reckoning, season: str, clusters: tuple[str, ...], on: date
+) -> list[SignalView]:
+    record = SeasonRecord(season, on, {c: cluster_record(read, season, c, on) for c in clusters})
+    prices = usual_prices(record.units.values())
+    own = (signal for code in clusters for signal in _of_cluster(read, season, code, on, prices))
+    return [*own, *_of_self_scores(read, season, clusters, on), *lenient(record)]
+
+
+@reckoned
+def _of_cluster(
+    read: Reckoning, season: str, cluster: str, on: date, prices: Prices
+) -> tuple[SignalView, ...]:
+    record = cluster_record(read, season, cluster, on)
+    related = season_record(read, season, on, record.names.keys() - record.members)
+    return (
+        *crossed(record, prices, related.clusters.values()),
+        *uneven(record, prices),
+        *interested_vote(read, record),
+        *(signal for find in FINDERS for signal in find(record)),
+    )
+
+
+@reckoned
+def _of_self_scores(
+    read: Reckoning, season: str, clusters: tuple[str, ...], on: date
+) -> tuple[SignalView, ...]:
+    scores = [score for code in clusters for score in sent_scores(read, season, code, on)]
+    return *same_file(scores), *copied(scores)
+
+
+def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tuple[SignalView, ...]:
+    """Leave out each CROSSED whose events are all cited by other signals of at least its weight.
+
+    That an event is `late`, after the notice of the result, only BACKDATED says too.
+    """
+    weights: dict[int, tuple[bool, bool]] = {}
+    for signal in sorted(signals, key=_weight):
+        if signal.signal != "CROSSED":
+            cited = (
+                at for at in signal.positions if signal.signal == "BACKDATED" or at not in late
+            )
+            weights |= dict.fromkeys(cited, _weight(signal))
+    return tuple(
+        s
+        for s in signals
+        if s.signal != "CROSSED"
+        or not all(at in weights and weights[at] >= _weight(s) for at in s.positions)
+    )
+
+
+def _weight(signal: SignalView) -> tuple[bool, bool]:
+    # BACKDATED has judged whether its late paper is to blame, so CROSSED must not say it again.
+    is_judged = signal.signal == "BACKDATED" and signal.stake == "AWARD"
+    return is_judged or signal.strength == "STRONG", not signal.routine

@@ -1,0 +1,361 @@
+"""A unit's record: its self-score, each change of its points, and what reprimands cost it."""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+from itertools import groupby
+from statistics import median
+from typing import NamedTuple
+
+from ledger.aggregates.scorecard import (
+    CouncilScoreDetermined,
+    CriterionAdjusted,
+    CriterionScored,
+    ExplanationGiven,
+    ResultNotified,
+    Scorecard,
+    SelfScoreSubmitted,
+)
+from ledger.aggregates.scorecard.movements import is_early, keeps_stated
+from ledger.aggregates.scorecard.statement import Posting, statement
+from ledger.inspection.signals.view import NO_POINTS, SignalFigure
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, Recorded
+from ledger.kernel.values import SCALE, DocumentRef
+from ledger.projections.cluster_result import MemberResult
+from ledger.projections.entry_keys import EntryKey
+from ledger.projections.reprimand_account import Account, DeductedBy
+from ledger.questions.answer import documents_of
+from ledger.questions.inspecting.corrected import first_acts, is_reasoned
+from ledger.questions.scoring.reprimand_states import Listed, accounts_on
+from ledger.questions.supposing.supposed_cards import present_points
+from ledger.rulebook.case import Facts
+from ledger.rulebook.unitemised import above, codes_below, rest_of
+
+
+class ScoreChange(NamedTuple):
+    """One line that an event moved; first points count against the self-score.
+
+    `deduction`: it rests on a reprimand that stands. `judged`: it is the reviewer's own judgement,
+    neither for a reprimand nor its reversal. `prompted`: it was made at the meeting, or after the
+    unit's explanation or disagreement on the line. `late`: it is judged, unprompted, and recorded
+    after the first notice of the result. `explained`: it has a reason, even an erased one, or a
+    document.
+    """
+
+    event: AnyRecorded
+    criterion: str
+    before: Decimal
+    after: Decimal
+    deduction: bool
+    judged: bool
+    prompted: bool
+    late: bool
+    explained: bool
+
+    @property
+    def position(self) -> int:
+        """The position of its event."""
+        return self.event.position
+
+    @property
+    def on(self) -> date:
+        """The effective date of its event."""
+        return self.event.on
+
+    @property
+    def points(self) -> Decimal:
+        """The points that the line gained; below zero if it lost some."""
+        return self.after - self.before
+
+
+class PaperCost(NamedTuple):
+    """The points, above zero, that one event took for a reprimand, and from which lines.
+
+    Unless it `is_exact`, that is the most which the event may have taken for it.
+    """
+
+    position: int
+    by: DeductedBy
+    points: Decimal
+    criteria: tuple[str, ...]
+    is_exact: bool = True
+
+
+class UnitPaper(NamedTuple):
+    """A forwarded reprimand that names a unit and stands; `forwarded` is its batch's position.
+
+    `deductions` are in order, without those that were given back.
+    """
+
+    batch: str
+    code: str
+    kind: str
+    document: DocumentRef
+    forwarded: int
+    deductions: tuple[PaperCost, ...]
+    held: tuple[Decimal, Decimal] = (NO_POINTS, NO_POINTS)
+    """The least and the most that it costs now."""
+    is_returned: bool = False
+    """Whether the council gave back points that it had cost."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class UnitRecord:
+    """A unit since its last self-score. `left`: it left its cluster before the season's end.
+
+    `lines` are its present points, with the self-score where nobody has scored a line yet; `total`
+    is their total, and `net` the sum of its judged changes. `notice` is the first of its result.
+    `facts` are its party rating, discipline and the like, without points.
+    """
+
+    code: str
+    name: str
+    cluster: str
+    left: bool
+    card: Scorecard
+    self_score: Recorded[SelfScoreSubmitted]
+    notice: Recorded[ResultNotified] | None
+    lines: Mapping[str, Decimal]
+    total: Decimal
+    net: Decimal
+    changes: tuple[ScoreChange, ...]
+    papers: tuple[UnitPaper, ...]
+    facts: Facts
+    postings: tuple[Posting, ...]
+
+    @property
+    def judged(self) -> list[ScoreChange]:
+        """Its judged changes."""
+        return [change for change in self.changes if change.judged]
+
+    def net_of(self, changes: Sequence[ScoreChange]) -> dict[str, Decimal]:
+        """Return by line what is left of some changes: their sum, less what others took back since.
+
+        Lines on which nothing is left are left out.
+        """
+        named = {(change.position, change.criterion) for change in changes}
+        own: dict[str, Decimal] = {}
+        since: dict[str, Decimal] = {}
+        for change in self.changes:
+            line = change.criterion
+            if (change.position, line) in named:
+                own[line] = own.get(line, NO_POINTS) + change.points
+            elif line in own:
+                since[line] = since.get(line, NO_POINTS) + change.points
+            elif self.card.groups and not change.deduction:
+                # A later figure for a group can take back what its criteria have gained or lost.
+                rest = change.points
+                for code in own.keys() & codes_below(self.card.groups, line):
+                    taken = remaining(rest, -remaining(own[code], own[code] + since.get(code, 0)))
+                    since[code], rest = since.get(code, NO_POINTS) + taken, rest - taken
+        left = {c: remaining(p, p + since.get(c, NO_POINTS)) for c, p in own.items()}
+        return {line: points for line, points in left.items() if points}
+
+    def points(self, code: str) -> Decimal | None:
+        """Return the present points of a criterion, or of a group whose figure was stated."""
+        is_group = code in self.card.groups
+        return self.card.group_figure(code, self.lines) if is_group else self.lines.get(code)
+
+    def unitemised_cut(self, lines: Iterable[str]) -> Decimal:
+        """Return the points that groups above some lines have lost on no named criterion."""
+        groups = {g for line in lines for g in above(self.card.groups, line)}
+        return max(
+            -sum((self.lines.get(rest_of(g), NO_POINTS) for g in groups), NO_POINTS), NO_POINTS
+        )
+
+    def lasting(self, changes: Sequence[ScoreChange]) -> tuple[list[ScoreChange], Decimal]:
+        """Return the changes that were not wholly taken back, and the points left of them."""
+        net = self.net_of(changes)
+        return [c for c in changes if c.criterion in net], sum(net.values(), NO_POINTS)
+
+    def total_at(self, order: tuple[int, int]) -> Decimal:
+        """Return the total that its lines had at a place in the order, from the self-score on."""
+        until = (row for row in reversed(self.postings) if row.event.order <= order)
+        return next(until, self.postings[0]).total
+
+    def around(self, changes: Sequence[ScoreChange]) -> tuple[Decimal, Decimal]:
+        """Return its totals before the first and after the last of some changes."""
+        first = next(
+            row for row in self.postings
+            if row.event.position == changes[0].position and row.kind != "REMAINDER"
+        )  # fmt: skip
+        return first.total - first.effect, self.total_at(changes[-1].event.order)
+
+    def scaled(self, points: int) -> Decimal:
+        """Return on this card's scale what so many points are of 1000."""
+        return points * self.card.scale.total / SCALE
+
+    def per_cent(self, points: Decimal) -> Decimal:
+        """Return points in per cent of this card's scale, by which units are compared."""
+        return points * 100 / (self.card.scale.total or 1)
+
+    def among(self, peers: Iterable["UnitRecord"]) -> Iterator[SignalFigure]:
+        """Yield its net, then that of each of the units it is compared with."""
+        for unit in (self, *peers):
+            yield SignalFigure(
+                name=f"Thay đổi khi rà soát của {unit.name}", value=unit.net,
+                part="OWN" if unit is self else "PEER", unit=unit.code,
+            )  # fmt: skip
+
+    def figures(self, changes: Iterable[ScoreChange]) -> Iterator[SignalFigure]:
+        """Yield the recorded points that each of some changes set."""
+        for change in changes:
+            yield SignalFigure(
+                name=f"Điểm tiêu chí {change.criterion} sau thay đổi", value=change.after,
+                position=change.position, unit=self.code, criterion=change.criterion,
+            )  # fmt: skip
+
+
+def remaining(points: Decimal, net: Decimal) -> Decimal:
+    """Return what is left of some points on a line whose changes, with them, add up to `net`.
+
+    >>> [int(remaining(Decimal(6), Decimal(net))) for net in (9, 4, -2)]
+    [6, 4, 0]
+    """
+    return median((NO_POINTS, points, net))
+
+
+def points_of(changes: Iterable[ScoreChange]) -> Decimal:
+    """Return the sum of changes."""
+    return sum((change.points for change in changes), NO_POINTS)
+
+
+def unit_record(
+    member: MemberResult,
+    *,
+    name: str,
+    cluster: str,
+    left: bool,
+    papers: Sequence[Listed],
+    disputed: Mapping[str, int],
+    reasoned: Collection[object] = (),
+) -> UnitRecord:
+    """Return the record of a member that has a self-score.
+
+    `papers` are the reprimands that name the unit. `disputed` has
+    for a line the position of the unit's first disagreement on it. `reasoned` are the commands
+    whose author gave a reason on the check page.
+    """
+    card, rules = member.card, member.rules
+    facts = member.facts._replace(points=None, zero=False)
+    self_score, *since = (r for r in card.past if r.position >= card.submitted_at)
+    notice = next((r for r in since if type(r.facts) is ResultNotified), None)
+    # An early decision counts on top of a self-score that was sent after it.
+    early = [r for r in card.past if r.position < card.submitted_at and is_early(r.facts)]
+    postings = tuple(statement([*early, self_score, *since]))
+    moves = list(_moves(postings))
+    books, season = accounts_on(card, papers), card.code(1)
+    charged = tuple(
+        UnitPaper(
+            p.batch,
+            p.code,
+            p.kind,
+            p.document,
+            p.forwarded,
+            (*_costs(a),),
+            (a.least, a.most),
+            a.is_relieved,
+        )
+        for one in papers
+        if (p := one.view).state == "UNAPPLIED" and (p.belongs_to or p.season) == season
+        for a in [books[one.on(season)]]
+    )
+    deducted = {(d.position, c) for p in charged for d in p.deductions for c in d.criteria}
+    spoke = dict(disputed)
+    for r in since:
+        if type(r.facts) is ExplanationGiven:
+            spoke[r.facts.criterion] = min(r.stands_at, spoke.get(r.facts.criterion, r.stands_at))
+    for code, at in [*spoke.items()] if card.groups else ():
+        # Speaking about a group is speaking about its criteria, and its figure may answer for one.
+        for other in (*codes_below(card.groups, code), *above(card.groups, code)):
+            spoke[other] = min(at, spoke.get(other, at))
+    reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
+    changes = []
+    for r, criterion, before, after in moves:
+        event = r.facts
+        deduction = (r.position, criterion) in deducted
+        by_hand = type(event) in {CriterionScored, CriterionAdjusted}
+        judged = by_hand and r.author.role in reviewers and not deduction
+        prompted = (
+            (type(event) is CriterionAdjusted and event.is_of_meeting)
+            or (type(event) is CouncilScoreDetermined and event.dispute is not None)
+            or spoke.get(criterion, r.stands_at) < r.stands_at
+        )
+        late = judged and not prompted and notice is not None and r.position > notice.position
+        explained = bool(
+            r.commitment or event.reason or documents_of(event) or is_reasoned(r, reasoned)
+        )
+        changes.append(
+            ScoreChange(r, criterion, before, after, deduction, judged, prompted, late, explained)
+        )
+    if card.groups:
+        changes = _without_itemising(card, changes, first_acts(member.card_events))
+    return UnitRecord(
+        code=member.unit, name=name, cluster=cluster, left=left, card=card, self_score=self_score,
+        notice=notice, lines=present_points(card), total=postings[-1].total, changes=tuple(changes),
+        net=points_of(change for change in changes if change.judged), papers=charged, facts=facts,
+        postings=postings,
+    )  # fmt: skip
+
+
+def _without_itemising(
+    card: Scorecard, changes: Sequence[ScoreChange], entry_of: EntryKey
+) -> list[ScoreChange]:
+    """Return changes without the points that a command only shifted within a group.
+
+    A group's figure offsets the opposite changes that its command made below it. A deduction for a
+    reprimand is never offset: the group's earlier cuts, which contained it, are reduced instead.
+    """
+    left = [*changes]
+
+    def offset(n: int, m: int, most: Decimal | None = None) -> None:
+        shifted = remaining(left[n].points, -left[m].points)
+        shifted = shifted if most is None else remaining(shifted, most)
+        left[n] = left[n]._replace(before=left[n].before + shifted)
+        left[m] = left[m]._replace(before=left[m].before - shifted)
+
+    for n, change in enumerate(changes):
+        below, deducted = codes_below(card.groups, change.criterion), NO_POINTS
+        for m, earlier in enumerate(changes[:n] if below else ()):
+            if earlier.criterion in below and entry_of(earlier.event) == entry_of(change.event):
+                if earlier.deduction:
+                    deducted += earlier.points
+                else:
+                    offset(n, m)
+        for m in reversed(range(n)) if deducted else ():
+            if changes[m].criterion == change.criterion and not changes[m].deduction:
+                was = left[n].points
+                offset(n, m, -deducted)
+                deducted += was - left[n].points
+    return [change for change in left if change.points]
+
+
+def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Decimal, Decimal]]:
+    """Yield each line that somebody moved, with its points before and after.
+
+    A formula's recomputation is nobody's change. Neither are a line's first points where units do
+    not score themselves.
+    """
+    scored = set()
+    for row in postings:
+        facts, line = row.event.facts, row.criterion
+        provisional = type(facts) is CriterionScored and facts.no_self_score and line not in scored
+        scored.add(line)
+        is_change = row.kind in {"SCORING", "CHANGE"} and not keeps_stated(facts)
+        if line and row.amount and is_change and not provisional:
+            yield row.event, line, row.before, row.after
+
+
+def _costs(account: Account) -> Iterator[PaperCost]:
+    """Yield by event the deductions of an account that stand; the first, if that is not known."""
+    made = [one for one in account.deductions if one.most and account.most]
+    for position, (*cuts,) in groupby(
+        [d for d in made if d.unreturned] or made[:1], lambda d: d.event.position
+    ):
+        least, most = (
+            sum((d.least for d in cuts), NO_POINTS),
+            sum((d.most for d in cuts), NO_POINTS),
+        )
+        yield PaperCost(position, cuts[0].by, most, tuple(d.criterion for d in cuts), least == most)

@@ -1,0 +1,189 @@
+"""CONTRADICTED: a line has full points while the fact that it rewards is recorded otherwise.
+
+A criterion names its fact. If no line of a table names registering in time, that one is guessed
+from the criteria's words, and the sentence says so.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
+from decimal import Decimal
+from functools import cached_property
+from typing import NamedTuple
+
+from ledger.aggregates.criteria import Criterion, RewardedFact
+from ledger.aggregates.scorecard import ScoresAgreed
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import UnitRecord
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
+from ledger.kernel.bilingual import joined
+from ledger.kernel.events import Event
+from ledger.kernel.values import fold_marks
+from ledger.questions.working_year.dossier import Dossier
+from ledger.questions.working_year.duties.working_year import models
+from ledger.questions.working_year.findings.finding import Finding
+from ledger.questions.working_year.findings.meetings import stayed_away
+from ledger.rulebook.formulas import Lookup
+from ledger.rulebook.regulation import PARTY_LEVELS
+
+CONTRADICTED = SignalKind(
+    "CONTRADICTED",
+    phrase("Điểm tối đa, nhưng sổ ghi khác"),
+    phrase(
+        "Việc đã làm trên giấy mà chưa ghi vào sổ; bảng tiêu chí vẫn cho đủ điểm trường hợp này."
+    ),
+    rests_on="ABSENCE",
+)
+_GUESSED = phrase("; việc cần đối chiếu chỉ là đoán theo tên tiêu chí")
+_IN_TIME = frozenset({"IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "SPECIAL", "DONE"})
+_SHORT = {"GOOD": "tot"}
+"""How tables of criteria also call a level."""
+
+
+class _Otherwise(NamedTuple):
+    """What the ledger says against a line, and the points that its own table gives for that."""
+
+    says: str
+    positions: tuple[int, ...]
+    due: Decimal = NO_POINTS
+
+
+def contradicted(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one signal for each unit with such lines; strong if their points decide an award."""
+    facts = _RecordedFacts(record.dossier)
+    for leaves, units, _ in record.tables:
+        rewarding = [*_rewarding(leaves)]
+        for unit in units:
+            against = [
+                (leaf, otherwise)
+                for leaf, fact in rewarding
+                if _is_full(unit, leaf.code) and (otherwise := facts.against(unit, leaf, fact))
+            ]
+            if not against:
+                continue
+            undue = sum(unit.lines[leaf.code] - otherwise.due for leaf, otherwise in against)
+            # A cut of the whole group may be for this very fault.
+            if unit.unitemised_cut(leaf.code for leaf, _ in against) < undue:
+                yield _signal(record, unit, against)
+
+
+def _rewarding(leaves: Sequence[Criterion]) -> Iterator[tuple[Criterion, RewardedFact]]:
+    may_guess = all(leaf.rewards != "REGISTERED_IN_TIME" for leaf in leaves)
+    for leaf in leaves:
+        if leaf.rewards:
+            yield leaf, leaf.rewards
+        elif may_guess and leaf.type != "penalty":
+            name = fold_marks(leaf.name)
+            if "dang ky" in name and ("mo hinh" in name or "thi dua" in name):
+                yield leaf, "REGISTERED_IN_TIME"
+
+
+def _is_full(unit: UnitRecord, code: str) -> bool:
+    """Tell whether a line has full points, other than because it does not apply to the unit."""
+    leaf = unit.card.leaves.get(code)
+    return bool(leaf and not leaf.full_marks and unit.lines.get(code, NO_POINTS) >= leaf.max > 0)
+
+
+def _signal(
+    record: ClusterRecord, unit: UnitRecord, against: Sequence[tuple[Criterion, _Otherwise]]
+) -> SignalView:
+    sentences, figures, positions, points = [], [], [], NO_POINTS
+    for leaf, otherwise in against:
+        given = unit.lines[leaf.code]
+        set_at, stated = max(
+            ((c.position, c.after) for c in unit.changes if c.criterion == leaf.code),
+            default=(
+                unit.self_score.position,
+                (unit.card.own or unit.card.counting).get(leaf.code),
+            ),
+        )
+        sentences.append(
+            phrase(
+                "{unit} đạt tối đa {points} điểm ở tiêu chí {criterion} «{name}»; "
+                "{records}{guessed}.",
+                unit=unit.name,
+                points=given,
+                criterion=leaf.code,
+                name=leaf.name,
+                records=otherwise.says,
+                guessed="" if leaf.rewards else _GUESSED,
+            )
+        )
+        figures.append(
+            SignalFigure(
+                name=f"Điểm tiêu chí {leaf.code}", value=given, unit=unit.code, criterion=leaf.code,
+                position=set_at if stated == given else None,  # else a formula has moved it
+            )
+        )  # fmt: skip
+        positions += [set_at, *otherwise.positions]
+        points += given - otherwise.due
+    too_many = {leaf.code: unit.lines[leaf.code] - otherwise.due for leaf, otherwise in against}
+    lead = phrase("Nếu bớt {points} điểm này", points=points)
+    stake = record.stakes.of(unit, deducted=too_many, lead=lead)
+    return CONTRADICTED.seen(
+        joined(" ", sentences), cluster=unit.cluster, units=[unit.code], positions=positions,
+        strong=stake.is_award, points=points, stake=stake, figures=figures,
+    )  # fmt: skip
+
+
+class _RecordedFacts:
+    """Registrations, attendance and party ratings; each is read once, and only if a line asks."""
+
+    def __init__(self, of: Dossier) -> None:
+        self._of = of
+
+    def against(self, unit: UnitRecord, leaf: Criterion, fact: RewardedFact) -> _Otherwise | None:
+        """Return what speaks against a line's full points; None: nothing does."""
+        if fact == "REGISTERED_IN_TIME":
+            return self._unregistered.get(unit.code)
+        return self._attendance(unit) if fact == "ATTENDED" else self._rating(unit, leaf)
+
+    @cached_property
+    def _unregistered(self) -> Mapping[str | None, _Otherwise]:
+        """A missing one counts only if half the cluster registered in time: else none are kept."""
+        duties = [*models(self._of)]
+        in_time = sum(duty.state in _IN_TIME for duty in duties)
+        failed = {}
+        for duty in duties:
+            if duty.state == "LATE":
+                says = phrase("sổ ghi đơn vị đăng ký muộn {days} ngày", days=duty.days)
+                failed[duty.unit] = _Otherwise(says, duty.done_by)
+            elif (duty.state == "MISSING" or duty.before_ledger) and 2 * in_time >= len(duties):
+                says = phrase(
+                    "sổ không ghi đơn vị đăng ký đầy đủ đến hạn {day}, trong khi {count} đơn "
+                    "vị khác có",
+                    day=duty.last,
+                    count=in_time,
+                )
+                failed[duty.unit] = _Otherwise(says, ())
+        return failed
+
+    @cached_property
+    def _absences(self) -> Sequence[Finding]:
+        return [absence for absence in stayed_away(self._of) if absence.cured_on is None]
+
+    def _attendance(self, unit: UnitRecord) -> _Otherwise | None:
+        """Explained absences do not count, nor do those since the day the scores were agreed."""
+        agreed = (r.on for r in unit.card.past if isinstance(r.facts, ScoresAgreed))
+        until = max(agreed, default=date.max)
+        missed = [one for one in self._absences if one.unit == unit.code and one.arose_on < until]
+        if not missed:
+            return None
+        days = sorted({one.arose_on for one in missed})
+        says = phrase("sổ ghi đơn vị vắng họp ngày {days}, không nêu lý do", days=days)
+        return _Otherwise(says, tuple(at for one in missed for at in one.positions))
+
+    def _rating(self, unit: UnitRecord, leaf: Criterion) -> _Otherwise | None:
+        """Full points are for the highest level, unless the line's table gives them for less."""
+        facts, level = unit.facts, unit.facts.party_rating
+        ratings = {r.position for r in self._of.of(Event, "party-rating")}  # not what replaces one
+        if level is None or level == "EXCELLENT" or ratings.isdisjoint(facts.party_positions):
+            return None
+        name = fold_marks(PARTY_LEVELS[level])
+        keys = {level.casefold(), name, name.removesuffix(" nhiem vu"), _SHORT.get(level)}
+        table = leaf.rule.table if isinstance(leaf.rule, Lookup) else ()
+        due = next((row.points for row in table if fold_marks(row.key) in keys), NO_POINTS)
+        if due >= unit.lines[leaf.code]:
+            return None
+        says = phrase("sổ ghi tổ chức đảng xếp loại «{level}»", level=phrase(PARTY_LEVELS[level]))
+        return _Otherwise(says, facts.party_positions, due)

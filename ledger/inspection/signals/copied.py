@@ -1,0 +1,106 @@
+"""COPIED: two self-scores on one table that are nearly the same, also where points were lost.
+
+Clusters that issued the same criteria have one table. A unit is reported once, with the earlier
+self-score that is closest to its own, so ten equal forms give nine signals and not forty-five.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from itertools import combinations
+
+from ledger.aggregates.criteria import Criterion
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.self_scores import SentScore
+from ledger.inspection.signals.view import SignalFigure, SignalKind, SignalView
+
+COPIED = SignalKind(
+    "COPIED",
+    phrase("Hai bảng tự chấm trùng nhau"),
+    phrase("Mẫu tự chấm được điền sẵn; tiêu chí chỉ có ít mức điểm."),
+    rests_on="FACT",
+)
+_FEWEST_PARTIAL = 5
+_STRONG_PARTIAL, _STRONG_DIFFERING = 8, 2
+
+_Marks = frozenset[int]
+"""A self-score: one number for each line with its points."""
+
+
+def copied(scores: Sequence[SentScore]) -> Iterator[SignalView]:
+    """Yield one signal for each unit whose self-score is nearly an earlier one."""
+    tables: dict[object, list[SentScore]] = defaultdict(list)
+    for unit in scores:
+        tables[tuple((leaf.code, leaf.name, leaf.max) for leaf in unit.leaves)].append(unit)
+    for units in tables.values():
+        leaves = units[0].leaves
+        for unit, earlier, differing, partial in _alike(leaves, units):
+            agreeing = len(leaves) - differing
+            where = phrase(
+                "{some} trong {count}" if differing else "cả {count}",
+                some=agreeing,
+                count=len(leaves),
+            )
+            yield COPIED.seen(
+                phrase(
+                    "Bảng tự chấm của {unit} và {other} trùng nhau ở {where} tiêu chí, trong "
+                    "đó {partial} tiêu chí không đạt điểm tối đa.",
+                    unit=unit.name,
+                    other=earlier.name,
+                    where=where,
+                    partial=partial,
+                ),
+                cluster=unit.cluster,
+                units=[unit.code, earlier.code],
+                about=sorted((unit.code, earlier.code)),
+                positions=[unit.self_score.position, earlier.self_score.position],
+                strong=differing <= _STRONG_DIFFERING and partial >= _STRONG_PARTIAL,
+                figures=[
+                    SignalFigure(name=name, value=Decimal(count), is_count=True)
+                    for name, count in (
+                        ("Số tiêu chí", len(leaves)),
+                        ("Số tiêu chí trùng điểm", agreeing),
+                        ("Số tiêu chí trùng điểm mà không đạt tối đa", partial),
+                    )
+                ],
+            )
+
+
+def _alike(
+    leaves: Sequence[Criterion], units: Sequence[SentScore]
+) -> Iterator[tuple[SentScore, SentScore, int, int]]:
+    """Yield a unit, the closest earlier one, the lines that differ, and equal ones below full.
+
+    Not all pairs are compared. Two self-scores that differ on at most `most` lines share two of
+    their `most + 2` rarest marks below full points, so only those that do are looked at.
+    """
+    most = len(leaves) // 5
+    numbers: dict[tuple[str, Decimal | None], int] = {}
+    forms: list[tuple[SentScore, _Marks, _Marks]] = []
+    for unit in sorted(units, key=lambda unit: unit.self_score.order):
+        marks, partial = set(), set()
+        for leaf in leaves:
+            points = unit.points.get(leaf.code)
+            marks.add(mark := numbers.setdefault((leaf.code, points), len(numbers)))
+            if points and leaf.max and 0 < points < leaf.max:
+                partial.add(mark)
+        if len(partial) >= _FEWEST_PARTIAL:
+            forms.append((unit, frozenset(marks), frozenset(partial)))
+    times = Counter(mark for _, _, partial in forms for mark in partial)
+    having: dict[tuple[int, int], list[int]] = defaultdict(list)
+    for n, (unit, own, own_partial) in enumerate(forms):
+        rarest = sorted(own_partial, key=lambda mark: (times[mark], mark))[: most + 2]
+        pairs = [*combinations(rarest, 2)]
+        near = [
+            (differing, -shared, other)
+            for other in {other for pair in pairs for other in having.get(pair, ())}
+            if (differing := len(own - forms[other][1])) <= most
+            and (shared := len(own_partial & forms[other][2])) >= _FEWEST_PARTIAL
+        ]
+        if near:
+            differing, shared, other = min(near)
+            yield unit, forms[other][0], differing, -shared
+            if not differing:  # the earlier one stands for both
+                continue
+        for pair in pairs:
+            having[pair].append(n)

@@ -1,0 +1,418 @@
+"""CROSSED: acts that changed what a unit may get, such as by a threshold or a limited place.
+
+From the notice of a result on, the effect is watched, whatever the act: the unit's outcome is
+compared with the one that was known then. Before it, changing outcomes is what a review is for, and
+only raises that end just above a threshold are strong. Points count net for each criterion.
+
+A crossing that only the sum of all changes explains is `routine` and is listed last, so that honest
+reviews do not push other signals down. A crossing that other signals already report is left out.
+One made after the notice gives way only to BACKDATED, the only other signal that says when.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from decimal import Decimal
+from operator import attrgetter
+from typing import NamedTuple
+
+from ledger.aggregates.scorecard import (
+    LOCKED,
+    CriterionAdjusted,
+    CriterionScored,
+    ReprimandApplied,
+    Scorecard,
+    ScoresAgreed,
+)
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import ScoreChange, UnitRecord, remaining
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.stake import from_to, gain_or_loss, totals_around
+from ledger.inspection.signals.steps import Weight, beyond_tariff, known_from, weighed
+from ledger.inspection.signals.uneven import Prices, priced_papers
+from ledger.inspection.signals.view import (
+    NO_POINTS,
+    NO_STAKE,
+    SignalFigure,
+    SignalKind,
+    SignalView,
+    Stake,
+)
+from ledger.kernel.bilingual import joined
+from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.questions.awarding.bilingual_figures import (
+    capitalised,
+    event_name,
+    whole_points,
+)
+from ledger.questions.awarding.outcome_changes import differences
+from ledger.questions.awarding.outcomes import AwardOutcome, Baseline, OutcomeHistory, OutcomeStep
+from ledger.questions.supposing.foreseen import unit_of
+from ledger.rulebook.regulation import Regulation
+
+CROSSED = SignalKind(
+    "CROSSED",
+    phrase("Đổi kết quả xét khen thưởng"),
+    phrase("Minh chứng đến muộn, hoặc sửa một chỗ ghi nhầm."),
+    rests_on="FACT",
+)
+NEAR = 2
+LEAST_RAISE = 5
+_OF_ONE_LINE = (CriterionAdjusted, CriterionScored, ReprimandApplied)
+_AFTER_NOTICE = phrase("sau khi đã thông báo kết quả")
+_AFTER_AGREEMENT = phrase("sau khi đã thống nhất điểm")
+_WHEN: Mapping[Weight, str] = {
+    "INTERESTED": _AFTER_NOTICE, "MEETING": phrase("tại cuộc họp"), "OTHER": _AFTER_NOTICE,
+    "SENT_AGAIN": phrase("so với lần gửi đầu"),
+}  # fmt: skip
+
+
+class _Effect(NamedTuple):
+    """What is left of some steps: points by line, and what those decide.
+
+    `known` are the outcomes that the steps are compared with, `then` the first that they changed.
+    """
+
+    steps: Sequence[OutcomeStep]
+    lines: Mapping[str, Decimal]
+    stake: Stake
+    known: Sequence[Baseline]
+    then: AwardOutcome | None
+
+
+def crossed(
+    record: ClusterRecord, of_season: Prices = (), related: Collection[ClusterRecord] = ()
+) -> Iterator[SignalView]:
+    """Yield at most one signal for each unit, the strongest.
+
+    If a rival's points moved a unit, the unit is named in the rival's signal. `related` are the
+    clusters in which its units' former rivals are now.
+    """
+    by_unit = {
+        unit.code: [signal]
+        for unit in record.units.values()
+        if unit.changes and (signal := _in_review(unit, record))
+    }
+    clusters = record, *related
+    papers = (paper for one in clusters for paper in priced_papers(one, of_season))
+    with_rivals = replace(
+        record,
+        units={code: unit for one in clusters for code, unit in one.units.items()},
+        outcomes={code: past for one in clusters for code, past in one.outcomes.items()},
+    )
+    for history, groups in weighed(record, papers):
+        effects = ((w, _effect(record, history, groups[w])) for w in _WHEN if w in groups)
+        raised = (_caused(with_rivals, history, w, effect) for w, effect in effects if effect)
+        by_unit[history.unit] = [*raised, *by_unit.get(history.unit, ())]
+    yield from _joined([max(some, key=_is_strong) for some in by_unit.values() if some])
+
+
+def _joined(signals: Sequence[SignalView]) -> list[SignalView]:
+    """Return the signals; one without points only adds its unit to another that has its events."""
+    told: list[SignalView] = []
+    for signal in sorted(signals, key=lambda s: not s.points):
+        same = (
+            n
+            for n, other in enumerate(told)
+            if _is_strong(other) >= _is_strong(signal) and not other.routine
+            if {*signal.positions} <= {*other.positions}
+        )
+        if signal.points or (n := next(same, None)) is None:
+            told.append(signal)
+        else:
+            told[n] = replace(told[n], units=(*told[n].units, *signal.units))
+    return told
+
+
+def _is_strong(signal: SignalView) -> bool:
+    return signal.strength == "STRONG"
+
+
+def _effect(
+    record: ClusterRecord,
+    history: OutcomeHistory,
+    steps: Sequence[OutcomeStep],
+    known: Sequence[Baseline] = (),
+) -> _Effect | None:
+    """Return the effect of some steps, if they changed the outcome or their points decide it.
+
+    Points count from the first of the `known` outcomes that they changed.
+    """
+    known = known or known_from(history, steps[0])
+    by_anybody = _lines(history.since(known[0]))
+    net = {line: remaining(points, by_anybody[line]) for line, points in _lines(steps).items()}
+    unit, stake = record.units.get(history.unit), NO_STAKE
+    if unit and sum(net.values()):
+        stake = _stake(record, unit, steps, {line: p for line, p in net.items() if p})
+    first = next((baseline for baseline in known if _lasts(steps, baseline, history)), None)
+    if stake.is_award or first is known[0]:
+        return _Effect(steps, net, stake, known, first.outcome if first else None)
+    if first is None:
+        return None
+    later = [step for step in steps if step.position > first.position]
+    return _effect(record, history, later, [b for b in known if _lasts(steps, b, history)])
+
+
+def _stake(
+    record: ClusterRecord, unit: UnitRecord, steps: Sequence[OutcomeStep], net: dict[str, Decimal]
+) -> Stake:
+    """Return the stake of the points that are left of some steps.
+
+    A new self-score, a voiding or a correction is no change that could be left out, so its points
+    are taken back as amounts.
+    """
+    positions = {record.present(r) for step in steps for r in _events_on(record, unit.code, step)}
+    changes = [change for change in unit.changes if change.position in positions]
+    if unit.net_of(changes) == net:
+        return record.stakes.of_changes(unit, changes)
+    return record.stakes.of(unit, deducted=net)
+
+
+def _deciding(
+    record: ClusterRecord, history: OutcomeHistory, effect: _Effect
+) -> tuple[list[OutcomeStep], list[OutcomeStep]]:
+    """Return the steps that made an effect: those on the unit's own points, and the others."""
+
+    def decide(steps: Sequence[OutcomeStep]) -> bool:
+        return any(_lasts(steps, baseline, history) for baseline in effect.known)
+
+    own = [step for step in effect.steps if any(effect.lines[line] for line in step.lines)]
+    moving = (step for step in effect.steps if step.moved and not step.lines)
+    others = [step for step in moving if not _is_undone(record, history.unit, step)]
+    if not decide(others):
+        return own, []
+    return own if effect.stake.is_award or decide(own) else [], others
+
+
+def _caused(
+    record: ClusterRecord, history: OutcomeHistory, weight: Weight, effect: _Effect
+) -> SignalView:
+    """Return the signal that tells an effect by its deciding steps."""
+    code = history.unit
+    own, others = _deciding(record, history, effect)
+    steps = sorted((*own, *others), key=attrgetter("position")) or effect.steps
+    events = [r for step in steps for r in _events_on(record, code, step)]
+    points = sum(effect.lines.values(), NO_POINTS) if own else NO_POINTS
+    stake, gains = _told(effect.stake, effect.then, steps[-1].after, history, record.rules)
+    leads = code in {record.head, *(step.author.body for step in steps)}
+    strong = weight == "INTERESTED" or (weight == "MEETING" and leads and (gains or points > 0))
+
+    figures = [*_line_figures(record, code, events)]
+    before, after = steps[0].total_before, steps[-1].total_after
+    is_outdated = any(record.is_refigured(r, steps[-1].events[-1]) for r in events)
+    if before is None or after is None or before == after or is_outdated:
+        totals, points = None, NO_POINTS
+    else:
+        totals = before, after
+        figures += totals_around(code, before, after)
+    when = _WHEN[weight]
+    if when == _AFTER_NOTICE and not any(step.late for step in steps):
+        agreed = history.baseline("AGREEMENT")
+        when = _AFTER_AGREEMENT if agreed and agreed.position < steps[-1].position else when
+    when = joined("", (when, _through(record, code, own or steps)))
+    return CROSSED.seen(
+        _sentence(record.names[code], points, when, totals, stake),
+        cluster=record.code,
+        units=[code],
+        positions=map(record.present, events),
+        strong=strong,
+        points=points,
+        stake=stake._replace(figures=tuple(f for f in stake.figures if f.part == "MARK")),
+        figures=figures,
+    )
+
+
+def _through(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> str:
+    """Return in words the last step that matters, unless it simply changed the unit's points."""
+    cause = max(reversed(steps), key=lambda step: step.moved or not step.corrector)
+    last = max(
+        reversed(_events_on(record, unit, cause)),
+        key=lambda r: r.facts.nature != "DERIVED" and not vars(r.facts).get("implied"),
+    )
+    if cause.corrector:
+        return phrase(
+            ", do {role} sửa chỗ ghi nhầm",
+            role=phrase(cause.corrector.role.called(record.rules.names)),
+        )
+    if type(last.facts) is EnteredInError:
+        return phrase(", do một việc bị tuyên bố ghi nhầm")
+    if type(last.facts) not in {CriterionScored, CriterionAdjusted}:
+        return phrase(", qua việc «{event}»", event=event_name(last.facts))
+    scored = Scorecard.part(last.stream, "unit")
+    return "" if scored == unit else phrase(", do đổi điểm của {unit}", unit=record.names[scored])
+
+
+def _line_figures(
+    record: ClusterRecord, code: str, events: Sequence[AnyRecorded]
+) -> Iterator[SignalFigure]:
+    """Yield the points that some events set on a unit's lines, then those that they made void."""
+    positions = {*map(record.present, events)}
+    if unit := record.units.get(code):
+        yield from unit.figures(c for c in unit.changes if c.position in positions)
+    for event in events:
+        yield from _voided_figures(record, event)
+
+
+def _is_undone(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
+    """Tell whether a step is on the card of a rival whose own outcome is again as it was."""
+    cards = {unit_of(r) if Scorecard.owns(r.stream) else None for r in step.events}
+    rivals = [record.outcomes.get(code or "") if code != unit else None for code in cards]
+    return all(
+        rival and all(_parts(b.outcome) == _parts(rival.outcome) for b in known_from(rival, step))
+        for rival in rivals
+    )
+
+
+def _told(
+    stake: Stake,
+    then: AwardOutcome | None,
+    now: AwardOutcome,
+    history: OutcomeHistory,
+    rules: Regulation,
+) -> tuple[Stake, bool]:
+    """Return the stake with what differs between two outcomes, and whether that has a gain.
+
+    `now` is the outcome just after the signal's steps: what later acts brought is not theirs.
+    """
+    if then is None:
+        return stake, False
+    known = (rules, *history.regulations.values())
+    kept = tuple(level for level in now.nominated if level in then.nominated)
+    now = now._replace(waiting=(), granted=(), nominated=kept)
+    said = differences(then._replace(waiting=(), granted=()), now, *known)
+    if not stake.is_award:
+        says = joined("; ", (words for _, words in said)) or phrase("kết quả xét thay đổi")
+        stake = Stake("AWARD", capitalised(says))
+    return stake, any(gained for gained, _ in said)
+
+
+def _voided_figures(record: ClusterRecord, event: AnyRecorded) -> Iterator[SignalFigure]:
+    """Yield a line's points before and after the change that an event declared an error."""
+    if type(event.facts) is not EnteredInError or not Scorecard.owns(event.stream):
+        return
+    for r in record.histories[event.stream]:
+        if r.position == event.facts.position and isinstance(r.facts, _OF_ONE_LINE):
+            before = getattr(r.facts, "before", None)  # first points have none
+            for when, value in (("trước", before), ("sau", r.facts.after)):
+                if value is not None:
+                    yield SignalFigure(
+                        name=f"Điểm tiêu chí {r.facts.criterion} {when} việc ghi nhầm", value=value,
+                        position=r.position, unit=unit_of(r), criterion=r.facts.criterion,
+                    )  # fmt: skip
+
+
+def _lines(steps: Sequence[OutcomeStep]) -> Mapping[str, Decimal]:
+    """Return the points that some steps gave each line."""
+    gained: dict[str, Decimal] = defaultdict(lambda: NO_POINTS)
+    for step in steps:
+        for line, points in step.lines.items():
+            gained[line] += points
+    return gained
+
+
+def _lasts(steps: Sequence[OutcomeStep], since: Baseline, history: OutcomeHistory) -> bool:
+    """Tell whether the steps after a baseline, taken together, made a difference that is left."""
+    moved: Counter[tuple[str, str]] = Counter()
+    for step in (step for step in steps if step.position > since.position):
+        moved.update(_parts(step.after))
+        moved.subtract(_parts(step.before))
+    then, now = _parts(since.outcome), _parts(history.outcome)
+    gained, lost = now - then, then - now
+    return any(moved[part] > 0 for part in gained if part[0] != "nominated") or any(
+        moved[part] < 0 for part in lost
+    )
+
+
+def _parts(outcome: AwardOutcome) -> set[tuple[str, str]]:
+    """Return an outcome as pairs of field and code; grants have signals of their own."""
+    return {
+        *(
+            (of, code)
+            for of in ("open", "inside", "outside", "tied", "nominated")
+            for code in getattr(outcome, of)
+        ),
+        *((of, code) for of in ("grade", "graded") if (code := getattr(outcome, of))),
+        *([("left", "")] if outcome.left else ()),
+    }
+
+
+def _events_on(record: ClusterRecord, unit: str, step: OutcomeStep) -> Sequence[AnyRecorded]:
+    """Return a step's events on a unit whose points it moved; else all of them.
+
+    An agreement gives way to the meeting's changes that it made count.
+    """
+    own = [r for r in step.events if step.lines and unit_of(r) == unit]
+    events = own or beyond_tariff(record, step.events) or step.events
+    agreed = (record.units.get(unit_of(r) or "") for r in events if type(r.facts) is ScoresAgreed)
+    return [change.event for one in agreed if one for change in _at_meeting(one)] or events
+
+
+def _at_meeting(unit: UnitRecord) -> list[ScoreChange]:
+    return [c for c in unit.judged if getattr(c.event.facts, "is_of_meeting", False)]
+
+
+def _in_review(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
+    """Return the signal of unprompted raises, or else of all changes that end near a threshold.
+
+    A meeting's changes are told here until the agreement makes them part of the outcome.
+    """
+    near, stakes = unit.scaled(NEAR), cluster.stakes
+    pending = _at_meeting(unit) if unit.notice is None or unit.card.stage not in LOCKED else []
+    if pending and (stake := stakes.of_changes(unit, pending)).is_award:
+        leads = unit.code in {cluster.head, *(change.event.whose for change in pending)}
+        strong = leads and unit.lasting(pending)[1] > 0
+        return _of_changes(unit, pending, stake, _WHEN["MEETING"], strong=strong)
+
+    unprompted = [change for change in unit.judged if not change.prompted]
+    net = unit.net_of(unprompted)
+    raises = [change for change in unprompted if net.get(change.criterion, 0) > 0]
+    if raises and (stake := stakes.of_changes(unit, raises)).is_award:
+        gained = unit.lasting(raises)[1]
+        just_above = stake.mark is not None and (stake.without or 0) + gained - stake.mark <= near
+        by_itself = any(change.event.whose == unit.code for change in raises)
+        strong = just_above and (by_itself or gained >= unit.scaled(LEAST_RAISE))
+        when = phrase("khi rà soát, không qua giải trình")
+        return _of_changes(unit, raises, stake, when, strong=strong)
+
+    is_near = any(abs(unit.total - least) <= near for least in stakes.thresholds(unit))
+    is_tariff = all(change.position in cluster.at_tariff for change in unit.changes)
+    if is_near and not is_tariff and (stake := stakes.of_changes(unit, unit.changes)).is_award:
+        signal = _of_changes(unit, unit.changes, stake, phrase("so với điểm ban đầu"), strong=False)
+        return replace(signal, routine=True)
+    return None
+
+
+def _of_changes(
+    unit: UnitRecord, changes: Sequence[ScoreChange], stake: Stake, when: str, *, strong: bool
+) -> SignalView:
+    changes, points = unit.lasting(changes)
+    return CROSSED.seen(
+        _sentence(unit.name, points, when, unit.around(changes), stake),
+        cluster=unit.cluster,
+        units=[unit.code],
+        positions=(change.position for change in changes),
+        strong=strong,
+        points=points,
+        stake=stake,
+        figures=unit.figures(changes),
+    )
+
+
+def _sentence(
+    name: str, points: Decimal, when: str, totals: tuple[Decimal, Decimal] | None, stake: Stake
+) -> str:
+    """Return what happened; totals are quoted only if these points alone lie between them."""
+    if not points:
+        return phrase("Kết quả xét của {unit} thay đổi {when}.", unit=name, when=when)
+    says = joined(" ", (name, gain_or_loss(points), when))
+    if totals and totals[1] - totals[0] == points:
+        says = joined(", ", (says, from_to(*totals)))
+    if stake.mark is None:
+        return phrase("{change}; kết quả xét khen thưởng thay đổi.", change=says)
+    crossing = totals and min(totals) < stake.mark <= max(totals)
+    where = phrase(
+        "đạt mốc {mark}" if points > 0 else "dưới mốc {mark}", mark=whole_points(stake.mark)
+    )
+    return phrase(
+        "{change}, {where}." if crossing else "{change}; vì thế {where}.", change=says, where=where
+    )

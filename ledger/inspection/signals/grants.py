@@ -1,0 +1,90 @@
+"""The grants and nominations of a cluster that stand, for the signals about them."""
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ledger.aggregates.award import AwardDecided, AwardNominated
+from ledger.aggregates.award.events import Verdict
+from ledger.aggregates.award.wording import SHIPPED_WORDING, Wording
+from ledger.english import english
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import UnitRecord
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.stake import rank_of
+from ledger.inspection.signals.view import SignalFigure, Stake
+from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.events import AnyRecorded, Recorded
+from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES
+from ledger.rulebook.regulation import Regulation
+
+
+class StandingGrant(NamedTuple):
+    """A granted award with its decision, and the valid events on the unit's awards."""
+
+    unit: str
+    name: str
+    cluster: str
+    decided: Recorded[AwardDecided]
+    history: Sequence[AnyRecorded]
+
+    @property
+    def award(self) -> str:
+        """The award's name."""
+        return award_as_recorded(self.decided.facts.said, self.decided.facts.level)
+
+    def stake(self, rules: Regulation) -> Stake:
+        """Return the stake of a signal on the grant itself."""
+        says = phrase("Đã tặng {award}", award=self.award)
+        return Stake("AWARD", says, rank=rank_of(rules, self.decided.facts.level))
+
+    def figures(self) -> Iterator[SignalFigure]:
+        """Yield the total that the decision went by, if there was one."""
+        if (points := self.decided.facts.verdict.points) is not None:
+            yield SignalFigure(
+                name="Tổng điểm khi quyết định", value=points, position=self.decided.position,
+                unit=self.unit,
+            )  # fmt: skip
+
+
+def award_as_recorded(names: Wording, code: str) -> str:
+    """Return the name that an event gives an award; an office's own stays as it was typed."""
+    return phrase(names.award(code)) if names is SHIPPED_WORDING else names.award(code)
+
+
+def verdict_said(verdict: Verdict, names: Wording) -> str:
+    """Return a verdict's total, its headline, and the award that it allows."""
+    award = prefer_english(award_as_recorded(names, verdict.award)) if verdict.award else ""
+    headline = english(
+        (HEADLINES if names is SHIPPED_WORDING else ANY_HEADLINES)[verdict.headline]
+    ).lower()
+    if award:
+        headline = (
+            f"eligible up to {award}"
+            if verdict.headline == "ELIGIBLE"
+            else f"{headline}, at most {award}"
+        )
+    total = "no total" if verdict.points is None else f"{verdict.points:.2f} points"
+    return both(verdict.words(names), f"{total}, {headline}")
+
+
+def nomination_stake(rules: Regulation, level: str, award: str) -> Stake:
+    """Return the stake of a signal on a nomination for the award of that name."""
+    says = phrase("Được suy tôn {award}", award=award)
+    return Stake("AWARD", says, rank=rank_of(rules, level))
+
+
+def standing_grants(record: ClusterRecord) -> Iterator[StandingGrant]:
+    """Yield the grants to a cluster's members, also to those without a self-score."""
+    for unit in record.members:
+        award = record.result.units[unit].award
+        granted = {one.position for one in award.decisions.values() if one.stands}
+        for decided in (r for r in award.past if r.position in granted):
+            yield StandingGrant(unit, record.names[unit], record.code, decided, award.past)
+
+
+def nominations(record: ClusterRecord) -> Iterator[tuple[Recorded[AwardNominated], UnitRecord]]:
+    """Yield the nominations that stand, each with its unit; not of units that left."""
+    for unit in (unit for unit in record.units.values() if not unit.left):
+        award = record.result.units[unit.code].award
+        last = {r.facts.level: r for r in award.past if type(r.facts) is AwardNominated}
+        yield from ((r, unit) for level, r in last.items() if award.is_nominated(level))

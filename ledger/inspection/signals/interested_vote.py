@@ -1,0 +1,51 @@
+"""INTERESTED_VOTE: a motion was carried only by members whose units had a stake in it.
+
+The guidance does not ask them to stand aside, so this is a signal and no finding.
+"""
+
+from collections.abc import Iterator
+
+from ledger.aggregates.dispute import CouncilBallotRecorded, Dispute
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import SignalKind, SignalView, Stake
+from ledger.journal.reckoning import Reckoning
+from ledger.questions.disagreements.disputed import outside_fact
+from ledger.questions.disagreements.stake import stake_of
+
+INTERESTED_VOTE = SignalKind(
+    "INTERESTED_VOTE",
+    phrase("Kết quả biểu quyết nhờ phiếu của người trong cuộc"),
+    phrase("Quy định không buộc thành viên đó đứng ngoài, và Hội đồng đã biết."),
+    rests_on="FACT",
+)
+_DECIDES_AWARD = Stake("AWARD", phrase("Quyết định đổi kết quả xét"))
+
+
+def interested_vote(read: Reckoning, record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield a strong signal for each such ballot, by the stake as it was known before it."""
+    for stream, history in record.dossier.streams.items():
+        for r in (r for r in history if type(r.facts) is CouncilBallotRecorded):
+            voted, matter = r.facts, r.facts.matter
+            if (matter.unit or matter.raised_by) not in record.members:
+                continue
+            if not voted.hung_on({vote.unit for vote in voted.votes}):
+                continue
+            then = read.at(r.stands_at - 1)
+            dispute = then.state(Dispute, *stream.split("/")[1:])
+            stake = stake_of(then, dispute, voted.motion and voted.motion.points)
+            head = None if outside_fact(dispute, then.below) else record.head
+            if units := voted.hung_on({*matter.parties, head, *stake.units}):
+                named = ", ".join(record.names.get(unit, unit) for unit in units)
+                count = voted.ballot
+                says = phrase(
+                    "{units}: phương án được {votes} trên {members} phiếu; không có phiếu của "
+                    "thành viên công tác tại đây thì không quá nửa.",
+                    units=named, votes=count.votes_for, members=count.members,
+                )  # fmt: skip
+                yield INTERESTED_VOTE.seen(
+                    says,
+                    cluster=record.code, units=units, about=[str(r.stands_at)],
+                    positions=[r.position], strong=True,
+                    stake=_DECIDES_AWARD if stake.awards else Stake(),
+                )  # fmt: skip

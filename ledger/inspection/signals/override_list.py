@@ -1,0 +1,235 @@
+"""Queries: the list of overrides (ghi đè), those that concern a body, and those of a rehearsal."""
+
+from collections.abc import Collection, Iterable, Sequence
+from datetime import date, timedelta
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.erasure_register import ErasureOrdered
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.inspection.signals.overriding import (
+    EffectKind,
+    effects_of,
+    is_harmless,
+    is_of_others,
+    is_strong,
+    override_deed,
+    override_said,
+)
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.events import AnyRecorded
+from ledger.kernel.values import Value
+from ledger.ledger import Ledger
+from ledger.projections.versions import FactVersions
+from ledger.questions.answer import (
+    Answer,
+    EventTold,
+    Moment,
+    cut_view,
+    no_cluster,
+    season_at,
+    version_view,
+)
+from ledger.questions.inspecting.overrides import Override, OverrideKind, changes_by, changes_in
+from ledger.questions.organising.directory import directory
+from ledger.questions.supposing.foreseen import before_and_after
+
+_LATELY = timedelta(days=60)
+
+
+class OverrideStep(Value):
+    """An event, the `earlier` fact that it goes over, and what had `rested` on the matter."""
+
+    kind: OverrideKind
+    event: EventTold
+    earlier: EventTold | None = None
+    rested: EventTold | None = None
+
+
+class OverrideChange(Value):
+    """A change of a unit's outcome, or what was removed, in the words that it had."""
+
+    kind: EffectKind
+    unit: str | None = None
+    says: str
+
+
+class OverrideView(Value):
+    """An act that overrides: who typed it, `over` which bodies' acts, and what it changed."""
+
+    season: str
+    position: int
+    strong: bool
+    by: Actor
+    says: str
+    over: tuple[str, ...]
+    units: tuple[str, ...]
+    clusters: tuple[str, ...]
+    steps: tuple[OverrideStep, ...]
+    effects: tuple[OverrideChange, ...]
+    objections: tuple[EventTold, ...]
+    deed: str = ""
+    """`says`, without whose act was changed."""
+    of_others: bool = False
+    """Whether `deed` ends with an act of the bodies in `over`."""
+
+    @property
+    def on_pages(self) -> str:
+        """Its sentence, in which the other bodies have no name."""
+        return self.naming("nơi khác")
+
+    def naming(self, others: str) -> str:
+        """Return its sentence, which tells a typist's own entry from what `others` recorded."""
+        is_own = all(s.earlier.by.body == self.by.body for s in self.steps if s.earlier)
+        whose = f" {'mình đã ghi thay' if is_own else 'của'} {others}" if self.of_others else ""
+        return self.deed + whose
+
+
+class OverridesView(Answer):
+    """Overrides, the strong ones first, then the latest. An act is listed once a season."""
+
+    overrides: tuple[OverrideView, ...]
+    corrections: int = 0
+    """How many harmless corrections there are; they are listed only when asked for."""
+
+
+class OverrideFilter(NamedTuple):
+    """Which overrides are asked for: `person` typed them, `body` is concerned. None: any."""
+
+    season: str | None = None
+    cluster: str | None = None
+    person: str | None = None
+    body: str | None = None
+    corrections: bool = False
+    """The harmless corrections, in place of the overrides."""
+
+
+def overrides(
+    ledger: Ledger, wanted: OverrideFilter, *, as_of: Moment = None, valid_on: date | None = None
+) -> OverridesView:
+    """Return overrides with their texts and effects. Unknown: no such season or cluster by then."""
+    cut, at = ledger.cut(as_of, valid_on)
+    read = ledger.reckoning(cut)
+    listed, harmless = ranked_overrides(ledger, read, wanted)
+    views = override_views(ledger, read, harmless if wanted.corrections else listed)
+    return OverridesView(
+        as_of=cut_view(at), valid_on=valid_on, overrides=views, corrections=len(harmless)
+    )
+
+
+def ranked_overrides(
+    ledger: Ledger, read: Reckoning, wanted: OverrideFilter
+) -> tuple[list[Override], list[Override]]:
+    """Return overrides, the strong ones first, then the latest; and the harmless corrections.
+
+    Unknown: as for `overrides`.
+    """
+    (season, cluster, person, body, _), on = wanted, read.valid_on or ledger.today()
+    if season:
+        season_at(ledger, season, read.cut)
+    if cluster and not read.state(Cluster, cluster, undated=True).version:
+        raise no_cluster(cluster, "cluster")
+    listed = (
+        one
+        for code in ([season] if season else read.states(Season))
+        for one in changes_in(read, code)
+        if cluster in {None, *one.clusters} and person in {None, one.by.person}
+        if body is None or body in bodies_concerned(one)
+    )
+    parts: tuple[list[Override], list[Override]] = [], []
+    for one in sorted(listed, key=lambda one: (not is_strong(read, one, on), -one.event.position)):
+        parts[is_harmless(read, one, on)].append(one)
+    return parts
+
+
+def override_views(
+    ledger: Ledger, read: Reckoning, listed: Sequence[Override]
+) -> tuple[OverrideView, ...]:
+    """Return overrides with what they changed, and their events with the texts that are left."""
+    on, links = read.valid_on or ledger.today(), [link for one in listed for link in one.links]
+    named = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
+    named += [r for one in listed for r in one.objections]
+    histories = read.histories(sorted({r.stream for r in named}), whole=True, undated=True).values()
+    versions = FactVersions((r for history in histories for r in history), read)
+
+    def view(r: AnyRecorded) -> EventTold:
+        return version_view(versions.events.get(r.position, r), versions)
+
+    def fact(r: AnyRecorded | None) -> EventTold | None:
+        return view(versions.fact(r)) if r else None
+
+    return tuple(
+        OverrideView(
+            season=one.season, position=one.event.position, strong=is_strong(read, one, on),
+            by=one.by, says=override_said(one), over=one.over, units=one.units,
+            clusters=one.clusters, objections=tuple(map(view, one.objections)),
+            deed=override_deed(one), of_others=is_of_others(one),
+            steps=tuple(
+                OverrideStep(
+                    kind=n.kind, event=view(n.event), earlier=fact(n.earlier), rested=fact(n.rested)
+                )
+                for n in one.links
+            ),
+            effects=tuple(
+                OverrideChange(kind=e.kind, unit=e.unit, says=e.says)
+                for e in effects_of(read, one, on)
+            ),
+        )
+        for one in listed
+    )  # fmt: skip
+
+
+def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[OverrideView, ...]:
+    """Return how the events of a rehearsal would be listed."""
+    if not events:
+        return ()
+    _, read = before_and_after(ledger, events)
+    listed = (one for one in changes_by(read, events) if not is_harmless(read, one, ledger.today()))
+    return override_views(ledger, read, [*listed])
+
+
+def bodies_concerned(override: Override) -> set[str]:
+    """Return who is told and may object: those it goes over, is about, or names as approver."""
+    about, e = () if override.kinds == ("CONTESTED",) else override.units, override.event.facts
+    approving = [e.approver.body] if type(e) is ErasureOrdered else []
+    return {*override.over, *about, *approving} - {override.by.body}
+
+
+def overrides_of_body(
+    read: Reckoning, seasons: Iterable[str], body: str, roles: Collection[Role]
+) -> list[Override]:
+    """Return each act once that concerns a body, the latest first; mere typing comes last.
+
+    Of an undone correction, only the undoing is returned.
+    """
+    in_cluster = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
+    acts = {
+        one.entry: one
+        for season in seasons
+        for one in changes_in(read, season, [Unit.stream_id(body)] if in_cluster else None)
+        if body in bodies_concerned(one) and one.kinds != ("CONTESTED",)
+    }
+    in_order = sorted(acts.values(), key=lambda one: one.event.position)
+    is_valid = {one.undone_entry: one.undoes.is_again for one in in_order if one.undoes}
+    return sorted(
+        (one for act, one in acts.items() if is_valid.get(act, True)),
+        key=lambda one: (
+            one.is_clerical and body not in one.losing | one.gaining,
+            -one.event.position,
+        ),
+    )
+
+
+def seasons_in_use(ledger: Ledger) -> list[str]:
+    """Return the two latest seasons, and those in which something was recorded lately."""
+    known = directory(ledger)
+    seasons = [one.season for one in known.seasons]
+    if not seasons[2:]:
+        return seasons
+    since, _ = ledger.cut(known.as_of.recorded_at - _LATELY)
+    query = "select distinct season from reading.event where at_position > %s"
+    with ledger.glancing() as connection:
+        used = {season for (season,) in connection.execute(query, (since.position,))}
+    return [*seasons[:2], *(season for season in seasons[2:] if season in used)]

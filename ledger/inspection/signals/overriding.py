@@ -1,0 +1,626 @@
+"""OVERRIDE: an override that mattered, or to which somebody objects.
+
+What it changed is the difference between its clusters just before it and just after it. Later acts
+do not alter that, so what it removed can still be read. They only show whether a place mattered.
+
+The comparison covers outcomes, findings on awards, results of ballots, strong signals, and matters
+before the council or an inspector. A voiding or correction is also weighed by the findings on
+scores that it removed, and by text that it changed after others had received it. Other findings
+and weak signals that it removed are named, and leave it weak.
+
+- A correction that takes a nominated, proposed or granted award from a unit is always strong,
+  because the ledger cannot tell a true correction from a false one.
+- Typing is weak for 14 days, unless somebody objects: a first entry from a document after the
+  decision was entered, or the typist's own slip on which nothing has relied.
+- An organisation that restores its own event stays weak. The signal is on whoever voided it.
+- One story gives one signal. An override that only moved an outcome adds none if another strong
+  signal cites it, unless it is a correction that takes an award. A correction and its undoing are
+  one signal.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from difflib import SequenceMatcher
+from typing import Literal, NamedTuple
+
+from ledger.aggregates.award import Award, AwardBallotRecorded, AwardNominated
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.complaint import ComplaintReceived
+from ledger.aggregates.conduct import InspectionOpened
+from ledger.aggregates.dispute import (
+    CouncilBallotRecorded,
+    CouncilDecisionIssued,
+    DisagreementEscalated,
+    DisagreementRaised,
+    DisagreementReopened,
+    DisagreementSettled,
+    DisagreementWithdrawn,
+)
+from ledger.aggregates.erasure_register import ErasureRegister
+from ledger.aggregates.inquiry import InquiryPut
+from ledger.aggregates.matter import MatterOpened
+from ledger.aggregates.name_register import NameRegister
+from ledger.aggregates.objection import Objections
+from ledger.aggregates.scorecard import Scorecard
+from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.catalogue import signals_within
+from ledger.inspection.signals.record import ClusterRecord, season_record
+from ledger.inspection.signals.view import MOVES_AWARD, SignalKind, SignalView, Stake, StakeLevel
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.bilingual import both, joined
+from ledger.kernel.code_names import name_codes
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, NameCorrected, standing
+from ledger.kernel.fields import STATED, fields_with, words_of
+from ledger.kernel.values import fold_marks
+from ledger.projections.cluster_result import cluster_result
+from ledger.projections.entry_keys import entered_with
+from ledger.projections.history import units_of
+from ledger.projections.rosters import rosters
+from ledger.projections.versions import is_correction, mistaken
+from ledger.questions.answer import reason_of
+from ledger.questions.awarding.bilingual_figures import (
+    award_name,
+    capitalised,
+    event_name,
+    with_others,
+)
+from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
+from ledger.questions.awarding.empty_places import vacated_places
+from ledger.questions.awarding.outcome_changes import differences
+from ledger.questions.awarding.outcomes import AwardOutcome, KnownYear, replayed_year
+from ledger.questions.inspecting.overrides import (
+    ClusterSpan,
+    Override,
+    OverrideLink,
+    has_day_of_document,
+    is_statement,
+    replaces,
+)
+from ledger.questions.organising.season_streams import streams_of
+from ledger.questions.working_year.dossier import cluster_dossier
+from ledger.questions.working_year.finding_kinds import kind_by_code
+from ledger.questions.working_year.findings import Finding, findings
+from ledger.rulebook.regulation import Regulation
+
+OVERRIDE = SignalKind(
+    "OVERRIDE",
+    phrase("Ghi đè việc đã ghi"),
+    phrase("Việc trước đúng là ghi nhầm, hoặc văn bản đến muộn."),
+    rests_on="FACT",
+)
+EffectKind = Literal["OUTCOME", "FINDING", "SIGNAL", "MATTER", "SCORING", "STATEMENT", "REMARK"]
+EFFECT_KINDS: dict[EffectKind, str] = {
+    "OUTCOME": "đổi kết quả xét",
+    "FINDING": "làm mất phát hiện về khen thưởng",
+    "SIGNAL": "làm mất dấu hiệu mạnh",
+    "MATTER": "rút vụ việc khỏi nơi xem xét",
+    "SCORING": "làm mất phát hiện về chấm điểm",
+    "STATEMENT": "đổi hoặc xóa lời đã trình bày",
+    "REMARK": "làm mất phát hiện khác, dấu hiệu yếu",
+}
+name_codes(EffectKind, EFFECT_KINDS)
+
+_MATTERS = (
+    DisagreementRaised, DisagreementReopened, DisagreementEscalated, CouncilDecisionIssued,
+    InquiryPut, InspectionOpened, MatterOpened, ComplaintReceived,
+)  # fmt: skip
+_BALLOTS = AwardBallotRecorded, CouncilBallotRecorded
+_SAME_NAME = 0.8
+"""Two spellings of one name are at least so alike."""
+_CONFERRED = ("nominated", "granted", "graded")
+_STAGES = {
+    "GRANTED": both("tặng", "granted"),
+    "PROPOSED": both("đề nghị tặng", "proposed for"),
+    "NOMINATED": both("suy tôn", "nominated for"),
+}
+_GONE = AwardOutcome(left=True)
+
+
+class OverrideEffect(NamedTuple):
+    """A change of a unit's outcome, or something that was removed, in the words that it had.
+
+    `has_lapsed`: it moved a place only by counting an award that in the end nobody asked for.
+    `held`: in words, the nomination, proposal or grant whose award the unit thereby lost.
+    """
+
+    kind: EffectKind
+    unit: str | None
+    says: str
+    has_lapsed: bool = False
+    held: str = ""
+
+
+class _Seen(NamedTuple):
+    """A cluster at a position: its outcomes, and by a lasting key what could be removed."""
+
+    outcomes: Mapping[str, AwardOutcome]
+    removable: Mapping[object, OverrideEffect]
+    rules: Regulation
+    minor: Mapping[object, OverrideEffect]
+    """All signals, and findings not on awards; they count if a voiding or correction ends them."""
+    known: KnownYear | None
+
+    def outcome_under(self, unit: str, cluster: str, ceilings: Mapping[str, int]) -> AwardOutcome:
+        """Return a unit's outcome if its cluster had had these ceilings."""
+        if not (self.known and unit in self.outcomes):
+            return _GONE
+        capped = [replace(r, ceilings=ceilings) for r in self.known.results if r.cluster == cluster]
+        return replace(self.known, results=capped).outcome(unit)
+
+    def held_and_lost(self, unit: str, later: AwardOutcome) -> str:
+        """Return in words the furthest step of an award that a unit can have here, but not later.
+
+        It is empty if there is none, or if the unit gave that place up for a higher one.
+        """
+        if not (self.known and (was := self.outcomes.get(unit))):
+            return ""
+        award, rank = self.known.units[unit].award, self.rules.rank
+        won = [rank[code] for code in later.inside if code in rank and code not in was.inside]
+        lost = ({*was.inside} - {*later.inside}) | ({*was.open} - {*later.open})
+        steps = (
+            joined(" ", (said, award_name(self.rules, code)))
+            for stage, said in _STAGES.items()
+            for code in self.rules.in_order(lost)
+            if stage in award.stages_in_quota(code)
+            if all(other > rank.get(code, -1) for other in won)
+        )
+        return next(steps, "")
+
+
+def effects_of(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
+    """Return what an override changed, the weightiest first, without what was mended as a slip."""
+    events = (link.event for link in override.links)
+    is_change = any(r.corrects or r.inserted_at or type(r.facts) is EnteredInError for r in events)
+    asked = (_changed, _removed) if is_change else (_changed,)
+    changed = (
+        e for s in override.spans for ask in asked for e in ask(read, override.season, s, on)
+    )
+    effects = dict.fromkeys((*_renamed(read, override), *changed, *_reworded(read, override)))
+    act = read.with_its_act(override.event) if any(e.kind == "MATTER" for e in effects) else ()
+    if any(type(r.facts) is DisagreementSettled and not r.corrects for r in act):
+        effects = {e: None for e in effects if e.kind != "MATTER"}  # it ends in the open
+    return sorted(effects, key=lambda effect: [*EFFECT_KINDS].index(effect.kind))
+
+
+def is_strong(read: Reckoning, override: Override, on: date) -> bool:
+    """Return whether it is a strong signal; outcomes may move while nothing rests on them."""
+    if override.objections or _awards_taken(read, override, on):
+        return True
+    light = {"REMARK", "OUTCOME"} if override.is_plain else {"REMARK"}
+    return (
+        not override.is_clerical
+        and any(not (e.kind in light or e.has_lapsed) for e in effects_of(read, override, on))
+        and not _follows_places(read, override, on)
+    )
+
+
+def _awards_taken(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
+    """Return how a correction took from units the awards that they had been put forward for.
+
+    Being clerical is no excuse: the ledger cannot tell a true correction from a false one, and a
+    nomination, proposal or grant went by the figure as it was. A slip in such a step itself is
+    weighed like any other override.
+    """
+    streams = [link.event.stream for link in override.links if link.event.corrects]
+    if not (streams and override.is_after_awards) or any(map(Award.owns, streams)):
+        return []
+    effects = (e for span in override.spans for e in _changed(read, override.season, span, on))
+    return [effect for effect in effects if effect.held and not effect.has_lapsed]
+
+
+def _follows_places(read: Reckoning, override: Override, on: date) -> bool:
+    """Return whether it only nominates units anew, for places that they have won since.
+
+    Whatever moved the places is weighed by itself. A clerk may enter the cluster's new nomination,
+    and the place of a cancelled grant counts as won.
+    """
+    season, cluster = override.season, next(iter(override.clusters), "")
+    for kind, event, earlier, _ in override.links:
+        is_anew = kind == "ANEW" or (kind == "OTHERS" and earlier and earlier.whose == event.whose)
+        is_nomination = type(event.facts) is AwardNominated and not event.corrects
+        if not (is_anew and is_nomination and earlier and cluster in rosters(read, season)):
+            return False
+        [unit], ceilings = units_of(event), cluster_result(read, season, cluster).as_asked.ceilings
+        then, now = (
+            _seen(read, season, cluster, on, at).outcome_under(unit, cluster, ceilings)
+            for at in (earlier.position, override.spans[0].own[0])
+        )
+        level, before = event.facts.level, read.at(override.spans[0].own[0])
+        is_won = level in {*now.inside} - {*then.inside}
+        if not (is_won or (unit, level) in vacated_places(before, season, cluster)):
+            return False
+    return True
+
+
+def is_harmless(read: Reckoning, change: Override, on: date) -> bool:
+    """Tell whether a plain correction mended a slip in time, or changed nothing that is judged."""
+    is_plain = change.is_plain and not (_cleared_by_day(change) or _awards_taken(read, change, on))
+    return is_plain and (change.is_clerical or not effects_of(read, change, on))
+
+
+def override_signals(
+    read: Reckoning, overrides: Sequence[Override], on: date, others: Sequence[SignalView]
+) -> Iterator[SignalView]:
+    """Yield a signal for each strong override: one of the `others`, if that tells all it did.
+
+    The undoing of a correction is told with that correction, if both are strong.
+    """
+    told = {at: s for s in reversed(others) if s.strength == "STRONG" for at in s.positions}
+    strong = {one.entry: one for one in overrides if is_strong(read, one, on)}
+    undone = {act: one.undone_entry for act, one in strong.items() if one.undoes}
+    for act, one in strong.items():
+        if undone.get(act) in strong and not one.objections:
+            continue
+        effects = [effect for effect in effects_of(read, one, on) if effect.kind != "REMARK"]
+        undoing = [strong[other] for other, of in undone.items() if of == act]
+        positions = [link.event.position for o in (one, *undoing) for link in o.links]
+        kinds = dict.fromkeys(effect.kind for effect in effects)
+        mended = {span.mended for span in one.spans}
+        story = (o for o in overrides if any(span.mended in mended for span in o.spans))
+        cited = told.keys() & (link.event.position for o in story for link in o.links)
+        taken = _awards_taken(read, one, on)
+        if [*kinds] == ["OUTCOME"] and cited and not (one.objections or taken):
+            yield _at_the_top(told[min(cited)])
+            continue
+        moved = [effect.unit for effect in effects if effect.unit]
+        units = [*dict.fromkeys((*(u for u in one.units if u in moved), *moved))] or one.units
+        stake = [phrase(EFFECT_KINDS[kind]) for kind in kinds]
+        stake += [phrase("bị phản đối")] if one.objections else []
+        dropped = [phrase("Lần sửa này đã bị bỏ.")] * (len(undoing) % 2)
+        clusters = rosters(read, one.season)
+        homes = (c for unit in units for c in one.clusters if unit in dict(clusters.get(c, ())))
+        home = next(homes, None) or next(iter(one.clusters or clusters), "")
+        level: StakeLevel = "AWARD" if kinds.keys() & {"OUTCOME", "FINDING"} else "NONE"
+        is_on_points = [*kinds] == ["OUTCOME"] and Scorecard.owns(one.event.stream)
+        supposed = _stake(read, one, home, units, on) if taken or is_on_points else None
+        signal = OVERRIDE.seen(
+            joined(" ", (_sentence(read, one, units, taken), *dropped)),
+            cluster=home,
+            units=units,
+            about=[str(one.event.position)],
+            positions=(*positions, *(r.position for r in one.objections)),
+            strong=True,
+            stake=supposed or Stake(level, capitalised(joined("; ", stake))),
+        )
+        yield _at_the_top(signal)
+
+
+def _at_the_top(signal: SignalView) -> SignalView:
+    """Return the signal of a strong override, sorted before all other kinds.
+
+    It often removes the very signal or finding that would have stood there, and a season's doubtful
+    awards alone can fill the first page.
+    """
+    return replace(signal, priority=(MOVES_AWARD - 1, signal.priority[1]))
+
+
+def _stake(
+    read: Reckoning, override: Override, cluster: str, units: Sequence[str], on: date
+) -> Stake | None:
+    """Return the total and the award that would differ today without an override, if any would.
+
+    The total is that of the first of the `units`.
+    """
+    record = season_record(read, override.season, on, units[:1]).clusters.get(cluster)
+    if not (record and (unit := record.units.get(units[0]))) or override.undoes:
+        return None
+    # One error declaration stands for the whole correction that recorded it.
+    act = entered_with(override.event, record.events.in_order)
+    without = [*filter(is_correction, act)][:1] or [link.event for link in override.links]
+    for event in without:
+        is_voiding = type(event.facts) is EnteredInError and not is_correction(event)
+        if is_voiding or event.position in mistaken(record.events.histories.get(event.stream, ())):
+            return None  # a what-if can leave out neither a voiding nor what is void
+    stake = record.stakes.of(unit, without=[event.position for event in without])
+    return stake if stake.is_award and stake.scenario else None
+
+
+def override_said(override: Override) -> str:
+    """Return what was done, as the end of a sentence about who did it."""
+    whose = phrase(" của nơi khác") if is_of_others(override) else ""
+    return joined("", (override_deed(override), whose, _cleared_by_day(override)))
+
+
+def _cleared_by_day(override: Override) -> str:
+    """Return both days in words, if a corrected day made a step fit the rules."""
+    for _, new, old, _ in override.links:
+        is_clear = vars(new.facts).get("contradicts") is False
+        if is_clear and old and old.on != new.on and vars(old.facts).get("contradicts"):
+            return phrase(
+                ", đổi ngày {old} thành {new} nên hết trái quy định", old=old.on, new=new.on
+            )
+    return ""
+
+
+def is_of_others(override: Override) -> bool:
+    """Tell whether `override_deed` ends with an act of another body, whose name may follow."""
+    kind, event, earlier, _ = override.links[0]
+    restores = override.undoes or (earlier and type(earlier.facts) is EnteredInError)
+    renames = NameRegister.owns(event.stream) and not earlier
+    return kind == "OTHERS" and not (restores or renames)
+
+
+def override_deed(override: Override) -> str:
+    """Return what was done, without saying to whose act."""
+    kind, event, earlier, rested = override.links[0]
+    new, old = map(_entry, (event, earlier or event))
+    if undone := override.undoes:
+        what = phrase(
+            "một văn bản ghi muộn" if undone.declaration.makes_room else "lần sửa {entry}",
+            entry=_entry(undone.fact),
+        )
+        return phrase("khôi phục {what}" if undone.is_again else "bỏ {what}", what=what)
+    if earlier and type(earlier.facts) is EnteredInError:
+        return phrase("khôi phục một việc đã bỏ")
+    keeps_day = event.corrects and (earlier is None or earlier.on == event.on)
+    if kind == "BACKDATED" and rested and not (override.losing or keeps_day):
+        return phrase(
+            "ghi muộn {entry} khi đã có quyết định ngày {day}"
+            if has_day_of_document(event)
+            else "ghi lùi ngày {entry} khi đã có quyết định ngày {day}",
+            entry=new,
+            day=rested.on,
+        )
+    if NameRegister.owns(event.stream) and not earlier:
+        return phrase(
+            "sửa hoặc xóa họ tên một thành viên đã biểu quyết"
+            if rested
+            else "sửa hoặc xóa họ tên một người"
+        )
+    did = _did(override.links[0], new, old)
+    is_itself = rested == earlier or (
+        rested and replaces(override.links[0]) and rested.topic == event.topic
+    )
+    if kind in {"OTHERS", "LATE"} or not rested or is_itself:
+        return did
+    return phrase("{deed} sau «{event}»", deed=did, event=event_name(rested.facts))
+
+
+def _entry(event: AnyRecorded) -> str:
+    return phrase("việc «{event}»", event=event_name(event.facts))
+
+
+def _did(link: OverrideLink, new: str, old: str) -> str:  # noqa: PLR0911 — one for each deed
+    kind, event, earlier, rested = link
+    if kind == "LATE" and rested:
+        return phrase(
+            "ghi muộn {entry} ngày {day}, vào trước «{later}» ngày {later_day}",
+            entry=new,
+            day=event.on,
+            later=event_name(rested.facts),
+            later_day=rested.on,
+        )
+    if type(event.facts) in {EnteredInError, NameCorrected}:
+        is_voiding = type(event.facts) is EnteredInError
+        return (
+            phrase("gạch bỏ {entry}", entry=old)
+            if is_voiding
+            else both("sửa tên", "corrected a name")
+        )
+    if ErasureRegister.owns(event.stream):
+        return phrase("xóa nội dung {entry}", entry=old)
+    if earlier and replaces(link):
+        is_others = not {*units_of(earlier)} <= {*units_of(event)} and units_of(event)
+        return phrase("đổi đơn vị trong {entry}" if is_others else "sửa {entry}", entry=old)
+    if event.corrects:
+        return phrase("ghi bổ sung {entry}", entry=new)
+    if kind == "OTHERS":
+        return phrase("sửa {entry}", entry=old)
+    entry = phrase("{entry} lần nữa", entry=new) if earlier and new == old else new
+    if rested and event.on < rested.on and has_day_of_document(event):
+        return phrase("ghi muộn {entry}", entry=entry)
+    return phrase("ghi thay {entry}" if event.entered_for else "ghi {entry}", entry=entry)
+
+
+def _sentence(
+    read: Reckoning, override: Override, units: Sequence[str], taken: Sequence[OverrideEffect]
+) -> str:
+    year = read.state(Season, override.season)
+    day = year.within(override.event.on) if year.starts_on else override.event.on
+    who = phrase(override.by.role.called(read.regulations.of(year, day).names))
+
+    def name(unit: str) -> str:
+        return read.state(Unit, unit).names.on(day) or unit
+
+    if units and taken:
+        held = (
+            phrase("{unit} đã được {step}", unit=name(e.unit), step=e.held) for e in taken if e.unit
+        )
+        return phrase(
+            "{unit}: {who} sửa {entry} ngày {day} khi {held}. Lần sửa làm đổi kết quả đó.",
+            unit=name(units[0]),
+            who=who,
+            entry=_entry(override.event),
+            day=override.event.on,
+            held=joined("; ", held),
+        )
+    deed = phrase("{who} {deed}.", who=who, deed=override_said(override))
+    return joined(": ", (with_others(name(units[0]), len(units) - 1), deed)) if units else deed
+
+
+@reckoned
+def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[OverrideEffect]:
+    for whole in (span.retyped or span.mended, span.mended):
+        first, last = (_seen(read, season, span.cluster, on, at) for at in whole)
+        if first.outcomes == last.outcomes and first.removable.keys() <= last.removable.keys():
+            return []
+    before, after = (_seen(read, season, span.cluster, on, at) for at in span.own)
+    effects = []
+    for unit in {**before.outcomes, **after.outcomes}:
+        was, now, *around = (s.outcomes.get(unit, _GONE) for s in (before, after, first, last))
+        if _moved(was, now) & _moved(*around):
+            said = differences(was, now, after.rules, before.rules)
+            ceilings = dict(_final_ceilings(read, season, span.cluster))
+            sides = (side.outcome_under(unit, span.cluster, ceilings) for side in (before, after))
+            says, has_lapsed = "; ".join(w for _, w in said), bool(ceilings) and not _moved(*sides)
+            effects.append(
+                OverrideEffect("OUTCOME", unit, says, has_lapsed, before.held_and_lost(unit, now))
+            )
+    removed = first.removable.keys() - after.removable.keys() - last.removable.keys()
+    return [*effects, *(effect for key, effect in before.removable.items() if key in removed)]
+
+
+@reckoned
+def _final_ceilings(read: Reckoning, season: str, cluster: str) -> tuple[tuple[str, int], ...]:
+    """Return a cluster's ceilings once it has a decision; until then any award can be asked for."""
+    result = cluster_result(read, season, cluster) if cluster in rosters(read, season) else None
+    return (*result.as_asked.ceilings.items(),) if result and result.is_decided else ()
+
+
+@reckoned
+def _removed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[OverrideEffect]:
+    """Return the weak signals, and the findings on anything but awards, that went with a change."""
+    first, last = (_seen(read, season, span.cluster, on, at) for at in span.mended)
+    if not (gone := first.minor.keys() - last.minor.keys()):
+        return []
+    before, after = (_seen(read, season, span.cluster, on, at) for at in span.own)
+    gone -= after.minor.keys() | before.removable.keys()
+    return [effect for key, effect in before.minor.items() if key in gone]
+
+
+def _other_findings(found: Sequence[Finding]) -> dict[object, OverrideEffect]:
+    """Return findings, cured ones too, by code, unit and number; none on awards."""
+    effects, counted = dict[object, OverrideEffect](), Counter[object]()
+    for f in found:
+        if (kind := kind_by_code(f.code)).code != "AWARDS":
+            counted[f.code, f.unit] += 1
+            effect = OverrideEffect("SCORING" if kind.serious else "REMARK", f.unit, f.says)
+            effects[f.code, f.unit, counted[f.code, f.unit]] = effect
+    return effects
+
+
+def _reworded(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
+    """Yield the words that were changed or taken back after others had them before them."""
+    for link in override.links:
+        kind, event, earlier, rested = link
+        if earlier is None:
+            continue
+        unit = next(iter(units_of(earlier)), None)
+        says = f"lời trong việc «{earlier.facts.called_in_short}», khi nơi khác đã có lời đó"
+        if kind == "OTHERS" and Objections.owns(earlier.stream):
+            yield OverrideEffect("STATEMENT", None, "lý do phản đối của nơi khác")
+        elif ErasureRegister.owns(event.stream) and is_statement(earlier):
+            yield OverrideEffect("STATEMENT", unit, says)
+        elif rested and _takes_words(link):
+            until = max([event.position, *(span.mended[1] for span in override.spans)])
+            if not _is_said_again(read, earlier, until):
+                yield OverrideEffect("STATEMENT", unit, says)
+
+
+def _takes_words(link: OverrideLink) -> bool:
+    """Tell, without reading erasable texts, whether a link voids a statement or rewords a text."""
+    _, event, earlier, _ = link
+    if not (earlier and earlier.commitment):
+        return False
+    if not (event.corrects and replaces(link)):
+        return type(event.facts) is EnteredInError and is_statement(earlier)
+    # A locked change of points cannot be dropped, so its correction leaves the line as it was and
+    # the ledger writes a reason of its own. That reason is nobody's words.
+    was_idle, is_idle = map(_moves_no_points, (earlier, event))
+    if was_idle != is_idle and (is_idle or earlier.corrects):
+        return False
+    model: type[Event] = type(earlier.facts)
+    stated = (words_of(model.model_fields[name]) for name in fields_with(model, STATED))
+    labels = {(words.label if words else "nội dung").lower() for words in stated}
+    return any(change.lower() in labels for change in event.corrects.changes)
+
+
+def _moves_no_points(event: AnyRecorded) -> bool:
+    return all(line.before == line.after for line in lines_set(event.facts))
+
+
+def _is_said_again(read: Reckoning, said: AnyRecorded, until: int) -> bool:
+    """Tell whether an event's words stood again by a position; erased words are not known to."""
+    [history] = read.histories([said.stream], whole=True, undated=True).values()
+    words, line = reason_of(history[said.version - 1].facts), vars(said.facts).get("criterion")
+    return words is not None and any(
+        (r.topic, reason_of(r.facts), vars(r.facts).get("criterion")) == (said.topic, words, line)
+        for r in standing([r for r in history if r.position <= until])
+    )
+
+
+def _moved(was: AwardOutcome, now: AwardOutcome) -> set[tuple[str, str]]:
+    """Return what a unit gained or lost, with a nomination or an award that was to be expected."""
+    gained = traits_of(now) - traits_of(was)
+    return {*changed_traits(was, now), *(one for one in gained if one[0] in _CONFERRED)}
+
+
+@reckoned
+def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -> _Seen:
+    then = read.at(position)
+    year, histories = then.state(Season, season), then.histories(streams_of(then, season, cluster))
+    removable = {key: one for h in histories.values() for key, one in _pending(standing(h))}
+    members = dict(rosters(then, season, on).get(cluster, ()))
+    exists = cluster in rosters(then, season, on) and cluster in then.states(Cluster)
+    found = findings(cluster_dossier(then, season, cluster, on)) if exists else ()
+    minor = _other_findings(found)
+    if record := season_record(then, season, on, members).clusters.get(cluster):
+        removable |= _award_findings(record, found)
+        for signal in signals_within(then, record):
+            unit = next(iter(signal.units), None)
+            if signal.strength == "STRONG":
+                removable[signal.key] = OverrideEffect("SIGNAL", unit, signal.says)
+            minor[signal.key] = OverrideEffect("REMARK", unit, signal.says)
+    # What is still ahead counts, as in the standings. If nothing is, the record's replay serves.
+    days = on, max(on, year.ends_on or on)
+    now, ahead = ((rosters(then, season, day).get(cluster), year.regulation(day)) for day in days)
+    day = min(days) if now == ahead else max(days)
+    past = replayed_year(then, season, cluster, day, False) if members else None  # noqa: FBT003
+    outcomes = {unit: history.outcome for unit, history in past.histories.items()} if past else {}
+    rules = then.regulations.of(year, on)
+    return _Seen(outcomes, removable, rules, minor, past.now if past else None)
+
+
+def _pending(events: Sequence[AnyRecorded]) -> Iterator[tuple[object, OverrideEffect]]:
+    """Yield a stream's matters for the council or an inspector, and its ballots' results."""
+    ends = (r for r in events if type(r.facts) in {DisagreementSettled, DisagreementWithdrawn})
+    settled = max((r.stands_at for r in ends), default=0)
+    ballots = {r.subject: r for r in events if type(r.facts) in _BALLOTS}
+    for subject, r in ballots.items():
+        unit, says = next(iter(units_of(r)), None), r.facts.words()
+        on_award = type(r.facts) is AwardBallotRecorded
+        has_passed = r.facts.met if on_award else r.facts.ballot.carried
+        if on_award and not has_passed:
+            yield subject, OverrideEffect("FINDING", unit, says)
+        else:
+            yield (subject, has_passed), OverrideEffect("OUTCOME", unit, f"không còn «{says}»")
+    for subject in dict.fromkeys(r.subject for r in events if type(r.facts) in _MATTERS):
+        for n, r in enumerate(r for r in events if r.subject == subject and r.stands_at > settled):
+            unit = next(iter(units_of(r)), None)
+            yield (subject, n), OverrideEffect("MATTER", unit, r.facts.words())
+
+
+def _award_findings(
+    record: ClusterRecord, found: Sequence[Finding]
+) -> dict[object, OverrideEffect]:
+    """Return the open findings on awards and grades, by code, unit and award."""
+    steps = record.dossier.of(Event, "award", "grade")
+    levels = {r.position: getattr(r.facts, "level", None) for r in steps}
+    return {
+        (f.code, f.unit, *map(levels.get, f.positions[:1])): OverrideEffect(
+            "FINDING", f.unit, f.says
+        )
+        for f in (found if levels else ())
+        if f.cured_on is None and kind_by_code(f.code).code == "AWARDS" and not f.only_unrecorded
+    }
+
+
+def _renamed(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
+    """Yield the results that now stand under another unit's name, or a quite different one."""
+    for _, event, _, rested in override.links:
+        if not (rested and Unit.owns(event.stream)):
+            continue
+        unit = Unit.part(event.stream, "unit")
+        around = [*map(read.at, (rested.position, override.spans[0].own[0], event.position))]
+        was, last, now = (then.state(Unit, unit).names.on(rested.on) for then in around)
+        if not (was and now) or now in {was, last}:
+            continue
+        others = (r for code, u in around[2].states(Unit).items() if code != unit for r in u.past)
+        is_taken = any(getattr(r.facts, "name", "").casefold() == now.casefold() for r in others)
+        if is_taken or SequenceMatcher(None, fold_marks(was), fold_marks(now)).ratio() < _SAME_NAME:
+            yield OverrideEffect("OUTCOME", unit, f"kết quả của «{was}» nay mang tên «{now}»")

@@ -1,0 +1,106 @@
+"""OVERTURNED: a reviewer's cut decided an award, and the council gave points of it back.
+
+The council's decision removes the stake by which other signals found the cut. This signal keeps
+the cut on the list, against the body that made it.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from ledger.aggregates.scorecard import CouncilScoreDetermined
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import ScoreChange, UnitRecord, points_of
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import (
+    CROSSES_MARK,
+    MOVES_AWARD,
+    NO_AWARD,
+    SignalKind,
+    SignalView,
+)
+from ledger.rulebook.unitemised import above, codes_below
+
+OVERTURNED = SignalKind(
+    "OVERTURNED",
+    phrase("Giảm điểm, bị Hội đồng sửa lại"),
+    phrase("Khi rà soát chưa có minh chứng mà Hội đồng xem sau đó."),
+    rests_on="FACT",
+)
+
+
+def overturned(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield a signal for each unit and author of such cuts.
+
+    Its `units` are the author, if that is a member, then the unit that was cut. It is strong if
+    the cuts decided their author's own award too.
+    """
+    for unit in record.units.values():
+        returns = [change for change in unit.changes if _is_returned_by_council(unit, change)]
+        cuts_by: dict[str, list[ScoreChange]] = defaultdict(list)
+        for cut in unit.judged:
+            if cut.points < 0 and any(_answers(unit, back, cut) for back in returns):
+                cuts_by[cut.event.author.body].append(cut)
+        for author, cuts in cuts_by.items():
+            answers = [back for back in returns if any(_answers(unit, back, cut) for cut in cuts)]
+            if author != unit.code and (signal := _signal(record, unit, author, cuts, answers)):
+                yield signal
+
+
+def _is_returned_by_council(unit: UnitRecord, change: ScoreChange) -> bool:
+    """Return whether the council gave points back, and not those of a reprimand."""
+    decision = change.event.facts
+    if type(decision) is not CouncilScoreDetermined or decision.reprimands:
+        return False
+    undone = [
+        c for c in unit.changes if (c.criterion, -c.points) == (change.criterion, change.points)
+    ]
+    is_of_reprimand = bool(undone) and all(cut.deduction for cut in undone)
+    return change.prompted and change.points > 0 and not is_of_reprimand
+
+
+def _answers(unit: UnitRecord, back: ScoreChange, cut: ScoreChange) -> bool:
+    """Return whether points came back after a cut, on its criterion or on one that overlaps it."""
+    groups, code = unit.card.groups, cut.criterion
+    overlapping = {code, *above(groups, code), *codes_below(groups, code)}
+    return back.event.order > cut.event.order and back.criterion in overlapping
+
+
+def _signal(
+    record: ClusterRecord,
+    unit: UnitRecord,
+    author: str,
+    cuts: Sequence[ScoreChange],
+    answers: Sequence[ScoreChange],
+) -> SignalView | None:
+    """Return the signal; None if neither the returned points nor the rest decide an award."""
+    taken, lines = -points_of(cuts), [cut.criterion for cut in cuts]
+    returned = min(points_of(answers), taken)
+    stakes = [
+        record.stakes.of_points(unit, part, lines) for part in (returned, returned - taken) if part
+    ]
+    rank = min((stake.rank for stake in stakes if stake.is_award), default=None)
+    if rank is None:
+        return None
+    moved = {row.unit for stake in stakes if stake.table for row in stake.table.rows}
+    signal = OVERTURNED.seen(
+        phrase(
+            "{author} giảm {taken} điểm của {unit} ngày {day}; Hội đồng trả lại "
+            "{returned} điểm ngày {returned_on}.",
+            author=record.names.get(author, author),
+            taken=taken,
+            unit=unit.name,
+            day=cuts[-1].on,
+            returned=returned,
+            returned_on=answers[-1].on,
+        ),
+        cluster=record.code,
+        units=[author, unit.code] if author in record.members else [unit.code],
+        about=[author, unit.code],
+        positions=(change.position for change in (*cuts, *answers)),
+        strong=author in moved,
+        points=taken,
+        figures=unit.figures((*cuts, *answers)),
+    )
+    part = CROSSES_MARK if rank == NO_AWARD else MOVES_AWARD
+    return replace(signal, listed=True, priority=(part, rank))

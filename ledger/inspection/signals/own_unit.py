@@ -1,0 +1,82 @@
+"""OWN_UNIT: the unit of the head or deputy fared better in the review than every other member.
+
+There is no p-value: in a cluster of ten, somebody is always treated best.
+"""
+
+from collections.abc import Iterator
+from statistics import median
+
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.stake import gain_or_loss
+from ledger.inspection.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView
+from ledger.kernel.bilingual import both
+from ledger.questions.awarding.bilingual_figures import signed_change
+
+OWN_UNIT = SignalKind(
+    "OWN_UNIT",
+    phrase("Đơn vị rà soát được lợi hơn thành viên"),
+    phrase("Đơn vị tự chấm khiêm tốn, hoặc nắm bảng điểm rõ hơn các đơn vị khác."),
+    rests_on="FACT",
+)
+ABOVE_MEDIAN = 5
+LEAST_NET = 5
+ABOVE_BEST = 3
+
+
+def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
+    """Yield a signal for a leading unit; its points are its distance from the members' median."""
+    leaders = {
+        cluster.deputy: both("cụm, khối phó", "deputy"),
+        cluster.head: both("cụm, khối trưởng", "head"),
+    }
+    members = [unit for unit in cluster.units.values() if unit.code not in leaders]
+    if not members:
+        return
+    nets = sorted(unit.net for unit in members)
+    for unit in cluster.units.values():
+        if unit.code not in leaders:
+            continue
+        distance = (unit.net - median(nets)).quantize(NO_POINTS)
+        if unit.net <= nets[-1] or distance < unit.scaled(ABOVE_MEDIAN):
+            continue
+        stake = cluster.stakes.of_lasting(unit, unit.judged) if unit.net > 0 else NO_STAKE
+        # A reprimand or the council can change the total without an adjustment.
+        is_kept = unit.total == unit.self_score.facts.total
+        fared = phrase("giữ nguyên điểm" if is_kept else "không bị cụm, khối tự điều chỉnh điểm")
+        if unit.net:
+            fared = gain_or_loss(unit.net)
+        low, high = signed_change(nets[0]), signed_change(nets[-1])
+        span = phrase(
+            "thay đổi {low} điểm" if low == high else "thay đổi từ {low} đến {high}",
+            low=low,
+            high=high,
+        )
+        late = [change.late for change in unit.judged]
+        when = phrase("khi rà soát")
+        if any(late):
+            when = phrase(
+                "sau khi đã thông báo kết quả"
+                if all(late)
+                else "khi rà soát và sau khi đã thông báo kết quả"
+            )
+        yield OWN_UNIT.seen(
+            phrase(
+                "{unit} ({role}) {fared} {when}; {count} đơn vị thành viên {span}.",
+                unit=unit.name,
+                role=leaders[unit.code],
+                fared=fared,
+                when=when,
+                count=len(members),
+                span=span if any(nets) else both("giữ nguyên điểm", "kept their points"),
+            ),
+            cluster=cluster.code,
+            units=[unit.code],
+            positions=[change.position for change in unit.judged] or [unit.self_score.position],
+            strong=unit.net >= unit.scaled(LEAST_NET)
+            and unit.net - nets[-1] >= unit.scaled(ABOVE_BEST)
+            and stake.level != "NONE",
+            points=distance,
+            stake=stake,
+            figures=(*unit.among(members), *unit.figures(unit.judged)),
+        )

@@ -1,0 +1,125 @@
+"""PASSED_OVER: a unit is nominated, and eligible units with more points are not.
+
+A nomination has no field for a reason. The cluster's ballot is one, and so is what its author wrote
+on the check page.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.award import Award, AwardNominated
+from ledger.aggregates.dispute import CouncilDecisionIssued
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import UnitRecord
+from ledger.inspection.signals.grants import (
+    nomination_stake,
+    nominations,
+)
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import SignalFigure, SignalKind, SignalView
+from ledger.kernel.events import Recorded
+from ledger.questions.awarding.bilingual_figures import award_name
+from ledger.questions.disagreements.moved_places import carries_out
+from ledger.questions.inspecting.corrected import is_reasoned
+from ledger.rulebook.eligibility import UnitGrounds
+from ledger.rulebook.regulation import Regulation
+
+PASSED_OVER = SignalKind(
+    "PASSED_OVER",
+    phrase("Suy tôn bỏ qua đơn vị xếp trên"),
+    phrase("Hội nghị có lý do ghi trong biên bản, hoặc chưa ghi hết các đơn vị được suy tôn."),
+    rests_on="FACT",
+)
+
+
+class _Passing(NamedTuple):
+    """A nomination, with the units that it passed over, the best first."""
+
+    nomination: Recorded[AwardNominated]
+    unit: UnitRecord
+    passed: list[UnitRecord]
+
+
+def passed_over(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one signal for each award; weak if each such nomination has a reason.
+
+    `units` are the nominated ones, the lowest first, then those passed over.
+    """
+    by_level: dict[str, list[_Passing]] = defaultdict(list)
+    for one in _passings(record):
+        by_level[one.nomination.facts.level].append(one)
+    for level, passings in by_level.items():
+        bare = [one for one in passings if not is_reasoned(one.nomination, record.reasoned)]
+        nomination, unit, passed = min(bare or passings, key=lambda one: _share(one.unit))
+        totals = {one.code: one.total_at(nomination.order) for one in (unit, *passed)}
+        award, best = award_name(record.rules, level), passed[0]
+        yield PASSED_OVER.seen(
+            phrase(
+                "{unit} ({total} điểm) được suy tôn {award}, bỏ qua {count} đơn vị đủ điều "
+                "kiện, cao nhất là {best} ({best_total} điểm); {reason}."
+                if passed[1:]
+                else "{unit} ({total} điểm) được suy tôn {award}, bỏ qua {best} ({best_total} "
+                "điểm) cũng đủ điều kiện; {reason}.",
+                unit=unit.name,
+                total=totals[unit.code],
+                award=award,
+                count=len(passed),
+                best=best.name,
+                best_total=totals[best.code],
+                reason=phrase("sổ không ghi lý do" if bare else "sổ có ghi lý do"),
+            ),
+            cluster=record.code,
+            units=[*dict.fromkeys((unit.code, *(p.unit.code for p in passings), *totals))],
+            about=[record.code, level],
+            positions=(one.nomination.position for one in passings),
+            strong=bool(bare),
+            stake=nomination_stake(record.rules, level, award),
+            figures=[
+                SignalFigure(name=f"Điểm của {one.name}", value=totals[one.code], unit=one.code)
+                for one in (unit, *passed)
+            ],
+        )
+
+
+def _passings(record: ClusterRecord) -> Iterator[_Passing]:
+    """Yield the nominations that passed over a unit which stood higher then, and still does."""
+    rules, members, votes = record.rules, record.result.units, record.result.votes
+    units = sorted((u for u in record.units.values() if not u.left), key=_share, reverse=True)
+    ruled = defaultdict(list)
+    for decision in record.dossier.of(CouncilDecisionIssued, "dispute"):
+        ruled[decision.facts.matter.level].append(decision)
+    for r, unit in nominations(record):
+        level = r.facts.level
+        if any(
+            one.order < r.order and carries_out(one.facts, one.stream, r) for one in ruled[level]
+        ):
+            continue
+        then, won = unit.per_cent(unit.total_at(r.order)), votes.get(unit.code, {}).get(level)
+        passed = [
+            other
+            for other in units
+            if _share(other) > _share(unit) and other.self_score.order < r.order
+            if other.per_cent(other.total_at(r.order)) > then
+            if level in rules.rank and _is_left_out(other, members[other.code].award, level, rules)
+            if won is None or votes.get(other.code, {}).get(level, won) >= won
+        ]
+        if passed:
+            yield _Passing(r, unit, passed)
+
+
+def _share(unit: UnitRecord) -> Decimal:
+    return unit.per_cent(unit.total)
+
+
+def _is_left_out(unit: UnitRecord, award: Award, level: str, rules: Regulation) -> bool:
+    """Tell whether a unit may have an award, and is up neither for that nor for a higher one."""
+    higher = [one.code for one in rules.awards[: rules.rank[level] + 1] if not one.beside]
+    proposed = {of for _, of in award.proposals}
+    for code in [level] if level in rules.titles else higher:
+        if award.is_nominated(code) or code in proposed | award.ended or award.granted(code):
+            return False
+    facts = unit.facts._replace(points=unit.total, scale=unit.card.scale.total)
+    grounds = UnitGrounds(facts, rules)
+    return grounds.admits(level) and grounds.at_best(level)[1] == level

@@ -1,0 +1,93 @@
+"""POSTDATED: an act cites a paper that is dated after it, in its field or else in its title."""
+
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import date
+from itertools import product
+
+from ledger.aggregates.award import Award
+from ledger.aggregates.conduct import Conduct
+from ledger.aggregates.paper import same_paper
+from ledger.aggregates.scorecard import Scorecard
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import UnitRecord
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import NO_STAKE, STAKES, SignalKind, SignalView
+from ledger.kernel import patterns as re
+from ledger.kernel.actors import Role
+from ledger.kernel.events import AnyRecorded, State
+from ledger.kernel.values import DocumentRef, fold_marks, printed_day
+from ledger.questions.answer import documents_of
+from ledger.questions.awarding.bilingual_figures import (
+    with_others,
+)
+
+POSTDATED = SignalKind(
+    "POSTDATED",
+    phrase("Văn bản đề ngày sau việc dẫn nó"),
+    phrase("Văn bản được ký sau cuộc họp, hoặc gõ nhầm ngày."),
+    rests_on="FACT",
+)
+_CITING: tuple[type[State], ...] = (Scorecard, Award, Conduct)
+_NOTICE_DAYS = 7
+"""A sitting's conclusions are written down after it, usually within so many days."""
+_OF_A_SITTING = re.compile(
+    r"^(thong bao|ket luan|bien ban|nghi quyet)|(^|/\s*)(tb|kl|bb|nq)\b|\d-(tb|kl|bb|nq)/"
+)
+
+
+def postdated(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one signal for each such paper in a cluster; strong if its points decide an award."""
+    of, cluster = record.dossier, record.code
+    citing: dict[tuple[DocumentRef, date], list[tuple[AnyRecorded, UnitRecord]]] = defaultdict(list)
+    for unit, kind in product(record.units.values(), _CITING):
+        for r in of.streams.get(kind.stream_id(of.code, unit.code), ()):
+            for paper in documents_of(r.facts):
+                if (dated := paper.date or printed_day(paper.printed)) and dated > r.on:
+                    known = (one for one, day in citing if day == dated and same_paper(one, paper))
+                    citing[next(known, paper), dated].append((r, unit))
+    for (paper, day), cited in citing.items():
+        cited.sort(key=lambda one: one[0].order)
+        first, positions = cited[0][0], {r.position for r, _ in cited}
+        units = {unit.code: unit for _, unit in cited}
+        moved = {
+            u: units[u].lasting([c for c in units[u].changes if c.position in positions])
+            for u in units
+        }
+        stakes = {
+            u: record.stakes.of_changes(units[u], changes) if changes else NO_STAKE
+            for u, (changes, _) in moved.items()
+        }
+        main = units[min(units, key=lambda u: [*STAKES].index(stakes[u].level))]
+        changes, points = moved[main.code]
+        is_notice = (
+            _OF_A_SITTING.search(fold_marks(paper.printed)) is not None
+            and all(_is_of_sitting(r) for r, _ in cited)
+            and (day - min(r.on for r, _ in cited)).days <= _NOTICE_DAYS
+        )
+        signal = POSTDATED.seen(
+            phrase(
+                "Việc ngày {day} của {units} dẫn một văn bản mà {days} ngày sau mới ban "
+                "hành: {document}.",
+                day=first.on,
+                units=with_others(main.name, len(units) - 1),
+                days=(day - first.on).days,
+                document=paper.printed,
+            ),
+            cluster=cluster,
+            units=[*dict.fromkeys((main.code, *units))],
+            about=[cluster, str(first.stands_at), f"{day:%Y%m%d}"],
+            positions=positions,
+            strong=stakes[main.code].is_award and not is_notice,
+            points=points,
+            stake=stakes[main.code],
+            figures=main.figures(changes),
+        )
+        yield replace(signal, routine=is_notice)
+
+
+def _is_of_sitting(r: AnyRecorded) -> bool:
+    """Tell whether a sitting can have done it: the council, a meeting, or a step of an award."""
+    is_decided = r.author.role is Role.COUNCIL or vars(r.facts).get("meeting")
+    return bool(is_decided) or Award.owns(r.stream)

@@ -1,0 +1,127 @@
+"""Queries: the signals of a season, and the strong ones that events would raise."""
+
+from collections.abc import Sequence
+from datetime import date
+from decimal import Decimal
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.season import Season
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.catalogue import signals_in
+from ledger.inspection.signals.overriding import override_signals
+from ledger.inspection.signals.record import SeasonRecord, season_record
+from ledger.inspection.signals.view import SignalView
+from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
+from ledger.kernel.events import STREAMS, AnyRecorded
+from ledger.kernel.refusals import Unknown
+from ledger.ledger import Ledger
+from ledger.projections.projection import kind_of
+from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
+from ledger.questions.inspecting.document import units_citing
+from ledger.questions.inspecting.overrides import Override, changes_in
+from ledger.questions.inspecting.signatures import cited_pdfs
+from ledger.questions.supposing.foreseen import unit_of
+from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
+
+_CITERS = 4
+"""So many units that cite one file show that it is a common table."""
+
+
+class SignalsView(Answer):
+    """The signals of a season or of one of its clusters as of a day, the listed ones first.
+
+    Routine review comes last, also where it is listed.
+
+    `regulation` is the one in force on the day, `regulation_status` whether a document has it.
+    """
+
+    season: str
+    cluster: str | None = None
+    on: date
+    regulation: str
+    regulation_status: str
+    signals: tuple[SignalView, ...]
+
+
+def signals(
+    ledger: Ledger,
+    season: str,
+    *,
+    as_of: Moment = None,
+    valid_on: date | None = None,
+    cluster: str | None = None,
+) -> SignalsView:
+    """Return where an inspector should look. Unknown: no such season or cluster by then.
+
+    `cluster` narrows the list after it is computed for the whole season.
+    """
+    cut, at = ledger.cut(as_of, valid_on)
+    read = ledger.reckoning(cut)
+    record, year = read_record(ledger, read, season, cluster), read.state(Season, season)
+    rules = ledger.regulations.of(year, record.on)
+    beside = streams_outside_seasons([rules.id], record.clusters, record.units)
+    found = signals_in(read, record, cited_pdfs(ledger, season, cut, beside))
+    ranked = in_order(read, found, changes_in(read, season), record.on)
+    return SignalsView(
+        as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
+        regulation=rules.id,
+        regulation_status=ledger.regulations.status(rules, year, record.on, cut),
+        signals=tuple(s for s in ranked if cluster in {None, s.cluster}),
+    )  # fmt: skip
+
+
+def in_order(
+    read: Reckoning, found: Sequence[SignalView], overrides: Sequence[Override], on: date
+) -> list[SignalView]:
+    """Return some signals together with those of the strong overrides, sorted."""
+    every = {s.key: s for s in (*found, *override_signals(read, overrides, on, found))}
+    return sorted(every.values(), key=lambda signal: (signal.order, signal.key))
+
+
+def read_record(ledger: Ledger, read: Reckoning, season: str, cluster: str | None) -> SeasonRecord:
+    """Return a whole season's record. Unknown: there is no such season, or it lacks the cluster."""
+    if read.state(Season, season).starts_on is None:
+        raise unknown_season(ledger, season)
+    record = season_record(read, season, read.valid_on or ledger.today())
+    if cluster is not None and cluster not in record.clusters:
+        raise Unknown(
+            phrase(
+                "năm thi đua {season} không có cụm, khối {cluster}", season=season, cluster=cluster
+            ),
+            field="cluster",
+        ).among(Cluster.stream_prefix(), cluster)
+    return record
+
+
+def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[SignalView, ...]:
+    """Return the strong signals that the events of a rehearsal would raise, or make larger.
+
+    Only the clusters of the units that they concern are read, and of those that
+    cite the same files; other comparisons with the rest of the season are missing.
+    """
+    own = [event for event in events if unit_of(event)]
+    if not own:
+        return ()
+    stream, cut = own[0].stream, Cut(events[0].position - 1)
+    season = STREAMS[kind_of(stream)].part(stream, "season")
+    only = {*filter(None, map(unit_of, own)), *units_citing(ledger, season, own, _CITERS)}
+
+    def strong(read: Reckoning) -> list[SignalView]:
+        record = season_record(read, season, ledger.today(), only)
+        raised = (signal for signal in signals_in(read, record) if signal.strength == "STRONG")
+        return sorted(raised, key=lambda signal: signal.order)
+
+    recorded = ledger.reckoning(cut)
+    after = strong(recorded.supposing(events))
+    before = {signal.key: _size(signal) for signal in strong(recorded)} if after else {}
+    return tuple(
+        signal
+        for signal in after
+        if signal.key not in before
+        or (_size(signal) > before[signal.key] and signal.positions[-1] > cut.position)
+    )
+
+
+def _size(signal: SignalView) -> tuple[Decimal, int]:
+    return signal.points, len(signal.units)

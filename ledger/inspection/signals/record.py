@@ -1,0 +1,241 @@
+"""The record of a cluster: all that its signals are computed from. A season is its clusters.
+
+Only valid events count, except in `outcomes`, which also replays the void ones.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from functools import cached_property
+from typing import NamedTuple
+
+from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.council import Council
+from ledger.aggregates.criteria import CriteriaSet, Criterion
+from ledger.aggregates.dispute import DisagreementRaised
+from ledger.aggregates.inquiry import Inquiries
+from ledger.aggregates.reprimand import ReprimandBatch
+from ledger.aggregates.scorecard import LOCKED, CardStage
+from ledger.aggregates.season import Season
+from ledger.aggregates.unit import Unit
+from ledger.inspection.signals.changes import UnitRecord, unit_record
+from ledger.inspection.signals.stake import Stakes
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.projections.cluster_result import ClusterResult, cluster_result
+from ledger.projections.entry_keys import EntryKey, entry_keys
+from ledger.projections.rosters import rosters
+from ledger.projections.versions import FactVersions, figures_of
+from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
+from ledger.questions.inspecting.corrected import reasoned_acts
+from ledger.questions.inspecting.overrides import clerical_acts
+from ledger.questions.scoring.reprimand_states import Listed, listed
+from ledger.questions.supposing.effect import ClusterEvents, cluster_events
+from ledger.questions.supposing.foreseen import unit_of
+from ledger.questions.working_year.dossier import Dossier, cluster_dossier
+from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.tariffs import reprimand_price
+
+_NOT_ASSESSED = frozenset({"NOT_ASSESSED", "CARRIED"})
+_PAST_REVIEW = LOCKED | {CardStage.REVIEWED}
+
+
+class ScoredTable(NamedTuple):
+    """The leaves of an issued version of criteria, and the units that scored themselves by it."""
+
+    leaves: tuple[Criterion, ...]
+    units: Sequence[UnitRecord]
+    rows: tuple[Criterion, ...] = ()
+    """All its rows, with the headings of groups."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClusterRecord:
+    """A cluster as of a day; `head` and `deputy` led it during the review.
+
+    `members` are the units whose last cluster it is, `units` those of them with a self-score.
+    `names` and `histories` cover the units and streams that `outcomes` tell of. `reasoned` are the
+    commands whose author gave a reason on the check page, `bodies` those that the council named.
+    """
+
+    code: str
+    name: str
+    head: str | None
+    deputy: str | None
+    rules: Regulation
+    result: ClusterResult
+    events: ClusterEvents
+    dossier: Dossier
+    members: Sequence[str]
+    units: Mapping[str, UnitRecord]
+    tables: Sequence[ScoredTable]
+    outcomes: Mapping[str, OutcomeHistory]
+    names: Mapping[str, str]
+    histories: Mapping[str, Sequence[AnyRecorded]]
+    reasoned: Collection[object]
+    bodies: Collection[str | None]
+    clerical: Collection[object] = ()
+    """The corrections that only copied a paper better, before anything went by the slip."""
+
+    @cached_property
+    def stakes(self) -> Stakes:
+        """What can be at stake for its units."""
+        return Stakes(self.result, self.events, self.names)
+
+    @cached_property
+    def reviewed(self) -> tuple[UnitRecord, ...]:
+        """The units whose review is over."""
+        units = self.units.values()
+        return tuple(u for u in units if _PAST_REVIEW & {u.card.stage, u.card.closed_from})
+
+    @cached_property
+    def late(self) -> Collection[int]:
+        """The positions of changes after the notice of a result, and of corrections."""
+        steps = (step for history in self.outcomes.values() for step in history.steps)
+        late = {c.position for unit in self.units.values() for c in unit.changes if c.late}
+        return late | {self.present(r) for step in steps if step.corrector for r in step.events}
+
+    @cached_property
+    def at_tariff(self) -> Collection[int]:
+        """The positions of events that only took what the regulation charges for reprimands."""
+        positions = set[int]()
+        for unit in self.units.values():
+            prices = defaultdict(list)
+            for paper in (paper for paper in unit.papers if paper.deductions):
+                prices[paper.deductions[0]].append(reprimand_price(self.rules, paper.kind))
+            exact = {d.position for d, due in prices.items() if all(due) and d.points == sum(due)}
+            positions |= exact - {c.position for c in unit.changes if not c.deduction}
+        return positions
+
+    def present(self, event: AnyRecorded) -> int:
+        """Return the position that an event of `outcomes` has since the last correction."""
+        return self._versions.present(event).position
+
+    def is_refigured(self, event: AnyRecorded, since: AnyRecorded) -> bool:
+        """Tell whether a correction has changed an event's figures after the act of another."""
+        versions = self._versions.of(self._versions.present(event))
+        then = [
+            r
+            for r in versions
+            if r.position <= since.position or self._entry_of(r) == self._entry_of(since)
+        ]
+        return bool(then) and figures_of(then[-1]) != figures_of(versions[-1])
+
+    def is_clerical(self, event: AnyRecorded) -> bool:
+        """Return whether an event belongs to one of the `clerical` corrections."""
+        return self._entry_of(event) in self.clerical
+
+    @cached_property
+    def _entry_of(self) -> EntryKey:
+        return entry_keys(self._versions.events.values())
+
+    @cached_property
+    def _versions(self) -> FactVersions:
+        return FactVersions(r for history in self.histories.values() for r in history)
+
+
+@dataclass(frozen=True)
+class SeasonRecord:
+    """All clusters of a season as of a day, or some of them, by code."""
+
+    season: str
+    on: date
+    clusters: Mapping[str, ClusterRecord]
+
+    @cached_property
+    def units(self) -> Mapping[str, UnitRecord]:
+        """The units of all clusters, by code."""
+        return {code: unit for one in self.clusters.values() for code, unit in one.units.items()}
+
+
+def season_record(
+    read: Reckoning, season: str, on: date, only: Collection[str] | None = None
+) -> SeasonRecord:
+    """Return the record of an open season; with `only`, just the clusters of these units."""
+    homes = _homes(read, season, on)
+    codes = {*homes.values()} if only is None else {homes[unit] for unit in only if unit in homes}
+    return SeasonRecord(season, on, {c: cluster_record(read, season, c, on) for c in sorted(codes)})
+
+
+@reckoned
+def cluster_record(read: Reckoning, season: str, cluster: str, on: date) -> ClusterRecord:
+    """Return the record of a cluster that has members, under the regulation of the day."""
+    dossier, homes = cluster_dossier(read, season, cluster, on), _homes(read, season, on)
+    rules, day = dossier.rules, dossier.season.within(on)
+    roster = rosters(read, season, on)[cluster]
+    result = replace(cluster_result(read, season, cluster, rules), members=roster)
+    members = sorted(unit for unit, _ in roster if homes[unit] == cluster)
+
+    outcomes = cluster_outcomes(read, season, cluster, on, False)  # noqa: FBT003 — without reviews
+    acts = [r for history in outcomes.values() for step in history.steps for r in step.events]
+    named = {*members, *outcomes, *filter(None, map(unit_of, acts))}
+    names = {unit: read.state(Unit, unit).names.on(day) for unit in named}
+    inquiries = read.histories([Inquiries.stream_id(season, unit) for unit in members])
+    reasoned = reasoned_acts(r for history in inquiries.values() for r in standing(history))
+    papers, disputed = _papers(read, season), _disputed(dossier)
+    units = {
+        unit: unit_record(
+            result.units[unit], name=names[unit], cluster=cluster, left=(unit, None) not in roster,
+            papers=papers.get(unit, ()), disputed=disputed[unit], reasoned=reasoned,
+        )
+        for unit in members
+        if (card := result.units[unit].card).submitted_at and card.outcome not in _NOT_ASSESSED
+    }  # fmt: skip
+
+    days = (change.on for unit in units.values() for change in unit.judged)
+    state, reviewed = dossier.cluster, dossier.season.within(max(days, default=day))
+    is_mended = any(r.corrects or type(r.facts) is EnteredInError for r in acts)
+    council = read.state(Council, dossier.season.council)
+    return ClusterRecord(
+        code=cluster, name=state.names.on(day), head=state.holder("HEAD", reviewed, season),
+        deputy=state.holder("DEPUTY", reviewed, season), rules=rules, result=result,
+        events=cluster_events(read, season, cluster),
+        dossier=dossier, members=members, units=units, tables=[*_tables(read, units.values())],
+        outcomes=outcomes, names=names, histories=read.histories([*{r.stream for r in acts}]),
+        reasoned=reasoned, bodies={getattr(r.facts, "body", None) for r in council.past},
+        clerical=clerical_acts(read, season, cluster) if is_mended else (),
+    )  # fmt: skip
+
+
+@reckoned
+def _homes(read: Reckoning, season: str, on: date) -> Mapping[str, str]:
+    """Return the cluster of each unit; one that changed its cluster counts in the last."""
+    established = read.states(Cluster)
+    stays = sorted(
+        (left_on or date.max, cluster, unit)
+        for cluster, roster in rosters(read, season, on).items()
+        if cluster in established
+        for unit, left_on in roster
+    )
+    return {unit: cluster for _, cluster, unit in stays}
+
+
+def _tables(read: Reckoning, units: Iterable[UnitRecord]) -> Iterator[ScoredTable]:
+    users: dict[tuple[str, int], list[UnitRecord]] = defaultdict(list)
+    for unit in (one for one in units if not one.card.is_total_only):
+        users[unit.card.criteria, unit.card.criteria_version].append(unit)
+    for (stream, version), scored in users.items():
+        if issued := CriteriaSet.folded(stream, read.histories([stream])[stream]).sets.get(version):
+            leaves = tuple(leaf for leaf in issued.criteria if leaf.type)
+            yield ScoredTable(leaves, scored, issued.criteria)
+
+
+@reckoned
+def _papers(read: Reckoning, season: str) -> Mapping[str, list[Listed]]:
+    """Return by unit the reprimands of the season's council."""
+    seasons = read.states(Season)
+    ours = {code for code, one in seasons.items() if one.council == seasons[season].council}
+    streams = read.streams(ReprimandBatch.stream_prefix())
+    batches = read.histories([s for s in streams if ReprimandBatch.part(s, "season") in ours])
+    return listed(batches, seasons)
+
+
+def _disputed(dossier: Dossier) -> Mapping[str, dict[str, int]]:
+    """Return by unit and line the position of the unit's first disagreement on it."""
+    first: dict[str, dict[str, int]] = defaultdict(dict)
+    for raised in sorted(dossier.of(DisagreementRaised, "dispute"), key=lambda r: r.stands_at):
+        matter = raised.facts.matter
+        if matter.criterion and matter.unit in {None, matter.raised_by}:
+            first[matter.raised_by].setdefault(matter.criterion, raised.stands_at)
+    return first

@@ -1,0 +1,80 @@
+"""RIVAL: a unit that scored itself just above the head's was cut hard, and now stands below it.
+
+It was cut most of all members, or the cut gives the head's unit an award.
+"""
+
+from collections.abc import Iterator
+from decimal import Decimal
+from statistics import median
+
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import UnitRecord
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import NO_POINTS, SignalKind, SignalView
+
+RIVAL = SignalKind(
+    "RIVAL",
+    phrase("Đơn vị sát điểm bị giảm nhiều"),
+    phrase("Đơn vị tự chấm quá cao; hãy xem cơ quan khác có giảm điểm của đơn vị này không."),
+    rests_on="FACT",
+)
+NEAREST = 2
+UNDER_MEDIAN = 5
+LEAST_CUT = 10
+
+
+def rival(cluster: ClusterRecord) -> Iterator[SignalView]:
+    """Yield a signal for such a unit; `units` are the rival, then the head's."""
+    head = cluster.units.get(cluster.head or "")
+    if head is None or not head.card.own:
+        return
+    claiming = (unit for unit in cluster.units.values() if unit.card.own)
+    above = [u for u in claiming if u is not head and _claimed(u) >= _claimed(head)]
+    for unit in sorted(above, key=_claimed)[:NEAREST]:
+        if unit.net < 0 and (signal := _overtaken(cluster, unit, head)):
+            yield signal
+
+
+def _claimed(unit: UnitRecord) -> Decimal:
+    return unit.per_cent(unit.self_score.facts.total)
+
+
+def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> SignalView | None:
+    others = [u for u in cluster.units.values() if u is not unit and u is not head]
+    nets = [u.lasting(u.judged)[1] for u in others]  # without what the council gave back
+    if not nets or median(nets) - unit.net < unit.scaled(UNDER_MEDIAN):
+        return None
+    stake, is_most = cluster.stakes.of_changes(unit, unit.judged), unit.net <= min(nets)
+    if not (is_most or head.code in stake.losers):
+        return None
+    without = unit.per_cent(stake.without or NO_POINTS)
+    if not unit.per_cent(unit.total) < head.per_cent(head.total) <= without:
+        return None
+    lead = (_claimed(unit) - _claimed(head)) * unit.card.scale.total / 100
+    claimed = phrase(
+        "cao hơn {head} (cụm, khối trưởng) {points} điểm"
+        if lead
+        else "bằng {head} (cụm, khối trưởng)",
+        head=head.name,
+        points=lead.quantize(NO_POINTS),
+    )
+    # Another member may have been cut by more, and have got the points back from the council.
+    is_deepest = all(unit.net <= other.net for other in others)
+    cut = -unit.net
+    most = phrase(", nhiều nhất trong các thành viên") if is_deepest else ""
+    return RIVAL.seen(
+        phrase(
+            "{unit} tự chấm {claimed}, bị giảm {cut} điểm{most}, và nay xếp sau.",
+            unit=unit.name,
+            claimed=claimed,
+            cut=cut,
+            most=most,
+        ),
+        cluster=cluster.code,
+        units=[unit.code, head.code],
+        positions=(change.position for change in unit.judged),
+        strong=stake.is_award and cut >= max(unit.scaled(LEAST_CUT), -2 * min(nets)),
+        points=cut,
+        stake=stake,
+        figures=(*unit.among([head, *others]), *unit.figures(unit.judged)),
+    )

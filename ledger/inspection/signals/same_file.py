@@ -1,0 +1,70 @@
+"""SAME_FILE: one file is evidence in the self-scores of two or three units.
+
+With more units it is a common table. A reprimand is left out for the units that it names.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from itertools import combinations, product
+
+from ledger.aggregates.paper import same_paper
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.self_scores import SentScore
+from ledger.inspection.signals.view import SignalKind, SignalView
+from ledger.kernel.values import DocumentRef, fold_marks
+
+SAME_FILE = SignalKind(
+    "SAME_FILE",
+    phrase("Một tệp, nhiều đơn vị dùng"),
+    phrase("Việc các đơn vị làm chung; gửi nhầm tệp."),
+    rests_on="FACT",
+)
+_MOST_UNITS = 3
+_KEY_DIGITS = 16
+
+
+def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
+    """Yield one signal for each such file; strong if two units cite it as different documents.
+
+    The unit that sent it last comes first.
+    """
+    by_code = {unit.code: unit for unit in scores}
+    citing: dict[str, dict[str, list[DocumentRef]]] = defaultdict(dict)
+    for unit in sorted(scores, key=lambda u: u.self_score.order, reverse=True):
+        for line in unit.self_score.facts.lines:
+            for document in line.evidence:
+                if document.file and document.file not in unit.reprimands:
+                    citing[document.file].setdefault(unit.code, []).append(document)
+    for file, by_unit in citing.items():
+        if not 1 < len(by_unit) <= _MOST_UNITS:
+            continue
+        units = [by_code[code] for code in by_unit]
+        differ = not all(_share(*two) for two in combinations(by_unit.values(), 2))
+        printed = [*dict.fromkeys(f"«{cited[0].printed}»" for cited in by_unit.values())]
+        how = phrase(
+            "dưới tên khác nhau: {titles}" if differ else "là {title}",
+            titles=printed,
+            title=printed[0],
+        )
+        yield SAME_FILE.seen(
+            phrase(
+                "Cùng một tệp là minh chứng của {units} và {last}, {how}.",
+                units=[unit.name for unit in units[:-1]],
+                last=units[-1].name,
+                how=how,
+            ),
+            cluster=units[0].cluster,
+            units=[*by_unit],
+            about=[file[:_KEY_DIGITS]],
+            positions=(unit.self_score.position for unit in units),
+            strong=differ,
+        )
+
+
+def _share(mine: Sequence[DocumentRef], its: Sequence[DocumentRef]) -> bool:
+    """Tell whether two units cite a file as the same document, or under the same title."""
+    return any(
+        same_paper(one, other)
+        or fold_marks(one.printed).split() == fold_marks(other.printed).split()
+        for one, other in product(mine, its)
+    )

@@ -1,0 +1,41 @@
+"""What is compared of self-scores across clusters. A review leaves it equal, so none is redone."""
+
+from collections.abc import Mapping
+from datetime import date
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.aggregates.criteria import Criterion
+from ledger.aggregates.scorecard import SelfScoreSubmitted
+from ledger.inspection.signals.record import cluster_record
+from ledger.journal.reckoning import Reckoning, reckoned
+from ledger.kernel.events import Recorded
+
+
+class SentScore(NamedTuple):
+    """A unit's last self-score, with the files of its `reprimands`.
+
+    `leaves` are those of its table; there are none if somebody else gave the points.
+    """
+
+    code: str
+    name: str
+    cluster: str
+    self_score: Recorded[SelfScoreSubmitted]
+    points: Mapping[str, Decimal]
+    leaves: tuple[Criterion, ...]
+    reprimands: set[str | None]
+
+
+@reckoned
+def sent_scores(read: Reckoning, season: str, cluster: str, on: date) -> tuple[SentScore, ...]:
+    """Return the self-scores of a cluster."""
+    record = cluster_record(read, season, cluster, on)
+    leaves = {u.code: t.leaves for t in record.tables for u in t.units if u.card.entered_by is None}
+    return tuple(
+        SentScore(
+            code, unit.name, cluster, unit.self_score, unit.card.own, leaves.get(code, ()),
+            {paper.document.file for paper in unit.papers},
+        )
+        for code, unit in record.units.items()
+    )  # fmt: skip

@@ -1,0 +1,265 @@
+"""The stake of a signal: what would be different today without its points.
+
+Totals, ranks and awards come from `effect`, so each table is true of the scenario that the
+signal carries. A threshold is at stake only if the unit's party rating and discipline admit it.
+
+The reviewers' later changes of the same criteria are left out too, or trimming a raise by one point
+would hide it. The total includes a review that is under way, so that a check page can warn in time.
+Until those points count for the ranking, only a threshold can be at stake.
+"""
+
+from collections.abc import Container, Iterable, Mapping, Sequence
+from decimal import ROUND_CEILING, Decimal
+
+from ledger.aggregates.scorecard.movements import moves_by_amount
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import ScoreChange, UnitRecord
+from ledger.inspection.signals.view import (
+    NO_AWARD,
+    NO_POINTS,
+    NO_STAKE,
+    SignalDeduction,
+    SignalFigure,
+    SignalScenario,
+    Stake,
+)
+from ledger.kernel.bilingual import joined
+from ledger.kernel.refusals import Refused
+from ledger.projections.cluster_result import ClusterResult
+from ledger.questions.awarding.award_state import state_pairs
+from ledger.questions.awarding.bilingual_figures import award_name, whole_points
+from ledger.questions.awarding.effect_table import effect_table
+from ledger.questions.supposing.effect import Amounts, ClusterEffect, ClusterEvents
+from ledger.questions.supposing.shifts import allotment
+from ledger.questions.supposing.supposed_cards import present_points
+from ledger.rulebook.case import Facts
+from ledger.rulebook.eligibility import UnitGrounds
+from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
+from ledger.rulebook.unitemised import above
+
+WITHOUT_THIS = phrase("Nếu không có việc này")
+_TOTAL_WITHOUT, _TOTAL_WITH = "Tổng điểm nếu không có việc này", "Tổng điểm khi có việc này"
+Rung = AwardRule | GradeRule
+
+
+class Stakes:
+    """The thresholds, places and ranks of one cluster."""
+
+    def __init__(
+        self, result: ClusterResult, events: ClusterEvents, names: Mapping[str, str]
+    ) -> None:
+        """Take the cluster's result, the events that it comes from, and the units' names."""
+        self._result, self._rules, self._events, self._names = result, result.rules, events, names
+
+    def thresholds(self, unit: UnitRecord) -> dict[Decimal, str]:
+        """Return the totals that awards and grades ask of a unit, each with what it is for."""
+        rules = self._rules
+        grounds = UnitGrounds(_undeferred(unit.facts), rules)
+        rungs: list[Rung] = [award for award in rules.awards if grounds.admits(award.code)]
+        if rules.grades and (best := grounds.grade().highest):
+            rungs += rules.grades[rules.grade_rank[best] :]
+        names: dict[Decimal, list[str]] = {}
+        for rung in rungs:
+            if least := self._least(rung, unit):
+                names.setdefault(least, []).append(self._name(rung))
+        return {least: joined(", ", called) for least, called in names.items()}
+
+    def of_changes(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
+        """Return what some changes decide; its figures are the totals around them."""
+        stake = self.of_lasting(unit, changes)
+        marks = (figure for figure in stake.figures if figure.part == "MARK")
+        totals = totals_around(unit.code, *unit.around(changes)) if changes else ()
+        return stake._replace(figures=(*totals, *marks))
+
+    def of_lasting(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
+        """Return what is at stake in the points that are left of some changes.
+
+        A later figure for the same criterion would stand, so trimming a raise by one point would
+        hide it. The reviewers' later changes are therefore left out too. After a change by anybody
+        else, or a later figure for a group above, the points that are left are taken back instead.
+        """
+        first = {change.criterion: change.event.order for change in reversed(changes)}
+        positions = {change.position for change in changes}
+        later = [
+            change
+            for change in unit.changes
+            if change.event.order > first.get(change.criterion, change.event.order)
+            if not (change.position in positions or moves_by_amount(change.event.facts))
+        ]
+        without = positions | {change.position for change in later}
+        if all(change.judged for change in later) and not (
+            unit.card.groups and _is_restated(unit, first, without)
+        ):
+            return self.of(unit, without=without)
+        return self.of(
+            unit, deducted=unit.net_of(changes), lead=phrase("Nếu bỏ số điểm còn lại của việc này")
+        )
+
+    def of_points(
+        self, unit: UnitRecord, gained: Decimal, lines: Sequence[str] = (), lead: str = WITHOUT_THIS
+    ) -> Stake:
+        """Return what points decide that a unit has gained, or lost if they are negative.
+
+        They are taken from the first criterion that has room for them: one of `lines`, a penalty,
+        or any other. If none has, nothing is claimed.
+        """
+        leaves = unit.card.leaves
+        penalties = (code for code, leaf in leaves.items() if leaf.type == "penalty")
+        known = (code for code in (*lines, *penalties, *leaves) if unit.card.has(code))
+        spans = ((code, unit.points(code), *unit.card.span_of(code)) for code in known)
+        fitting = (
+            c for c, now, low, high in spans if now is not None and low <= now - gained <= high
+        )
+        return next(
+            (self.of(unit, deducted={code: gained}, lead=lead) for code in fitting), NO_STAKE
+        )
+
+    def of(
+        self,
+        unit: UnitRecord,
+        *,
+        without: Iterable[int] = (),
+        deducted: Mapping[str, Decimal] | None = None,
+        lead: str = WITHOUT_THIS,
+    ) -> Stake:
+        """Return the stake of leaving out events, and of deducting points from the unit's criteria.
+
+        `lead` is the condition under which the table holds. If that cannot be computed truly, the
+        stake says why, and an estimate only decides where its signal stands on the list.
+        """
+        code, left_out = unit.code, tuple(sorted(without))
+        if unit.left:
+            return Stake("NONE", phrase("Đơn vị đã rời cụm, khối"))
+        amounts = tuple(
+            (code, line, -points) for line, points in (deducted or {}).items() if points
+        )
+        try:
+            effect = self._events.effect(self._result, left_out, amounts, exact=True)
+        except Refused as cause:
+            effect = self._events.effect(self._result, left_out, amounts)
+            estimate = self._stake(unit, effect, left_out, amounts, lead)
+            return Stake(estimate.level, joined(": ", (lead, cause.says)), rank=estimate.rank)
+        return self._stake(unit, effect, left_out, amounts, lead)
+
+    def _stake(
+        self,
+        unit: UnitRecord,
+        effect: ClusterEffect,
+        left_out: tuple[int, ...],
+        amounts: Amounts,
+        lead: str,
+    ) -> Stake:
+        code = unit.code
+        if code not in effect.after.units or not (card := effect.after.units[code].card).leaves:
+            return NO_STAKE
+        total = card.summing.total(present_points(card))
+        low, high = sorted((total, unit.total))
+        thresholds = self.thresholds(unit)
+        mark = max((least for least in thresholds if low < least <= high), default=None)
+        figures: tuple[SignalFigure, ...] = ()
+        if mark is not None:
+            figures = (SignalFigure(name=f"Mốc {thresholds[mark]}", value=mark, part="MARK"),)
+        has, would = (allotment(side.placing, code) for side in (effect.before, effect.after))
+        if (has.total, would.total) != (unit.total, total):
+            # These points do not count for the ranking yet, so only a threshold can be at stake.
+            if mark is None:
+                return Stake(without=total)
+            says = phrase(
+                "Đạt mốc {mark} điểm của {awards}"
+                if total < mark
+                else "Không còn đạt mốc {mark} điểm của {awards}",
+                mark=whole_points(mark),
+                awards=thresholds[mark],
+            )
+            return Stake("AWARD", says, total, mark, figures)
+
+        figures = (
+            SignalFigure(name=_TOTAL_WITHOUT, value=total, part="BEFORE", unit=code),
+            SignalFigure(name=_TOTAL_WITH, value=unit.total, part="AFTER", unit=code),
+            *figures,
+        )  # fmt: skip
+        deductions = (SignalDeduction(unit=u, criterion=c, points=-p) for u, c, p in amounts)
+        scenario = SignalScenario(without=left_out, decisions=tuple(deductions))
+        losers = frozenset(shift.unit for shift in effect.shifts if shift.loses)
+        stake = Stake("AWARD", "", total, mark, figures, scenario, losers=losers)
+        moved = {rung for shift in effect.shifts for rung in shift.at_stake}
+        if not moved and mark is None:
+            if has.rank == would.rank:
+                return stake._replace(level="NONE", says=phrase("Không đổi mốc điểm hay thứ hạng"))
+            stake = stake._replace(level="PLACE")
+        pairs = state_pairs(effect.before, effect.after, [code])
+        table = effect_table(pairs, self._rules, effect.after.rules)
+        return stake._replace(
+            says=joined(": ", (lead, joined(". ", table.lines(self._names)))),
+            rank=min((rank_of(self._rules, rung) for rung in moved), default=NO_AWARD),
+            supposes=lead,
+            table=table,
+        )
+
+    def _least(self, rung: Rung, unit: UnitRecord) -> Decimal:
+        """Return the lowest total on a unit's scale that reaches a rung; 0 without a threshold."""
+        scale, total = unit.card.scale.total, self._rules.scale.total
+        least = rung.threshold or NO_POINTS
+        if total != "CRITERIA":
+            least = least * scale / total
+        least = max(least, (rung.threshold_percent or 0) * scale / 100)
+        return least.quantize(NO_POINTS, ROUND_CEILING)
+
+    def _name(self, rung: Rung) -> str:
+        return award_name(self._rules, rung.code) if isinstance(rung, AwardRule) else rung.name
+
+
+def _is_restated(
+    unit: UnitRecord, first: Mapping[str, tuple[int, int]], without: Container[int]
+) -> bool:
+    """Tell whether a figure that remains was stated over some lines after their `first` changes."""
+    return any(
+        row.criterion in {line, *above(unit.card.groups, line)} and row.event.order > order
+        for row in unit.postings
+        if row.criterion in unit.card.groups and row.amount and row.kind == "CHANGE"
+        if row.event.position not in without and not moves_by_amount(row.event.facts)
+        for line, order in first.items()
+    )
+
+
+def _rungs(rules: Regulation) -> list[Rung]:
+    """Return the ladder of awards from the top, then the titles beside it, then the grades."""
+    return [*sorted(rules.awards, key=lambda award: award.beside), *rules.grades]
+
+
+def rank_of(rules: Regulation, code: str | None) -> int:
+    """Return where an award or a grade comes on the inspectors' list, from 0."""
+    return next((n for n, rung in enumerate(_rungs(rules)) if rung.code == code), NO_AWARD)
+
+
+def _undeferred(facts: Facts) -> Facts:
+    """Return facts without inspections and matters, which only put an award off."""
+    return facts._replace(inspections=(), matters=())
+
+
+def totals_around(unit: str, before: Decimal, after: Decimal) -> tuple[SignalFigure, ...]:
+    """Return the figures of the totals that a unit had before and after something."""
+    return (
+        SignalFigure(name="Tổng điểm trước việc này", value=before, part="BEFORE", unit=unit),
+        SignalFigure(name="Tổng điểm sau việc này", value=after, part="AFTER", unit=unit),
+    )
+
+
+def from_to(before: Decimal, after: Decimal) -> str:
+    """Return how a total moved.
+
+    >>> from_to(Decimal("940.50"), Decimal("939.50"))
+    'từ 940,50 xuống 939,50'
+    """
+    return phrase(
+        "từ {before} lên {after}" if after > before else "từ {before} xuống {after}",
+        before=before,
+        after=after,
+    )
+
+
+def gain_or_loss(points: Decimal) -> str:
+    """Return how many points a unit gained or lost, to follow its name."""
+    return phrase(
+        "được cộng {points} điểm" if points > 0 else "bị giảm {points} điểm", points=abs(points)
+    )

@@ -1,0 +1,212 @@
+"""UNEVEN: a reprimand that cost a unit more or less than such a paper usually costs.
+
+The usual price is the regulation's tariff. Without one it is what more than half of at least three
+first deductions cost, in the cluster or else in the season. Failing that, a reprimand that cost
+nothing is compared with the cluster's commonest deduction, even if there is only one.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from decimal import Decimal
+from typing import Literal, NamedTuple
+
+from ledger.aggregates.reprimand import ReprimandKind
+from ledger.aggregates.scorecard import LOCKED
+from ledger.english import english
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import PaperCost, UnitPaper, UnitRecord
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
+from ledger.kernel.bilingual import both
+from ledger.kernel.code_names import names_of
+from ledger.rulebook.tariffs import for_reprimand
+
+UNEVEN = SignalKind(
+    "UNEVEN",
+    phrase("Phê bình, nhắc nhở trừ điểm không đều"),
+    phrase("Lỗi nặng hơn hoặc nhẹ hơn các trường hợp khác; đơn vị đã tự trừ mà không dẫn văn bản."),
+    rests_on="FACT",
+)
+_FEWEST = 3
+_STRONG_FROM = 5
+
+Prices = tuple[tuple[str, Decimal], ...]
+"""Kinds of reprimands, each with its usual price."""
+PriceBasis = Literal["TARIFF", "CLUSTER", "SEASON", "OTHER"]
+_USUALLY: dict[PriceBasis, str] = {
+    "TARIFF": phrase("mức trừ theo quy định là"),
+    "CLUSTER": phrase("trong cụm, khối, văn bản cùng loại thường trừ"),
+    "SEASON": phrase("trong năm, văn bản cùng loại thường trừ"),
+    "OTHER": phrase("một văn bản khác trong cụm, khối đã trừ"),
+}
+
+
+class PricedPaper(NamedTuple):
+    """A reprimand of one unit, with what it cost and what is usual; neither is negative.
+
+    `first` is its first deduction. If that was for several papers, `cost` is this paper's share of
+    it. `excused` says in Vietnamese why a difference is no signal.
+    """
+
+    unit: UnitRecord
+    paper: UnitPaper
+    first: PaperCost | None
+    cost: Decimal
+    usual: Decimal | None
+    basis: PriceBasis | None
+    excused: str
+
+    @property
+    def is_uneven(self) -> bool:
+        """Whether it raises the signal."""
+        return self.usual not in {None, self.cost} and not self.excused
+
+
+def usual_prices(units: Iterable[UnitRecord]) -> Prices:
+    """Return what most of these units' reprimands of each kind cost, where they agree enough."""
+    paid = Counter((kind, first.points) for kind, first in _paid_alone(units))
+    papers = Counter(kind for kind, _ in paid.elements())
+    return tuple(key for key, n in sorted(paid.items()) if _FEWEST <= papers[key[0]] < 2 * n)
+
+
+def priced_papers(record: ClusterRecord, of_season: Prices = ()) -> tuple[PricedPaper, ...]:  # noqa: C901
+    """Return each reprimand that stands, once for each unit that it names, by unit."""
+    charged_to: dict[str, set[str]] = defaultdict(set)
+    paid = Counter[tuple[str, Decimal]]()
+    for kind, deduction in _paid_alone(record.units.values()):
+        paid[kind, deduction.points] += deduction.is_exact
+        charged_to[kind].update(deduction.criteria)
+    paid = +paid
+    of_cluster = dict(usual_prices(record.units.values()))
+
+    def usual(paper: UnitPaper) -> tuple[Decimal | None, PriceBasis | None]:
+        if tariff := for_reprimand(record.rules, paper.kind):
+            return abs(tariff.points), "TARIFF"
+        if price := of_cluster.get(paper.kind):
+            return price, "CLUSTER"
+        price = dict(of_season).get(paper.kind)
+        if price or paper.deductions or not paid:
+            return price, "SEASON" if price else None
+        _, price = max(sorted(paid), key=lambda key: (key[0] == paper.kind, paid[key]))
+        return price, "OTHER"
+
+    rows = []
+    for unit in record.units.values():
+        for first, papers in _by_deduction(unit):
+            prices = [usual(paper) for paper in papers]
+            mixed = len({price is None for price, _ in prices}) > 1
+            costs = _shares(first.points if first else NO_POINTS, [price for price, _ in prices])
+            for paper, cost, (price, basis) in zip(papers, costs, prices, strict=True):
+                lines = first.criteria if first else (*charged_to[paper.kind],)
+                no_room = price is not None and cost < price and _at_limit(record, unit, lines)
+                excused = _excuse(record, unit, first, no_room=no_room, mixed=mixed)
+                excused = "Hội đồng trả lại điểm" if paper.is_returned else excused
+                if first and not (first.is_exact or papers[1:] or excused) and cost > (price or 0):
+                    excused = "không rõ số điểm trừ theo văn bản"
+                if unit.card.groups and not (first or excused):
+                    excused = _unitemised_excuse(unit, price)
+                rows.append(PricedPaper(unit, paper, first, cost, price, basis, excused))
+    return tuple(rows)
+
+
+def uneven(record: ClusterRecord, of_season: Prices = ()) -> Iterator[SignalView]:
+    """Yield one signal for each such paper and unit; strong if the difference decides an award."""
+    rows = [row for row in priced_papers(record, of_season) if row.is_uneven]
+    for unit, paper, first, cost, usual, basis, _ in rows:
+        if usual is None or basis is None:
+            continue
+        gained = usual - cost
+        lead = phrase("Nếu trừ {points} điểm", points=usual)
+        spared = [row.usual or NO_POINTS for row in rows if row.unit is unit and not row.first]
+        if not first and spared[1:]:  # Each alone may be too small to decide anything.
+            gained = sum(spared, NO_POINTS)
+            lead = phrase(
+                "Nếu trừ {points} điểm cho cả {count} văn bản chưa trừ",
+                points=gained,
+                count=len(spared),
+            )
+        stake = record.stakes.of_points(unit, gained, first.criteria if first else (), lead)
+        taken = phrase(
+            "và đã bị trừ {points} điểm" if first else "nhưng chưa bị trừ điểm", points=cost
+        )
+        kind = names_of(ReprimandKind)[paper.kind]
+        yield UNEVEN.seen(
+            phrase(
+                "{unit} bị {kind} tại «{document}» {taken}; {usually} {usual} điểm.",
+                unit=unit.name,
+                kind=both(kind, english(kind).lower()),
+                document=paper.document.printed,
+                taken=taken,
+                usually=_USUALLY[basis],
+                usual=usual,
+            ),
+            cluster=unit.cluster,
+            units=[unit.code],
+            about=[unit.code, paper.batch, paper.code],
+            positions=[paper.forwarded, *([first.position] if first else ())],
+            strong=stake.is_award and abs(gained) >= unit.scaled(_STRONG_FROM),
+            points=usual - cost,
+            stake=stake,
+            figures=[
+                SignalFigure(name="Điểm đã trừ", value=cost, part="OWN", unit=unit.code),
+                SignalFigure(name="Mức trừ thông thường", value=usual, part="PEER"),
+                *unit.figures(c for c in unit.changes if first and c.position == first.position),
+            ],
+        )
+
+
+def _by_deduction(unit: UnitRecord) -> Iterator[tuple[PaperCost | None, list[UnitPaper]]]:
+    """Yield each first deduction with the papers that it is for; one without any stands alone."""
+    together: dict[PaperCost, list[UnitPaper]] = defaultdict(list)
+    for paper in unit.papers:
+        if paper.deductions:
+            together[paper.deductions[0]].append(paper)
+        else:
+            yield None, [paper]
+    yield from together.items()
+
+
+def _paid_alone(units: Iterable[UnitRecord]) -> Iterator[tuple[str, PaperCost]]:
+    """Yield the first deductions that are for one paper only, each with that paper's kind."""
+    deductions = (one for unit in units if unit.papers for one in _by_deduction(unit))
+    return ((papers[0].kind, first) for first, papers in deductions if first and len(papers) == 1)
+
+
+def _shares(points: Decimal, prices: Sequence[Decimal | None]) -> Iterator[Decimal]:
+    """Yield what one deduction cost each of its papers: the usual price, and the last the rest."""
+    for price in prices[:-1]:
+        share = min(price or NO_POINTS, points)
+        points -= share
+        yield share
+    yield points
+
+
+def _at_limit(record: ClusterRecord, unit: UnitRecord, lines: Sequence[str]) -> bool:
+    """Tell whether these lines, or else the card's penalty lines, can lose no more."""
+    leaves, limit = unit.card.leaves, record.rules.scale.penalty_highest
+    penalties = [code for code, leaf in leaves.items() if leaf.type == "penalty"]
+    if limit is not None and -sum(unit.lines.get(code, NO_POINTS) for code in penalties) >= limit:
+        return True
+    lines = [code for code in lines if unit.card.has(code)] or penalties
+    return bool(lines) and all(unit.points(code) == unit.card.span_of(code)[0] for code in lines)
+
+
+def _unitemised_excuse(unit: UnitRecord, price: Decimal | None) -> str:
+    """Return an excuse if a figure for a group or the total can contain the missing deduction."""
+    penalties = [code for code, leaf in unit.card.leaves.items() if leaf.type == "penalty"]
+    is_possible = price and unit.unitemised_cut(penalties or unit.card.leaves) >= price
+    return "có thể đã trừ trong điểm chưa chia theo tiêu chí" if is_possible else ""
+
+
+def _excuse(
+    record: ClusterRecord, unit: UnitRecord, first: PaperCost | None, *, no_room: bool, mixed: bool
+) -> str:
+    """Return why a price is not compared; `mixed`: it was paid with a paper that has no price."""
+    if first and first.by == "UNIT":
+        return "đơn vị tự trừ"
+    holds_award = record.result.units[unit.code].entrant.facts.holds
+    if not holds_award and LOCKED.isdisjoint({unit.card.stage, unit.card.closed_from}):
+        return "phiếu chưa thống nhất điểm"
+    if mixed:
+        return "trừ chung với văn bản khác"
+    return "đã trừ hết mức" if no_room else ""

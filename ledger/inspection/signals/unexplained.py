@@ -1,0 +1,82 @@
+"""UNEXPLAINED: changes with neither a reason nor a document."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ledger.english.phrases import phrase
+from ledger.inspection.signals.record import ClusterRecord
+from ledger.inspection.signals.stake import from_to
+from ledger.inspection.signals.view import SignalKind, SignalView
+from ledger.kernel.bilingual import both
+from ledger.questions.awarding.bilingual_figures import signed_change
+from ledger.rulebook.total_line import TOTAL_LINE
+
+UNEXPLAINED = SignalKind(
+    "UNEXPLAINED",
+    phrase("Thay đổi điểm không ghi lý do"),
+    phrase("Lý do có trong biên bản giấy, chưa ghi vào sổ."),
+    rests_on="ABSENCE",
+)
+LEAST = 5
+
+
+def unexplained(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield one signal for each unit with such changes; strong if enough points decide an award.
+
+    Where most units have them and no change has a reason, the cluster does not enter reasons.
+    """
+    found, units = [*_of_units(record)], record.units.values()
+    is_common = 2 * len(found) > max(len(units), 2)
+    if is_common and not any(change.explained for unit in units for change in unit.changes):
+        found = [
+            replace(s, strength="WEAK", routine=True, unrecorded="lý do đổi điểm") for s in found
+        ]
+    yield from found
+
+
+def _of_units(record: ClusterRecord) -> Iterator[SignalView]:
+    for unit in record.units.values():
+        changes, points = unit.lasting([change for change in unit.changes if not change.explained])
+        if not changes:
+            continue
+        stake = record.stakes.of_changes(unit, changes)
+        criteria = {change.criterion for change in changes}
+        what = phrase(
+            "{count} tiêu chí của {unit} được chấm khác tự chấm, cộng lại {points}",
+            count=len(criteria),
+            unit=unit.name,
+            points=signed_change(points),
+        )
+        if len(criteria) == 1:
+            code = changes[0].criterion
+            line = (
+                both("Tổng điểm", "The total")
+                if code == TOTAL_LINE
+                else both(f"Tiêu chí {code}", f"Criterion {code}")
+            )
+            what = phrase(
+                "{line} của {unit} được chấm cao hơn tự chấm {points}"
+                if points > 0
+                else "{line} của {unit} được chấm thấp hơn tự chấm {points}",
+                line=line,
+                unit=unit.name,
+                points=abs(points),
+            )
+        crossing = ""
+        before, after = unit.around(changes)
+        if stake.mark is not None and after - before == points:
+            crossing = phrase(", tổng {moved}", moved=from_to(before, after))
+        yield UNEXPLAINED.seen(
+            phrase(
+                "{what} điểm{crossing}; sổ không ghi lý do hay văn bản.",
+                what=what,
+                crossing=crossing,
+            ),
+            cluster=unit.cluster,
+            units=[unit.code],
+            positions=(change.position for change in changes),
+            strong=stake.is_award and abs(points) >= unit.scaled(LEAST),
+            points=points,
+            stake=stake,
+            figures=unit.figures(changes),
+        )

@@ -1,0 +1,91 @@
+"""Find all damage that a read would refuse, for commands that must report or mend all of it."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from psycopg import Connection
+
+from ledger.journal.checking.checked_reads import BATCH_EVENTS, CheckedReads, Damaged
+from ledger.journal.event_rows import WHOLE, WITH_ENTRIES, stream_ids
+from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.chosen_language import marked, message_of
+
+_CHANGED_FILES = "select sha256, body from ledger.files where sha256 <> encode(sha256(body), 'hex')"
+_FOLDED_STREAMS = "select distinct stream from reading.event"
+_LISTED = 10
+
+
+def damaged_events(
+    checked: CheckedReads, connection: Connection[Any], streams: Sequence[str] | None = None
+) -> list[Damaged]:
+    """Return the damaged ones of `streams` (None: of all), and all missing events.
+
+    The connection is in a transaction.
+    """
+    damages: list[Damaged] = []
+    where, params = ("", ()) if streams is None else ("where originator_id = any(%s)", (streams,))
+    with connection.cursor(name="scan", binary=True) as cursor:
+        cursor.itersize = BATCH_EVENTS
+        cursor.execute(f"{WITH_ENTRIES} {where} order by originator_id, originator_version", params)
+        for _ in checked.histories(connection, cursor, damages.append):
+            pass
+    return damages + deleted_events(checked, connection)
+
+
+def deleted_events(checked: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
+    """Return the streams that are known to have lost all events, and the missing positions."""
+    damages: list[Damaged] = []
+    gaps: list[Damaged] = []
+    checked.expect_no_gaps(connection, on_damage=gaps.append)
+    for stream in _deleted_streams(checked, connection) if gaps else ():
+        try:
+            checked.refuse_deleted(stream)
+        except Damaged as damage:
+            damages.append(damage)
+    return damages + gaps
+
+
+def all_damage(checked: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
+    """Return the same, and the damaged erasable texts and files; each subject comes once."""
+    damages = damaged_events(checked, connection)
+    streams = [damage.subject for damage in damages]
+    with connection.cursor(name="scan", binary=True) as cursor:
+        cursor.execute(WHOLE + "where originator_id <> all(%s)", (streams,))
+        while rows := cursor.fetchmany(BATCH_EVENTS):
+            if _damage_in_texts(checked, connection, rows):
+                for row in rows:
+                    damages += _damage_in_texts(checked, connection, [row])
+    for address, content in connection.execute(_CHANGED_FILES, binary=True).fetchall():
+        try:
+            checked.expect_file(address, content)
+        except Damaged as damage:
+            damages.append(damage)
+    return [*{damage.subject: damage for damage in damages}.values()]
+
+
+def in_one_message(damages: list[Damaged]) -> str:
+    """Return the first damages and the number of the others."""
+    says, more = [marked(message_of(d)) for d in damages[:_LISTED]], len(damages) - _LISTED
+    says += [both(f"và {more} chỗ nữa", f"And {more} more.")] if more > 0 else []
+    return both("; ".join(says), " ".join(map(prefer_english, says)))
+
+
+def _deleted_streams(checked: CheckedReads, connection: Connection[Any]) -> list[str]:
+    """Return the streams without events of which a trace is left: a key, or a read-model row."""
+    traces = {*checked.verdicts.read().deleted_streams}
+    traces.update(
+        stream for (stream,) in connection.execute("select stream from ledger.stream_keys")
+    )
+    if connection.execute("select where to_regclass('reading.event') is not null").rowcount:
+        traces.update(stream for (stream,) in connection.execute(_FOLDED_STREAMS))
+    return sorted(traces.difference(stream_ids(connection, "", None)))
+
+
+def _damage_in_texts(
+    checked: CheckedReads, connection: Connection[Any], rows: list[Any]
+) -> list[Damaged]:
+    try:
+        checked.events_with_texts(connection, rows)
+    except Damaged as damage:
+        return [damage]
+    return []

@@ -1,0 +1,69 @@
+"""Notice deleted events, which a ranking or a verdict would silently go without (ADR 21).
+
+A stream that was deleted whole looks like one that never began; only the gap in the positions shows
+it. Finding gaps means counting all events, which is too slow for each request. So they are counted
+once, and again when PostgreSQL's statistics show that rows were deleted. A superuser can keep a
+deletion out of the statistics, so whatever is stored or signed asks for a new count.
+"""
+
+from ledger.journal.checking.checked_reads import Damaged
+from ledger.journal.checking.damage_scan import deleted_events
+from ledger.journal.recorder import LedgerRecorder
+
+DELETION_MARK = (
+    "pg_stat_get_tuples_deleted('ledger.events'::regclass)"
+    " || ' ' || pg_relation_filenode('ledger.events')"
+)
+"""An SQL expression that changes when events are deleted, or their table is replaced."""
+
+
+class Deletions:
+    """What one process knows of the events that one ledger lacks."""
+
+    def __init__(self, recorder: LedgerRecorder) -> None:
+        """Begin without a count."""
+        self._recorder = recorder
+        self._mark: str | None = None
+        self._purpose: object = None
+        self._counted: tuple[object, list[Damaged]] | None = None
+        """The `_state` of the last count, and the damage that it found."""
+
+    def observe(self, mark: str) -> None:
+        """Take the value of `DELETION_MARK`; if it has changed, note any gaps in the verdict."""
+        has_changed = self._mark not in {None, mark}
+        self._mark = mark
+        if has_changed:
+            self._count()
+
+    def read_mark(self) -> None:
+        """Observe the mark, for a caller that has no statement of its own to read it with."""
+        with self._recorder.reading(()) as connection:
+            [(mark,)] = connection.execute(f"select {DELETION_MARK}", prepare=True)
+        self.observe(mark)
+
+    def expect_none(self, recount_for: object = None) -> None:
+        """Raise Damaged if an event is missing whose loss was not accepted.
+
+        `recount_for` is the command or document that needs a new count; one serves all its parts.
+        """
+        state, damages = self._counted or (None, [])
+        is_new_purpose = recount_for is not None and recount_for is not self._purpose
+        if is_new_purpose or state != self._state():
+            damages, self._purpose = self._count(), recount_for
+        if damages:
+            first = damages[0]
+            self._recorder.checked.refuse(first.args[0], first.subject, first.position)
+
+    def _state(self) -> object:
+        recorder = self._recorder
+        return self._mark, recorder.history(), recorder.checked.verdicts.read().length
+
+    def _count(self) -> list[Damaged]:
+        checked, state = self._recorder.checked, self._state()
+        with self._recorder.reading(()) as connection:
+            deleted = deleted_events(checked, connection)
+        damages = [
+            damage for damage in deleted if damage.subject not in checked.verdicts.last.losses
+        ]
+        self._counted = state, damages
+        return damages

@@ -1,0 +1,1 @@
+"""Letters to people: their queue, their delivery, and reminders."""

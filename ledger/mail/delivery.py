@@ -1,0 +1,375 @@
+"""Delivery (gửi thư): hand the letters of the queue to the office's mail server, or to a file."""
+
+import smtplib
+import ssl
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, suppress
+from datetime import datetime
+from email.headerregistry import Address
+from email.message import EmailMessage
+from email.policy import SMTP, SMTPUTF8
+from email.utils import parseaddr
+from ipaddress import ip_address
+from pathlib import Path
+from typing import NamedTuple, Protocol, Self
+from urllib.parse import quote, urlsplit
+
+from ledger.accounts import local_accounts
+from ledger.accounts.mail_addresses import is_mail_address
+from ledger.kernel import durable
+from ledger.kernel.system_errors import in_words, why
+from ledger.kernel.values import VIETNAM
+from ledger.ledger import DATABASE_AWAY, Ledger
+from ledger.mail import letters
+from ledger.mail.letters import QueuedLetter
+from ledger.mail.mail_replies import Refusing, quoted, refusing
+from ledger.mail.reminders import queue_due
+from ledger.questions.organising.directory import people
+from ledger.settings import Settings
+
+EVERY_SECONDS = 60.0
+"""How often it is looked whether letters are due."""
+ANSWER_SECONDS, LAST_ANSWER_SECONDS = 300.0, 600.0
+"""How long the mail server may take for a reply, and for the one that follows a letter's text
+(RFC 5321, 4.5.3.2)."""
+STOP_SECONDS = 20.0
+"""How long a service that is stopping waits for the letter that is being sent."""
+
+NO_SERVER = "chưa gửi được qua máy chủ thư của cơ quan"
+REFUSED = "máy chủ thư không nhận thư cho địa chỉ này"
+NO_ADDRESS = "địa chỉ thư không dùng được"
+NOT_WRITTEN = "chương trình gặp lỗi khi viết thư này"
+_DONE, _FORWARDED, _CLOSING, _REFUSALS = 250, 251, 421, range(400, 600)
+"""Replies of a mail server (RFC 5321, 4.2)."""
+_ON_THE_WIRE = SMTP.clone(refold_source="none")
+_IN_A_FILE = SMTPUTF8.clone(refold_source="none", linesep="\n")
+"""Folding would turn a long `List-Unsubscribe` into encoded words, which no mail program reads."""
+_PORTS = {"smtp": 587, "smtps": 465, "plain": 25}
+_BY_DEFAULT = "Sổ cái thi đua <thidua@thidua.invalid>"
+
+
+class MailUnusable(ValueError):  # noqa: N818 — an answer to the operator, not a fault
+    """The settings for letters do not fit together; the text says why, in Vietnamese."""
+
+
+class MailConnection(Protocol):
+    """An open connection to what takes letters."""
+
+    def begin(self, to: str) -> None:
+        """Name the recipient of the next letter. SMTPResponseException: they are refused."""
+
+    def hand_over(self, message: EmailMessage) -> None:
+        """Hand over the letter itself. SMTPResponseException: it was refused, and not kept."""
+
+
+class MailServer(NamedTuple):
+    """A mail server, as the settings name it; `scheme` says how the connection is protected."""
+
+    scheme: str
+    host: str
+    port: int
+    user: str | None
+    password: str | None
+    sender: str
+
+    @contextmanager
+    def opened(self) -> Iterator[MailConnection]:
+        """Connect and sign in. OSError, which smtplib's errors are: it was not possible."""
+        own = self.sender.rpartition("@")[2]
+        context = None if self.scheme == "plain" else ssl.create_default_context()
+        if self.scheme == "smtps":
+            smtp: smtplib.SMTP = smtplib.SMTP_SSL(
+                self.host, self.port, own, timeout=ANSWER_SECONDS, context=context
+            )
+        else:
+            smtp = smtplib.SMTP(self.host, self.port, own, timeout=ANSWER_SECONDS)
+        try:
+            if self.scheme == "smtp":
+                smtp.starttls(context=context)
+            smtp.ehlo_or_helo_if_needed()  # here, so that its refusal is laid to no letter
+            if self.user:
+                smtp.login(self.user, self.password or "")
+            yield _SmtpLine(smtp, self.sender)
+            with suppress(OSError):
+                smtp.quit()
+        finally:
+            smtp.close()
+
+
+class _SmtpLine:
+    def __init__(self, smtp: smtplib.SMTP, sender: str) -> None:
+        self._smtp, self._sender = smtp, sender
+
+    def begin(self, to: str) -> None:
+        code, says = self._smtp.rset()
+        if code != _CLOSING:
+            code, says = self._smtp.mail(self._sender)
+        if code != _DONE:
+            raise smtplib.SMTPSenderRefused(code, says, self._sender)
+        code, says = self._smtp.rcpt(to)
+        if code not in {_DONE, _FORWARDED}:
+            raise smtplib.SMTPResponseException(code, says)
+
+    def hand_over(self, message: EmailMessage) -> None:
+        self._wait(LAST_ANSWER_SECONDS)
+        try:
+            code, says = self._smtp.data(message.as_bytes(policy=_ON_THE_WIRE))
+        finally:
+            self._wait(ANSWER_SECONDS)
+        if code in _REFUSALS:
+            raise smtplib.SMTPDataError(code, says)
+        if code != _DONE:  # no refusal, so the letter may have been taken
+            raise smtplib.SMTPServerDisconnected("câu trả lời không đọc được")
+
+    def _wait(self, seconds: float) -> None:
+        if self._smtp.sock:
+            self._smtp.sock.settimeout(seconds)
+
+
+class MailFile(NamedTuple):
+    """A file that takes letters in the place of a mail server."""
+
+    path: Path
+
+    @contextmanager
+    def opened(self) -> Iterator[MailConnection]:
+        """Return what writes to the file."""
+        yield self
+
+    def begin(self, to: str) -> None:
+        """Take any recipient."""
+
+    def hand_over(self, message: EmailMessage) -> None:
+        """Append the letter as people read it; a new file is its owner's alone, for invitations."""
+        self.path.touch(0o600)
+        durable.append_lines(self.path, message.as_bytes(policy=_IN_A_FILE) + b"\n\n")
+
+
+class Mail(NamedTuple):
+    """What letters need: where they go, who sends them, and the public address for their links."""
+
+    way: MailServer | MailFile
+    sender: str
+    email: str
+    address: str
+
+    @classmethod
+    def by(cls, settings: Settings) -> Self | None:
+        """Return what the settings say; None: no letters. MailUnusable: they are wrong."""
+        sender, email = parseaddr(settings.mail_from or _BY_DEFAULT)
+        if not is_mail_address(email) or len(sender.splitlines()) > 1:
+            raise MailUnusable(
+                "THIDUA_MAIL_FROM cần đúng một địa chỉ thư, như «Văn phòng <thidua@don-vi.vn>»"
+            )
+        of = sender or "Sổ cái thi đua", email, settings.address
+        if settings.mail_file:
+            return cls(MailFile(settings.mail_file), *of)
+        if settings.smtp is None:
+            return None
+        if settings.mail_from is None:
+            raise MailUnusable("có THIDUA_SMTP thì cần cả THIDUA_MAIL_FROM, địa chỉ của người gửi")
+        return cls(_server(settings, email), *of)
+
+    def addresses(self, ledger: Ledger) -> dict[str, str]:
+        """Return the address of everybody who can get letters; a file takes them for anybody."""
+        known = local_accounts.emails(ledger)
+        if isinstance(self.way, MailFile):
+            return {one.person: f"{one.person}@thidua.invalid" for one in people(ledger)} | known
+        return known
+
+    def message(self, letter: QueuedLetter, to: str) -> EmailMessage:
+        """Return a letter as it is sent. ValueError, and others: the address cannot be written."""
+        message = EmailMessage()
+        message["From"] = Address(self.sender, addr_spec=self.email)
+        message["To"] = Address(addr_spec=to)
+        message["Subject"] = letter.subject
+        message["Date"] = letter.queued.astimezone(VIETNAM)
+        domain = self.email.rpartition("@")[2]
+        message["Message-ID"] = f"<{letter.id}.{letter.queued.timestamp():.6f}@{domain}>"
+        message["Auto-Submitted"] = "auto-generated"  # so that no absence notice answers (RFC 3834)
+        if letter.secret:
+            stop = quote(f"{self.address}{letters.STOP_PATH}/{letter.secret}", safe=":/[]")
+            message.set_raw("List-Unsubscribe", f"<{stop}>")
+            if stop.startswith("https:"):  # RFC 8058, 3.1
+                message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
+        to_file = isinstance(self.way, MailFile)
+        message.set_content(letter.body, cte="8bit" if to_file else "quoted-printable")
+        return message
+
+
+def _server(settings: Settings, sender: str) -> MailServer:
+    try:
+        at = urlsplit(settings.smtp or "")
+        host, port = at.hostname or "", at.port or _PORTS[at.scheme]
+        host.encode("idna")  # as connecting does, where its error would be no OSError
+    except (KeyError, ValueError):
+        host = ""
+    if not host or at.username or at.path.strip("/") or at.query:
+        raise MailUnusable(
+            "THIDUA_SMTP cần dạng smtp://máy-chủ:587 hoặc smtps://máy-chủ:465; tên và mật khẩu đặt "
+            "ở THIDUA_SMTP_USER, THIDUA_SMTP_PASSWORD"
+        )
+    if at.scheme == "plain" and not _is_here(host):
+        raise MailUnusable(
+            "THIDUA_SMTP dạng plain:// không mã hóa, nên chỉ dùng cho máy chủ thư trên chính máy "
+            "này, như plain://127.0.0.1:25"
+        )
+    user, password = settings.smtp_user, settings.smtp_password
+    if not f"{user}{password}".isascii():  # smtplib cannot send them
+        raise MailUnusable("THIDUA_SMTP_USER và THIDUA_SMTP_PASSWORD chỉ được có chữ không dấu")
+    return MailServer(at.scheme, host, port, user, password, sender)
+
+
+def _is_here(host: str) -> bool:
+    with suppress(ValueError):
+        return ip_address(host).is_loopback
+    return host == "localhost"
+
+
+def deliver(ledger: Ledger, mail: Mail, is_leaving: Callable[[], bool] = lambda: False) -> None:
+    """Send the letters that are due. What is wrong with one of them keeps no other waiting.
+
+    OSError: the mail server did not answer as it should, or takes nothing from this sender at
+    present; what it did not get is tried again later. Any other error is a fault of the program at
+    one letter, raised after the others were sent.
+    """
+    waiting = letters.due(ledger)
+    if not waiting:
+        return
+    ledger.journal.wait_replicated()
+    addresses = mail.addresses(ledger)
+    connected, served, broken = False, 0, None
+    try:
+        with mail.way.opened() as line:
+            connected = True
+            for letter in waiting:
+                if is_leaving():
+                    break
+                if to := addresses.get(letter.person):
+                    broken = _send(ledger, mail, line, letter, to) or broken
+                else:
+                    letters.drop(ledger, letter.person)
+                served += 1
+    except OSError as error:
+        ids, fault = [letter.id for letter in waiting[served:]], f"{NO_SERVER}; {cause(error)}"
+        # A server that stops after some letters limits their rate: the next round goes on there.
+        # One that stops at the first letter may stumble over it, so that one makes way for others.
+        if connected and not served:
+            letters.put_off(ledger, ids[:1], fault)
+        letters.hold(ledger, ids, fault, away=not connected)
+        raise
+    if broken:
+        raise broken
+
+
+def _send(
+    ledger: Ledger, mail: Mail, line: MailConnection, letter: QueuedLetter, to: str
+) -> Exception | None:
+    """Send one letter, or note why it was not taken; return the program's fault, if it was one.
+
+    OSError: no further letter can be sent over this connection.
+    """
+    claimed = False
+    try:
+        message = mail.message(letter, to)
+        line.begin(to)
+        if claimed := letters.claim(ledger, letter.id):
+            # From here on the letter may arrive: whatever is interrupted, nobody sends it again.
+            line.hand_over(message)
+            letters.end(ledger, letter.id)
+    except smtplib.SMTPResponseException as reply:
+        if refusing(reply) is not Refusing.SENDER:
+            _refused(ledger, letter, reply, claimed=claimed)
+            return None
+        if claimed:
+            letters.release(ledger, letter.id)
+        raise
+    except OSError:
+        if claimed:
+            letters.end(ledger, letter.id, letters.UNKNOWN)
+        raise
+    except DATABASE_AWAY:
+        raise
+    except Exception as error:  # noqa: BLE001 — the mail library's errors have no common class
+        if not is_mail_address(to):  # stored before addresses were checked
+            letters.end(ledger, letter.id, NO_ADDRESS)
+            return None
+        letters.end(ledger, letter.id, NOT_WRITTEN)
+        return error
+    return None
+
+
+def _refused(
+    ledger: Ledger, letter: QueuedLetter, reply: smtplib.SMTPResponseException, *, claimed: bool
+) -> None:
+    if refusing(reply) is Refusing.LETTER_FOR_GOOD:
+        letters.end(ledger, letter.id, f"{REFUSED}; {quoted(reply)}")
+    else:
+        letters.put_off(ledger, [letter.id], quoted(reply), refused=claimed)
+
+
+def cause(error: OSError) -> str:
+    """Return for the administrator why letters could not be sent."""
+    match error:
+        case smtplib.SMTPAuthenticationError():
+            return f"THIDUA_SMTP_USER và THIDUA_SMTP_PASSWORD không được nhận; {quoted(error)}"
+        case smtplib.SMTPNotSupportedError():
+            return f"máy chủ thư không mã hóa được, hoặc không cho đăng nhập: {error}"
+        case smtplib.SMTPResponseException():
+            return quoted(error)
+        case ssl.SSLCertVerificationError():
+            return f"chứng thư của máy chủ thư không được tin: {error.verify_message}"
+        case _ if error.filename is not None:
+            return in_words(error)
+        case _:
+            return f"không gặp được máy chủ thư: {why(error)}"
+
+
+def post(
+    ledger: Ledger, mail: Mail, failed: Callable[[Exception], None], is_leaving: Callable[[], bool]
+) -> None:
+    """Queue the reminders that are due, and send all letters that are; `failed` gets the errors."""
+
+    def queue() -> None:
+        queue_due(
+            ledger,
+            datetime.now(VIETNAM),
+            lambda: mail.addresses(ledger).keys(),
+            address=mail.address,
+            sender=mail.sender,
+            trial=isinstance(mail.way, MailFile),
+        )
+
+    for step in (queue, lambda: deliver(ledger, mail, is_leaving)):
+        try:
+            step()
+        except DATABASE_AWAY:
+            pass  # the check of the database reports it
+        except Exception as error:  # noqa: BLE001 — other letters are sent all the same
+            failed(error)
+
+
+class Delivering(AbstractContextManager["Delivering"]):
+    """Queues and sends letters in a thread of its own, inside this context."""
+
+    def __init__(self, ledger: Ledger, mail: Mail, failed: Callable[[Exception], None]) -> None:
+        """Take what letters need, and what reports a failure to the administrator."""
+        self._ledger, self._mail, self._failed = ledger, mail, failed
+        self._stop = threading.Event()
+        self._thread = threading.Thread(target=self._run, name="letters", daemon=True)
+
+    def __enter__(self) -> Self:
+        """Start."""
+        self._thread.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        """Stop after the letter that is being sent."""
+        self._stop.set()
+        self._thread.join(STOP_SECONDS)
+
+    def _run(self) -> None:
+        while not self._stop.is_set():
+            post(self._ledger, self._mail, self._failed, self._stop.is_set)
+            self._stop.wait(EVERY_SECONDS)

@@ -1,0 +1,193 @@
+"""Reminders (thư nhắc việc): what people owe, once a week, and what others changed, once a day.
+
+Letters are written from events that are recorded, and name nobody.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from datetime import date, datetime, time, timedelta
+
+from ledger.aggregates.season import Season
+from ledger.inspection.signals.override_list import bodies_concerned
+from ledger.inspection.signals.overriding import override_deed
+from ledger.journal.journal import Cut
+from ledger.kernel.actors import Actor, Role
+from ledger.kernel.values import VIETNAM, counted, viet, viet_day
+from ledger.ledger import Ledger
+from ledger.mail import letters
+from ledger.mail.letters import NewLetter, Round
+from ledger.questions.inspecting.overrides import changes_in
+from ledger.questions.organising.directory import NamesView, names_in_season, names_now, people
+from ledger.questions.organising.present_roles import PresentRole, at_work, seasons_of
+from ledger.questions.scoring.changed_figures import ChangedCard, ChangedFigure, changed_cards
+from ledger.questions.working_year.board import WorkView, boards
+from ledger.rulebook.unitemised import UNITEMISED, line_called
+
+FROM_HOUR = time(7)
+"""From when on letters of a day are written, in Vietnam."""
+AHEAD = timedelta(days=14)
+"""How far ahead a letter reminds of a duty."""
+LATE_DAYS = 60
+"""For so long a letter reminds of a late duty; after that only the board shows it."""
+LINES_MOST = 30
+
+OWED, FIGURES = "OWED", "FIGURES"
+
+_WHY_OWED = "Anh/chị nhận thư này vì đang giữ vai trò nêu trên. Khi còn việc, mỗi tuần có một thư."
+_WHY_FIGURES = (
+    "Anh/chị nhận thư này vì là người của đơn vị nêu trên. Mỗi ngày có nhiều nhất một thư."
+)
+_GREETING = "Kính gửi anh/chị,"
+_ENDING = """\
+Không muốn nhận thư này nữa, anh/chị mở {account} và chọn «Ngừng gửi thư cho tôi».
+
+{sender}
+Thư này do máy gửi, xin đừng trả lời.
+"""
+
+
+def queue_due(
+    ledger: Ledger,
+    now: datetime,
+    readers: Callable[[], Collection[str]],
+    *,
+    address: str,
+    sender: str,
+    trial: bool = False,
+) -> None:
+    """Queue the letters of this week and of this day, unless they are queued already.
+
+    `readers` returns the persons who can get letters, `address` is the service's public one. The
+    first round of a new queue only marks where letters begin, so that nobody is told of the past,
+    and no letter comes again after a restore. A `trial` writes at any hour, of all that is past.
+    """
+    local = now.astimezone(VIETNAM)
+    if local.time() < FROM_HOUR and not trial:
+        return
+    day = local.date()
+    monday = day - timedelta(days=day.weekday())
+    latest = {kind: letters.latest_round(ledger, kind) for kind in (OWED, FIGURES)}
+    begins = {OWED: monday, FIGURES: day}
+    due = [k for k, last in latest.items() if last is None or last.day < begins[k]]
+    if not due:
+        return
+    to = set(readers()) - letters.without_letters(ledger)
+    late = date.min if trial else day - timedelta(days=LATE_DAYS)
+    ending = _ENDING.format(account=f"{address}/account", sender=sender)
+    for kind in due:
+        last, (upto, _) = latest[kind], ledger.journal.head()
+        ledger.journal.wait_replicated()
+        written: Iterable[NewLetter] = ()
+        if last or trial:
+            since = last.upto if last else 0
+            written = (
+                _owed(ledger, day, to, address, ending, late)
+                if kind == OWED
+                else _changed(ledger, day, to, address, ending, since, upto)
+            )
+        letters.queue(ledger, kind, Round(begins[kind], upto), tuple(written))
+
+
+def _owed(
+    ledger: Ledger, day: date, to: Collection[str], address: str, ending: str, late: date
+) -> Iterator[NewLetter]:
+    """Yield a letter to each person whose roles owe something that was due on a day or later."""
+    held = {person: at_work(ledger, person, day).roles for person in sorted(to)}
+    parts: dict[str, list[str]] = defaultdict(list)
+    for season in sorted({s for roles in held.values() for role in roles for s in role.seasons}):
+        working = [
+            (person, role)
+            for person in held
+            for role in at_work(ledger, person, day, season).roles
+            if season in role.seasons
+        ]
+        actors = {(r.body, r.role): Actor(person=p, body=r.body, role=r.role) for p, r in working}
+        found = boards(ledger, season, [*actors.values()], valid_on=day)
+        owed = {
+            role: [work for work in board.own if work.due and late <= work.due <= day + AHEAD]
+            for role, board in zip(actors, found, strict=True)
+        }
+        names = names_in_season(ledger, season, None, None)
+        for person, role in working:
+            if duties := [_duty(one, role, names) for one in owed[role.body, role.role]]:
+                several = len(seasons_of(held[person], role.body, role.role)) > 1
+                parts[person].append(_role(role, duties, address, season if several else None))
+    until = f"Tính đến ngày {viet_day(day)}, anh/chị còn những việc sau."
+    for person in sorted(parts):
+        text = "\n\n".join((_GREETING, until, *parts[person], _WHY_OWED, ending))
+        yield NewLetter(person, "Nhắc việc thi đua trong tuần", text)
+
+
+def _role(role: PresentRole, duties: Sequence[str], address: str, season: str | None) -> str:
+    """Return what a role owes; `season` is named if the role works in several."""
+    year, of_season = (f", năm {season}", f"/seasons/{season}") if season else ("", "")
+    at = f"{address}/desk/{role.body}:{role.role.value}{of_season}/work"
+    return "\n".join((f"{role.viet}{year}:", *_listed(duties), f"Mở trang việc cần làm: {at}"))
+
+
+def _duty(work: WorkView, role: PresentRole, names: NamesView) -> str:
+    other = work.cluster if work.cluster != role.cluster else None
+    where = f", {names.get(other, other)}" if other else ""
+    late = f"quá hạn {counted(work.days)} ngày, " if work.days else ""
+    return f"{work.name}{where}: {late}hạn {viet_day(work.due) if work.due else ''}"
+
+
+def _changed(
+    ledger: Ledger, day: date, to: Collection[str], address: str, ending: str, since: int, upto: int
+) -> Iterator[NewLetter]:
+    """Yield a letter to the people of each body whose figures others changed, or overrode."""
+    cards: dict[str, list[ChangedCard]] = defaultdict(list)
+    for card in changed_cards(ledger, since, upto):
+        cards[card.unit].append(card)
+    overridden = _overridden(ledger, address, since, upto)
+    for one in (one for one in people(ledger) if one.person in to):
+        held = [role for role in one.roles if role.from_day <= day <= (role.to_day or day)]
+        units = {role.body for role in held if role.role is Role.MEMBER}
+        bodies = {role.body for role in held if role.role not in {Role.ADMIN, Role.FEED_CONSUMER}}
+        own = [_card(ledger, card, address) for unit in sorted(units) for card in cards[unit]]
+        if parts := [*own, *filter(None, map(overridden.get, sorted(bodies)))]:
+            text = "\n\n".join((_GREETING, *parts, _WHY_FIGURES, ending))
+            subject = "Điểm thi đua của đơn vị có thay đổi" if own else "Có việc bị ghi đè trong sổ"
+            yield NewLetter(one.person, subject, text)
+
+
+def _overridden(ledger: Ledger, address: str, since: int, upto: int) -> dict[str, str]:
+    """Return by body the paragraph on the overrides between two positions that concern it."""
+    read, names = ledger.reckoning(Cut(upto)), names_now(ledger)
+    seasons = read.states(Season) if since < upto else ()
+    lines: dict[str, dict[object, str]] = defaultdict(dict)
+    for one in (one for season in seasons for one in changes_in(read, season)):
+        is_news = one.event.position > since and not (one.is_plain and one.is_clerical)
+        for body in bodies_concerned(one) if is_news else ():
+            says = override_deed(one)
+            lines[body][one.entry] = f"{names.get(one.by.body, one.by.body)} {says}"
+    return {
+        body: "\n".join((
+            f"Ghi đè liên quan đến {names.get(body, body)}:", *_listed([*own.values()]),
+            f"Xem, phản đối hoặc khôi phục: {address}/overrides?body={body}",
+        ))
+        for body, own in lines.items()
+    }  # fmt: skip
+
+
+def _card(ledger: Ledger, card: ChangedCard, address: str) -> str:
+    names = names_in_season(ledger, card.season, None, None)
+    whose = f"Điểm thi đua năm {card.season} của {names.get(card.unit, card.unit)}"
+    at = f"{address}/seasons/{card.season}/units/{card.unit}/scorecard"
+    figures = _listed([_figure(figure) for figure in card.figures])
+    return "\n".join((f"{whose} có thay đổi:", *figures, f"Xem lý do và văn bản: {at}"))
+
+
+def _figure(figure: ChangedFigure) -> str:
+    before = "chưa có điểm" if figure.before is None else f"{viet(figure.before)} điểm"
+    after = "chưa có điểm" if figure.after is None else f"{viet(figure.after)} điểm"
+    name = f" ({figure.name})" if figure.name else ""
+    line = line_called(figure.criterion, [figure.criterion] if figure.name == UNITEMISED else ())
+    return f"{line[0].upper()}{line[1:]}{name}: từ {before} thành {after}"
+
+
+def _listed(lines: Sequence[str]) -> list[str]:
+    """Return lines of a list, and how many more there are than a letter names."""
+    shown = [f"- {line}" for line in lines[:LINES_MOST]]
+    more = len(lines) - len(shown)
+    return [*shown, f"- và {more} mục khác"] if more else shown

@@ -1,1 +1,0 @@
-"""An office's working tools around the journal: forms, unit lists, files, cases and keys."""

@@ -1,0 +1,1 @@
+"""Open CSV, Excel, LibreOffice and Word files as sheets of cells."""

@@ -1,0 +1,536 @@
+"""Read a workbook from standard input and write its rows as lines of JSON, as people see them.
+
+This runs in a process of its own (see `workbooks.py`), because a damaged or malicious
+workbook can take all memory, which ends the process that reads it. It imports nothing of the
+ledger, so that it starts quickly.
+
+The first line lists the sheets, or is a word for why there are none. Each further line is a row
+that is not blank: the sheet's number, the row's number and its cells. Dates and times are lists
+with one ISO text. A number that is shown rounded is a list of what is read, stored and shown.
+Text with raised or lowered parts is an object with its `runs`. A fraction that is shown with zeros
+at its end, or with too few decimals, is an object with its `number` and what is `shown`.
+After the rows of a sheet comes row 0, with what is struck out, hidden or merged in it.
+
+The library gives no formats, and returns errors and formulas without a value as empty text. So
+these are read here: of .xlsx and .ods (ECMA-376, ODF), and with xlrd of .xls.
+Merged cells are read only of .xlsx and .xls.
+"""
+
+import io
+import json
+import re
+import resource
+import sys
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from datetime import date, time, timedelta
+from decimal import ROUND_HALF_UP, Decimal
+from functools import cache, partial
+from itertools import pairwise, product
+from xml.etree.ElementTree import Element, iterparse
+from zipfile import ZipFile
+
+import xlrd
+from python_calamine import (
+    CalamineError,
+    CalamineWorkbook,
+    PasswordError,
+    SheetTypeEnum,
+    SheetVisibleEnum,
+)
+from xlrd.compdoc import CompDoc
+
+_Look = tuple[str, str]
+"""A cell's number format, and the text that it shows for want of a value; one of them is empty."""
+_Looks = Iterator[tuple[int, int, _Look]]
+"""Row, column and look of the cells of a sheet that have one, counted from 0."""
+
+_STRUCK: _Look = ("struck", "struck")
+"""Marks a cell that is struck out; it may have another look too."""
+_ROWS: _Look = ("hidden", "rows")
+_COLUMNS: _Look = ("hidden", "columns")
+"""These two come with the first and the last that is hidden, in place of row and column."""
+_RUNS = "runs"
+"""In place of a format: the text is JSON, of pieces with their vertical alignment."""
+_OFF = frozenset({"0", "false"})
+
+_UNCOMPUTED = "=…"
+_ERROR = re.compile(r"#[A-Z][A-Z0-9/_]*[!?]|#N/A|Err:\d+")
+_OTHER_ERROR = "#N/A"
+_BUILT_IN = {
+    9: "0%", 10: "0.00%", **dict.fromkeys((1, 3, 5, 6, 37, 38, 41, 42), "0"),
+    **dict.fromkeys((2, 4, 7, 8, 39, 40, 43, 44), "0.00"),
+}  # fmt: skip
+"""Number formats that no workbook needs to declare, by id."""
+_LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[[^\]<>=]*\]')
+_CODE_FORMAT = re.compile(r'(?:"[^"]*"|\\.)*0+(?:(?:-|"[^"]*"|\\.)+0+)*')
+"""A format that writes a whole number as a code: 00000, "P"00 or 00-000."""
+_LEAST_PLACES = 2
+"""Points have two decimals, so a format with fewer would hide a part of them."""
+_NOISE = Decimal("1e-9")
+_ZIP, _LARGEST = b"PK\x03\x04", 50 * 2**20
+
+
+# Numbers
+
+
+@cache
+def _format(code: str, *, negative: bool = False) -> tuple[bool, int | None]:
+    r"""Return whether a format shows hundredths, and its decimals if it surely rounds to them.
+
+    >>> _format("0.00%"), _format('0.0"%"'), _format(r"#,##0.00\%"), _format("0.00E+00")
+    ((True, 2), (False, 1), (False, 2), (False, None))
+    """
+    sections = _LITERAL.sub("", code).split(";")
+    section = sections[1] if negative and len(sections) > 1 else sections[0]
+    decimals = re.fullmatch(r"[^\[.eE/]*?(?:0|\.([0#?]+))[^0#?,.eE/]*", section)
+    return "%" in section, len(decimals[1] or "") if decimals else None
+
+
+def _as_code(number: float, code: str) -> str | None:
+    """Return a whole number as a format for codes shows it; None if that only shows its digits.
+
+    >>> _as_code(9538, "00000"), _as_code(7, '"P"00'), _as_code(1234, "00-000"), _as_code(25, "00")
+    ('09538', 'P07', '01-234', None)
+    """
+    if not (_CODE_FORMAT.fullmatch(code) and number >= 0 and number % 1 == 0):
+        return None
+    parts = re.findall(r'"([^"]*)"|\\(.)|(-)|0', code)
+    places = [*map("".join, parts)]
+    digits = f"{number:0{places.count('')}.0f}"
+    more = len(digits) - places.count("") + 1  # the first place takes all digits that are left
+    filling = iter([digits[:more], *digits[more:]])
+    shown = "".join(literal or next(filling) for literal in places)
+    return None if shown == f"{number:.0f}" else shown
+
+
+def _rounded(number: Decimal, places: int) -> Decimal:
+    if -int(number.as_tuple().exponent) <= places:
+        return number
+    return number.quantize(Decimal(1).scaleb(-places), ROUND_HALF_UP) + 0
+
+
+def _seen(cell: object, look: _Look | None) -> object:
+    """Return a cell as it is written out."""
+    code, text = look or ("", "")
+    if text:
+        return {_RUNS: json.loads(text)} if code == _RUNS else text
+    if isinstance(cell, date | time):
+        return [cell.isoformat()]
+    if not code or isinstance(cell, bool) or not isinstance(cell, int | float):
+        return str(cell) if isinstance(cell, timedelta) else cell
+    return _as_code(cell, code) or _formatted(cell, code)
+
+
+def _formatted(cell: float, code: str) -> object:
+    """Return a number as it is written out under a format."""
+    percent, places = _format(code, negative=cell < 0)
+    stored = Decimal(f"{cell * 100:.10g}" if percent else f"{cell:.15g}")
+    shown = stored if places is None else _rounded(stored, places)
+    sign = "%" if "%" in code else ""
+    if (places or 0) < _LEAST_PLACES:
+        if not sign and abs(shown - stored) > _NOISE:
+            return {"number": cell, "shown": f"{shown:f}", "rounded": True}
+        return _as_percentage(stored) if sign else cell
+    read = _as_percentage(shown) if sign else cell if shown == stored else float(shown)
+    if abs(shown - stored) > _NOISE:
+        return [read, f"{stored:f}{sign}", f"{shown:f}{sign}"]
+    if not sign and shown % 1 and (padded := f"{shown:.{places}f}").endswith("0"):
+        return {"number": read, "shown": padded}
+    return read
+
+
+def _as_percentage(number: Decimal) -> str:
+    """Return a percentage as text; three decimals could be taken for thousands."""
+    text = f"{number:f}"
+    return f"{text}0%" if re.search(r"\.\d{3}$", text) else f"{text}%"
+
+
+def _telling(formats: Mapping[int, str], used: Iterable[int]) -> dict[int, _Look]:
+    """Return the looks that can change a number, by their place among all that are used."""
+    codes = (formats.get(one) or _BUILT_IN.get(one, "") for one in used)
+    return {
+        n: (code, "")
+        for n, code in enumerate(codes)
+        if "%" in code or {_format(code)[1], _format(code, negative=True)[1]} != {None}
+    }
+
+
+# Packages of XML
+
+
+def _local(name: str) -> str:
+    """Return a name without its namespace, which differs in Strict OOXML."""
+    return name.rpartition("}")[2]
+
+
+def _attributes(element: Element) -> dict[str, str]:
+    return {_local(name): value for name, value in element.attrib.items()}
+
+
+def _part(package: ZipFile, name: str) -> str | None:
+    """Return what a package calls a part; programs differ in case and in the kind of slash."""
+    names = package.namelist()
+    return next((n for n in names if n.replace("\\", "/").lower() == name.lower()), None)
+
+
+def _elements(package: ZipFile, name: str, *tags: str) -> Iterator[tuple[str, Element]]:
+    """Yield some elements of a part, each when it is complete; it is emptied afterwards."""
+    if part := _part(package, name):
+        with package.open(part) as content:
+            for _, element in iterparse(content):  # noqa: S314 — memory and time are capped
+                if (tag := _local(element.tag)) in tags:
+                    yield tag, element
+                    element.clear()
+
+
+def _targets(package: ZipFile, book: str) -> dict[str, str]:
+    """Return the parts that a workbook refers to, by the id of the reference."""
+    return {
+        link.get("Id", ""): f"xl/{link.get('Target', '').lstrip('/').removeprefix('xl/')}"
+        for _, link in _elements(package, f"xl/_rels/{book}.rels", "Relationship")
+    }
+
+
+def _in_xlsx(package: ZipFile) -> dict[str, _Looks]:
+    formats: dict[int, str] = {}
+    used: list[int] = []
+    fonts: set[int] = set()
+    struck: set[int] = set()
+    for tag, listed in _elements(package, "xl/styles.xml", "numFmts", "fonts", "cellXfs"):
+        ids = [int(one.get("numFmtId") or 0) for one in listed]
+        if tag == "fonts":
+            parts = ((n, part) for n, font in enumerate(listed) for part in font)
+            fonts = {n for n, p in parts if _local(p.tag) == "strike" and p.get("val") not in _OFF}
+        elif tag == "cellXfs":
+            used = ids
+            struck = {n for n, one in enumerate(listed) if int(one.get("fontId") or 0) in fonts}
+        else:
+            formats = dict(zip(ids, (one.get("formatCode", "") for one in listed), strict=True))
+    looks, targets = _telling(formats, used), _targets(package, "workbook.xml")
+    texts = enumerate(_elements(package, "xl/sharedStrings.xml", "si"))
+    shifted = {str(n): look for n, (_, text) in texts if (look := _shifted(text))}
+    # XlsxWriter stores 0 for each formula, and asks whoever opens the file to compute them all.
+    settings = _elements(package, "xl/workbook.xml", "calcPr")
+    is_uncomputed = any(one.get("fullCalcOnLoad", "0") not in _OFF for _, one in settings)
+    look_of = partial(_xlsx_look, looks, shifted, {"", "0"} if is_uncomputed else {""})
+    has_styles = bool(looks or struck or shifted)
+    sheets = (_attributes(sheet) for _, sheet in _elements(package, "xl/workbook.xml", "sheet"))
+    return {
+        sheet["name"]: _xlsx_sheet(
+            package, targets.get(sheet.get("id", ""), ""), look_of, struck, has_styles=has_styles
+        )
+        for sheet in sheets
+    }
+
+
+def _shifted(text: Element) -> _Look | None:
+    """Return the look of a text of which a part is raised or lowered."""
+    runs = [
+        (run.findtext("{*}t", ""), "".join(a.get("val", "") for a in run.findall("*/{*}vertAlign")))
+        for run in text.findall("{*}r")
+    ]
+    if not any(alignment.endswith("script") for _, alignment in runs):
+        return None
+    return _RUNS, json.dumps([(text.findtext("{*}t", ""), ""), *runs])
+
+
+_NOT_PLAIN = re.compile(rb"""vertAlign|[<:]f[\s/>]|t=["']e["']|hidden=["'][1t]""")
+
+
+def _xlsx_sheet(
+    package: ZipFile,
+    name: str,
+    look_of: Callable[[Element], _Look | None],
+    struck: Collection[int],
+    *,
+    has_styles: bool,
+) -> _Looks:
+    part = _part(package, name)
+    small = part and package.getinfo(part).file_size <= _LARGEST
+    if part and small and not has_styles and not _NOT_PLAIN.search(package.read(part)):
+        return
+    row = 0
+    for tag, cells in _elements(package, name, "col", "row"):
+        hidden = cells.get("hidden", "0") not in _OFF
+        if tag == "col":
+            if hidden:
+                yield int(cells.get("min", 0)) - 1, int(cells.get("max", 0)) - 1, _COLUMNS
+            continue
+        row, column = int(cells.get("r") or row + 1), 0
+        if hidden:
+            yield row - 1, row - 1, _ROWS
+        for cell in cells:
+            if place := cell.get("r"):
+                letters = place.rstrip("0123456789")
+                row, column = int(place[len(letters) :]), _column(letters)
+            if look := look_of(cell):
+                yield row - 1, column, look
+            if int(cell.get("s") or 0) in struck:
+                yield row - 1, column, _STRUCK
+            column += 1
+
+
+def _xlsx_look(
+    looks: Mapping[int, _Look], shifted: Mapping[str, _Look], no_results: set[str], cell: Element
+) -> _Look | None:
+    """Return the look of a cell; `no_results` are what is stored for a formula never computed."""
+    within = {_local(child.tag): child.text for child in cell}
+    kind, value = cell.get("t"), within.get("v") or ""
+    if kind == "e":
+        return "", value if _ERROR.fullmatch(value) else _OTHER_ERROR
+    if kind == "s":
+        return shifted.get(value)
+    if "is" in within:
+        return _shifted(cell.findall("{*}is")[0])
+    is_text = kind == "str" and "v" in within
+    if "f" in within and value in no_results and not is_text:
+        return "", _UNCOMPUTED
+    return looks.get(int(cell.get("s") or 0)) if value else None
+
+
+@cache
+def _column(letters: str) -> int:
+    """Return the number of a column, counted from 0.
+
+    >>> _column("A"), _column("AB")
+    (0, 27)
+    """
+    return (
+        sum((ord(c) - ord("A") + 1) * int(26**n) for n, c in enumerate(letters.upper()[::-1])) - 1
+    )
+
+
+def _in_ods(package: ZipFile) -> dict[str, _Looks]:
+    sheets: dict[str, _Looks] = {}
+    looks: list[tuple[int, int, _Look]] = []
+    struck: set[str] = set()
+    shifts: dict[str, str] = {}
+    done = {"row": 0, "column": 0}
+    tags = ("style", "table", "table-column", "table-row")
+    for tag, element in _elements(package, "content.xml", *tags):
+        given = _attributes(element)
+        if tag == "style":
+            if any(
+                _attributes(p).get("text-line-through-style", "none") != "none" for p in element
+            ):
+                struck.add(given.get("name", ""))
+            height = "".join(_attributes(p).get("text-position", "") for p in element)
+            if height and not height.startswith("0"):
+                lowered = height.startswith(("-", "sub"))
+                shifts[given.get("name", "")] = "subscript" if lowered else "superscript"
+        elif tag == "table":
+            sheets[given.get("name", "")], looks, done = iter(looks), [], dict.fromkeys(done, 0)
+        else:
+            kind = tag.removeprefix("table-")
+            span = range(done[kind], done[kind] + int(given.get(f"number-{kind}s-repeated", 1)))
+            if given.get("visibility", "visible") != "visible":
+                looks.append((span.start, span.stop - 1, _ROWS if kind == "row" else _COLUMNS))
+            looks += _ods_cells(element, span, struck, shifts)
+            done[kind] = span.stop
+    return sheets
+
+
+def _ods_cells(
+    cells: Element, rows: range, struck: Collection[str], shifts: Mapping[str, str]
+) -> _Looks:
+    column = 0
+    for cell in cells:
+        given = _attributes(cell)
+        after = column + int(given.get("number-columns-repeated", 1))
+        is_struck = len(cell) and given.get("style-name") in struck
+        own = (_ods_shifted(cell, shifts) if shifts else None) or _ods_look(cell)
+        for look in filter(None, (own, _STRUCK if is_struck else None)):
+            yield from ((r, c, look) for r, c in product(rows, range(column, after)))
+        column = after
+
+
+def _ods_shifted(cell: Element, shifts: Mapping[str, str]) -> _Look | None:
+    runs = []
+    for n, line in enumerate(cell.findall("{*}p")):
+        runs.append(("\n" * bool(n) + (line.text or ""), ""))
+        for span in line:
+            shift = shifts.get(_attributes(span).get("style-name", ""), "")
+            runs += ("".join(span.itertext()) or " ", shift), (span.tail or "", "")
+    return (_RUNS, json.dumps([run for run in runs if run[0]])) if any(s for _, s in runs) else None
+
+
+_ODS_CODE = re.compile(r"0\d+|[A-Za-z]+[-.]?\d+|\d+(?:-\d+)+")
+
+
+def _ods_look(cell: Element) -> _Look | None:
+    """Return the look of a cell; the text that it shows is stored with it and tells its format."""
+    kinds = {value for name, value in cell.attrib.items() if _local(name) == "value-type"}
+    lines = ["".join(child.itertext()) for child in cell if _local(child.tag) == "p"]
+    given, text = _attributes(cell), "".join(lines).strip()
+    if "error" in kinds or ("formula" in given and _ERROR.fullmatch(text)):
+        return "", text if _ERROR.fullmatch(text) else _OTHER_ERROR
+    if "formula" in given and not lines and not any(name.endswith("value") for name in given):
+        return "", _UNCOMPUTED
+    if "value" not in given:
+        return None
+    if "float" in kinds and _ODS_CODE.fullmatch(text):
+        digits = re.sub(r"\D", "", text)
+        if Decimal(digits) == Decimal(given["value"]):
+            return "", text
+    percent = "percentage" in kinds
+    sign = "%" if percent else '"%"' if text.endswith("%") else ""
+    if decimals := re.search(r"[.,](\d+)\D*$", text):
+        number = abs(Decimal(given["value"])) * (100 if percent else 1)
+        shown = Decimal(re.sub(r"\D", "", text)).scaleb(-len(decimals[1]))
+        if _rounded(Decimal(f"{number:.15g}"), len(decimals[1])) == shown:
+            return f"0.{'0' * len(decimals[1])}{sign}", ""
+    is_whole = re.fullmatch(r"-?\d+", text) and "." in given["value"]
+    return (f"0{sign}", "") if sign or is_whole else None
+
+
+# Formats of .xls
+
+_ESCAPEMENTS = {1: "superscript", 2: "subscript"}
+
+
+def _open_xls(raw: bytes, **options: bool) -> xlrd.Book:
+    return xlrd.open_workbook(
+        file_contents=raw, logfile=io.StringIO(), ignore_workbook_corruption=True, **options
+    )
+
+
+def _in_xls(raw: bytes) -> dict[str, _Looks]:
+    book = _open_xls(raw, formatting_info=True, ragged_rows=True)
+    formats = {key: described.format_str for key, described in book.format_map.items()}
+    looks = _telling(formats, (style.format_key for style in book.xf_list))
+    return {sheet.name: _xls_sheet(book, sheet, looks) for sheet in book.sheets()}
+
+
+def _xls_sheet(book: xlrd.Book, sheet: xlrd.sheet.Sheet, looks: Mapping[int, _Look]) -> _Looks:
+    yield from ((n, n, _ROWS) for n, row in sheet.rowinfo_map.items() if row.hidden)
+    yield from ((n, n, _COLUMNS) for n, column in sheet.colinfo_map.items() if column.hidden)
+    struck = {n for n, font in enumerate(book.font_list) if font.struck_out}
+    for row, cells in enumerate(sheet.get_rows()):
+        for column, cell in enumerate(cells):
+            if cell.ctype in {xlrd.XL_CELL_EMPTY, xlrd.XL_CELL_BLANK}:
+                continue
+            font = book.xf_list[cell.xf_index].font_index
+            if font in struck:
+                yield row, column, _STRUCK
+            if cell.ctype == xlrd.XL_CELL_ERROR:
+                yield row, column, ("", xlrd.error_text_from_code.get(cell.value, _OTHER_ERROR))
+            elif changes := sheet.rich_text_runlist_map.get((row, column)):
+                if look := _xls_shifted(book, cell.value, [(0, font), *changes]):
+                    yield row, column, look
+            elif cell.xf_index in looks:
+                yield row, column, looks[cell.xf_index]
+
+
+def _xls_shifted(book: xlrd.Book, text: str, fonts: Sequence[tuple[int, int]]) -> _Look | None:
+    """Return the look of a text with a raised or lowered part; `fonts` begin at these offsets."""
+    runs = [
+        (text[start:end], _ESCAPEMENTS.get(book.font_list[font].escapement, ""))
+        for (start, font), (end, _) in pairwise([*fonts, (len(text), 0)])
+        if start < end
+    ]
+    return (_RUNS, json.dumps(runs)) if any(shift for _, shift in runs) else None
+
+
+# The whole workbook
+
+
+def _refusal(raw: bytes) -> str | None:
+    """Return why a file in the container of an .xls has no sheets to read; None if it has."""
+    streams = {entry.name.lower() for entry in CompDoc(raw, logfile=io.StringIO()).dirlist}
+    if "encryptedpackage" in streams:
+        return "password"
+    if streams.isdisjoint({"workbook", "book"}):
+        return "word" if "worddocument" in streams else "other"
+    try:
+        _open_xls(raw, on_demand=True)
+    except xlrd.XLRDError as error:
+        if "encrypted" not in str(error):
+            raise
+        return "password"
+    return None
+
+
+def _looks(raw: bytes) -> Mapping[str, _Looks]:
+    """Return the looks of each sheet by its name. The first bytes say what kind of file it is."""
+    if not raw.startswith(_ZIP):
+        return _in_xls(raw)
+    package = ZipFile(io.BytesIO(raw))
+    return _in_ods(package) if _is_ods(raw) else _in_xlsx(package)
+
+
+def _is_ods(raw: bytes) -> bool:
+    return raw.startswith(_ZIP) and bool(_part(ZipFile(io.BytesIO(raw)), "content.xml"))
+
+
+def _without_dimensions(raw: bytes) -> io.BytesIO:
+    """Return an .xlsx without its used ranges; the library refuses one of whole rows, as 1:8."""
+    with ZipFile(io.BytesIO(raw)) as package, ZipFile(out := io.BytesIO(), "w") as copy:
+        for name in package.namelist():
+            copy.writestr(name, re.sub(rb"<dimension [^<>]*/>", b"", package.read(name), count=1))
+    return io.BytesIO(out.getvalue())
+
+
+def main(memory: int, seconds: int) -> None:
+    """Read the workbook within these limits of memory in bytes and processor time."""
+    resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
+    resource.setrlimit(resource.RLIMIT_CPU, (seconds, seconds))
+    raw = sys.stdin.buffer.read()
+    if refusal := None if raw.startswith(_ZIP) else _refusal(raw):
+        _say(refusal)
+        return
+    try:
+        book = CalamineWorkbook.from_filelike(io.BytesIO(raw))
+    except PasswordError:
+        _say("password")
+        return
+    listed = [s for s in book.sheets_metadata if s.typ is SheetTypeEnum.WorkSheet]
+    _say([(s.name, s.visible is not SheetVisibleEnum.Visible) for s in listed])
+    looks = _looks(raw)
+    has_merges = not _is_ods(raw)  # the library refuses to read those of an .ods
+    for nth, known in enumerate(listed):
+        try:
+            sheet = book.get_sheet_by_name(known.name, load_merged_cells=has_merges)
+        except CalamineError:
+            book = CalamineWorkbook.from_filelike(_without_dimensions(raw))
+            sheet = book.get_sheet_by_name(known.name, load_merged_cells=has_merges)
+        rows = sheet.to_python(skip_empty_area=True) if sheet.start else []
+        marks = _write(nth, rows, *(sheet.start or (0, 0)), looks[known.name])
+        _say([nth, 0, [*marks, sheet.merged_cell_ranges if has_merges else []]])
+
+
+def _write(
+    nth: int, rows: Sequence[Sequence[object]], first_row: int, first_column: int, looks: _Looks
+) -> list[list[tuple[int, int]]]:
+    """Write a sheet; return its struck cells, and the spans of its hidden rows and columns.
+
+    Cells without a value may lie outside the rows that the library found.
+    """
+    marks: dict[_Look, list[tuple[int, int]]] = {_STRUCK: [], _ROWS: [], _COLUMNS: []}
+    by_row: dict[int, dict[int, _Look]] = defaultdict(dict)
+    for row, column, look in looks:
+        if look in marks:
+            marks[look].append((row, column))
+        else:
+            by_row[row][column] = look
+    found = range(first_row, first_row + len(rows))
+    for row in sorted({*found, *by_row}):
+        cells = [*[""] * first_column, *rows[row - first_row]] if row in found else []
+        own = by_row.get(row, {})
+        cells += [""] * (max(own, default=0) + 1 - len(cells))
+        cells = [_seen(cell, own.get(n)) for n, cell in enumerate(cells)]
+        while cells and (cells[-1] == "" or cells[-1] is None):
+            cells.pop()
+        if cells:
+            _say([nth, row + 1, cells])
+    return [*marks.values()]
+
+
+def _say(line: object) -> None:
+    sys.stdout.write(json.dumps(line, ensure_ascii=False) + "\n")
+
+
+if __name__ == "__main__":
+    sys.stdin.reconfigure(encoding="utf-8")  # type: ignore[union-attr]
+    sys.stdout.reconfigure(encoding="utf-8")  # type: ignore[union-attr]
+    main(int(sys.argv[1]), int(sys.argv[2]))

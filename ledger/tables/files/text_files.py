@@ -1,0 +1,72 @@
+"""Read text files of rows (CSV, TSV, «Unicode text») as offices and their programs save them."""
+
+import csv
+from collections.abc import Iterator
+
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
+from ledger.tables.files.limits import MOST_ROWS, Counting, check_cells
+from ledger.tables.files.sheets import Sheet, SheetRow, Sheets
+from ledger.text.decoding import decode
+
+_DELIMITERS = [",", ";", "\t"]
+_SAMPLE, _SAMPLE_LINES = 4_000, 40
+_LINE = re.compile(r"[^\r\n]+\r?\n?|\r\n?|\n")
+_SEP = re.compile(r'\s*"?sep=(.)"?[,;\t]*\r?\n?', re.IGNORECASE)
+
+
+def read_text(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
+    """Return the rows of a text file. UnreadableFile: it is no text, or too large."""
+    text, remark = decode(raw)
+    first_line, delimiter = 1, None
+    if named := _SEP.match(text):
+        text, delimiter, first_line = text[named.end() :], named[1], 2
+    delimiter = delimiter or _delimiter(text)
+    check_cells(text.count(delimiter))  # before the memory for them is taken
+    rows = tuple(_rows(text, delimiter, first_line, Counting(most_rows=most_rows)))
+    return Sheets(file, (Sheet("", rows, delimiter=delimiter),), (remark,) if remark else ())
+
+
+def _delimiter(text: str) -> str:
+    """Return the separator of cells; a comma if the text has only one column."""
+    from clevercsv import Detector  # noqa: PLC0415 — it takes 0.2 s, and most commands read no CSV
+
+    sample = "\n".join(text[:_SAMPLE].splitlines()[:_SAMPLE_LINES])
+    dialect = Detector().detect(sample, delimiters=_DELIMITERS)
+    return (dialect and dialect.delimiter) or ","
+
+
+def _rows(text: str, delimiter: str, first_line: int, counting: Counting) -> Iterator[SheetRow]:
+    lines = (line[0] for line in _LINE.finditer(text))
+    reader = csv.reader(lines, delimiter=delimiter, strict=True)
+    while True:
+        begins = reader.line_num + first_line
+        try:
+            cells = next(reader)
+        except StopIteration:
+            return
+        except csv.Error as error:
+            counting.add(0)
+            yield SheetRow(begins, None, _broken(error))
+            continue
+        if any(cell.strip() for cell in cells):
+            counting.add(len(cells))
+            yield SheetRow(begins, tuple(cells))
+
+
+def _broken(error: csv.Error) -> str:
+    says = str(error)
+    if "field larger" in says:
+        return both(
+            f"có ô dài hơn {csv.field_size_limit()} ký tự",
+            f"A cell is longer than {csv.field_size_limit()} characters.",
+        )
+    if "unexpected end" in says:
+        return both(
+            "mở dấu ngoặc kép mà không đóng, nên phần còn lại của tệp không đọc được",
+            "A quotation mark is never closed, so the rest of the file cannot be read.",
+        )
+    return both(
+        "dấu ngoặc kép đặt sai; trong ô có ngoặc kép phải viết hai dấu liền nhau",
+        "A quotation mark is misplaced. Within a quoted cell, write it twice.",
+    )

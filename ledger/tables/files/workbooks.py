@@ -1,0 +1,320 @@
+"""Read workbooks (sổ tính) of Excel and LibreOffice: XLSX, XLS, ODS.
+
+The library runs in a process of its own with a cap on memory and time. It allocates the whole
+rectangle of a sheet's cells, so a small file can ask for gigabytes.
+"""
+
+import io
+import json
+import subprocess
+import sys
+import threading
+import zipfile
+import zlib
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import date, datetime, time
+from html import unescape
+from pathlib import Path
+from typing import IO, Any
+
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
+from ledger.tables.files.limits import (
+    MEGABYTE,
+    MOST_BYTES,
+    MOST_ROWS,
+    Counting,
+    check_rows,
+    check_sheets,
+    check_unpacked,
+)
+from ledger.tables.files.note_marks import joined_runs
+from ledger.tables.files.sheets import (
+    Cell,
+    PaddedNumber,
+    Sheet,
+    SheetMarks,
+    SheetRow,
+    Sheets,
+    letters,
+)
+from ledger.tables.files.word_tables import main_part, read_word
+from ledger.text.unreadable import UnreadableFile
+
+KINDS = both(
+    "sổ tính .xlsx, .xls, .ods, bảng trong Word .docx, hoặc văn bản .csv, .txt",
+    ".csv, .txt, .xlsx, .xls, .ods, or a table in a .docx",
+)
+MEMORY, SECONDS = 1_500 * MEGABYTE, 60
+"""The most address space and processor time for reading one workbook."""
+
+ZIP = b"PK\x03\x04"
+"""How a package begins. Its other signs are also found in an .xls with a theme or a drawing."""
+
+_NO_SHEETS = {
+    "password": (
+        both("có đặt mật khẩu", "The file has a password."),
+        both("bỏ mật khẩu rồi lưu lại", "the file, saved without it"),
+    ),
+    "word": ("là văn bản Word kiểu cũ (.doc)", "mở bằng Word, chọn «Lưu thành» kiểu .docx"),
+    "binary": (
+        both("là sổ tính kiểu .xlsb", "This is a binary workbook (.xlsb)."),
+        both("mở bằng Excel rồi lưu lại thành .xlsx", "the file, saved from Excel as .xlsx"),
+    ),
+    "other": (both("không phải bảng tính", "This is not a workbook."), KINDS),
+}
+_UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA)
+"""No office program packs so, and `zipfile` unpacks such a part whole, however little is read."""
+_NAMED = 10
+"""So many rounded cells of a sheet are named; the rest are counted."""
+_LONG_PART = 2 * MEGABYTE
+_ROW_END = re.compile(rb"</(?:\w+:)?(?:row|tr|table-row)>")
+_FILLED = re.compile(rb"<(?:\w+:)?[vtp](?: [^<>]*)?>[^<\s]")
+_SPANNED = re.compile(rb'number-rows-spanned="(?!1")')
+_ANNOTATION = re.compile(rb"<office:annotation")
+_COMMENT = re.compile(
+    r'(?is)<(?:threaded)?comment [^<>]*?ref="(\w+)"[^<>]*>(.*?)</(?:threaded)?comment>'
+)
+_MOST_COMMENT_PARTS, _COMMENT_BYTES = 50, 200_000
+_COMMENTS = re.compile(r"(?i)(xl|word)/(threaded)?comments")
+_PROGRAM = Path(__file__).with_name("calamine_process.py")
+
+
+def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
+    """Return the sheets of a workbook. UnreadableFile: it is damaged, locked or too large."""
+    if raw.startswith(ZIP) and (document := _checked_package(raw, most_rows)):
+        return read_word(file, raw, document, most_rows)
+    process = subprocess.Popen(  # noqa: S603 — runs this program's own interpreter
+        [sys.executable, "-I", str(_PROGRAM), str(MEMORY), str(SECONDS)],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.DEVNULL,
+    )
+    with process:
+        assert process.stdin is not None and process.stdout is not None  # noqa: S101, PT018
+        feeding = threading.Thread(target=_feed, args=(process.stdin, raw), daemon=True)
+        feeding.start()
+        try:
+            sheets = _sheets(file, process.stdout, Counting(most_rows=most_rows))
+        except BaseException:
+            process.kill()
+            raise
+        finally:
+            feeding.join()
+    if process.returncode:
+        raise _damaged()
+    if raw.startswith(ZIP) and _has_unread_merges(raw):
+        says = "ô gộp nhiều dòng của tệp này chỉ tính cho dòng đầu; lưu thành .xlsx để đọc đủ"
+        marked = (replace(s, marks=s.marks._replace(hides_merges=True)) for s in sheets.sheets)
+        return Sheets(file, tuple(marked), (*sheets.remarks, says))
+    return sheets
+
+
+def with_comments_marked(sheets: Sheets, raw: bytes) -> Sheets:
+    """Mark the sheets of a package that has comments."""
+    if not raw.startswith(ZIP):
+        return sheets
+    with zipfile.ZipFile(io.BytesIO(raw)) as package:
+        if not any(map(_COMMENTS.match, package.namelist())) and not _has(package, _ANNOTATION):
+            return sheets
+        comments = (*_comments_in(package),)
+    marked = (
+        replace(s, marks=s.marks._replace(has_comments=True, comments=comments))
+        for s in sheets.sheets
+    )
+    return Sheets(sheets.file, tuple(marked), sheets.remarks)
+
+
+def _comments_in(package: zipfile.ZipFile) -> Iterator[tuple[str, str]]:
+    """Yield the cell and the text of each comment in an Excel workbook."""
+    for name in [*filter(_COMMENTS.match, package.namelist())][:_MOST_COMMENT_PARTS]:
+        with package.open(name) as part:
+            xml = part.read(_COMMENT_BYTES).decode(errors="replace")
+        for cell, text in _COMMENT.findall(xml):
+            yield cell, " ".join(unescape(re.sub(r"<[^<>]*>", " ", text)).split())
+
+
+def _has_unread_merges(raw: bytes) -> bool:
+    """Tell whether an .ods may have merged cells, which the library does not report."""
+    with zipfile.ZipFile(io.BytesIO(raw)) as package:
+        return _has(package, _SPANNED)
+
+
+def _has(package: zipfile.ZipFile, markup: re.Pattern[bytes]) -> bool:
+    """Tell whether a package is an .ods with some markup in its content."""
+    if "content.xml" not in package.namelist():
+        return False
+    with package.open("content.xml") as part:
+        return any(map(markup.search, iter(lambda: part.read(MEGABYTE), b"")))
+
+
+def _damaged() -> UnreadableFile:
+    says = both(
+        "không đọc được: sổ tính bị hỏng, hoặc cần quá nhiều bộ nhớ",
+        "The workbook is damaged, or needs too much memory.",
+    )
+    return UnreadableFile(
+        says,
+        both(
+            "mở bằng Excel hoặc LibreOffice rồi lưu lại thành .xlsx",
+            "the file, saved again as .xlsx",
+        ),
+    )
+
+
+def _feed(pipe: IO[bytes], raw: bytes) -> None:
+    try:
+        with pipe:
+            pipe.write(raw)
+    except BrokenPipeError:
+        return  # the process ended early; its exit code says why
+
+
+def _checked_package(raw: bytes, most_rows: int) -> str | None:
+    """Return the main part of a Word file, None for a workbook; refuse others and the too large."""
+    try:
+        with zipfile.ZipFile(io.BytesIO(raw)) as package:
+            parts, names = package.infolist(), package.namelist()
+            if any(part.compress_type in _UNBOUNDED for part in parts):
+                raise _damaged()
+            kind, manifest = (_beginning(package, n) for n in ("mimetype", "META-INF/manifest.xml"))
+            if b"encryption-data" in manifest or any(part.flag_bits & 1 for part in parts):
+                raise UnreadableFile(*_NO_SHEETS["password"])
+            if "ppt/presentation.xml" in names or (kind and b"spreadsheet" not in kind):
+                raise UnreadableFile(*_NO_SHEETS["other"])
+            if "xl/workbook.bin" in names:
+                raise UnreadableFile(*_NO_SHEETS["binary"])
+            is_workbook = any(name.startswith("xl/") or name == "content.xml" for name in names)
+            document = None if is_workbook else main_part(package)
+            if not (is_workbook or document):
+                raise UnreadableFile(
+                    both("là tệp nén, không phải bảng tính", "This is an archive, not a workbook."),
+                    KINDS,
+                )
+            check_unpacked(sum(part.file_size for part in parts))
+            _count_ahead(package, document, most_rows)
+    except (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, OSError):
+        raise _damaged() from None
+    return document
+
+
+def _count_ahead(package: zipfile.ZipFile, document: str | None, most_rows: int) -> None:
+    """Refuse too many filled rows while unpacking, since a parser takes a part only as a whole."""
+    rows, tables = 0, document or ("xl/worksheets/", "content.xml")
+    for part in package.infolist():
+        if part.file_size > _LONG_PART and part.filename.startswith(tables):
+            with package.open(part) as markup:
+                while markup.tell() < MOST_BYTES and (piece := markup.read(MEGABYTE)):
+                    rows += sum(1 for row in _ROW_END.split(piece)[:-1] if _FILLED.search(row))
+                    check_rows(rows, most_rows)
+
+
+def _beginning(package: zipfile.ZipFile, name: str) -> bytes:
+    """Return the beginning of a part; nothing if it is missing or has a password."""
+    if name not in package.namelist() or package.getinfo(name).flag_bits & 1:
+        return b""
+    with package.open(name) as part:
+        return part.read(MEGABYTE)
+
+
+def _sheets(file: str, lines: IO[bytes], counting: Counting) -> Sheets:
+    first = lines.readline()
+    if not first:
+        raise _damaged()
+    listed = json.loads(first)
+    if isinstance(listed, str):
+        raise UnreadableFile(*_NO_SHEETS[listed])
+    check_sheets(len(listed))
+    rows: list[list[SheetRow]] = [[] for _ in listed]
+    rounded: list[list[str]] = [[] for _ in listed]
+    rounded_rows: list[set[int]] = [set() for _ in listed]
+    shortened: list[list[str]] = [[] for _ in listed]
+    marks = [SheetMarks() for _ in listed]
+    for line in lines:
+        try:
+            nth, number, cells = json.loads(line)
+        except ValueError:
+            raise _damaged() from None  # the process ended in the middle of a line
+        if not number:
+            marks[nth] = _marks(rows[nth], *cells)
+            continue
+        counting.add(len(cells), len(line))
+        for n, cell in enumerate(cells):
+            if isinstance(cell, list) and len(cell) > 1:
+                cells[n], stored, shown = cell
+                says = f"ô {letters(n)}{number} lưu {stored}, đọc là {shown}"
+                rounded_rows[nth].add(number)
+                rounded[nth].append(says.replace(".", ","))
+            elif isinstance(cell, dict) and "rounded" in cell:
+                cells[n] = cell["number"]
+                shortened[nth].append(f"{letters(n)}{number} ({cell['shown']}: {cells[n]:.15g})")
+        rows[nth].append(SheetRow(number, tuple(map(_cell, cells))))
+    sheets = tuple(
+        Sheet(name, tuple(found), hidden, marks=marked._replace(rounded_rows=frozenset(own)))
+        for (name, hidden), found, marked, own in zip(
+            listed, rows, marks, rounded_rows, strict=True
+        )
+    )
+    remarks = (
+        _as_shown(s, of) for s, of in zip(sheets, rounded, strict=True) if of and not s.hidden
+    )
+    warnings = (
+        _as_stored(sheet, cells)
+        for sheet, cells in zip(sheets, shortened, strict=True)
+        if cells and not sheet.hidden
+    )
+    return Sheets(file, sheets, (*remarks, *warnings))
+
+
+def _marks(rows: list[SheetRow], *marks: list[Any]) -> SheetMarks:
+    """Return the marks of a sheet, as far as they concern its filled rows and columns."""
+    struck, hidden_rows, hidden_columns, merged = marks
+    cells = {row.number: row.cells or () for row in rows}
+    numbers, width = [*cells], max(map(len, cells.values()), default=0)
+    return SheetMarks(
+        frozenset(
+            r + 1 for r, c in struck if any(x != "" for x in cells.get(r + 1, ())[c : c + 1])
+        ),
+        frozenset(
+            number
+            for first, last in hidden_rows
+            for number in numbers[bisect_left(numbers, first + 1) : bisect_right(numbers, last + 1)]
+        ),
+        frozenset(n for first, last in hidden_columns for n in range(first, min(last + 1, width))),
+        tuple((at, first + 1, last + 1) for (first, at), (last, _) in merged if last > first),
+    )
+
+
+def _as_shown(sheet: Sheet, cells: list[str]) -> str:
+    more = f"; và {len(cells) - _NAMED} ô khác" if len(cells) > _NAMED else ""
+    return f"trang «{sheet.name}», số được đọc như ô hiển thị: {'; '.join(cells[:_NAMED])}{more}"
+
+
+def _as_stored(sheet: Sheet, cells: list[str]) -> str:
+    """Return the warning about numbers whose format hides decimals that points can have."""
+    named = ", ".join(cells[:_NAMED]) + (", …" if len(cells) > _NAMED else "")
+    return both(
+        f"trang «{sheet.name}», ô hiển thị số đã làm tròn được đọc theo số đã gõ, hãy xem lại: "
+        f"{named}",
+        f"Sheet «{sheet.name}»: These cells show a rounded number, and are read with all their "
+        f"decimals: {named}.",
+    )
+
+
+def _cell(given: Any) -> Cell:  # noqa: ANN401 — what JSON can hold
+    """Return a cell; dates and times come as lists with one ISO text."""
+    if isinstance(given, dict) and "runs" in given:
+        return joined_runs(given["runs"])
+    if isinstance(given, dict):
+        number = PaddedNumber(given["number"])
+        number.shown = given["shown"]
+        return number
+    if not isinstance(given, list):
+        return given  # type: ignore[no-any-return]
+    (text,) = given
+    if "T" in text:
+        moment = datetime.fromisoformat(text)
+        return moment.date() if moment.time() == time() else moment
+    return date.fromisoformat(text) if "-" in text else time.fromisoformat(text)

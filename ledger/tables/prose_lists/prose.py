@@ -1,0 +1,322 @@
+"""Make a table of what a paper lists in its prose (danh sách trong lời văn).
+
+    title -> what the paper is about -> clauses that open a list -> the names in and below them
+
+A list is the units of a cluster, or those that get one rating, award or reprimand. The table has
+the usual headings, so the usual reader takes it. `prose_check.py` decides whether these rows are
+beyond doubt. If not, a person chooses the rows, so a new wording needs no new pattern here.
+
+The table is made when the file is opened, so previews and corrections need no second code path.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from ledger.kernel import patterns as re
+from ledger.kernel.values import viet_day
+from ledger.tables.files.sheets import Listed, Prose, ProseRow
+from ledger.tables.headings import plain
+from ledger.tables.paper_head import TableHead
+from ledger.tables.prose_lists import prose_clauses as clauses
+from ledger.tables.prose_lists.mentions import UnitFinder, tokens_of
+from ledger.tables.prose_lists.prose_clauses import BLAME, COUNT, DENIED, VALUE_WORDS, Given
+from ledger.tables.prose_lists.prose_names import (
+    LEADING,
+    PROPER_NAME,
+    is_name,
+    names_in_row,
+    shared_kind,
+)
+from ledger.text.names import is_collective, spelling, unit_named
+
+SOURCE = "Theo câu"
+"""The heading of the column with the clause that grants a row's award."""
+_SOURCE_LENGTH = 300
+"""Each row repeats its clause, so only so much of either end is kept."""
+_MARKER = re.compile(
+    r"(?:(?i:điều) \d+ ?[.:]|\(?(?:\d{1,3}(?:\.\d+)*|[IVX]+|[a-zđA-E])(?:[.)](?!\d)|[/-] )"
+    r"|\d+\.\d+|[-–—+•*])\s*"
+)
+_CLAUSE_ENDS = re.compile(
+    r";\s*(?![^();]{0,80}\))|(?<!\bTP)(?<!\b\w)\.\s+(?=[^a-z])|(?<=\d)\.\s+(?=\D)"
+)
+_CITES = re.compile(r"(?i)(?:căn cứ|theo đề nghị|xét (?!tặng)|về việc|v/v|kính gửi)")
+_ANNEX = re.compile(r"(?i)\(.*\)\.?$|(?:danh sách|phụ lục)\b(?!.*:.)")
+_LABEL = re.compile(
+    rf"(?i)(?:đối với |về |các |đơn vị |\d+ )*(tập thể|cá nhân|(?:phó )?{LEADING}|thành viên|gồm"
+    r"|cụ thể|(?:cụm|khối) [^:]*(?=:))(?: có| gồm| là| như sau| khác| còn lại)*"
+    r"(?: ?\([^()]*\))?(?::|$)(.*)"
+)
+"""A heading within a list, with the names after it."""
+_NOBODY = re.compile(r"(?i)(?:^|: )(?:không(?: có)?|00?)\b(?! hoàn)|\(00? ")
+_NO_VERB = re.compile(
+    rf"(?i)$|[:–-]|(?:do|vì|đạt \d+|(?:đã )?có thành tích|(?:l[àa]m? )?(?:phó )?{LEADING})\b"
+)
+_TASK = r"có trách nhiệm|chịu|theo dõi|cần|phải|chủ trì|phối hợp|tổng hợp"
+_QUOTES = str.maketrans("", "", '"“”«»')
+
+
+class ProseTable(NamedTuple):
+    """Rows by the paragraphs that they stand in. `items` are paragraphs that have only names."""
+
+    listed: Listed
+    header: Sequence[str]
+    rows: Sequence[tuple[int, Sequence[str]]]
+    items: frozenset[int]
+    remarks: Sequence[str]
+    prose: Prose
+
+
+class _Subject(NamedTuple):
+    """How papers of one kind open a list. `speaks` finds the clauses that may do so.
+
+    `denies` finds the words after a name by which it is not of its list.
+    """
+
+    listed: Listed
+    topic: Callable[[str], Given | None]
+    speaks: re.Pattern[str]
+    header: Sequence[str]
+    denies: re.Pattern[str] = DENIED
+
+
+_CLUSTERS = _Subject(
+    "units",
+    clauses.cluster_in,
+    re.compile(r"\bgồm\b.*:."),
+    ("Tên đơn vị", "Cụm, khối", "Trưởng, phó"),
+)
+_RATINGS = _Subject("ratings", clauses.rating_in, clauses.LEVEL, ("Tổ chức đảng", "Xếp loại"))
+_OF_AWARDS = "Tên tập thể, cá nhân", "Hình thức khen thưởng", "Đối tượng", SOURCE
+_AWARDS = _Subject("awards", clauses.award_in, clauses.GRANTS, _OF_AWARDS)
+_PROPOSALS = _AWARDS._replace(listed="proposals")
+_CONCLUSIONS = _PROPOSALS._replace(topic=clauses.conclusion_in)
+_REPRIMANDS = _Subject(
+    "reprimands",
+    clauses.reprimand_in,
+    clauses.BLAMES,
+    ("Đơn vị", "Hình thức", "Số, ký hiệu", "Ngày ban hành", "Trích yếu", "Cơ quan ban hành"),
+    re.compile(rf"biểu dương|^(?:đã (?:\w+ ){{1,3}}đúng|(?:{_TASK})\b)"),
+)
+_TITLE = re.compile(r"(?:quyet dinh|thong bao|to trinh|bien ban|bao cao|ke hoach|nghi quyet)\b")
+_NO_LIST = re.compile(r"huy (?:bo|quyet)|thu hoi|dinh chinh|sua doi|kien nghi|khieu nai|quy che")
+_BY_TITLE = (
+    (_REPRIMANDS, "phe binh|nhac nho"),
+    (_AWARDS, "^quyet dinh.* (?:khen|tang|danh hieu)"),
+    (_PROPOSALS, "^to trinh.* (?:khen|tang|danh hieu)"),
+    (_RATINGS, "^(?:thong bao|quyet dinh|nghi quyet)(?!.* khen).* (?:chi bo|dang|xep loai)"),
+    (_CLUSTERS, r"^(?!.*\b(?:khen|ket qua|diem so|xep hang)\b).* (?:cum|khoi)\b"),
+    (_REPRIMANDS, "^(?:v v|thong bao)"),
+)
+
+
+def prose_table(paragraphs: Mapping[int, str], head: TableHead) -> ProseTable | None:
+    """Return the table of a paper's lists; None if it has none."""
+    paragraphs = {
+        at: "\n".join(" ".join(line.split()) for line in text.split("\n"))
+        for at, text in paragraphs.items()
+    }
+    for subject in _subjects(head):
+        reading = _Reading(subject)
+        for at, text in paragraphs.items():
+            for line in text.split("\n"):
+                reading.paragraph(at, line)
+        # A paper that surely has a list gets its table even without rows, for a person to fill.
+        is_reprimand = subject is _REPRIMANDS and re.match(BLAME, _about(head))
+        if is_reprimand or reading.may_have_list(paragraphs.values()):
+            break
+    else:
+        return None
+    rows = {(spelling(row.name), row.value): (row, more) for row, more in reading.rows(head)}
+    numbered = [
+        (row.paragraph, (str(n), row.name, row.value, *more))
+        for n, (row, more) in enumerate(rows.values(), 1)
+    ]
+    remarks = ["các dòng của bảng được đọc từ lời văn"]
+    persons = [name for one in reading.lists for name in one.persons]
+    if persons and subject.header != _OF_AWARDS:
+        remarks.append(f"cá nhân không ghi vào sổ này: {', '.join(persons)}")
+    prose = Prose(paragraphs, [row for row, _ in rows.values()], _other_cells(subject, head))
+    header = "STT", *subject.header
+    return ProseTable(subject.listed, header, numbered, frozenset(reading.items), remarks, prose)
+
+
+def _subjects(head: TableHead) -> list[_Subject]:
+    """Return what a paper may list, by its title; reports and minutes only speak of such lists."""
+    lines = [plain(line) for line in head.lines]
+    at = next((n for n, line in enumerate(lines[:10]) if _TITLE.match(line)), None)
+    letter = next((line[line.index("v v") :] for line in lines[:8] if "v v " in line), "")
+    title = letter or ("" if at is None else " ".join(lines[at : at + 2]))
+    if _NO_LIST.search(title):
+        return []
+    if "hoi dong" in f"{plain(head.issuer)} {title}" and re.match("bien ban|.* ket luan", title):
+        is_ballot = title.startswith("bien ban") and re.search(r"\bphieu\b", " ".join(lines))
+        return [] if is_ballot else [_CONCLUSIONS]
+    if title.startswith(("bien ban", "bao cao")):
+        return []
+    told = (subject for subject, words in _BY_TITLE if re.search(words, title))
+    return [subject for subject in told if head.paper or subject is not _REPRIMANDS]
+
+
+def _about(head: TableHead) -> str:
+    """Return a paper's subject (trích yếu)."""
+    said = (re.search(r"(?:V/v|Về việc):? (.+)", line) for line in head.lines)
+    return next((one[1][0].upper() + one[1][1:] for one in said if one), "")
+
+
+def _other_cells(subject: _Subject, head: TableHead) -> Sequence[str]:
+    """Return the cells after name and value that all rows of a paper share."""
+    if subject is not _REPRIMANDS:
+        return ("Tập thể",) if subject.header == _OF_AWARDS else ()
+    day = viet_day(head.day) if head.day else ""
+    return head.paper.partition(" ngày ")[0], day, _about(head), head.issuer
+
+
+@dataclass
+class _List:
+    """The names under one clause, each with its paragraph. Markers have 1 for any number."""
+
+    value: str
+    clause: str
+    marker: str
+    is_of_persons: bool
+    bodies: dict[str, int] = field(default_factory=dict)
+    persons: dict[str, int] = field(default_factory=dict)
+    item_marker: str | None = None
+
+    def takes(self, marker: str, clause: str) -> bool:
+        """Tell whether a paragraph is marked as the other items are; the first must be a name."""
+        is_first = self.item_marker is None
+        if marker.lower().startswith("điều") or not (is_first or marker == self.item_marker):
+            return False
+        if not marker or marker == self.marker:
+            is_item = is_name(clause) and not names_in_row(clause).tail[:1].islower()
+            is_item &= bool(marker) or not clause.isupper()  # not «CHỦ TỊCH …»
+        else:
+            is_announced = (
+                self.is_of_persons or shared_kind(self.clause) or COUNT.search(self.clause)
+            )
+            is_item = is_name(clause) or not is_first or bool(is_announced)
+        self.item_marker = marker if is_item else self.item_marker
+        return is_item
+
+
+@dataclass
+class _Reading:
+    """Goes through the paragraphs; at most one list is open."""
+
+    subject: _Subject
+    lists: list[_List] = field(default_factory=list)
+    items: set[int] = field(default_factory=set)
+    clauses: list[str] = field(default_factory=list)
+    open: _List | None = None
+    is_in_row: bool = False
+    """Whether the last clause had names, so that the next may have more."""
+
+    def may_have_list(self, paragraphs: Iterable[str]) -> bool:
+        """Tell whether a body was read, or a paragraph has a name and what the title announces."""
+        if any(one.bodies or any(map(is_collective, one.persons)) for one in self.lists):
+            return True
+        if self.subject in (_CONCLUSIONS, _REPRIMANDS):
+            return False  # their titles announce no list
+        words = VALUE_WORDS[self.subject.listed]
+        return any(PROPER_NAME.search(words.sub("", p)) for p in paragraphs if words.search(p))
+
+    def paragraph(self, at: int, text: str) -> None:
+        """Read a paragraph as clauses that open a list, add to the open one, or end it."""
+        marked = _MARKER.match(text)
+        text = text[marked.end() if marked else 0 :].translate(_QUOTES)
+        marker = re.sub(r"\d+", "1", marked[0].strip()) if marked else ""
+        marker = re.sub(r"\b[a-zđ]\b", "a", marker)
+        if _CITES.match(text) and not re.search(f", [^,]*{BLAME}", text):
+            return
+        if not marker and _ANNEX.match(text) and not self.subject.topic(text):
+            self.open = next((one for one in self.lists[-1:] if not one.bodies), self.open)
+            return
+        parts = (_MARKER.sub("", c, 1) if _MARKER.match(c) else c for c in _CLAUSE_ENDS.split(text))
+        self.is_in_row = is_whole = False
+        for n, clause in enumerate(filter(None, (part.strip(" .;/") for part in parts))):
+            self.clauses.append(clause)
+            if topic := self.subject.topic(clause):
+                opening = clause.removesuffix(topic.whom)
+                is_of_persons = bool(re.search(r"^(?!.*tập thể).*\bcá nhân", opening))
+                self.open = _List(topic.value, abridged(clause), marker, is_of_persons)
+                self.lists.append(self.open)
+                self._add(self.open, at, topic.whom, clause)
+                is_whole = bool(topic.whom) or (self.subject is _REPRIMANDS and bool(n))
+            else:
+                self._other(at, clause, None if n else marker)
+        if is_whole and self.subject is not _CLUSTERS and not text.endswith(":"):
+            self.open = None
+
+    def _other(self, at: int, clause: str, marker: str | None) -> None:
+        """Read a clause that opens no list; `marker` is None unless it begins its paragraph."""
+        own, label = self.open, _LABEL.fullmatch(clause)
+        speaks = self.subject.speaks.search(clause)
+        if own and label and not (marker or "").startswith("Đ"):
+            own.item_marker, own.is_of_persons = None, label[1].lower() == "cá nhân"
+            self._add(own, at, label[2].strip(), clause)
+        elif speaks:
+            self.open = own if own and marker is not None and own.takes(marker, clause) else None
+        elif own and marker is not None and own.takes(marker, clause):
+            self.items.add(at)
+            self._add(own, at, clause, own.clause)
+        elif marker is not None:
+            self.open = None
+        elif (
+            own and self.is_in_row and is_name(clause) and _NO_VERB.match(names_in_row(clause).tail)
+        ):
+            self._add(own, at, clause, own.clause)
+        else:
+            self.is_in_row = False
+
+    def _add(self, own: _List, at: int, text: str, clause: str) -> None:
+        """Add the names in a text to a list, unless the words after them say otherwise."""
+        self.is_in_row = True
+        if not text or _NOBODY.match(text):
+            return
+        names = names_in_row(text, shared_kind(clause.removesuffix(text)))
+        is_denied = self.subject.denies.search(names.tail)
+        if persons := names.persons or (names.bodies[:1] if own.is_of_persons else []):
+            own.persons |= dict.fromkeys(persons, at)
+        elif not is_denied:
+            own.bodies |= dict.fromkeys(names.bodies, at)
+
+    def rows(self, head: TableHead) -> Iterator[tuple[ProseRow, Sequence[str]]]:
+        """Yield each row with the cells that follow its name and value."""
+        leads = self._leads() if self.subject is _CLUSTERS else {}
+        cells = _other_cells(self.subject, head)
+        for one in self.lists:
+            for name, at in one.bodies.items():
+                more = {
+                    _CLUSTERS.header: (leads.get(name, ""),),
+                    _OF_AWARDS: ("Tập thể", one.clause),
+                }
+                yield ProseRow(at, name, one.value), more.get(self.subject.header, cells)
+            for name, at in one.persons.items() if self.subject.header == _OF_AWARDS else ():
+                yield ProseRow(at, name, one.value, is_person=True), ("Cá nhân", one.clause)
+
+    def _leads(self) -> dict[str, str]:
+        """Return the titles of members. A leader who is also listed in short is one unit."""
+        finder = UnitFinder({name: name for one in self.lists for name in one.bodies})
+
+        def members_in(text: str) -> set[str]:
+            return {name for mention in finder.mentions(tokens_of(text)) for name in mention.codes}
+
+        leads: dict[str, str] = {}
+        for clause in self.clauses:
+            for named, lead in clauses.leaders_in(clause, members_in):
+                leads |= dict.fromkeys(named, lead)
+        for one in self.lists:
+            for name in sorted(filter(leads.__contains__, one.bodies), key=len):
+                if unit_named(name, {n: n for n in one.bodies if n != name}, whole=True) in leads:
+                    del one.bodies[name]
+        return leads
+
+
+def abridged(clause: str) -> str:
+    """Return a clause without the middle of a long list; its ends say what is given, and why."""
+    if len(clause) <= 2 * _SOURCE_LENGTH:
+        return clause
+    return f"{clause[:_SOURCE_LENGTH]} … {clause[-_SOURCE_LENGTH:]}"

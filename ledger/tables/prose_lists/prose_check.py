@@ -1,0 +1,385 @@
+"""Check the rows that were read from prose, without the grammar that read them.
+
+The rows are beyond doubt only if all of this holds:
+
+1. Every known unit that the operative text names is a row.
+2. Every row is a known unit, or a whole name that stands in the text word for word.
+3. Stated counts equal the rows.
+4. The lists are plain: only commas, semicolons or «và» stand between names.
+5. A clause gives one thing, and makes no exception.
+
+Otherwise none of them is taken, and a person chooses what each name gets.
+"""
+
+from bisect import bisect_left, bisect_right
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from itertools import groupby, pairwise
+from typing import NamedTuple
+
+from ledger.kernel import patterns as re
+from ledger.tables.faults import shown
+from ledger.tables.files.sheets import Listed, Prose, ProseRow
+from ledger.tables.prose_lists.mentions import Token, UnitFinder, UnitMention, tokens_of
+from ledger.tables.prose_lists.prose_clauses import COUNT, DENIED, VALUE_WORDS
+from ledger.tables.prose_lists.prose_names import (
+    LEADING,
+    LOWER,
+    PROPER_NAME,
+    UPPER,
+    is_name,
+    names_in_row,
+)
+from ledger.text.names import spelling
+
+_SENTENCE_END = re.compile(
+    r"(?:(?<=[^\W\d_]{2})|(?<=[)”\"])|(?<=\w \d)|(?<=\w \d\d)|(?<=\w \d{3})|(?<=\w \d{4}))"
+    r"(?<!TP)(?<!Điều \d)(?<!Điều \d\d)\. (?=[^a-z])|\n"
+)
+_MARKER = re.compile(r"(?:\(?(?:\d+(?:\.\d+)*|[a-zđ])[.)/]|[-–—+•*]) ?")
+_HEADING = re.compile(r"(?i)về việc|v/v|kính gửi")
+_CITATION = re.compile(r"(?i)căn cứ|theo đề nghị|xét ")
+_ARTICLE = re.compile(r"(?i)điều \d")
+_OTHER_BUSINESS = re.compile(
+    r"(?i)^\W*(?:\w{1,2}[.)] )?(?:giao|biểu dương|không xét|không đề nghị) |nhiệm thi hành"
+)
+_ATTENDANCE = re.compile(r"/\d+ thành viên")
+_ON_POINTS = re.compile(r"\b(?:điểm|kiến nghị)\b")
+_EXCEPTION = re.compile(r"\b(?:nếu|trừ(?! \d| điểm)|thay (?:cho|vì)|riêng|lần lượt)\b")
+_OTHER_HEAD = re.compile(rf"(?i)(?=.*{LEADING}).*\b(?:không làm|thôi|thay|luân phiên|năm trước)\b")
+_AFTER_NEW_NAME = re.compile(rf"(?i)$| ?[,;.(:]| và | (?:[-–] |làm? )?(?:{LEADING}|phó|thành viên)")
+_ASIDE = re.compile(r"\([^()]*\)")
+_BETWEEN = re.compile(r" ?(?:[,;]|[,;]? và) (?:tập thể |đơn vị )?")
+_GOES_ON = re.compile(
+    rf",? (?:và|cùng|hoặc)\b|, (?:các|những) |[^;]*?(?:,| và) (?:{LOWER}+ )?{UPPER}"
+)
+_OF_ALL = re.compile(r"$| ?[^\w ]| (?:do|vì|về|đã có|có thành|đạt|được|bị|năm|xếp loại)\b")
+_BEFORE_NAME = frozenset({",", ";", ":", ".", ")", "-", "và", "là", "gồm", "có"})
+_TRIED = 50
+"""How many later occurrences of a name's last word are tried, which keeps the search linear."""
+
+
+class OfferedName(NamedTuple):
+    """A name for which a person can choose a value. `row` is None if it was only mentioned.
+
+    `clause` is the nearest sentence that gives something, and `values` has what may be meant there.
+    """
+
+    name: str
+    is_known: bool
+    row: ProseRow | None
+    paragraph: int | None
+    clause: str
+    values: Sequence[str]
+
+
+class _Placed(NamedTuple):
+    """A row, where its paragraph has it, and its unit if the ledger knows it."""
+
+    start: int
+    end: int
+    row: ProseRow
+    unit: str | None
+
+
+@dataclass
+class _Sentence:
+    """A sentence with its rows, its units and its words for values. Places are the paragraph's."""
+
+    paragraph: int
+    start: int
+    text: str
+    values: list[Token]
+    rows: list[_Placed] = field(default_factory=list)
+    mentions: list[UnitMention] = field(default_factory=list)
+    is_operative: bool = True
+
+    def part(self, start: int, end: int) -> str:
+        return self.text[start - self.start : end - self.start]
+
+
+def check_prose(
+    prose: Prose, listed: Listed, units: Mapping[str, str]
+) -> tuple[list[str], list[OfferedName]]:
+    """Return the doubts about a document's rows, and its names; `units` has names by code."""
+    finder = UnitFinder(units)
+    rows = [row for row in prose.rows if not (row.is_person and finder.unit_of(row.name))]
+    prose = prose._replace(rows=rows)
+    sentences, unplaced = _sentences(prose, listed, finder)
+    _mark_operative(sentences, prose, listed)
+    doubts = [*_wrong_counts(sentences, prose)]
+    for sentence in (one for one in sentences if one.rows):
+        if _has_second_name(sentence) or not _is_plain(sentence) or not _gives_one_thing(sentence):
+            doubts.append(f"không rõ câu «{shown(sentence.text)}» kể những đơn vị nào")
+        elif not _has_whole_names(sentence, listed):
+            doubts.append(f"không rõ từng tên trong câu «{shown(sentence.text)}»")
+    doubts += (f"không thấy «{shown(row.name)}» trong câu" for row in rows if row in unplaced)
+
+    # A value without rows may refer to names anywhere, as «phê bình các đơn vị nêu trên» does.
+    loose = [*_without_rows(sentences)]
+    # An unread sentence may take a row back, or have a misspelt unit's name.
+    missed = [one for one in loose if (DENIED if one.mentions else PROPER_NAME).search(one.text)]
+    missed += filter(_may_change_list, sentences)
+    doubts += (f"có thể chưa đọc hết câu «{shown(one.text)}»" for one in missed)
+    unread = _unread_units(sentences, prose, listed, finder)
+    if names := [units[code] for code, where in unread if where.is_operative or loose]:
+        doubts.append(f"văn bản còn nêu {', '.join(dict.fromkeys(names))}")
+    return [*dict.fromkeys(doubts)], _offered_names(sentences, listed, finder)
+
+
+def _sentences(
+    prose: Prose, listed: Listed, finder: UnitFinder
+) -> tuple[list[_Sentence], set[ProseRow]]:
+    """Return the sentences, and the rows that their paragraphs do not have."""
+    rows = defaultdict[int, list[ProseRow]](list)
+    for row in prose.rows:
+        rows[row.paragraph].append(row)
+    sentences, unplaced = list[_Sentence](), set[ProseRow]()
+    for at, text in prose.paragraphs.items():
+        marker, first = _MARKER.match(text), rows[at][:1]
+        is_of_person = first and all(row.is_person for row in rows[at])
+        if marker and is_of_person and text.startswith(first[0].name, marker.end()):
+            continue  # the unit in a person's item is their workplace
+        tokens, starts = tokens_of(text), [0, *(end.end() for end in _SENTENCE_END.finditer(text))]
+        own = []
+        for start, end in pairwise([*starts, len(text)]):
+            values = VALUE_WORDS[listed].finditer(text, start, end)
+            own.append(
+                _Sentence(at, start, text[start:end], [Token(v[0], *v.span()) for v in values])
+            )
+        for mention in finder.mentions(tokens):
+            own[bisect_right(starts, mention.start) - 1].mentions.append(mention)
+        for row, span in _located([row for row in rows[at] if not row.is_person], tokens):
+            if span:
+                placed = _Placed(*span, row, finder.unit_of(row.name))
+                own[bisect_right(starts, span[0]) - 1].rows.append(placed)
+            else:
+                unplaced.add(row)
+        sentences += own
+    for sentence in sentences:
+        sentence.rows.sort(key=lambda one: one.start)
+    return sentences, unplaced
+
+
+def _located(
+    rows: Sequence[ProseRow], tokens: Sequence[Token]
+) -> Iterator[tuple[ProseRow, tuple[int, int] | None]]:
+    """Yield each row with its place: its whole name, or the end of it as an item of a list."""
+    words, places = [token.text.lower() for token in tokens], defaultdict[str, list[int]](list)
+    for at, word in enumerate(words):
+        places[word] += [at] if at or not word.isdigit() else []  # not the number of an item
+    cursor = 0
+    for row in rows:
+        name, span = [token.text.lower() for token in tokens_of(row.name)], None
+        ends = places[name[-1]] if name else []
+        later = bisect_left(ends, cursor)
+        for last in (*ends[later : later + _TRIED], *ends[: min(later, _TRIED)]):
+            size = 1
+            while size < len(name) and size <= last and words[last - size] == name[-size - 1]:
+                size += 1
+            is_item = size > last or words[last - size] in _BEFORE_NAME
+            runs_on = any(token.text.istitle() for token in tokens[last + 1 : last + 2])
+            if size == len(name) or (is_item and not runs_on):
+                span, cursor = (tokens[last - size + 1].start, tokens[last].end), last + 1
+                break
+        yield row, span
+
+
+def _mark_operative(sentences: Sequence[_Sentence], prose: Prose, listed: Listed) -> None:
+    """Mark the preamble, the recipients and sentences on other business as not operative."""
+    articles = (at for at, text in prose.paragraphs.items() if _ARTICLE.match(text))
+    first_article, has_begun, is_recipient = next(articles, 0), False, False
+    for sentence in sentences:
+        text = prose.paragraphs[sentence.paragraph]
+        is_cited = sentence.paragraph < first_article and _CITATION.match(text[:20])
+        is_title = _HEADING.match(text[:20]) or (not has_begun and sentence.text.isupper())
+        if (is_cited or is_title) and not sentence.rows:
+            sentence.values = []
+        is_recipient = text.startswith("Nơi nhận") or (is_recipient and text.startswith("-"))
+        speaks = bool(sentence.rows or sentence.values)
+        has_begun |= speaks
+        # Reprimands begin with an account of the facts, and conclusions with disputed points.
+        is_account = listed == "reprimands" and not _MARKER.match(text[:20])
+        is_account |= listed == "proposals" and bool(_ON_POINTS.search(sentence.text))
+        is_preamble = not has_begun and (is_cited or is_title or is_account)
+        is_other = is_preamble or is_recipient or _OTHER_BUSINESS.search(sentence.text)
+        sentence.is_operative = speaks or not is_other
+
+
+def _is_same(value: str, other: str) -> bool:
+    """Tell whether one value begins the other, as «Giấy khen» does «Giấy khen của Chủ tịch»."""
+    short, long = sorted((f"{spelling(value)} ", f"{spelling(other)} "), key=len)
+    return long.startswith(short)
+
+
+def _without_rows(sentences: Sequence[_Sentence]) -> Iterator[_Sentence]:
+    """Yield the sentences with a value that neither their rows have, nor the next row below."""
+    below = list[ProseRow]()
+    for sentence in reversed(sentences):
+        own = {one.row.value for one in sentence.rows} or {row.value for row in below}
+        spelt = {spelling(value) for value in own}
+        stated = (v.text for v in sentence.values if spelling(v.text) not in spelt)
+        if not all(any(_is_same(text, value) for value in own) for text in stated):
+            yield sentence
+        elif sentence.values and not sentence.rows and sentence.text.rstrip().endswith("."):
+            yield from () if COUNT.search(sentence.text) else [sentence]
+        below = [one.row for one in sentence.rows[:1]] or below
+
+
+def _may_change_list(sentence: _Sentence) -> bool:
+    """Tell whether a sentence without rows is an item with a name, or qualifies who is head."""
+    if sentence.rows or not sentence.is_operative:
+        return False
+    text = _MARKER.sub("", sentence.text, 1) if _MARKER.match(sentence.text) else ""
+    is_item = is_name(text) and not names_in_row(text).tail and not sentence.mentions
+    return is_item or bool(_OTHER_HEAD.match(sentence.text))
+
+
+def _unread_units(
+    sentences: Sequence[_Sentence], prose: Prose, listed: Listed, finder: UnitFinder
+) -> Iterator[tuple[str, _Sentence]]:
+    """Yield the code of each unit that a sentence names without giving it a row."""
+    taken = defaultdict[str | None, list[str]](list)
+    for row in prose.rows:
+        taken[None if row.is_person else finder.unit_of(row.name)].append(row.value)
+    for sentence in sentences:
+        read = {(one.end, one.unit) for one in sentence.rows}
+        # Members are named again as heads, and reprimanded units in the account of the facts.
+        may_repeat = listed in {"units", "reprimands"} or not sentence.is_operative
+        for start, end, codes in sentence.mentions:
+            had = [value for code in codes for value in taken[code]]
+            is_item = len(sentence.text) - (end - start) <= len("100. UBND ;")
+            is_same = all(any(_is_same(v.text, value) for value in had) for v in sentence.values)
+            is_repeated = may_repeat and had and is_same and not is_item
+            if not (is_repeated or any((end, code) in read for code in codes)):
+                yield from ((code, sentence) for code in codes)
+
+
+def _offered_names(
+    sentences: Sequence[_Sentence], listed: Listed, finder: UnitFinder
+) -> list[OfferedName]:
+    """Return the rows' names and the known units, and a blank name for each value of the text."""
+    offered, seen = list[OfferedName](), {one.unit for s in sentences for one in s.rows}
+    clause, values, all_values = "", list[str](), dict[str, str]()
+    for at, group in groupby(sentences, lambda sentence: sentence.paragraph):
+        own = [*group]
+        rows = [one for sentence in own for one in sentence.rows]
+        clause = " ".join(sentence.text for sentence in own if sentence.values) or clause
+        read = [*dict.fromkeys(one.row.value for one in rows)]
+        stated = (v.text[0].upper() + v.text[1:] for sentence in own for v in sentence.values)
+        values = [*read, *(v for v in stated if not any(_is_same(v, r) for r in read))] or values
+        all_values |= dict.fromkeys(values, clause)
+        names: dict[str, tuple[int, str, ProseRow | None]] = {
+            code: (mention.start, finder.units[code], None)
+            for sentence in own
+            for mention in sentence.mentions
+            for code in mention.codes
+            if sentence.values or rows or code not in seen
+        }
+        for start, _, row, unit in rows:
+            # An unknown name around a unit's was cut wrongly, unless the list makes new units.
+            if unit or listed == "units" or not any(finder.mentions(tokens_of(row.name))):
+                names[unit or row.name] = start, row.name, row
+        seen.update(names)
+        for key, (_, name, source) in sorted(names.items(), key=lambda item: item[1][0]):
+            offered.append(OfferedName(name, key in finder.units, source, at, clause, values))
+    blank = OfferedName("", is_known=False, row=None, paragraph=None, clause="", values=())
+    return offered + [blank._replace(clause=c, values=[v]) for v, c in all_values.items()]
+
+
+def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]:
+    """Yield a doubt for each count that is not that of its sentence's rows, or of those below."""
+    total = sum(not row.is_person for row in prose.rows)
+    by_value = Counter(row.value for row in prose.rows if not row.is_person)
+    below, value_below, doubts = 0, "", list[str]()
+    for sentence in reversed(sentences):
+        own = len(sentence.rows)
+        is_list = sentence.rows or sentence.values or sentence.text.endswith(":")
+        matches = [*COUNT.finditer(sentence.text)] if is_list and sentence.is_operative else []
+        matches = [match for match in matches if not _ATTENDANCE.search(match[0])]
+        first, *rest = counts = [int(match[1]) for match in matches] or [0]
+        if own:
+            is_whole = len(rest) > 1 and sum(rest) == own and first in {own, total}
+            fits = sum(counts) in {own, own + below} or is_whole
+        else:
+            fits = first in {0, below} or sum(counts) == below
+            fits |= not below and first in {total, by_value[value_below]}
+            fits |= not sentence.values and first == total
+        if matches and not fits:
+            stated = ", ".join(f"«{match[0]}»" for match in matches)
+            doubts.append(f"văn bản ghi {stated}, đọc được {own or below}")
+        below = 0 if sentence.values else below + own
+        value_below = sentence.rows[0].row.value if own else value_below
+    yield from reversed(doubts)
+
+
+def _has_second_name(sentence: _Sentence) -> bool:
+    """Tell whether a numbered item has a further name, which may say whose the first one is."""
+    marker = None if sentence.start or sentence.values else _MARKER.match(sentence.text)
+    if not marker or ":" in sentence.part(0, sentence.rows[0].start):
+        return False
+    return any(sentence.part(a.end, b.start).strip() == "," for a, b in pairwise(sentence.rows))
+
+
+def _gives_one_thing(sentence: _Sentence) -> bool:
+    """Tell whether the rows between two semicolons have the only value that is stated there."""
+    ends = [sentence.start + mark.start() for mark in re.finditer(";", sentence.text)]
+    stated = defaultdict[int, set[str]](set)
+    for value in sentence.values:
+        stated[bisect_left(ends, value.start)].add(value.text)
+    before = sentence.part(sentence.start, sentence.rows[0].start)
+    is_afterthought = sentence.start and not (stated or _MARKER.match(before) or ":" in before)
+    if _EXCEPTION.search(sentence.text) or is_afterthought:
+        return False
+    return all(
+        _is_same(value, one.row.value)
+        for one in sentence.rows
+        for value in stated[bisect_left(ends, one.start)]
+    )
+
+
+def _has_whole_names(sentence: _Sentence, listed: Listed) -> bool:
+    """Tell whether each name that the ledger lacks is one name, written out in full."""
+    previous_kind = ""
+    for start, end, row, unit in sentence.rows:
+        written, kind = sentence.part(start, end), row.name.split()[0].lower()
+        if not unit and spelling(written) != spelling(row.name):
+            return False
+        if not unit and listed == "units":  # other lists ask about each unknown name anyway
+            is_alone = len(sentence.rows) == 1 and not sentence.values
+            may_be_several = re.search(r",|\bcác\b", written) or (
+                " và " in written and not is_alone
+            )
+            # In «UBND xã Một, xã Hai» the second name may be a unit, a part of one, or an address.
+            may_go_on = written[0].islower() and previous_kind not in {"", kind}
+            is_cut = not _AFTER_NEW_NAME.match(sentence.text, end - sentence.start)
+            if may_be_several or may_go_on or is_cut or not is_name(written):
+                return False
+        previous_kind = kind
+    return True
+
+
+def _is_plain(sentence: _Sentence) -> bool:
+    """Tell whether each run of names with one value is a plain list that nothing continues."""
+    rows, end = sentence.rows, sentence.start + len(sentence.text)
+    before = sentence.part(sentence.start, rows[0].start) if rows else ""
+    if before.count("(") > before.count(")"):
+        return False
+    marks, joint = set[str](), ""
+    for n, one in enumerate(rows, 1):
+        following = rows[n] if n < len(rows) else None
+        gap = _ASIDE.sub("", sentence.part(one.end, following.start if following else end))
+        gap = " ".join(f"|{gap}|".split())[1:-1]
+        if following and following.row.value == one.row.value:
+            marks.add(joint := gap.strip())
+            may_own_it = joint == "," and following.unit and not one.unit
+            if may_own_it or {",", ";"} <= marks or not _BETWEEN.fullmatch(gap):
+                return False
+            continue
+        # After a bare comma the last name may be the subject of a new clause.
+        is_subject = joint == "," and not _OF_ALL.match(gap)
+        if is_subject or (not following and _GOES_ON.match(gap)):
+            return False
+        marks, joint = set(), ""
+    return True

@@ -1,0 +1,190 @@
+"""The clauses by which a paper puts units in a cluster, or rates, rewards or blames them."""
+
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
+
+from ledger.kernel import patterns as re
+from ledger.tables.files.sheets import Listed
+from ledger.tables.prose_lists.prose_names import LEADING, is_name, shared_kind
+
+COUNT = re.compile(
+    r"(?i)(?<![\d/.,])(?<!số )(?<!năm )(\d{1,3})(?:/\d+)?(?: \(\w+(?: \w+)?\))? (?:đơn vị|tập thể"
+    r"|thành viên|chi bộ|đảng bộ|tổ chức|trường|thôn|tổ dân phố|xã|phường|cơ quan)"
+)
+DENIED = re.compile(r"(?i)\b(?:không|chưa|thay vì|thu hồi|h[ủu][yỷ])\b")
+_FOLLOW = re.compile(r"(?i):|\b(?:bao )?gồm(?: có)?\b(?!.*:)|\b(?:sau đây|cụ thể) là\b")
+_BRACKETS = re.compile(r" ?\((?!cơ sở|phân hiệu)[^()]*\)")
+
+
+class Given(NamedTuple):
+    """What a clause gives to units, and the words in it that may name them."""
+
+    value: str
+    whom: str
+
+
+def _object(text: str) -> str:
+    """Return the names in the object of a verb: at its start, or after «03 tập thể …:»."""
+    text = text.strip()
+    is_many = re.match(r"(?i)(?:\d+|các|những) ", text)
+    is_direct = is_name(text) or (is_many and shared_kind(text) and ":" not in text)
+    return text if is_direct and "gồm" not in text else _introduced(text)
+
+
+def _introduced(text: str) -> str:
+    """Return what follows the colon or the «gồm» of a clause, if that is not only a count."""
+    rest = [*_FOLLOW.split(text, maxsplit=1), ""][1].strip()
+    if re.match(r"\d+(?:/\d+)?(?:,? (?:chiếm|đạt|tỷ lệ)|$)", rest) or COUNT.match(rest):
+        return _introduced(rest)
+    return rest
+
+
+def _subject(text: str) -> str:
+    """Return the names before a verb."""
+    return text.rstrip(" -–,") if is_name(text) else ""
+
+
+_CLUSTER = re.compile(
+    r"(?:(?i:.*\b(?:lập|kiện toàn)) )?((?i:cụm|khối)(?! (?:trưởng|phó)) .+?)"
+    r"(?: (?:thuộc|trên địa bàn|năm (?:học )?20\d\d)[^,:(]*?)?"
+    r"(,? (?:bao gồm|gồm|có \d|với \d|như sau).*|:.*| ?\(.*|$)"
+)
+_LEAD = re.compile(
+    r"(?i)(?P<after>(?:\blàm|\blà|vai trò|nhiệm vụ|đảm nhiệm|[-–(:,])(?: đơn vị)? ?)?"
+    rf"(?P<title>(?:phó )?{LEADING})(?P<before>(?: năm(?: học)? [\d –-]+| của \w+)?(?: ?:| là))?"
+)
+_LEADERS_NAMES = 400
+"""How many characters may name the holders of one title."""
+
+
+def cluster_in(clause: str) -> Given | None:
+    """Return the cluster that a clause forms, or is the heading of."""
+    named = _CLUSTER.fullmatch(clause)
+    if not named or re.search(r" (?:có|chịu|được|do|là|phải|tổ chức|hoạt động) ", f"{named[1]} "):
+        return None
+    is_described = re.fullmatch(r"(?i): ?(?:các|khối|cụm) [^:,]*", named[2])
+    return Given(named[1][0].upper() + named[1][1:], "" if is_described else _introduced(named[2]))
+
+
+def leaders_in(
+    clause: str, members_in: Callable[[str], set[str]]
+) -> Iterator[tuple[set[str], str]]:
+    """Yield for each title that a clause gives the members who get it, and «Trưởng» or «Phó».
+
+    >>> members_in = lambda text: {name for name in "AB" if name in text}
+    >>> [*leaders_in("Thôn A, Thôn B (khối trưởng), khối phó: Thôn A", members_in)]
+    [({'B'}, 'Trưởng'), ({'A'}, 'Phó')]
+    """
+    titles = [*_LEAD.finditer(clause)]
+    for n, title in enumerate(titles):
+        lead = "Phó" if "phó" in title["title"].lower() else "Trưởng"
+        if title["before"]:
+            after = clause[title.end() : titles[n + 1].start() if titles[n + 1 :] else None]
+            yield members_in(re.split(r"(?i)thành viên|gồm", after)[0]), lead
+        elif title["after"]:
+            before = clause[titles[n - 1].end() if n else 0 : title.start()]
+            before = re.split(r":(?=.)|\bdo ", before)[-1]
+            # Of names in a row only the last has the title, but «A và B làm khối phó» are two.
+            cuts = (
+                () if lead == "Phó" and title["after"][0] == "l" else re.finditer(", | và ", before)
+            )
+            starts = [0, *(cut.end() for cut in cuts)][::-1]
+            named = (members_in(before[start : start + _LEADERS_NAMES]) for start in starts)
+            yield next(filter(None, named), set()), lead
+
+
+LEVEL = re.compile(
+    r"(?i)(?:không )?hoàn thành (?:(?:xuất sắc|tốt)(?: nhiệm vụ)?|nhiệm vụ)|\bK?HT(?:XS|T)?NV\b"
+)
+_NOT_THE_RATING = re.compile(r"(?i)\b(?:tự (?:xếp|nhận|đánh)|năm trước|phấn đấu|đảng viên)")
+_RATES = re.compile(r"(?i)^.*\b(?:công nhận|xếp loại(?: chất lượng)?) (?=(?:chi|đảng) bộ)")
+
+
+def rating_in(clause: str) -> Given | None:
+    """Return the one level that a clause gives; not an organisation's own, or an earlier one."""
+    bare = _BRACKETS.sub("", clause)
+    levels = [*LEVEL.finditer(bare)]
+    if len(levels) != 1 or _NOT_THE_RATING.search(bare):
+        return None
+    before, after = _RATES.sub("", bare[: levels[0].start()]), bare[levels[0].end() :]
+    if DENIED.search(before) or re.search(r"\b(?:để|cần|nếu)\b", before):
+        return None
+    whom = [*re.split(r" (?:đối với|cho|là) ", after, maxsplit=1), ""][1]
+    is_rater = re.match(r"(?i)đảng (?:ủy|uỷ)|ban thường vụ|(?:chi|đảng) bộ ?$", before)
+    named = _object(whom) or _introduced(after) or ("" if is_rater else _subject(before))
+    return Given(levels[0][0].capitalize(), named)
+
+
+_AWARD = (
+    r"(?i:cờ thi đua|(?:bằng|giấy) khen|huân chương|danh hiệu|tập thể lao động|chiến s[ĩỹ] thi đua)"
+)
+_AWARD_WORDS = re.compile(
+    r"(?i)cờ thi đua|(?:bằng|giấy) khen|huân chương|tập thể lao động(?: tiên tiến| xuất sắc)?"
+)
+VALUE_WORDS: dict[Listed, re.Pattern[str]] = {
+    "units": re.compile(r"(?i)\b(?:cụm|khối) (?!trưởng|phó)[^.,;:(]{1,80}?(?=,? (?:bao )?gồm|:)"),
+    "ratings": LEVEL,
+    "awards": _AWARD_WORDS,
+    "proposals": _AWARD_WORDS,
+    "reprimands": re.compile(r"(?i)phê bình|nhắc nhở"),
+}
+"""The words by which a sentence says what its units get."""
+GRANTS = re.compile(rf"(?i)\b(?:tặng|đề nghị|công nhận)\b.*{_AWARD}")
+_GRANT = re.compile(
+    rf"(?P<before>.*?)(?P<award>{_AWARD}.*?)"
+    r"(?: năm (?:học )?20\d\d[\d –-]*?)?(?:,? (?:kèm theo|và tiền)[^:]*?)?"
+    r"(?:,? (?:cho|đối với)\b(?P<whom>.*)|(?P<rest>(?::|,? gồm| vì | do ).*)|$)"
+)
+_GIVES = re.compile(
+    r"(?i)(?:nay |(?P<by>.*)\b(?:đề nghị|trình) (?P<giver>.*?),? ?"
+    r"|(?P<agrees>.*)\b(?:thống nhất|nhất trí|quyết định) "
+    r"|(?:chủ tịch|ubnd|(?:ủy|uỷ) ban|giám đốc) .*(?=tặng))?(?:xem xét,? )?(?:quyết định |xét )?"
+    r"(?:(?:tặng(?: thưởng| bổ sung)?|công nhận|khen thưởng(?: bằng hình thức)?|đối với|về) ?)?"
+    r"(?:\d+ )?"
+)
+_OF_OTHERS = re.compile(r"(?i)\b(?:cụm|khối|kiến nghị|ý kiến|đã)\b")
+
+
+def award_in(clause: str) -> Given | None:
+    """Return the award that a clause grants or proposes, with its giver if that is asked."""
+    grant = _GRANT.fullmatch(_BRACKETS.sub("", clause))
+    if not grant or DENIED.search(grant["before"] + grant["award"]):
+        return None
+    award = re.sub(r"(?i)^danh hiệu ", "", grant["award"])
+    if not (gives := _GIVES.fullmatch(grant["before"])):
+        return None
+    is_title = award != grant["award"] or "lao động" in award.lower()
+    whose = (
+        f" của {gives['giver']}" if gives["giver"] and not (is_title or " của " in award) else ""
+    )
+    return Given(award + whose, _object(grant["whom"] or "") or _introduced(grant["rest"] or ""))
+
+
+def conclusion_in(clause: str) -> Given | None:
+    """Return the award that the council proposes; its papers also tell what others wished for."""
+    grant = _GRANT.fullmatch(clause)
+    return None if grant and _OF_OTHERS.search(grant["before"]) else award_in(clause)
+
+
+BLAME = r"(?i:(?:phê bình|nhắc nhở)(?:(?:,| và) (?:phê bình|nhắc nhở))?)"
+_NOT_NOW = r"\b(?:nếu|trường hợp|mặc dù|(?:đã|sẽ|từng)(?: \w+,?){0,6} (?:phê bình|nhắc nhở))\b"
+BLAMES = re.compile(rf"(?i)^(?!.*{_NOT_NOW}).*{BLAME}")
+_BLAMING = re.compile(
+    r"(?i)(?:đối với (?P<about>.+?)[:,] (?:.*(?:,| nên) )?|(?P<before>.*)[,:] )?"
+    r"(?:(?:chủ tịch|ubnd|(?:ủy|uỷ) ban|giám đốc|ban|sở|phòng|thường trực|đảng (?:ủy|uỷ))\b"
+    r"(?:(?! (?:có|không|chưa|đề nghị|yêu cầu|giao|đôn đốc)\b)[^,])*? )?"
+    rf"(?:(?:nay|đồng thời|nghiêm khắc|nghiêm túc) )*(?P<kind>{BLAME})"
+    r"(?: nghiêm khắc| chung| lần (?:thứ )?\w+)?(?: đối với)?(?P<whom>.*)"
+)
+_IS_BLAMED = re.compile(rf"(.+?)(?<! không) bị (?:nghiêm khắc )?({BLAME}).*")
+
+
+def reprimand_in(clause: str) -> Given | None:
+    """Return the reprimand that a clause gives; not one that it recalls, or threatens."""
+    blamed, blames = _IS_BLAMED.fullmatch(clause), _BLAMING.fullmatch(clause)
+    if blamed and BLAMES.match(clause[: blamed.end(2)]) and (is_name(clause) or ":" in clause):
+        return Given(blamed[2].capitalize(), _subject(blamed[1]) or _introduced(clause))
+    if not blames or not BLAMES.match(clause[: blames.end("kind")]):
+        return None
+    item = blames["before"] if ":" in clause and is_name(blames["before"] or "") else ""
+    return Given(blames["kind"].capitalize(), blames["about"] or _object(blames["whom"]) or item)

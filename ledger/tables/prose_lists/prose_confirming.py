@@ -1,0 +1,108 @@
+"""Let a person say what each name in a doubtful list gets (xác nhận danh sách), once per document.
+
+Names are numbered, and what they may get has letters: the answer `1a,2d` gives the first name the
+first award, and the second name the fourth. `0` records no row. A name that the ledger lacks is
+edited by an answer of its own. Only a plain list of new units has preset ticks, which `co` accepts.
+"""
+
+from collections import defaultdict
+from collections.abc import Mapping
+from dataclasses import replace
+from hashlib import sha256
+from itertools import count, dropwhile, product
+
+from ledger.rulebook.regulation import AWARDS, PARTY_LEVELS
+from ledger.tables.answers import Answers
+from ledger.tables.candidates import YES
+from ledger.tables.faults import FileFault
+from ledger.tables.files.sheets import Listed, Prose, Sheet, SheetRow, Sheets, letters
+from ledger.tables.prose_lists.prose import abridged
+from ledger.tables.prose_lists.prose_check import OfferedName, check_prose
+from ledger.tables.prose_lists.prose_clauses import VALUE_WORDS
+from ledger.tables.questions import NAMES, TICKS, FileQuestion, NameChoice, RowConfirmation, RowTick
+
+_ASKS = "Văn bản ghi gì cho từng đơn vị?"
+
+
+def is_of_one_unit(sheet: Sheet, units: Mapping[str, str]) -> bool:
+    """Tell whether a letter's one row is beyond doubt, or it has no row and names no two units."""
+    prose = sheet.marks.prose or Prose({}, ())
+    doubts, names = check_prose(prose, "reprimands", units)
+    return not doubts if prose.rows else len({one.name for one in names if one.name}) <= 1
+
+
+def confirmed(
+    sheets: Sheets, answers: Answers, units: Mapping[str, str], awards: Mapping[str, str] = AWARDS
+) -> tuple[Sheets, list[FileFault]]:
+    """Return the sheets with the chosen rows, and the question if it is still open."""
+    sheet, chosen = sheets.sheets[0] if sheets.sheets else None, dict(answers.chosen)
+    if not (sheet and (prose := sheet.marks.prose) and (listed := sheet.marks.listed)):
+        return sheets, []
+    doubts, names = check_prose(prose, listed, units)
+    if not (doubts or (listed == "units" and any(one.row and not one.is_known for one in names))):
+        return sheets, []
+    digest = sha256(repr((names, [*awards.values()])).encode()).hexdigest()[:6]
+    lines = dict(zip(prose.rows[::-1], sheet.rows[::-1], strict=False))
+    choices, preset = list[NameChoice](), list[str]()
+    below = defaultdict[int | None, list[NameChoice]](list)
+    for n, one in enumerate(names, 1):
+        as_read = (lines[one.row].cells or ())[2:] if one.row else ()
+        options = enumerate(_options(one, listed, prose, awards))
+        ticks = [RowTick(f"{n}{letters(at).lower()}", *option) for at, option in options]
+        preset += [tick.code for tick in ticks if not doubts and tick.cells == tuple(as_read)]
+        edit = "" if one.is_known else f"{NAMES}{digest}-{n}"
+        choices.append(NameChoice(n, chosen.get(edit, one.name), one.name, edit, ticks))
+        below[one.paragraph].append(choices[-1])
+
+    answer = chosen.get(key := TICKS + digest, YES)
+    given = {code.strip().lower() for code in answer.split(",")}
+    is_answer = given <= {"0", *(tick.code for choice in choices for tick in choice.ticks)}
+    ticked = given if is_answer else {*preset}
+    doubts = doubts or ["có đơn vị mới; hãy xem đã đủ và đúng tên chưa"]
+    paragraphs = ((text, below[at]) for at, text in prose.paragraphs.items())
+    shown = dropwhile(lambda p: not (p[1] or VALUE_WORDS[listed].search(p[0])), paragraphs)
+    asked = RowConfirmation(key, _ASKS, doubts, preset, ticked, [*shown, ("", below[None])])
+    if answers.preview:
+        answers.preview.confirmations[key] = asked
+
+    # Corrections refer to a row's number, so that does not depend on the other ticks.
+    rows, spare = list[SheetRow](), count(sheet.rows[-1].number + 1)
+    for one, choice in zip(names, choices, strict=True):
+        own = [lines[one.row].number] if one.row else []
+        for tick, number in zip(choice.ticks, spare, strict=False):
+            if tick.code in ticked:
+                cells = str(choice.number), choice.name, *tick.cells
+                rows.append(SheetRow(own.pop() if own else number, cells))
+    text = sheet.rows[: len(sheet.rows) - len(prose.rows)]
+    sheet = replace(sheet, rows=(*text, *sorted(rows, key=lambda row: row.number)))
+    faults = [] if is_answer or (answer == YES and preset) else [_question(sheets.file, asked)]
+    return replace(sheets, sheets=(sheet, *sheets.sheets[1:])), faults
+
+
+def _options(
+    one: OfferedName, listed: Listed, prose: Prose, awards: Mapping[str, str]
+) -> list[tuple[str, tuple[str, ...]]]:
+    """Return what a name may get: the words for a person, and the cells after the name."""
+    if listed == "units":
+        roles = product(one.values, ("", "Trưởng", "Phó"))
+        return [(f"{c}: {lead.lower() or 'thành viên'}", (c, lead)) for c, lead in roles]
+    if listed in {"awards", "proposals"}:
+        return [(a, (a, *prose.other_cells, abridged(one.clause))) for a in awards.values()]
+    values = PARTY_LEVELS.values() if listed == "ratings" else ("Phê bình", "Nhắc nhở")
+    return [(value, (value, *prose.other_cells)) for value in values]
+
+
+def _question(file: str, confirmation: RowConfirmation) -> FileFault:
+    """Return the confirmation as a command prints it."""
+    lines = ["; ".join(confirmation.doubts)]
+    for text, names in confirmation.paragraphs:
+        lines += [f"  «{abridged(text)}»"] if text else []
+        for name in names:
+            edit = f" (sửa tên: --choose {name.key}=TÊN)" if name.key else ""
+            lines.append(f"    {name.number}. {name.name or 'tên khác, nếu còn thiếu'}{edit}")
+            lines.append(f"       {' | '.join(f'{t.code} {t.says}' for t in name.ticks)}")
+    key = confirmation.key
+    choices = ("1a,2b", "ví dụ: mã của từng điều cần ghi"), ("0", "không ghi gì")
+    option = " hoặc ".join(f"--choose {key}={value} ({says})" for value, says in choices)
+    asked = FileQuestion(key, _ASKS, choices, option)
+    return FileFault(file, 0, "", "\n".join(lines), accepts=option, question=key, asked=asked)

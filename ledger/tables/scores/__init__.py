@@ -1,0 +1,1 @@
+"""Read tables of scores in their several layouts, and check their sums."""

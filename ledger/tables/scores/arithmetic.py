@@ -1,0 +1,123 @@
+"""Ask about sums that fail (cộng không khớp), at the cell that most likely caused it.
+
+That is the cell whose correction mends most sums and spoils fewest; then one whose figure is out of
+range; then one that differs from its correction by a slip of the hand; then the printed sum.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from typing import NamedTuple
+
+from ledger.tables.candidates import FileReading, choose
+from ledger.tables.faults import FileFault
+from ledger.tables.files.sheets import letters
+from ledger.tables.grids import plain_figure
+
+AS_WRITTEN = "giu"
+_MOST_QUESTIONS = 20
+
+
+class Summand(NamedTuple):
+    """A figure in a cell, with the range that it must be in. `sign` is -1 if it is taken away."""
+
+    sheet: str
+    row: int
+    column: int
+    value: Decimal
+    least: Decimal = Decimal(0)
+    most: Decimal = Decimal("Infinity")
+    sign: int = 1
+
+
+class Equation(NamedTuple):
+    """Terms that should add up to a printed sum or to the scale. `excess` is 0 if they do."""
+
+    terms: Sequence[Summand]
+    printed: Summand | None
+    excess: Decimal
+    says: str
+
+    def mends(self) -> Iterator[tuple[Summand, Decimal]]:
+        """Yield each cell with the figure that would make it hold."""
+        if self.printed:
+            yield self.printed, self.printed.value + self.printed.sign * self.excess
+        yield from ((term, term.value - term.sign * self.excess) for term in self.terms)
+
+
+def ask_about_sums(reading: FileReading, equations: Sequence[Equation]) -> None:
+    """Add a question for each wrong cell. Only a page asks: the command has its remarks."""
+    failing = [one for one in equations if one.excess and (one.terms or one.printed)]
+    if not failing or reading.answers.preview is None:
+        return
+    vouched = Counter(term for one in equations if not one.excess for term, _ in one.mends())
+    mended: dict[tuple[Summand, Decimal], list[Equation]] = defaultdict(list)
+
+    def likelihood(mend: tuple[Summand, Decimal]) -> tuple[bool, int, bool, bool]:
+        term, right = mend
+        return (
+            term.least <= right <= term.most,
+            len(mended[mend]) - vouched[term],
+            not term.least <= term.value <= term.most,
+            _is_slip(term.value, right),
+        )
+
+    for _ in range(_MOST_QUESTIONS):
+        mended.clear()
+        for one in failing:
+            for mend in one.mends():
+                mended[mend].append(one)
+        if not mended:
+            return
+        best, *others = sorted(mended, key=likelihood, reverse=True)
+        (term, right), explained = best, mended[best]
+        rivals = [m for m in others if mended[m] == explained and likelihood(m) == likelihood(best)]
+        fits, mends, *signs = likelihood(best)
+        is_clear = (
+            fits
+            and not rivals
+            and (mends > 1 or (mends == 1 and (any(signs) or explained[0].printed)))
+        )
+        _ask(reading, term, right if is_clear else None, explained[0].says)
+        failing = [one for one in failing if one not in explained]
+
+
+def likelier(ways: Sequence[Equation], others: Sequence[Equation]) -> Equation:
+    """Return the way to add up a sum that holds, or that a single wrong cell explains best."""
+    mends = {mend for one in others if one.excess for mend in one.mends()}
+    return max(
+        ways,
+        key=lambda way: (
+            not way.excess,
+            not mends.isdisjoint(way.mends()),
+            any(right > 0 and _is_slip(term.value, right) for term, right in way.mends()),
+        ),
+    )
+
+
+def _ask(reading: FileReading, term: Summand, right: Decimal | None, says: str) -> None:
+    cell, written = f"{letters(term.column)}{term.row}", plain_figure(term.value)
+    candidates = {AS_WRITTEN: "Giữ nguyên; sổ tính theo từng dòng"}
+    asks = f"{says[0].upper()}{says[1:]}. "
+    if right is None:
+        asks += f"Sai ở ô {cell} hay ở một dòng khác? Bấm vào ô sai để sửa."
+    else:
+        key = reading.answers.grid(reading.file, term.sheet).key
+        candidates = {
+            f"{key}{cell}={plain_figure(right)}": f"Sửa thành {plain_figure(right)}"
+        } | candidates
+        asks += f"Ô {cell} ghi {written} có đúng không?"
+    choose(
+        reading,
+        FileFault(reading.file, term.row, "", "", sheet=term.sheet, cell=cell),
+        asks,
+        candidates,
+    )
+
+
+def _is_slip(written: Decimal, right: Decimal) -> bool:
+    """Tell whether a digit was added or dropped, digits were swapped, or the comma moved."""
+    short, long = sorted((plain_figure(abs(n)).replace(",", "") for n in (written, right)), key=len)
+    return sorted(short) == sorted(long) or any(
+        long[:n] + long[n + 1 :] == short for n in range(len(long))
+    )

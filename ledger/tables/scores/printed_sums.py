@@ -1,0 +1,50 @@
+"""Printed sums (dòng tổng, dòng nhóm) are never recorded: they check the lines that were read."""
+
+from decimal import Decimal
+from functools import lru_cache
+
+from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import both
+from ledger.kernel.refusals import Invalid
+from ledger.kernel.values import viet
+from ledger.tables.answers import Answers
+from ledger.tables.cells import bare_maximum, measured
+from ledger.tables.files.sheets import Cell
+
+DIFFERS = "các dòng cộng lại là"
+"""Stands in the remark on each printed sum that is not that of its lines."""
+LOOK_AGAIN = "hãy xem lại"
+"""Stands in every other remark that casts doubt on what was read."""
+_OUT_OF = re.compile(r"/\s*[0-9][^/]*$")
+
+
+@lru_cache(maxsize=4096, typed=True)
+def figure(cell: Cell, decimal: str | None = None) -> Decimal | None:
+    """Return a figure that is only compared; None if it is none. `decimal` is the file's mark.
+
+    >>> figure("1.020"), figure("98/100"), figure("#REF!"), figure("8 điểm/giải 6 điểm/giải")
+    (Decimal('1020.00'), Decimal('98.00'), None, None)
+    """
+    cell = bare_maximum(cell)
+    given = _OUT_OF.sub("", cell).strip() if isinstance(cell, str) else cell
+    try:
+        return round(Decimal(measured(given, Answers(decimal or ","))), 2)
+    except (Invalid, ArithmeticError):
+        return None
+
+
+def on_line(sheet: str, line: int, says: str) -> str:
+    """Return a remark with its place."""
+    return f"trang «{sheet}», dòng {line}: {says}" if sheet else f"dòng {line}: {says}"
+
+
+def differs(sheet: str, line: int, what: str, printed: Decimal, summed: Decimal) -> str:
+    """Return the remark on a printed sum that is not that of its lines."""
+    says = on_line(sheet, line, f"{what} in {viet(printed)}, {DIFFERS} {viet(summed)}")
+    row = f"Sheet «{sheet}», row {line}" if sheet else f"Row {line}"
+    return both(says, f"{row} has the sum {printed}, but its rows add up to {summed}.")
+
+
+def is_doubt(remark: str) -> bool:
+    """Tell whether a remark is a warning, which pages show apart from the others."""
+    return DIFFERS in remark or LOOK_AGAIN in remark

@@ -1,0 +1,120 @@
+"""Read the reasons (lý do điều chỉnh) in a review with units across.
+
+A unit may have a column of its own for them. Mostly one column serves all, and a cell names the
+units: «MN Hoa Sen: nộp muộn; TH Kim Đồng: bị phê bình».
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+
+from ledger.kernel import patterns as re
+from ledger.tables.cells import words
+from ledger.tables.files.sheets import SheetRow
+from ledger.tables.grids import IGNORED
+from ledger.tables.headings import is_figure, plain
+from ledger.tables.scores.unit_columns import UnitColumns
+from ledger.tables.table import cell_at
+from ledger.text.names import is_collective, unit_named, units_mentioned
+
+_HEADING = re.compile(r"(?:ly do|li do|ghi chu|giai trinh|thuyet minh|nhan xet)\b")
+_PART = re.compile(r"(?<=[;.])\s+|(?<=;)|\n")
+_BEFORE_LABEL = re.compile(r",|\.(?!\d)| [-–] ")
+_LABELLED = re.compile(r"([^:\d][^:]{0,200}):\s*(.*)", re.DOTALL)
+_INITIALS = re.compile(r"[A-ZĐ]{2,} ")
+_NOBODY = ""
+_LONGEST_NAME = 10
+_LONGEST_LABEL = 200
+
+
+def heads_reasons(heading: str) -> bool:
+    """Tell whether a heading is that of reasons, as «Lý do điều chỉnh» is."""
+    return _HEADING.match(plain(heading)) is not None
+
+
+def reasons_by_unit(cell: str, units: Mapping[str, str]) -> dict[str, str]:
+    """Return each unit's part of a cell; words before any name, or a stranger's, are under "".
+
+    >>> units = {"A": "Thôn Đông", "B": "Thôn Đoài"}
+    >>> reasons_by_unit("Thôn Đông: nộp muộn; thiếu ảnh. Thôn Đoài bị phê bình", units)
+    {'A': 'nộp muộn; thiếu ảnh', 'B': 'Thôn Đoài bị phê bình'}
+    """
+    said, owners, is_labelled = defaultdict[str, list[str]](list), {_NOBODY}, False
+    parts = (one for part in _PART.split(cell) for one in _cut_at_labels(part, units))
+    for part in filter(None, (part.strip("-+•–, ") for part in parts)):
+        label, says = match.groups() if (match := _LABELLED.fullmatch(part)) else ("", part)
+        if named := units_mentioned(label, units):
+            owners, is_labelled = named, True
+        elif is_labelled and begins_as_body(label, units):
+            owners, says = {_NOBODY}, part
+        else:  # under a label, another unit is only spoken of, unless it begins the sentence
+            start = part.split()[:_LONGEST_NAME]
+            heads = (unit_named(" ".join(start[:n]), units) for n in range(len(start), 1, -1))
+            named = {*filter(None, heads)} if is_labelled else units_mentioned(part, units)
+            owners, says = named or owners, part
+        for unit in owners:
+            said[unit].append(says)
+    return {unit: " ".join(parts).strip(";. ") for unit, parts in said.items()}
+
+
+def _cut_at_labels(text: str, units: Mapping[str, str]) -> Iterator[str]:
+    """Yield a sentence in parts, each from the names before a colon: «A: muộn, B, C: sai mẫu»."""
+    start = 0
+    for before in re.finditer(r"(?:^|(?<=:))[^:]*(?=:)", text):
+        end, cut = before.end(), None
+        marks = [*_BEFORE_LABEL.finditer(text, before.start(), end)]
+        for mark in reversed(marks):
+            if _is_label(text[mark.end() : end].strip(), units):
+                end, cut = mark.start(), mark.end()
+            elif before.end() - mark.end() > _LONGEST_LABEL:
+                break
+        front = text[:end].strip("-+•– ") if not before.start() else ""
+        is_one_label = front and (_is_label(front, units) or not units_mentioned(front, units))
+        if cut and not is_one_label:
+            yield text[start:cut]
+            start = cut
+    yield text[start:]
+
+
+def _is_label(text: str, units: Mapping[str, str]) -> bool:
+    """Tell whether some words are only names: of units, or of a body that is none of them."""
+    if not text or unit_named(text, units):
+        return bool(text)
+    is_named = begins_as_body(text, units) or (text[0].isupper() and units_mentioned(text, units))
+    ends_as_name = not text.rsplit(maxsplit=1)[-1].islower()
+    return bool(is_named) and ends_as_name and not re.search(r", [^\W\d]", text)
+
+
+def begins_as_body(text: str, units: Mapping[str, str]) -> bool:
+    """Tell whether some words begin as the name of a body does, or as that of one of the units."""
+    kinds = tuple(f"{name.casefold().partition(' ')[0]} " for name in units.values())
+    return is_collective(text) or bool(_INITIALS.match(text)) or text.casefold().startswith(kinds)
+
+
+class RowReasons:
+    """The columns of reasons in a review, and what they say of each unit."""
+
+    def __init__(self, found: UnitColumns, units: Mapping[str, str]) -> None:
+        """Find the columns by their headings."""
+        self._found, self._units = found, units
+        self.columns = {
+            at: unit
+            for at, unit in found.units.items()
+            for parts in [found.header.heading(at).split(": ")]
+            if IGNORED not in parts and any(map(heads_reasons, parts))
+        }
+        """Each with the unit whose own it is, if any."""
+
+    def of(self, unit: str, row: SheetRow) -> str:
+        """Return a unit's reason in a row. One that names nobody is of those whose points moved."""
+        said = []
+        for at in (at for at, owner in self.columns.items() if owner in {None, unit}):
+            cell = words(cell_at(row, at))
+            parts = {unit: cell} if self.columns[at] else reasons_by_unit(cell, self._units)
+            is_for_all = parts.keys() == {_NOBODY} and not self._is_unmoved(unit, row)
+            said.append(cell if is_for_all else parts.get(unit, ""))
+        return "; ".join(filter(None, said))
+
+    def _is_unmoved(self, unit: str, row: SheetRow) -> bool:
+        own = (cell_at(row, at) for at, owner in self._found.units.items() if owner == unit)
+        figures = [words(cell) for cell in own if is_figure(cell)]
+        return len(figures) > 1 and len({*figures}) == 1

@@ -1,0 +1,54 @@
+"""Two tabs on one entry, and a click during an autosave, in a real browser."""
+
+import pytest
+
+from ledger.desk.drafts import forms
+from tests.acts.conftest import STANDING, A, lines, member
+from tests.pages.conftest import application
+from tests.pages.test_browser import browser, open_page, serving
+
+__all__ = ["browser", "open_page"]
+
+pytestmark = [pytest.mark.slow, pytest.mark.browser]
+
+CHECK, RECORD = ".bar button[value=check]", "button:text-is('Ghi vào sổ')"
+
+
+@pytest.fixture
+def address(office):
+    yield from serving(application(office.stand.ledger))
+
+
+def test_the_second_tab_shows_what_changed_on_a_phones_first_screen(office, open_page):
+    sent = office.put("scorecard.submit", member(A), lines=lines(), **office.of(A)).position
+    tabs = [open_page(person=member(A).person, scripts=True, width=390) for _ in range(2)]
+    for tab, field, points in zip(tabs, (0, 2), ("379", "74"), strict=True):
+        tab.goto(f"/events/{sent}/correction")
+        tab.fill("[name='corrects.reason']", "Gõ nhầm")
+        tab.fill(f"[name='lines.{field}.points']", points)
+    first, second = tabs
+    first.click(CHECK)
+    first.click(RECORD)
+    second.click(CHECK)
+    told = second.locator("#overtaken li", has_text="380 thành 379").bounding_box()
+    assert 0 < told["y"] < second.viewport_size["height"] - told["height"]
+    second.click(CHECK)
+    second.click(RECORD)
+    assert (office.card(A).own["I.1"], office.card(A).own["I.3"]) == (379, 74)
+
+
+def test_a_form_that_is_checked_during_its_autosave_leaves_no_draft(office, open_page):
+    page, held = open_page(person=STANDING.person, scripts=True), []
+    page.goto("/desk/PNV:STANDING_BODY/acts/unit.register")
+    page.route("**/acts/unit.register", lambda route: held.append((route, route.fetch())), times=1)
+    with page.expect_request("**/acts/unit.register"):
+        page.fill("[name=from_day]", "05/12/2024")
+        page.fill("[name=name]", "Tổ Mới")
+    while not held:  # the draft is stored, and the page does not know its id yet
+        page.evaluate("0")
+    page.locator(CHECK).dispatch_event("click")
+    [(route, answer)] = held
+    route.fulfill(response=answer)
+    page.click(RECORD)
+    assert "Đã ghi vào sổ" in page.inner_text("h1")
+    assert not forms.waiting(office.stand.ledger, STANDING.person)

@@ -1,0 +1,1 @@
+from tests.desk.conftest import at_desk, office, stand  # noqa: F401 — fixtures

@@ -1,1 +1,0 @@
-from tests.office.desk.conftest import at_desk, office, stand  # noqa: F401 — fixtures
