@@ -134,8 +134,11 @@ def _understood(member: object) -> Key | None:
     """Return a public key that may verify signatures; None: it is another, or malformed."""
     if not isinstance(member, dict) or member.get("use", "sig") != "sig":
         return None
+    # EdDSA is the older name of Ed25519 (RFC 9864), and a key may use another than its tokens.
+    is_edwards = member.get("kty") == "OKP" and str(member.get("alg")) in {"EdDSA", "Ed25519"}
+    wanted = _MEMBERS - {"alg"} if is_edwards else _MEMBERS
     try:
-        key = import_key({k: v for k, v in member.items() if k in _MEMBERS})
+        key = import_key({k: v for k, v in member.items() if k in wanted})
         key.ensure_kid()
         return key if isinstance(key.kid, str) else None
     except (JoseError, ValueError, TypeError, LookupError, AttributeError, UnsupportedAlgorithm):

@@ -175,12 +175,12 @@ def _field(name: str, field: Schema) -> Iterator[str]:
     if "printed" not in record["properties"]:
         for part, member in record["properties"].items():
             mark = "*" * (part in record.get("required", ()))
-            yield _entry(f"    {part}={mark}", _described(member, with_hint=False))
+            yield _entry(f"    {part}={mark}", _described(member))
 
 
-def _described(field: Schema, *, with_hint: bool = True) -> str:
+def _described(field: Schema) -> str:
     """Return a field's label, its hint, and the values or the form that it accepts."""
-    hint, item = field.get("description", "") * with_hint, field.get("items", field)
+    hint, item = field.get("description", ""), field.get("items", field)
     codes = [code for kind in (item, *item.get("anyOf", ())) for code in kind.get("enum", ())]
     forms = {"date": ["YYYY-MM-DD"], "boolean": ["true", "false"]}
     accepted = codes or forms.get(item.get("format") or item.get("type", ""), [])

@@ -147,6 +147,8 @@ def path_from(action: Action, given: Iterable[tuple[str, str]]) -> dict[str, str
     path = dict[str, str]()
     for name, printed in given:
         for part, code in _parts_of(name, printed).items():
+            if part == "season" and part not in action.parameters and not _is_stream(printed):
+                raise _no_season(name, printed)
             if part in action.parameters and path.setdefault(part, code) != code:
                 raise _two_values(part, path[part], code)
     return path
@@ -166,6 +168,7 @@ def _parts_of(name: str, printed: str) -> dict[str, str]:
 
 def _record(schema: Schema, given: Iterable[tuple[str, str]], season: str | None) -> dict[str, Any]:
     record, fields = dict[str, Any](), schema["properties"]
+    seasons: list[tuple[str, str | None]] = []
     for name, typed in given:
         field, text = fields[name], typed
         if _is_code(field) and "/" in text:
@@ -173,16 +176,33 @@ def _record(schema: Schema, given: Iterable[tuple[str, str]], season: str | None
             text, its_season = parts[name], parts.get("season", season)
             holder = next((key for key in (f"{name}_season", "season") if key in fields), None)
             if holder and its_season != season:
-                record[holder] = its_season
+                seasons.append((holder, its_season))
             elif season and its_season and its_season != season:
                 raise _two_values("season", season, its_season)
+            elif its_season != season and not _is_stream(typed):
+                raise _no_season(name, typed)
         if field.get("type") == "array":
             record.setdefault(name, []).extend(_items(name, field["items"], text, season))
         elif name in record:
             raise _two_values(name, record[name], text)
         else:
             record[name] = _value(name, field, text, season)
+    for holder, its_season in seasons:
+        if record.setdefault(holder, its_season) != its_season:
+            raise _two_values(holder, record[holder], str(its_season))
     return record
+
+
+def _is_stream(printed: str) -> bool:
+    return printed.partition("/")[0] in STREAMS
+
+
+def _no_season(name: str, printed: str) -> Invalid:
+    """Return the refusal of `SEASON/CODE` where no season is taken: a part would be dropped."""
+    says = phrase(
+        "{option}: mã «{code}» không được có dấu /", option=option_of(name), code=shown(printed)
+    )
+    return Invalid(says)
 
 
 def _items(name: str, item: Schema, text: str, season: str | None) -> Iterator[object]:
@@ -195,7 +215,7 @@ def _value(name: str, field: Schema, text: str, season: str | None) -> object:
     """Return a text as the type of its field; unchanged if it is none, for `judged` to refuse."""
     if members := field["properties"]:
         before, *pairs = re.split(rf"(?:^|,\s*)({'|'.join(members)})=", text)
-        if before and "printed" not in members:
+        if before and ("printed" not in members or re.search(r"(?:^|,\s*)[a-z_]+=", before)):
             says = phrase(
                 "{option}: hãy viết tên=giá trị, cách nhau bằng dấu phẩy; các tên: {names}",
                 option=option_of(name), names=[*members],

@@ -20,13 +20,10 @@ from ledger.tables.answers import Answers, parse_choices
 from ledger.tables.files.limits import READ_BYTES
 
 _UNREADABLE = 2
+app = typer.Typer()
 
 
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("check")(check_command)
-
-
+@app.command("check")
 def check_command(
     files: Annotated[list[Path], typer.Argument(metavar="TỆP…", help="Excel, Word hoặc CSV.")],
     under: Annotated[

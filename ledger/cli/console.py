@@ -167,17 +167,7 @@ def say_json(answer: BaseModel) -> None:
 
 
 def end_with_json(answer: BaseModel, *, wanted: bool) -> None:
-    """Print the body of a route and end the command, if `--json` asks for that.
-
-    Otherwise print the objections to the answer's events, which come before its text.
-    """
+    """Print the body of a route and end the command, if `--json` asks for that."""
     if wanted:
         say_json(answer)
         raise typer.Exit
-    say_objections(answer)
-
-
-def say_objections(answer: BaseModel) -> None:
-    """Print the objections to an answer's events."""
-    for objection in getattr(answer, "contested", ()):
-        say(objection.words({}))

@@ -13,13 +13,10 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.json_input import FaultyInput, judged
 from ledger.kernel.refusals import Refused
 
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("paper")(paper_command)
-    app.command("meeting-papers")(meeting_papers_command)
+app = typer.Typer()
 
 
+@app.command("paper")
 def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the command
     kind: Annotated[PaperKind, typer.Argument(metavar="LOẠI", help="Loại văn bản.")],
     season: Season,
@@ -79,6 +76,7 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
     say(f"đã ghi {file}")
 
 
+@app.command("meeting-papers")
 def meeting_papers_command(
     season: Season,
     cluster: Cluster,

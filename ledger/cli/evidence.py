@@ -54,14 +54,10 @@ MaxAge = Annotated[
     int | None,
     typer.Option("--max-age", min=0, max=999_999, help="Gói: điểm kiểm cũ nhất, tính bằng ngày."),
 ]
+app = typer.Typer()
 
 
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("bundle")(bundle_command)
-    app.command("policy")(policy_command)
-
-
+@app.command("bundle")
 def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
     season: Season,
     unit: Annotated[
@@ -141,6 +137,7 @@ def _complain(says: str) -> NoReturn:
     raise typer.Exit(2)
 
 
+@app.command("policy")
 def policy_command() -> None:
     """In chính sách nhân chứng của nhật ký; người kiểm chứng phải nhận nó bằng đường riêng."""
     written = log_view(Settings()).policy_text()

@@ -9,13 +9,10 @@ from ledger.cli.opening import opened
 from ledger.proofs.merkle.reading import base64_of
 from ledger.questions.inspecting.proof import consistency, proof
 
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("proof")(proof_command)
-    app.command("consistency")(consistency_command)
+app = typer.Typer()
 
 
+@app.command("proof")
 def proof_command(
     position: Annotated[int, typer.Argument(min=1, metavar="VỊ_TRÍ", help="Vị trí của sự kiện.")],
 ) -> None:
@@ -24,6 +21,7 @@ def proof_command(
         typer.echo(proof(ledger, position).text(), nl=False)
 
 
+@app.command("consistency")
 def consistency_command(
     old: Annotated[int, typer.Argument(min=0, metavar="CŨ", help="Cỡ cây nhỏ.")],
     new: Annotated[int, typer.Argument(min=0, metavar="MỚI", help="Cỡ cây lớn.")],

@@ -34,13 +34,10 @@ _OF_UNIT = re.compile(r"-[A-Z\d].*")
 _RUN_AGAIN = (
     "Có thể đã ghi một số tệp. Hãy chạy lại đúng lệnh này: điều đã ghi không bị ghi hai lần"
 )
+app = typer.Typer()
 
 
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("record")(record_command)
-
-
+@app.command("record")
 def record_command(
     paths: Annotated[
         list[Path], typer.Argument(metavar="TỆP…", help="Excel, Word, CSV hoặc acts.toml.")

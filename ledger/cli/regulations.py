@@ -42,11 +42,8 @@ from ledger.tables.files.limits import READ_BYTES
 commands = typer.Typer(help="Quy định của cơ quan: chép, kiểm tra, ban hành.", no_args_is_help=True)
 _Id = Annotated[str, typer.Argument(metavar="MÃ", help="Mã quy định.")]
 _File = Annotated[Path, typer.Argument(metavar="TỆP", allow_dash=True, help="Tệp quy định.")]
-
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.add_typer(commands, name="regulation")
+app = typer.Typer()
+app.add_typer(commands, name="regulation")
 
 
 @commands.command("copy")

@@ -18,7 +18,7 @@ from ledger.kernel.terminal import escaped
 All = Annotated[bool, typer.Option("--all", help="In đầy đủ, không rút gọn cho vừa màn hình.")]
 _TO_COPY = re.compile(r"\bthidua |(?:^|[\s«'(=])[.~]*/\S|^— ")
 """Finds a command, a path or a note's signature. Its line is left for the terminal to fold."""
-_MARGIN = re.compile(r" *(?:(?:[+−]?\d[\d.,]*  |\d+\. |· ) *)?")
+_MARGIN = re.compile(r" *(?:(?:[+−]?\d[\d.,]*×?  |\d+\. |· ) *)?")
 _LEAST_ROWS = 3
 _ALL_HINT = phrase("Xem đầy đủ: thêm --all")
 

@@ -16,12 +16,10 @@ from ledger.proofs.paper_signatures.trust import items_of_folder, trust_store
 from ledger.proofs.paper_signatures.verdicts import verdict_lines, verdict_on
 from ledger.settings import Settings
 
-
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("signatures")(signatures_command)
+app = typer.Typer()
 
 
+@app.command("signatures")
 def signatures_command(
     files: Annotated[list[Path], typer.Argument(metavar="TỆP…", help="Các tệp PDF.")],
     certificates: Annotated[

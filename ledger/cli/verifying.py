@@ -61,13 +61,10 @@ Json = Annotated[
 ]
 EVERY_SECONDS = 0.5
 _EXAMPLES = 2
+app = typer.Typer()
 
 
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("verify")(verify_command)
-
-
+@app.command("verify")
 def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
     bundle: Bundle = None,
     policy: Policy = None,

@@ -13,13 +13,10 @@ from ledger.exports.workbooks.self_score_form import self_score_form
 from ledger.exports.workbooks.sheet import workbook
 from ledger.questions.scoring.standings import standings
 
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("results")(results_command)
-    app.command("self-score-form")(form_command)
+app = typer.Typer()
 
 
+@app.command("results")
 def results_command(
     season: Season,
     cluster: Annotated[
@@ -46,6 +43,7 @@ def results_command(
     say(f"đã ghi {file}, đến hết sự kiện số {found.as_of.position}")
 
 
+@app.command("self-score-form")
 def form_command(
     season: Season,
     units: Annotated[

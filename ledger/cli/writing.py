@@ -32,7 +32,7 @@ from ledger.cli.console import (
     text_of,
     tr,
 )
-from ledger.cli.inspecting.wording import Wording, called, listed
+from ledger.cli.inspecting.wording import AnswerWords, called, listed
 from ledger.cli.language import is_english
 from ledger.cli.opening import As, Json, actor, day, opened, recording
 from ledger.cli.operating.first_sign_in import how_to_sign_in
@@ -84,23 +84,21 @@ Choose = Annotated[
 
 season = typer.Typer(help="Năm thi đua từ tệp của cơ quan.", no_args_is_help=True)
 role = typer.Typer(help="Vai trò của người dùng.", no_args_is_help=True)
+app = typer.Typer()
+app.add_typer(season, name="season")
+app.add_typer(role, name="role")
 
 
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    fields_as_options = {"ignore_unknown_options": True}
-    app.command("act", add_help_option=False, context_settings=fields_as_options)(act_command)
-    app.add_typer(season, name="season")
-    app.add_typer(role, name="role")
-
-
+@app.command("act", add_help_option=False, context_settings={"ignore_unknown_options": True})
 def act_command(
     context: typer.Context,
-    words: Annotated[
+    name: Annotated[
+        str | None, typer.Argument(metavar="[VIỆC]", help="Tên việc. Bỏ trống: kê các việc.")
+    ] = None,
+    fields: Annotated[
         list[str] | None,
         typer.Argument(
-            metavar="[VIỆC] [--MỤC GIÁ_TRỊ]… [TỆP]",
-            help="Tên việc, rồi các mục của nó, hoặc một tệp JSON (hay -). Bỏ trống: kê các việc.",
+            metavar="[MỤC]", help="Các mục, như --season 2024; hoặc một tệp JSON, hay -."
         ),
     ] = None,
     *,
@@ -121,7 +119,7 @@ def act_command(
 ) -> None:
     """Làm một việc trong bảng việc: cùng nội dung, cùng quyền như API."""
     try:
-        action = action_named(words[0]) if words else None
+        action = action_named(name) if name else None
         if not action or wants_help:
             page = help_of(action) if action else [context.get_help()] * wants_help
             say(joined("\n", page or list_of_acts()))
@@ -130,7 +128,7 @@ def act_command(
             raise typer.BadParameter(
                 phrase("thiếu tùy chọn '--as', như --as {clerk}", clerk=SAMPLE_CLERK)
             )
-        request = typed_request(action, (words or [])[1:], [*map(name_and_value, where or ())])
+        request = typed_request(action, fields or [], [*map(name_and_value, where or ())])
     except Invalid as invalid:
         raise typer.BadParameter(invalid.says) from None
     text = text_of(Path(request.file)) if request.file else request.body
@@ -276,7 +274,7 @@ def say_receipt(ledger: Ledger, receipt: Receipt) -> None:
     if receipt.again:
         say(tr("đã ghi từ trước:"))
     position, recorded_at = ledger.journal.head()
-    wording = Wording(ledger, Answer(as_of=CutTold(position=position, recorded_at=recorded_at)))
+    wording = AnswerWords(ledger, Answer(as_of=CutTold(position=position, recorded_at=recorded_at)))
     for recorded in receipt.events:
         event, note = event_view(recorded), recorded.inserted_at and tr("[ghi muộn]")
         if event.corrects:

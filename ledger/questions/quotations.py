@@ -6,13 +6,13 @@ An event describes itself only in Vietnamese. Its English is its kind's name and
 from decimal import Decimal
 
 from ledger.aggregates.award import AwardDecided, Verdict
-from ledger.aggregates.award.wording import EventOnAwards, Wording
+from ledger.aggregates.award.wording import SHIPPED_WORDING, EventOnAwards, Wording
 from ledger.english import english
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.events import Event
 from ledger.kernel.values import DocumentRef, counted
-from ledger.rulebook.eligibility import HEADLINES
+from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES
 from ledger.rulebook.regulation import AWARDS
 from ledger.rulebook.total_line import TOTAL_LINE
 
@@ -41,7 +41,8 @@ def verdict_quoted(verdict: Verdict, names: Wording) -> str:
     """Return a stored verdict: its points, its conclusion and the best award that it allows."""
     parts = [] if verdict.points is None else [f"{verdict.points:.2f} points"]
     if verdict.headline != "ELIGIBLE" or not verdict.award:
-        parts.append(english(HEADLINES[verdict.headline]).lower())
+        headlines = HEADLINES if names is SHIPPED_WORDING else ANY_HEADLINES
+        parts.append(english(headlines[verdict.headline]).lower())
     if verdict.award:
         parts.append(f"eligible for {prefer_english(award_named(names.award(verdict.award)))}")
     return both(verdict.words(names), ", ".join(parts))

@@ -104,6 +104,7 @@ class FileFault(NamedTuple):
     def bilingual(self) -> str:
         """Return `str(self)`, carrying its English. The English of `says` is a full sentence.
 
+        >>> from ledger.kernel.bilingual import english_of
         >>> says = both("không phải là số", "This is not a number.")
         >>> english_of(FileFault("criteria.csv", 7, "max", says, "ten", "12.5").bilingual)
         'criteria.csv, row 7, column max, «ten»: This is not a number. Accepted: 12.5.'

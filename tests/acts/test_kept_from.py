@@ -6,7 +6,7 @@ from datetime import date, timedelta
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.cli.inspecting.wording import Wording
+from ledger.cli.inspecting.wording import AnswerWords
 from ledger.cli.inspecting.yearly import findings_layout
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import VIETNAM
@@ -141,7 +141,7 @@ def test_the_terminal_tells_unrecorded_steps_once_for_a_cluster(office):
         for unit in UNITS
     ]
     answer = answer.model_copy(update={"findings": steps})
-    short = findings_layout(Wording(ledger, answer, "2024"), answer, whole=False)
+    short = findings_layout(AnswerWords(ledger, answer, "2024"), answer, whole=False)
     assert not short.rows
     assert " ".join(short.foot).count("Chưa ghi nhận trong sổ: suy tôn, trình khen") == 1
     assert short.head[0] == "Không có phát hiện nào, ngoài những việc chưa ghi"

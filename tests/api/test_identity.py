@@ -24,6 +24,7 @@ from api.sign_in.keys import (
     IssuerKeys,
     KeysAway,
     fetched,
+    key_set,
     keys_at,
 )
 from api.sign_in.tokens import TOKEN_BYTES, Issuer, Unauthenticated, proven
@@ -125,6 +126,11 @@ def test_a_token_that_lists_as_many_groups_as_entra_writes_is_believed():
     sent = token(RSA, header={"alg": "RS256"}, groups=groups, roles=["Ghi"] * 200)
     assert len(sent) > 12_000
     assert subject_of(sent, [issuer(RSA)]) == "p-01"
+
+
+def test_a_key_may_name_its_algorithm_otherwise_than_its_tokens():
+    published = json.dumps({"keys": [KEY.as_dict() | {"kid": HEADER["kid"], "alg": "EdDSA"}]})
+    assert subject_of(token(), [issuer(*key_set(published.encode()).keys)]) == "p-01"
 
 
 def test_the_older_name_of_ed25519_is_believed():

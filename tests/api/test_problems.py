@@ -21,7 +21,7 @@ from tests.server import CLONE
 
 def test_the_guide_lists_every_code_with_its_status():
     classes = [kind for kind in vars(refusals).values() if "code" in getattr(kind, "__dict__", ())]
-    classes.remove(refusals.Fault)
+    classes = [kind for kind in classes if issubclass(kind, Exception)]
     made = [
         *(problems.of_answer(kind("")) for kind in classes),
         *(problems.problem(status, "") for status in problems.KINDS),

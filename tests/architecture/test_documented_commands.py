@@ -6,6 +6,8 @@ from pathlib import Path
 import pytest
 import typer
 
+from ledger.acts.act import ACTIONS
+from ledger.acts.typed_fields import option_of
 from ledger.cli.program import program
 
 ROOT = Path(__file__).parents[2]
@@ -30,6 +32,8 @@ def unknown_in(words):
     for n, word in enumerate(words):
         if not hasattr(command, "commands"):
             options = {o for p in command.params for o in (*p.opts, *p.secondary_opts)}
+            if command.name == "act" and (action := ACTIONS.get("".join(words[n : n + 1]))):
+                options |= {*map(option_of, (*action.parameters, *action.body.model_fields))}
             given = {w.partition("=")[0] for w in words[n:] if w.startswith("--")}
             return given - options - {"--help"} or None
         if word not in command.commands:

@@ -3,7 +3,7 @@
 import re
 
 from ledger.cli.inspecting import awards, disputes, events, explaining, standings
-from ledger.cli.inspecting.wording import Wording
+from ledger.cli.inspecting.wording import AnswerWords
 from ledger.kernel.chosen_language import speaking
 from ledger.ledger import Ledger
 
@@ -46,7 +46,7 @@ def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
 
 def in_english(ledger: Ledger, answer) -> str:
     """Return an answer as its command prints it with `--all`."""
-    words = Wording(ledger, answer, answer.season, whole=True)
+    words = AnswerWords(ledger, answer, answer.season, whole=True)
     with speaking(english=True):
         return "\n".join(_LAYOUTS[type(answer).__name__](words, answer))
 

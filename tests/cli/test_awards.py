@@ -4,35 +4,44 @@ import sys
 from datetime import date
 from decimal import Decimal
 
+import pytest
+
 from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.aggregates.year import DocumentAdopted
 from ledger.cli.inspecting import awards, feeds
+from ledger.cli.inspecting.wording import AnswerWords
 from ledger.exports.reporting.feed_requests import FeedRequest
 from ledger.kernel.values import DocumentRef
-from ledger.questions.awarding.award_register import AwardTold, QuotaTold
+from ledger.questions.awarding.award_register import AwardTold, QuotaTold, award_register
+from ledger.rulebook.quota import TIES
 
 
-def test_a_quota_says_how_many_and_by_how_many_too_many():
+@pytest.fixture
+def words(reviewed):
+    ledger = reviewed.stand.ledger
+    return AnswerWords(ledger, award_register(ledger, "2024"), "2024")
+
+
+def test_a_quota_says_how_many_and_by_how_many_too_many(words):
     told = QuotaTold(
         cluster="C1", level="CITY_FLAG", quota=2, nominated=4, proposed=3, granted=1, over=2
     )
-    assert awards._quota(told) == (
-        "C1        Cờ thi đua Thành phố  số lượng 2: suy tôn 4, đề nghị 3, đã tặng 1, vượt 2"
+    assert awards._quota(words, told) == (
+        "Cờ thi đua Thành phố: số lượng 2; suy tôn 4, đề nghị 3, đã tặng 1; vượt 2"
     )
-    without = QuotaTold(cluster="C1", level="LOCAL_MERIT", tied=("PA", "PB"), tie_says="ngang nhau")
-    assert awards._quota(without).endswith(
-        "không nêu số lượng: suy tôn 0, đề nghị 0, đã tặng 0; ngang nhau: PA, PB"
+    without = QuotaTold(cluster="C1", level="LOCAL_MERIT", tied=("PA", "PB"), tie="OPEN")
+    assert awards._quota(words, without).endswith(
+        f"không nêu số lượng; suy tôn 0, đề nghị 0, đã tặng 0; {TIES['OPEN']}: PA, PB"
     )
 
 
-def test_an_award_says_its_state_its_points_and_that_its_file_was_late():
+def test_an_award_says_its_state_its_points_and_that_its_file_was_late(words):
     told = AwardTold(
         unit="PA", level="CITY_MERIT", status="PROPOSED", points=Decimal("938.50"), file="COMPLETE",
         file_late=True, review_flagged=True,
     )  # fmt: skip
-    assert awards._award(told) == (
-        "PA        Bằng khen Thành phố   được đề nghị, 938,50 điểm; hồ sơ đã nhận, muộn; cần xem xét lại"
-    )
+    [line] = awards.award_lines(words, told)
+    assert line.endswith(": được đề nghị; 938,50 điểm; hồ sơ: đã nhận, muộn; cần được xem xét lại")
 
 
 def test_a_feed_names_its_columns_on_a_screen_and_to_no_program(monkeypatch, capsys):

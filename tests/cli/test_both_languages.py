@@ -6,15 +6,20 @@ import shlex
 import shutil
 import sys
 from collections import Counter
+from importlib import import_module
+from pkgutil import iter_modules
 from types import SimpleNamespace
 
 import pytest
 from typer.main import get_command
 
 from ledger.acts.act_help import SAMPLE_CLERK
+from ledger.cli import inspecting
 from ledger.cli.language import INSPECTING
 from ledger.cli.program import program
 from ledger.demo.directory import FLAT_EXAMPLE
+from ledger.english import english
+from ledger.kernel.bilingual import english_of
 from tests.cli.english import vietnamese_lines
 
 RECORDED = [
@@ -96,15 +101,25 @@ def test_every_reading_command_is_asked():
     assert sorted(ASKED) == sorted(INSPECTING.split())
 
 
+def test_every_name_in_a_table_that_a_layout_looks_up_has_english():
+    modules = [
+        import_module(f"{inspecting.__name__}.{m.name}") for m in iter_modules(inspecting.__path__)
+    ]
+    tables = [v for m in modules for k, v in vars(m).items() if k.isupper() and isinstance(v, dict)]
+    names = {name for table in tables for name in table.values() if isinstance(name, str)}
+    assert len(names) > 50
+    assert vietnamese_lines("\n".join(english_of(name) or english(name) for name in names)) == []
+
+
 def test_english_has_no_vietnamese_of_ours_and_the_same_rows_and_figures(run):
     left, differing = {}, {}
     for line in questions():
-        english, vietnamese = run("en", line), run("vi", line)
-        assert english.strip(), line
+        in_english, vietnamese = run("en", line), run("vi", line)
+        assert in_english.strip(), line
         assert vietnamese_lines(vietnamese), line
         if not line.startswith("clause"):  # its answer is the regulation's own text
-            left[line] = vietnamese_lines(NOT_OURS.sub("", english))
-        rows = zip(english.splitlines(), vietnamese.splitlines(), strict=True)
+            left[line] = vietnamese_lines(NOT_OURS.sub("", in_english))
+        rows = zip(in_english.splitlines(), vietnamese.splitlines(), strict=True)
         differing[line] = [row for row in rows if figures(row[0]) != figures(row[1])]
     faults = [
         f"{line}: {row}" for line in differing for row in (*left.get(line, ()), *differing[line])

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
-from ledger.cli.inspecting.wording import Wording, listed
+from ledger.cli.inspecting.wording import AnswerWords, listed
 from ledger.kernel.chosen_language import speaking
 from ledger.kernel.events import TOPICS
 from ledger.kernel.fields import values_in
@@ -23,7 +23,7 @@ SAID_BY_THEIR_NAME = {
 @pytest.fixture
 def facts_in(reviewed):
     ledger = reviewed.stand.ledger
-    words = Wording(ledger, events(ledger, limit=1), whole=True)
+    words = AnswerWords(ledger, events(ledger, limit=1), whole=True)
 
     def facts_in(event, *, english):
         with speaking(english=english):

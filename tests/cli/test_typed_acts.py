@@ -1,6 +1,7 @@
 """Acts that are listed, explained and recorded at the terminal, with options instead of files."""
 
 import json
+import re
 import shlex
 import shutil
 from types import SimpleNamespace
@@ -54,7 +55,8 @@ def test_the_list_has_every_act_once_and_the_five_facts_first():
 @pytest.mark.parametrize("name", ACTIONS)
 def test_the_help_of_an_act_is_english_and_its_example_is_well_formed(name):
     action = ACTIONS[name]
-    assert vietnamese_lines("\n".join(map(prefer_english, help_of(action)))) == []
+    page = "\n".join(map(prefer_english, help_of(action)))
+    assert vietnamese_lines(re.sub("«[^»]*»", "", page)) == []  # hints quote what to type
     for example in (example_of(action), prefer_english(example_of(action))):
         words = shlex.split(example.partition(" --attach ")[0].partition(" --as ")[0])[3:]
         typed = typed_request(action, words, [])
@@ -121,10 +123,25 @@ def test_options_give_documents_lists_records_and_flags():
         ("--dispute 2024/D1 --reason a", "Similar: --reasons"),
         ("--dispute 2024/D1 --reasons", "--reasons needs a value"),
         ("--dispute 2024/D1 --reasons two words", "«words» is extra"),
+        ("--dispute 2024/D1 --document 15/QD,dat=2024-11-05", "The names are printed"),
         ("--dispute 2024/D1 --effects 450", "The names are unit, criterion, points"),
     ],
 )
 def test_options_that_cannot_be_read_are_refused_with_what_is_accepted(options, says):
     with pytest.raises(Invalid) as refusal:
         request(f"dispute.decide {options}")
+    assert says in prefer_english(refusal.value.says)
+
+
+@pytest.mark.parametrize(
+    ("line", "says"),
+    [
+        ("unit.register --code UBND/P1", "«UBND/P1» must not contain a slash"),
+        ("role.grant --person a/b --body HD", "«a/b» must not contain a slash"),
+        ("evidence-bundle.make --season 2023 --dispute 2024/D1", "season has two values"),
+    ],
+)
+def test_no_part_of_a_code_is_dropped_in_silence(line, says):
+    with pytest.raises(Invalid) as refusal:
+        request(line)
     assert says in prefer_english(refusal.value.says)

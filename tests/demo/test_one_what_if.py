@@ -9,7 +9,8 @@ from starlette.testclient import TestClient
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.statement import statement
-from ledger.cli.briefs import short_signals
+from ledger.cli.inspecting.signals import _layout
+from ledger.cli.inspecting.wording import AnswerWords
 from ledger.inspection.scrutiny.matters import season_matters
 from ledger.inspection.signals.query import signals
 from ledger.kernel.events import standing
@@ -101,7 +102,8 @@ def test_the_start_page_the_command_and_the_page_begin_with_the_same_matters(led
     page = [
         row.text for row in inspector.read("/seasons/NAM-NAY/matters").main.all(class_="to-see")
     ]
-    command = short_signals(ledger, signals(ledger, "NAM-NAY"), None, None).rows
+    answer = signals(ledger, "NAM-NAY")
+    command = _layout(AnswerWords(ledger, answer, "NAM-NAY"), answer, listed, whole=False).rows
     assert (len(start), len(page), len(command)) == (5, len(listed), len(listed))
     assert any(matter.effect for matter in listed[:5])
     for matter, *rows in zip(listed, start, page, command, strict=False):

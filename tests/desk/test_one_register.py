@@ -5,7 +5,7 @@ from datetime import date
 from typing import get_args
 
 from ledger.cli.inspecting.awards import register_lines
-from ledger.cli.inspecting.wording import Wording
+from ledger.cli.inspecting.wording import AnswerWords
 from ledger.exports.documents.drawing import Drawing, WantedPaper
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
@@ -60,7 +60,7 @@ def test_readers_agree_on_an_award_whose_rating_is_changed_after_it(office, at_d
         (award,), (row,) = register.awards, feed(ledger, "awards", after=seen[-1]).rows
         seen.append(ledger.journal.head()[0])
         codes = [fault.code for fault in award.faults]
-        lines = [*register_lines(Wording(ledger, register, "2024"), register, whole=False)]
+        lines = [*register_lines(AnswerWords(ledger, register, "2024"), register, whole=False)]
         with closing(ReportKeeper(ledger, stand.service, log=None, owner=stand.owner)) as keeper:
             keeper.catch_up()
         copied = ask(stand.owner, "select breaks_rules, review_flagged from reports.awards")

@@ -17,7 +17,7 @@ from ledger.tables.scores.issued import Issued
 from ledger.tables.scores.score_forms import find_self_scores
 from ledger.tables.summary.rows import read_summary
 
-CLEAN = Path(__file__).parents[1] / "office" / "season_files" / "kept" / "F00-doi-chung"
+CLEAN = Path(__file__).parents[1] / "importing" / "season_files" / "kept" / "F00-doi-chung"
 ISSUED = [
     criterion_of(row) for row in read_table(CRITERIA, (CLEAN / "criteria.csv").read_bytes()).rows
 ]

@@ -5,7 +5,7 @@ from pathlib import Path
 from ledger.tables import open_sheets
 from tests.tables.proposal_lists import read_proposals
 
-(LIST,) = (Path(__file__).parents[1] / "office" / "season_files" / "kept").glob("F20-*/*.xlsx")
+(LIST,) = (Path(__file__).parents[1] / "importing" / "season_files" / "kept").glob("F20-*/*.xlsx")
 UNITS = {"A": "UBND phường Mẫu Hưng", "B": "UBND phường Mẫu Thịnh", "C": "UBND phường Mẫu Ngọc"}
 
 

@@ -211,7 +211,7 @@ def reversal_notices(account: Account, receipt: Receipt) -> Iterator[str]:
             left = viet(account.least - back)
             yield both(
                 f"{e.withdrawn.printed} đã thu hồi, nhưng vẫn còn trừ {left} điểm",
-                f"{e.withdrawn.printed} is withdrawn, but points are still deducted for it.",
+                f"{e.withdrawn.printed} is withdrawn, but still costs {account.least - back}.",
             )
 
 

@@ -5,21 +5,19 @@ from collections.abc import Iterator
 
 import typer
 
-from ledger.cli.console import say_json, tr
+from ledger.cli.console import end_with_json, tr
 from ledger.cli.inspecting.score_wording import award_lines, award_status, tie_text
-from ledger.cli.inspecting.wording import Wording, listed, named
+from ledger.cli.inspecting.wording import AnswerWords, listed, named
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.cli.screen import All, say_lines
 from ledger.questions.awarding.award_faults import TASK_TITLES, open_ends
 from ledger.questions.awarding.award_register import AwardRegister, QuotaTold, award_register
 from ledger.questions.awarding.loose_ends import loose_ends
 
-
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("awards")(awards_command)
+app = typer.Typer()
 
 
+@app.command("awards")
 def awards_command(
     season: Season,
     as_of: AsOf = None,
@@ -31,13 +29,11 @@ def awards_command(
     """Sổ khen thưởng của năm: số lượng, từng đơn vị được đề nghị gì, đến đâu, trái quy định gì."""
     with opened() as ledger:
         answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
-        if json:
-            say_json(answer)
-            return
-        say_lines(register_lines(Wording(ledger, answer, season), answer, whole=whole))
+        end_with_json(answer, wanted=json)
+        say_lines(register_lines(AnswerWords(ledger, answer, season), answer, whole=whole))
 
 
-def register_lines(words: Wording, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
+def register_lines(words: AnswerWords, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
     """Yield a count of the awards, then quotas and awards: all, or those that need a look."""
     at, awards = answer.as_of.position, answer.awards
     ends = open_ends(
@@ -75,7 +71,7 @@ def register_lines(words: Wording, answer: AwardRegister, *, whole: bool) -> Ite
     yield from words.foot()
 
 
-def _quota(words: Wording, quota: QuotaTold) -> str:
+def _quota(words: AnswerWords, quota: QuotaTold) -> str:
     room = tr(
         "không nêu số lượng" if quota.quota is None else "số lượng {count}", count=quota.quota
     )

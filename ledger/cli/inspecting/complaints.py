@@ -5,20 +5,18 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.console import say_json, tr
-from ledger.cli.inspecting.wording import Wording, cited
+from ledger.cli.console import end_with_json, tr
+from ledger.cli.inspecting.wording import AnswerWords, cited
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.cli.screen import All, say_lines
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.disagreements.complaint import ComplaintTold, complaint
 from ledger.questions.inspecting.attribution import with_objections
 
-
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("complaint")(complaint_command)
+app = typer.Typer()
 
 
+@app.command("complaint")
 def complaint_command(
     season: Season,
     code: Annotated[str, typer.Argument(metavar="KHIẾU_NẠI", help="Mã khiếu nại.")],
@@ -31,13 +29,11 @@ def complaint_command(
     with opened() as ledger:
         answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
         answer = with_objections(ledger, answer)
-        if json:
-            say_json(answer)
-        else:
-            say_lines(_complaint_lines(Wording(ledger, answer, season, whole=whole), answer))
+        end_with_json(answer, wanted=json)
+        say_lines(_complaint_lines(AnswerWords(ledger, answer, season, whole=whole), answer))
 
 
-def _complaint_lines(words: Wording, answer: ComplaintTold) -> Iterator[str]:
+def _complaint_lines(words: AnswerWords, answer: ComplaintTold) -> Iterator[str]:
     """Yield a complaint's stage and matter, its deadlines, what is lacking, and its events."""
     matter = answer.matter
     yield f"{answer.complaint}: {tr(answer.stage_name)}"

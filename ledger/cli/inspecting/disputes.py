@@ -7,8 +7,8 @@ import typer
 
 from ledger.aggregates.dispute import DisputeStage, HearingFile, ProcedureHeard, figures_in_words
 from ledger.aggregates.dispute.terms import OUTCOMES, Kind
-from ledger.cli.console import say_json, tr
-from ledger.cli.inspecting.wording import Wording, cited, day_named, line_named, listed, named
+from ledger.cli.console import end_with_json, tr
+from ledger.cli.inspecting.wording import AnswerWords, cited, day_named, line_named, listed, named
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.cli.screen import All, say_lines
 from ledger.kernel.chosen_language import in_chosen_language
@@ -25,14 +25,10 @@ from ledger.questions.working_year.finding_kinds import TITLES, kind_by_code
 from ledger.rulebook.leadership import VIET_LEADS
 
 Dispute = Annotated[str, typer.Argument(metavar="Ý_KIẾN", help="Mã ý kiến khác nhau.")]
+app = typer.Typer()
 
 
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("dispute")(dispute_command)
-    app.command("hearing-file")(hearing_file_command)
-
-
+@app.command("dispute")
 def dispute_command(
     season: Season, dispute_code: Dispute, as_of: AsOf = None, valid_on: ValidOn = None,
     json: Json = False, whole: All = False,
@@ -41,13 +37,11 @@ def dispute_command(
     with opened() as ledger:
         answer = dispute(ledger, season, dispute_code, as_of=moment(as_of), valid_on=day(valid_on))
         answer = with_objections(ledger, answer)
-        if json:
-            say_json(answer)
-        else:
-            say_lines(_dispute_lines(Wording(ledger, answer, season, whole=whole), answer))
+        end_with_json(answer, wanted=json)
+        say_lines(_dispute_lines(AnswerWords(ledger, answer, season, whole=whole), answer))
 
 
-def _dispute_lines(words: Wording, answer: DisputeTold) -> Iterator[str]:
+def _dispute_lines(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
     """Yield a disagreement's ending, its matter and what it changed; with `--all`, its rounds."""
     ruling = decided_ruling(words.ledger, answer.season, answer.dispute, words.cut)
     yield from _ending(words, answer, ruling)
@@ -78,7 +72,7 @@ def _dispute_lines(words: Wording, answer: DisputeTold) -> Iterator[str]:
     yield from words.foot()
 
 
-def _ending(words: Wording, answer: DisputeTold, ruling: RulingView | None) -> Iterator[str]:
+def _ending(words: AnswerWords, answer: DisputeTold, ruling: RulingView | None) -> Iterator[str]:
     """Yield how a disagreement ended or where it stands, and each award that changed hands."""
     if ruling is None:
         ending = tr("Giai đoạn: {stage}", stage=named(answer.stage, names_of(DisputeStage)))
@@ -107,7 +101,7 @@ def _ending(words: Wording, answer: DisputeTold, ruling: RulingView | None) -> I
         yield tr("Theo thứ hạng, {award}: {moves}.", award=award, moves=listed(*moves))
 
 
-def _matter(words: Wording, answer: DisputeTold) -> Iterator[str]:
+def _matter(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
     """Yield who disagrees about what, and the points at stake."""
     matter = answer.matter
     role = matter.role and named(matter.role, VIET_LEADS)
@@ -134,6 +128,7 @@ def _matter(words: Wording, answer: DisputeTold) -> Iterator[str]:
         yield tr("Số điểm: {figures}", figures=figures)
 
 
+@app.command("hearing-file")
 def hearing_file_command(
     season: Season,
     dispute_code: Dispute,
@@ -149,13 +144,11 @@ def hearing_file_command(
             ledger, season, dispute_code, round_, as_of=moment(as_of), valid_on=day(valid_on)
         )
         answer = with_objections(ledger, answer)
-        if json:
-            say_json(answer)
-        else:
-            say_lines(_hearing_file_lines(Wording(ledger, answer, season, whole=whole), answer))
+        end_with_json(answer, wanted=json)
+        say_lines(_hearing_file_lines(AnswerWords(ledger, answer, season, whole=whole), answer))
 
 
-def _hearing_file_lines(words: Wording, answer: HearingFileTold) -> Iterator[str]:
+def _hearing_file_lines(words: AnswerWords, answer: HearingFileTold) -> Iterator[str]:
     """Yield whether the journal reproduces a hearing file, its contents, and its events."""
     yield tr(
         "Hồ sơ giải quyết ý kiến {dispute}, vòng {round}. {verdict}",
@@ -203,7 +196,7 @@ def _contents(file: HearingFile) -> Iterator[str]:
         yield f"{meeting}: {attendance}"
 
 
-def _procedure(words: Wording, procedure: ProcedureHeard) -> Iterator[str]:
+def _procedure(words: AnswerWords, procedure: ProcedureHeard) -> Iterator[str]:
     """Yield each sealed finding, worded from its code, and then its sealed sentence."""
     yield tr(
         "Phát hiện về trình tự, theo sổ đến vị trí {event}, ngày {day}: {count}",

@@ -7,9 +7,9 @@ from typing import Annotated
 import typer
 
 from ledger.aggregates.meeting import MeetingKind
-from ledger.cli.console import say, say_json, tr
+from ledger.cli.console import end_with_json, say, tr
 from ledger.cli.inspecting.wording import (
-    Wording,
+    AnswerWords,
     called,
     day_named,
     documents_named,
@@ -35,15 +35,10 @@ from ledger.questions.inspecting.proof import proof_words
 from ledger.questions.working_year.year import LISTS, YearTold, year
 from ledger.rulebook.total_line import TOTAL_LINE
 
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("history")(history_command)
-    app.command("year")(year_command)
-    app.command("events")(events_command)
-    app.command("event")(event_command)
+app = typer.Typer()
 
 
+@app.command("year")
 def year_command(
     season: Season,
     cluster: Cluster,
@@ -56,13 +51,11 @@ def year_command(
     with opened() as ledger:
         answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
         answer = with_objections(ledger, answer)
-        if json:
-            say_json(answer)
-        else:
-            say_lines([*year_lines(Wording(ledger, answer, season, whole=whole), answer)])
+        end_with_json(answer, wanted=json)
+        say_lines([*year_lines(AnswerWords(ledger, answer, season, whole=whole), answer)])
 
 
-def year_lines(words: Wording, answer: YearTold) -> Iterator[str]:
+def year_lines(words: AnswerWords, answer: YearTold) -> Iterator[str]:
     """Yield what a cluster adopted, registered and reported, then each of its meetings."""
     name = f"{answer.name} ({answer.cluster})"
     yield from (tr("{name}, năm {season}", name=name, season=answer.season), "")
@@ -77,6 +70,7 @@ def year_lines(words: Wording, answer: YearTold) -> Iterator[str]:
     yield from ("", *words.foot())
 
 
+@app.command("history")
 def history_command(
     season: Season,
     unit: Unit,
@@ -89,13 +83,11 @@ def history_command(
     with opened() as ledger:
         answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
         answer = with_objections(ledger, answer)
-        if json:
-            say_json(answer)
-        else:
-            say_lines([*history_lines(Wording(ledger, answer, season, whole=whole), answer)])
+        end_with_json(answer, wanted=json)
+        say_lines([*history_lines(AnswerWords(ledger, answer, season, whole=whole), answer)])
 
 
-def history_lines(words: Wording, answer: History) -> Iterator[str]:
+def history_lines(words: AnswerWords, answer: History) -> Iterator[str]:
     """Yield every event about a unit."""
     yield from (tr("{name}, năm {season}", name=words.name(answer.unit), season=answer.season), "")
     for entry in answer.entries:
@@ -110,6 +102,7 @@ def history_lines(words: Wording, answer: History) -> Iterator[str]:
     yield from ("", *words.foot())
 
 
+@app.command("events")
 def events_command(
     after: Annotated[int, typer.Option(min=0, help="Sau vị trí này.")] = 0,
     limit: Annotated[
@@ -121,10 +114,8 @@ def events_command(
     """Các sự kiện của toàn sổ cái, theo thứ tự."""
     with opened() as ledger:
         answer = with_objections(ledger, events(ledger, after=after, limit=limit or 100))
-        if json:
-            say_json(answer)
-            return
-        say_lines([*_page_lines(Wording(ledger, answer, whole=whole), answer)])
+        end_with_json(answer, wanted=json)
+        say_lines([*_page_lines(AnswerWords(ledger, answer, whole=whole), answer)])
     if answer.next is not None and limit is None:
         more = tr(
             "sổ có {count} sự kiện; xem tiếp bằng --after {next}",
@@ -133,7 +124,7 @@ def events_command(
         say(more, err=True)
 
 
-def _page_lines(words: Wording, answer: EventPage) -> Iterator[str]:
+def _page_lines(words: AnswerWords, answer: EventPage) -> Iterator[str]:
     """Yield one line for each event; the whole answer has its source below it."""
     stored = words.ledger.journal.chosen([entry.position for entry in answer.events])
     facts = {recorded.position: recorded.facts for recorded in stored}
@@ -148,19 +139,18 @@ def _page_lines(words: Wording, answer: EventPage) -> Iterator[str]:
     yield from words.objections()
 
 
+@app.command("event")
 def event_command(
     position: Annotated[int, typer.Argument(metavar="SỐ", min=1)], json: Json = False
 ) -> None:
     """Một sự kiện với mọi dữ kiện của nó."""
     with opened() as ledger:
         answer = with_objections(ledger, event(ledger, position))
-        if json:
-            say_json(answer)
-        else:
-            say_lines([*_event_lines(Wording(ledger, answer, whole=True), answer)])
+        end_with_json(answer, wanted=json)
+        say_lines([*_event_lines(AnswerWords(ledger, answer, whole=True), answer)])
 
 
-def _event_lines(words: Wording, answer: EventWhole) -> Iterator[str]:
+def _event_lines(words: AnswerWords, answer: EventWhole) -> Iterator[str]:
     """Yield an event in words, then as it is stored, and how far it is proven."""
     shown = answer.event
     yield from (*words.event(shown), "")

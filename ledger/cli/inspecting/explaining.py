@@ -12,7 +12,7 @@ import typer
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.dispute.terms import Kind
 from ledger.aggregates.scorecard.statement import POSTING_KINDS
-from ledger.cli.console import say_json, tr
+from ledger.cli.console import end_with_json, tr
 from ledger.cli.inspecting.result_lines import result_lines
 from ledger.cli.inspecting.score_wording import (
     criterion_named,
@@ -23,7 +23,7 @@ from ledger.cli.inspecting.score_wording import (
     total_line,
 )
 from ledger.cli.inspecting.wording import (
-    Wording,
+    AnswerWords,
     called,
     cited,
     day_named,
@@ -53,12 +53,10 @@ from ledger.questions.scoring.reprimand_states import STATES, ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.rulebook.total_line import TOTAL_LINE
 
-
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("explain")(explain_command)
+app = typer.Typer()
 
 
+@app.command("explain")
 def explain_command(
     season: Season,
     unit: Unit,
@@ -79,15 +77,13 @@ def explain_command(
             codes = {line.stated_as for line in ask().lines}
             criterion = next((c for c in (criterion, "TOTAL", TOTAL_LINE) if c in codes), None)
         answer = with_objections(ledger, ask(criterion))
-        if json:
-            say_json(answer)
-            return
-        words = Wording(ledger, answer, season, whole=whole)
+        end_with_json(answer, wanted=json)
+        words = AnswerWords(ledger, answer, season, whole=whole)
         say_lines(explanation_lines(words, answer, answer.lines[0] if criterion else None))
 
 
 def explanation_lines(
-    words: Wording, card: Explanation, line: LineExplained | None
+    words: AnswerWords, card: Explanation, line: LineExplained | None
 ) -> Iterator[str]:
     """Yield one `line` with every step, or the unit's result and what changed its total."""
     papers: Sequence[ReprimandTold] = ()
@@ -126,7 +122,7 @@ def _criterion(line: LineExplained) -> str:
 
 
 def _open_disagreements(
-    words: Wording, card: Explanation, line: LineExplained | None
+    words: AnswerWords, card: Explanation, line: LineExplained | None
 ) -> Iterator[str]:
     read = words.ledger.reckoning(words.cut)
     for stream, past in read.histories(read.streams(Dispute.stream_prefix(card.season))).items():
@@ -154,7 +150,7 @@ def _open_disagreements(
 class _Changes:
     """Lays out the changes of a card's points; `papers` are the unit's reprimands."""
 
-    words: Wording
+    words: AnswerWords
     card: Explanation
     papers: Sequence[ReprimandTold]
 
@@ -238,7 +234,7 @@ class _Changes:
             yield "    " + tr("Vì văn bản phê bình: {papers}", papers=listed(*deducted))
         if step.causes:
             causes = (tr("sự kiện {numbers}", numbers=cause.position) for cause in step.causes)
-            yield "    " + tr("Tiếp theo: {events}", events=listed(*causes))
+            yield "    " + tr("Phát sinh từ: {events}", events=listed(*causes))
 
 
 def _step_figures(step: FigureStep) -> str:

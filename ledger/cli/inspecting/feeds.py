@@ -26,12 +26,10 @@ from ledger.kernel.csv_cells import csv_lines
 from ledger.questions.reporting.feed_files import FeedFormat, text_of
 from ledger.questions.reporting.feeds import LIMIT_MAX, FeedRow
 
-
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("feed")(feed_command)
+app = typer.Typer()
 
 
+@app.command("feed")
 def feed_command(  # noqa: PLR0913 — each is an option
     name: Annotated[str, typer.Argument(metavar="LUỒNG")],
     after: Annotated[int, typer.Option(min=0)] = 0,

@@ -16,13 +16,10 @@ from ledger.questions.organising.lineage import Lineage, lineage
 from ledger.rulebook.binding import viet_days
 from ledger.rulebook.leadership import VIET_LEADS
 
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("lineage")(lineage_command)
-    app.command("leadership")(leadership_command)
+app = typer.Typer()
 
 
+@app.command("lineage")
 def lineage_command(
     code: Annotated[str, typer.Argument(metavar="MÃ", help="Mã đơn vị hoặc cơ quan.")],
     as_of: AsOf = None,
@@ -64,6 +61,7 @@ def _lineage_lines(answer: Lineage) -> Iterator[str]:
         yield from (f"    {in_chosen_language(matter.says)}" for matter in ended.open)
 
 
+@app.command("leadership")
 def leadership_command(
     cluster: Annotated[str, typer.Argument(metavar="CỤM", help="Mã cụm, khối.")],
     as_of: AsOf = None,

@@ -7,7 +7,7 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import say_json, tr
-from ledger.cli.inspecting.wording import Wording, cited
+from ledger.cli.inspecting.wording import AnswerWords, cited
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.cli.screen import All, ShortAnswer
 from ledger.journal.cut import Cut
@@ -27,12 +27,10 @@ from ledger.questions.awarding.outcome_changes import (
 from ledger.questions.awarding.outcomes import BaselineKind
 from ledger.questions.inspecting.attribution import concerning, objections_at, positions_in
 
-
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("outcomes")(outcomes_command)
+app = typer.Typer()
 
 
+@app.command("outcomes")
 def outcomes_command(
     season: Season,
     cluster: Annotated[str | None, typer.Option("--cluster", help="Mã cụm, khối.")] = None,
@@ -74,7 +72,9 @@ def _layout(
     )
     shown = {*positions_in(([row.deciding for row in moved], changed))}
     objections = concerning(objections_at(ledger, Cut(at, on)), shown)
-    words = Wording(ledger, asked.answer.model_copy(update={"contested": objections}), asked.season)
+    words = AnswerWords(
+        ledger, asked.answer.model_copy(update={"contested": objections}), asked.season
+    )
     effects = asked.table(moved).lines(words.names)
     for rank, (row, effect) in enumerate(zip(moved, effects, strict=True), start=1):
         causes = (line for act in row.deciding for line in _act_lines(words, act, act.claim.says))
@@ -93,7 +93,7 @@ def _layout(
     return ShortAnswer(head, rows, [*words.foot()], noun=both("đơn vị", "on the list"))
 
 
-def _unit_lines(words: Wording, unit: UnitOutcomeChange) -> Iterator[str]:
+def _unit_lines(words: AnswerWords, unit: UnitOutcomeChange) -> Iterator[str]:
     yield f"{unit.name} ({unit.unit})"
     for comparison in unit.comparisons:
         yield tr(
@@ -118,7 +118,7 @@ def _unit_lines(words: Wording, unit: UnitOutcomeChange) -> Iterator[str]:
         yield from _act_lines(words, act, tr("Hệ quả: {effect}", effect=act.effect))
 
 
-def _act_lines(words: Wording, act: CitedAct, effect: str) -> Iterator[str]:
+def _act_lines(words: AnswerWords, act: CitedAct, effect: str) -> Iterator[str]:
     """Yield the events of an act, each with its corrections, and then its effect."""
     recorded = words.ledger.journal.chosen([event.position for event in act.telling])
     versions = {view.position: view for view in views_at(words.ledger, recorded, words.cut)}

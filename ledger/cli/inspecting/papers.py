@@ -7,9 +7,9 @@ from typing import Annotated
 import typer
 
 from ledger.aggregates.reprimand import ReprimandKind
-from ledger.cli.console import say_json, tr
+from ledger.cli.console import end_with_json, tr
 from ledger.cli.inspecting.wording import (
-    Wording,
+    AnswerWords,
     cited,
     day_named,
     document_named,
@@ -36,12 +36,10 @@ class ShortcomingChoice(StrEnum):
     PUBLIC_INDIGNATION = "PUBLIC_INDIGNATION"
 
 
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("reprimands")(reprimands_command)
-    app.command("double-effect")(double_effect_command)
+app = typer.Typer()
 
 
+@app.command("reprimands")
 def reprimands_command(
     season: Season,
     cluster: Annotated[str | None, typer.Option(help="Chỉ một cụm, khối.")] = None,
@@ -60,10 +58,8 @@ def reprimands_command(
             as_of=moment(as_of),
             valid_on=day(valid_on),
         )
-        if json:
-            say_json(answer)
-            return
-        words = Wording(ledger, answer, season)
+        end_with_json(answer, wanted=json)
+        words = AnswerWords(ledger, answer, season)
         title = tr(
             "Văn bản phê bình, nhắc nhở năm {season}, tính theo từng đơn vị: {count}",
             season=season,
@@ -73,7 +69,7 @@ def reprimands_command(
         say_lines([title, "", *papers, "", *words.foot()])
 
 
-def _paper_lines(words: Wording, paper: ReprimandTold, season: str) -> Iterator[str]:
+def _paper_lines(words: AnswerWords, paper: ReprimandTold, season: str) -> Iterator[str]:
     """Yield a reprimand's state for one unit, and its details below that."""
     issued = day_named(paper.document.date) if paper.document.date else "—"
     yield f"· {issued}  {words.name(paper.unit)} ({paper.unit}), " + listed(
@@ -127,6 +123,7 @@ def _place(place: PlaceTold, season: str) -> str:
     )  # fmt: skip
 
 
+@app.command("double-effect")
 def double_effect_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the command
     season: Season,
     unit: Unit,
@@ -153,13 +150,11 @@ def double_effect_command(  # noqa: PLR0913, PLR0917 — each is a parameter of 
             as_of=moment(as_of),
             valid_on=day(valid_on),
         )
-        if json:
-            say_json(answer)
-        else:
-            say_lines(_double_effect_lines(Wording(ledger, answer, season), answer))
+        end_with_json(answer, wanted=json)
+        say_lines(_double_effect_lines(AnswerWords(ledger, answer, season), answer))
 
 
-def _double_effect_lines(words: Wording, answer: DoubleEffect) -> Iterator[str]:
+def _double_effect_lines(words: AnswerWords, answer: DoubleEffect) -> Iterator[str]:
     """Yield what a finding would add, the reprimand, and each award without and with it."""
     yield f"{in_chosen_language(answer.says)}."
     yield from _paper_lines(words, answer.paper, answer.season)

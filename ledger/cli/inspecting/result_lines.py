@@ -8,13 +8,14 @@ from ledger.cli.console import tr
 from ledger.cli.inspecting.score_wording import (
     award_lines,
     conflict_line,
+    discretion_lines,
     grade_lines,
     ground_lines,
     provisional_mark,
     tie_text,
     verdict_line,
 )
-from ledger.cli.inspecting.wording import Wording, cited, listed, named, party_rating_said
+from ledger.cli.inspecting.wording import AnswerWords, cited, listed, named, party_rating_said
 from ledger.english.phrases import phrase
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.events import EnteredInError
@@ -35,7 +36,7 @@ _STOPS = {
 }
 
 
-def result_lines(words: Wording, card: Explanation) -> list[str]:
+def result_lines(words: AnswerWords, card: Explanation) -> list[str]:
     """Return the unit's rank, award and party rating, or that damaged data hides them."""
     try:
         lines = [*_result(words, result_on_card(words.ledger, card))]
@@ -48,7 +49,7 @@ def result_lines(words: Wording, card: Explanation) -> list[str]:
     return lines
 
 
-def _result(words: Wording, result: UnitResult) -> Iterator[str]:
+def _result(words: AnswerWords, result: UnitResult) -> Iterator[str]:
     has_awards = words.rules.awards or result.granted  # else the result is the grade
     gets = _award(words, result) if result.award else tr("không có khen thưởng")
     wanted = words.rung(result.wanted)
@@ -81,19 +82,19 @@ def _result(words: Wording, result: UnitResult) -> Iterator[str]:
         yield tr("Việc chưa xong: {task}", task=named(debt.code, DEBTS) + cited(None, [debt.fact]))
 
 
-def _award(words: Wording, holder: UnitResult | Rival) -> str:
+def _award(words: AnswerWords, holder: UnitResult | Rival) -> str:
     return tr(
         "đã tặng: {awards}" if holder.granted else "được xét: {awards}",
         awards=words.rung(holder.award),
     )
 
 
-def _rival(words: Wording, rival: Rival) -> str:
+def _rival(words: AnswerWords, rival: Rival) -> str:
     award = _award(words, rival) if rival.award else tr("ngang điểm")
     return f"{words.name(rival.unit)}, {words.total(rival.total, None)}, {award}"
 
 
-def _shortfall(words: Wording, obstacle: Obstacle, total: Decimal | None) -> str:
+def _shortfall(words: AnswerWords, obstacle: Obstacle, total: Decimal | None) -> str:
     """Return how a unit lacks points or a place; nothing for another obstacle."""
     if obstacle.needed is None or total is None:
         return tr("cụm, khối không có suất cho đơn vị") if obstacle.fact == "quota" else ""
@@ -110,7 +111,7 @@ def _shortfall(words: Wording, obstacle: Obstacle, total: Decimal | None) -> str
     )  # fmt: skip
 
 
-def _causes(words: Wording, result: UnitResult) -> Iterator[str]:
+def _causes(words: AnswerWords, result: UnitResult) -> Iterator[str]:
     """Yield the events without which the unit would get more."""
     journal = words.ledger.journal
     for claim in dict.fromkeys(step.claim for step in result.steps if step.claim):
@@ -127,7 +128,7 @@ def _causes(words: Wording, result: UnitResult) -> Iterator[str]:
                     yield "    " + tr("Lần ghi nhầm có: {facts}", facts=facts)
 
 
-def _case(words: Wording, result: UnitResult) -> Iterator[str]:
+def _case(words: AnswerWords, result: UnitResult) -> Iterator[str]:
     """Yield a unit's grade, the grounds against it, its ties, and how far its awards have come."""
     ledger, season, unit = words.ledger, result.season, result.unit
     at, on = result.as_of.position, result.valid_on
@@ -138,7 +139,9 @@ def _case(words: Wording, result: UnitResult) -> Iterator[str]:
         grounds = [finding for finding in verdict.findings if finding.ground != "SCORE"]
         if grounds and verdict.requested in {result.wanted, result.award or lowest}:
             yield verdict_line(words, verdict, case.lowered, settled=result.unverified)
-            yield from ground_lines(words, grounds)
+            yield from ground_lines(words, grounds, verdict.requested)
+    if not result.award and result.wanted in {verdict.requested for verdict in case.verdicts}:
+        yield from discretion_lines(words, case)
     if result.cluster:
         for places in standings(ledger, season, result.cluster, as_of=at, valid_on=on).places:
             if unit in places.tied:

@@ -13,14 +13,10 @@ from ledger.questions.scoring.comparison import comparison
 from ledger.rulebook.assessments import assess_input
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, regulation
 
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("clause")(clause_command)
-    app.command("compare-criteria")(compare_criteria_command)
-    app.command("assess")(assess_command)
+app = typer.Typer()
 
 
+@app.command("compare-criteria")
 def compare_criteria_command(  # noqa: PLR0913, PLR0917 — each is an option
     season: Season,
     cluster: Cluster,
@@ -59,6 +55,7 @@ def compare_criteria_command(  # noqa: PLR0913, PLR0917 — each is an option
         say(f"  {tr('không có tiêu chí nào khác')}")
 
 
+@app.command("clause")
 def clause_command(
     clause: Annotated[str, typer.Argument(metavar="ĐIỀU_KHOẢN")],
     under: Annotated[str, typer.Option("--regulation", help="Mã quy định.")] = DEFAULT,
@@ -76,6 +73,7 @@ def clause_command(
     say(f"{answer.id}\n{answer.label} {answer.text}".strip())
 
 
+@app.command("assess")
 def assess_command(
     file: Annotated[
         Path,

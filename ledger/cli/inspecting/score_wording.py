@@ -5,10 +5,11 @@ from decimal import Decimal
 
 from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.cli.console import tr
-from ledger.cli.inspecting.wording import Wording, cited, listed, named, signed_points
+from ledger.cli.inspecting.wording import AnswerWords, cited, listed, named, signed_points
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.code_names import names_of
 from ledger.questions.awarding.award_faults import FAULT_TITLES
 from ledger.questions.awarding.award_register import (
     AWARD_STATUSES,
@@ -30,11 +31,13 @@ from ledger.questions.scoring.explanation import Explanation
 from ledger.questions.scoring.scorecard import ScorecardTold
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, effects_under
 from ledger.rulebook.quota import TIES
+from ledger.rulebook.regulation import PartyLevel
 from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import TOTAL_LINE
 
 BARS = {"EXCLUDED", "DEFERRED", "DOWNGRADED"}
 """The headlines that hold against a unit whatever its rank."""
+_NOT_BARRED = {"ELIGIBLE", "NOT_ELIGIBLE", "DOWNGRADED"}
 _FAULTS = {
     "AGAINST_RULES": phrase("không đủ điều kiện khen thưởng"),
     MENDED: phrase("khi xét chưa đủ điều kiện, nay đã đủ"),
@@ -50,7 +53,7 @@ _FAULTS = {
 """The faults whose titles do not say enough."""
 
 
-def total_line(words: Wording, season: str, unit: str, total: str) -> str:
+def total_line(words: AnswerWords, season: str, unit: str, total: str) -> str:
     """Return the heading of an answer about a unit; `total` is empty if it has none."""
     return tr(
         "{unit}, năm {season}: {total}",
@@ -70,7 +73,7 @@ def stated_figure(group: str) -> str:
     return tr("mục {group} (chưa chia theo tiêu chí)", group=group)
 
 
-def open_review(words: Wording, card: Explanation) -> Iterator[str]:
+def open_review(words: AnswerWords, card: Explanation) -> Iterator[str]:
     """Yield a line if a scorecard is under review or lacks points."""
     own, lacking = card.totals.own, len(card.lacking)
     if card.stage == "REVIEW" or lacking:
@@ -81,7 +84,7 @@ def open_review(words: Wording, card: Explanation) -> Iterator[str]:
         )
 
 
-def scale_lines(words: Wording, card: Explanation | ScorecardTold) -> Iterator[str]:
+def scale_lines(words: AnswerWords, card: Explanation | ScorecardTold) -> Iterator[str]:
     """Yield how a total comes from a card's points, unless it is their plain sum."""
     if card.reach:
         yield tr("Tổng điểm quy đổi từ {reach} điểm áp dụng cho đơn vị.", reach=card.reach)
@@ -122,7 +125,7 @@ def criterion_named(code: str, name: str | None) -> str:
     return tr("Điểm trừ theo quy định") if code == TARIFF_LINE else listed(code, name, between=" ")
 
 
-def grade_text(words: Wording, grade: GradeOfUnit) -> str:
+def grade_text(words: AnswerWords, grade: GradeOfUnit) -> str:
     """Return a grade, whether it is decided, and what the rules give if that is another."""
     return listed(
         words.rung(grade.grade),
@@ -137,20 +140,20 @@ def grade_text(words: Wording, grade: GradeOfUnit) -> str:
     )
 
 
-def grade_lines(words: Wording, case: Eligibility) -> Iterator[str]:
+def grade_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
     """Yield a unit's grade, and why it is no higher."""
     if case.grade:
         yield tr("Xếp loại: {grade}", grade=grade_text(words, case.grade))
         yield from ground_lines(words, case.grade_findings)
 
 
-def headline_named(words: Wording, headline: str) -> str:
+def headline_named(words: AnswerWords, headline: str) -> str:
     """Return a verdict's headline; an office's own regulation may lower by several levels."""
     return named(headline, HEADLINES if words.rules.is_shipped else ANY_HEADLINES)
 
 
 def verdict_line(
-    words: Wording, verdict: VerdictTold, lowered: Lowered | None = None, *, settled: bool
+    words: AnswerWords, verdict: VerdictTold, lowered: Lowered | None = None, *, settled: bool
 ) -> str:
     """Return the verdict on one award; `settled`: the points count as final."""
     headline, unmet = headline_named(words, verdict.headline), named("NOT_ELIGIBLE", HEADLINES)
@@ -168,12 +171,18 @@ def verdict_line(
 
 
 def ground_lines(
-    words: Wording, findings: Iterable[EligibilityFinding], missed: Decimal | None = None
+    words: AnswerWords,
+    findings: Iterable[EligibilityFinding],
+    award: str = "",
+    missed: Decimal | None = None,
 ) -> Iterator[str]:
-    """Yield the grounds of a verdict; `missed` is the threshold that the unit is below."""
+    """Yield the grounds of a verdict on an award; `missed` is a threshold above its points."""
+    least = (rule := words.rules.award(award)) and rule.party_least
     for finding in findings:
         effect = named(finding.effect, effects_under(words.rules))
         about = "shortcoming" if finding.ground == "LIMITATION" else named(finding.ground)
+        if least and finding.ground == "PARTY_RATING" and finding.effect in {"UNMET", "EXCLUDES"}:
+            about += f" (this award needs at least «{named(least, names_of(PartyLevel))}»)"
         # The rules describe a ground in the regulation's own words, which have no English.
         ground = in_chosen_language(both(finding.says, about))
         ground += f": {effect}"
@@ -186,6 +195,13 @@ def ground_lines(
                 "cùng sự việc đã bị trừ điểm{events}", events=cited(None, finding.double_effect)
             ),
         )
+
+
+def discretion_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
+    """Yield the awards that need no points, unless a bar or a missing fact closes them."""
+    if words.rules.is_shipped and case.verdicts[-1].headline in _NOT_BARRED:
+        for award in (award for award in words.rules.awards if award.at_discretion):
+            yield tr("{award}: không có mốc điểm, nên vẫn có thể xét", award=words.rung(award.code))
 
 
 def conflict_line(conflict: GroundConflict) -> str:
@@ -210,7 +226,7 @@ def fault_name(code: str) -> str:
     return named(code, FAULT_TITLES | _FAULTS)
 
 
-def award_lines(words: Wording, award: AwardTold) -> Iterator[str]:
+def award_lines(words: AnswerWords, award: AwardTold) -> Iterator[str]:
     """Yield an award's status and points, then its faults and remarks."""
     status, now = award_status(award), award.verdict_now
     if award.dropped:

@@ -5,8 +5,8 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.console import say_json, tr
-from ledger.cli.inspecting.wording import Wording, cited, listed, named
+from ledger.cli.console import end_with_json, tr
+from ledger.cli.inspecting.wording import AnswerWords, cited, listed, named
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
 from ledger.cli.screen import All, ShortAnswer
 from ledger.inspection.scrutiny.matters import SeasonMatter, matters_said, season_matters
@@ -16,12 +16,10 @@ from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.plain_words import for_officials
 
-
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("signals")(signals_command)
+app = typer.Typer()
 
 
+@app.command("signals")
 def signals_command(
     season: Season,
     cluster: Annotated[str | None, typer.Option("--cluster", help="Mã cụm, khối.")] = None,
@@ -35,15 +33,15 @@ def signals_command(
     at, on = moment(as_of), day(valid_on)
     with opened() as ledger:
         answer = signals(ledger, season, as_of=at, valid_on=on, cluster=cluster)
-        if json:
-            say_json(answer)
-            return
+        end_with_json(answer, wanted=json)
         matters = season_matters(ledger, season, at, on).listed(cluster)
-        _layout(Wording(ledger, answer, season), answer, matters, whole=whole).print(whole=whole)
+        _layout(AnswerWords(ledger, answer, season), answer, matters, whole=whole).print(
+            whole=whole
+        )
 
 
 def _layout(
-    words: Wording, answer: SignalsView, matters: list[SeasonMatter], *, whole: bool
+    words: AnswerWords, answer: SignalsView, matters: list[SeasonMatter], *, whole: bool
 ) -> ShortAnswer:
     """Return the inspectors' list; `whole`: with every signal, and its innocent explanation."""
     rows = [
@@ -74,7 +72,7 @@ def _layout(
     return ShortAnswer(head, rows, foot, noun=tr("việc cần xem"), abridged=bool(answer.signals))
 
 
-def _matter_lines(words: Wording, matter: SeasonMatter, *, whole: bool) -> Iterator[str]:
+def _matter_lines(words: AnswerWords, matter: SeasonMatter, *, whole: bool) -> Iterator[str]:
     lead = matter.lead
     positions = [lead.item.position] if lead.source == "cancellation" else lead.item.positions
     says = with_names(words, matter.says, matter.cluster)
@@ -88,7 +86,7 @@ def _matter_lines(words: Wording, matter: SeasonMatter, *, whole: bool) -> Itera
             yield from _signal_lines(words, signal)
 
 
-def _signal_lines(words: Wording, signal: SignalView) -> Iterator[str]:
+def _signal_lines(words: AnswerWords, signal: SignalView) -> Iterator[str]:
     says = with_names(words, signal.says, signal.cluster)
     yield f"· {in_chosen_language(signal.title)}: {says}{_where(signal.units, signal.positions)}"
     yield from (f"  {line}" for line in _assessment(words, signal))
@@ -99,7 +97,9 @@ def _where(units: Sequence[str], positions: Sequence[int]) -> str:
     return f" [{', '.join(units)}]" * bool(units) + cited(None, positions)
 
 
-def _assessment(words: Wording, signal: SignalView, *, with_stake: bool = True) -> Iterator[str]:
+def _assessment(
+    words: AnswerWords, signal: SignalView, *, with_stake: bool = True
+) -> Iterator[str]:
     if with_stake and signal.at_stake:
         yield f"{with_names(words, signal.at_stake, signal.cluster).removesuffix('.')}."
     yield tr(
@@ -109,7 +109,7 @@ def _assessment(words: Wording, signal: SignalView, *, with_stake: bool = True) 
     )
 
 
-def with_names(words: Wording, text: str, cluster: str = "") -> str:
+def with_names(words: AnswerWords, text: str, cluster: str = "") -> str:
     """Return a sentence in the chosen language, with names in place of codes."""
     vietnamese = for_officials(text, words.names, about=[cluster])
     return in_chosen_language(both(vietnamese, words.names.within(prefer_english(text))))

@@ -6,10 +6,11 @@ from decimal import Decimal
 
 import typer
 
-from ledger.cli.console import say_json, tr
+from ledger.cli.console import end_with_json, tr
 from ledger.cli.inspecting.score_wording import (
     BARS,
     conflict_line,
+    discretion_lines,
     due_lines,
     grade_lines,
     grade_text,
@@ -24,7 +25,7 @@ from ledger.cli.inspecting.score_wording import (
     verdict_line,
 )
 from ledger.cli.inspecting.wording import (
-    Wording,
+    AnswerWords,
     cited,
     document_named,
     line_named,
@@ -54,27 +55,21 @@ from ledger.questions.scoring.scorecard import LayerPoints, ScorecardTold, score
 from ledger.questions.scoring.standings import Standing, Standings, standings
 from ledger.rulebook.steps import layers_under, stages_under
 
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("scorecard")(scorecard_command)
-    app.command("standings")(standings_command)
-    app.command("eligibility")(eligibility_command)
+app = typer.Typer()
 
 
+@app.command("scorecard")
 def scorecard_command(
     season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
 ) -> None:
     """Phiếu chấm điểm của một đơn vị, theo từng lớp điểm."""
     with opened() as ledger:
         answer = scorecard(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
-        if json:
-            say_json(answer)
-            return
-        say_lines(_scorecard_lines(Wording(ledger, answer, season), answer))
+        end_with_json(answer, wanted=json)
+        say_lines(_scorecard_lines(AnswerWords(ledger, answer, season), answer))
 
 
-def _scorecard_lines(words: Wording, card: ScorecardTold) -> Iterator[str]:
+def _scorecard_lines(words: AnswerWords, card: ScorecardTold) -> Iterator[str]:
     """Yield a card's criteria and totals, in the layers that its regulation has."""
     rules, scoring = words.rules, words.rules.scoring
     yield total_line(words, card.season, card.unit, named(card.stage, stages_under(rules)))
@@ -114,6 +109,7 @@ def _cell(figure: Decimal | None) -> str:
     return tr("{figure}", figure=figure)
 
 
+@app.command("standings")
 def standings_command(
     season: Season,
     cluster: Cluster,
@@ -124,13 +120,11 @@ def standings_command(
     """Xếp hạng các đơn vị của một cụm, khối."""
     with opened() as ledger:
         answer = standings(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
-        if json:
-            say_json(answer)
-            return
-        say_lines(_standings_lines(Wording(ledger, answer, season), answer))
+        end_with_json(answer, wanted=json)
+        say_lines(_standings_lines(AnswerWords(ledger, answer, season), answer))
 
 
-def _standings_lines(words: Wording, answer: Standings) -> Iterator[str]:
+def _standings_lines(words: AnswerWords, answer: Standings) -> Iterator[str]:
     ledger, season, at, on = words.ledger, answer.season, words.cut.position, words.cut.valid_on
     yield tr("{name} ({code}), năm {season}", name=answer.name, code=answer.cluster, season=season)
     yield from (words.regulation(), "")
@@ -152,7 +146,7 @@ def _standings_lines(words: Wording, answer: Standings) -> Iterator[str]:
 
 
 def ranking_lines(
-    words: Wording,
+    words: AnswerWords,
     rows: Sequence[Standing],
     places: Sequence[PlacesOfAward],
     bars: Mapping[str, str] | None = None,
@@ -194,7 +188,7 @@ def ranking_lines(
         )
 
 
-def _bar(words: Wording, case: Eligibility) -> str:
+def _bar(words: AnswerWords, case: Eligibility) -> str:
     """Return that a unit is excluded, deferred or lowered, whatever its rank; else nothing."""
     if case.lowered:
         return _lowering(words, case.lowered)
@@ -204,31 +198,30 @@ def _bar(words: Wording, case: Eligibility) -> str:
     )
 
 
-def _lowering(words: Wording, lowered: Lowered) -> str:
+def _lowering(words: AnswerWords, lowered: Lowered) -> str:
     nominated, award = words.rung(lowered.nominated), words.rung(lowered.award)
     return tr("được suy tôn {nominated}, hạ còn {award}", nominated=nominated, award=award)
 
 
+@app.command("eligibility")
 def eligibility_command(
     season: Season, unit: Unit, as_of: AsOf = None, valid_on: ValidOn = None, json: Json = False
 ) -> None:
     """Đơn vị có thể được đề nghị khen thưởng gì, vì những căn cứ nào."""
     with opened() as ledger:
         answer = eligibility(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
-        if json:
-            say_json(answer)
-            return
-        words = Wording(ledger, answer, season)
+        end_with_json(answer, wanted=json)
+        words = AnswerWords(ledger, answer, season)
         say_lines([*_eligibility_lines(words, answer), *words.foot()])
 
 
-def _eligibility_lines(words: Wording, case: Eligibility) -> Iterator[str]:
+def _eligibility_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
     """Yield what the verdicts on a unit rest on, then the verdicts."""
     ledger, season, unit = words.ledger, case.season, case.unit
     at, on = words.cut.position, words.cut.valid_on
     total = "" if case.points is None else words.total(case.points, case.layer)
     yield total_line(words, season, unit, total)
-    if case.points is None or case.lacking:
+    if case.points is None or case.lacking or case.layer == "REVIEW":
         with suppress(Unknown):  # it has no scorecard
             yield from open_review(words, explanation(ledger, season, unit, as_of=at, valid_on=on))
     if has_left(ledger.reckoning(words.cut), season, unit):
@@ -256,7 +249,7 @@ def _eligibility_lines(words: Wording, case: Eligibility) -> Iterator[str]:
     yield from (*map(conflict_line, case.conflicts), "")
 
 
-def _verdict_lines(words: Wording, case: Eligibility, *, settled: bool) -> Iterator[str]:
+def _verdict_lines(words: AnswerWords, case: Eligibility, *, settled: bool) -> Iterator[str]:
     if words.rules.awards and (place := case.place):
         yield (
             tr(
@@ -276,7 +269,9 @@ def _verdict_lines(words: Wording, case: Eligibility, *, settled: bool) -> Itera
         )
     for verdict in case.verdicts:
         yield verdict_line(words, verdict, case.lowered, settled=settled)
-        yield from ground_lines(words, verdict.findings, _missed_threshold(words, case, verdict))
+        missed = _missed_threshold(words, case, verdict)
+        yield from ground_lines(words, verdict.findings, verdict.requested, missed)
+    yield from discretion_lines(words, case)
     for condition in case.confirmations:
         states = {None: tr("chưa được xác nhận"), True: tr("có"), False: tr("không")}
         yield tr(
@@ -295,7 +290,9 @@ def _verdict_lines(words: Wording, case: Eligibility, *, settled: bool) -> Itera
         yield from (f"    {verdict_line(words, was, settled=settled)}" for was in before.verdicts)
 
 
-def _missed_threshold(words: Wording, case: Eligibility, verdict: VerdictTold) -> Decimal | None:
+def _missed_threshold(
+    words: AnswerWords, case: Eligibility, verdict: VerdictTold
+) -> Decimal | None:
     """Return the award's threshold if the unit is below it, and it is in the card's own points."""
     rule = words.rules.award(verdict.requested)
     if not rule or rule.threshold_percent or case.out_of not in {None, words.rules.scale.total}:

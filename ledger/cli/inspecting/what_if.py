@@ -7,13 +7,13 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import (
+    end_with_json,
     model_in_file,
-    say_json,
     tr,
 )
 from ledger.cli.inspecting.signals import with_names
 from ledger.cli.inspecting.standings import ranking_lines
-from ledger.cli.inspecting.wording import Wording, listed
+from ledger.cli.inspecting.wording import AnswerWords, listed
 from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened
 from ledger.cli.screen import All, ShortAnswer
 from ledger.kernel.bilingual import both
@@ -24,12 +24,10 @@ from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.supposed_words import supposed_heading, supposed_table
 from ledger.questions.supposing.what_if import Supposition, what_if
 
-
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("what-if")(what_if_command)
+app = typer.Typer()
 
 
+@app.command("what-if")
 def what_if_command(
     file: Annotated[
         Path, typer.Argument(metavar="TỆP", allow_dash=True, help="Tệp JSON giả định, hoặc -.")
@@ -40,14 +38,15 @@ def what_if_command(
     *,
     whole: All = False,
 ) -> None:
-    """Nếu quyết định khác đi thì sao: điểm, điều kiện, xếp hạng trước và sau; không ghi gì."""
+    """Nếu quyết định khác đi thì sao: điểm, điều kiện, xếp hạng trước và sau; không ghi gì.
+
+    {"season": "2024", "without": [51]}
+    """
     scenario = _at_cut(model_in_file(Scenario, file), as_of=moment(as_of), valid_on=day(valid_on))
     with opened() as ledger:
         answer = what_if(ledger, scenario)
-        if json:
-            say_json(answer)
-            return
-        _layout(Wording(ledger, answer, answer.season), answer, whole=whole).print(whole=whole)
+        end_with_json(answer, wanted=json)
+        _layout(AnswerWords(ledger, answer, answer.season), answer, whole=whole).print(whole=whole)
 
 
 def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
@@ -58,7 +57,7 @@ def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
     return scenario.model_copy(update=given)
 
 
-def _layout(words: Wording, answer: Supposition, *, whole: bool) -> ShortAnswer:
+def _layout(words: AnswerWords, answer: Supposition, *, whole: bool) -> ShortAnswer:
     """Return each unit that would differ; `whole`: then the affected events and the standings."""
     table = supposed_table(answer, words.ledger.regulations)
     rows = [f"· {with_names(words, line)}" for line in table.lines(words.names)]
@@ -83,7 +82,7 @@ def _layout(words: Wording, answer: Supposition, *, whole: bool) -> ShortAnswer:
     return ShortAnswer(head, rows, [*counts, *words.foot()], noun=both("đơn vị", "on the list"))
 
 
-def _other_regulations(words: Wording, answer: Supposition) -> Iterator[str]:
+def _other_regulations(words: AnswerWords, answer: Supposition) -> Iterator[str]:
     """Yield each regulation that the scenario applies in place of another."""
 
     def name(code: str, status: str) -> str:
@@ -108,7 +107,7 @@ def _other_regulations(words: Wording, answer: Supposition) -> Iterator[str]:
             )
 
 
-def _affected_lines(words: Wording, events: Sequence[Affected]) -> Iterator[str]:
+def _affected_lines(words: AnswerWords, events: Sequence[Affected]) -> Iterator[str]:
     recorded = words.ledger.journal.chosen([event.position for event in events])
     views = {view.position: view for view in views_at(words.ledger, recorded, words.cut)}
     for event in events:

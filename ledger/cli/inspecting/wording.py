@@ -11,7 +11,7 @@ from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.dispute import Ballot
 from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.reprimand import ReprimandDocument
-from ledger.aggregates.scorecard import Addressee
+from ledger.aggregates.scorecard import Addressee, SelfScoreSubmitted
 from ledger.aggregates.season import Season
 from ledger.cli.console import tr
 from ledger.english.phrases import phrase
@@ -34,15 +34,15 @@ from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import out_of_date
 
 _OMITTED = frozenset({
-    "assumed", "by_meeting", "conflict", "implied",
-    "app", "computed", "digest", "file", "log", "mark", "own_names", "pass_sha256", "person",
+    "assumed", "by_meeting", "conflict", "early", "from_table", "implied",
+    "app", "digest", "file", "log", "mark", "own_names", "pass_sha256", "person",
     "rescaling", "root", "scale", "secret_sha256", "story", "text", "wording",
     "CriterionAdjusted.covers", "ReprimandApplied.covers", "ReprimandReversed.covers",
     "GradeByRules.layer", "GradeByRules.positions", "GradeDecided.grade",
     "ResultsAggregated.units", "Verdict.layer", "Verdict.positions", "Verdict.regulation",
     "Verdict.requested",
 })  # fmt: skip
-"""Fields that `Wording.source` tells, and details that only `thidua event` prints."""
+"""Fields that `AnswerWords.source` tells, and details that only `thidua event` prints."""
 _AWARDS = {"award", "chosen_level", "grade", "level", "merit", "nominated", "proposed"}
 """Fields with the code of an award or a grade."""
 _PARTLY_NAMED = {"authority": Authority, "entered_by": Role, "scored_by": Role}
@@ -137,7 +137,7 @@ def recorded_up_to(answer: Answer) -> str:
     )  # fmt: skip
 
 
-class Wording:
+class AnswerWords:
     """Words an answer with the names and the regulation of its season and its point in time."""
 
     def __init__(
@@ -323,10 +323,12 @@ class Wording:
 
     def _entry(self, recorded: AnyRecorded) -> list[str]:
         """Return everything in an event that a correction can change."""
-        event = event_view(recorded)
+        event, facts = event_view(recorded), recorded.facts
+        self_scored = facts.lines if isinstance(facts, SelfScoreSubmitted) else ()
         parts = (
             self._about(event.stream), *self.facts(recorded.facts), day_named(event.on),
             event.reason and f"«{event.reason}»", *map(document_named, event.documents),
+            *(f"{line.criterion}: {points(line.points)}" for line in self_scored),
         )  # fmt: skip
         return [
             piece
@@ -374,7 +376,8 @@ class Wording:
     def _is_shown(self, model: type[Value], field: str, value: object) -> bool:
         info = model.model_fields[field]
         is_empty = value in (None, (), "") or (isinstance(value, int) and value == info.default)
-        if is_empty or field in fields_with(model, STATED)[:1]:
+        is_formula = field == "computed" and "standing" not in model.model_fields
+        if is_empty or is_formula or field in fields_with(model, STATED)[:1]:
             return False
         if isinstance(value, DocumentRef):  # `source` names it; these say what it does to another
             return field != "document" and getattr(model, "topic", "").startswith("paper.")
@@ -401,8 +404,9 @@ class Wording:
                 )
             case Value() if {"criterion", "before", "after"} <= (row := dict(value)).keys():
                 change = f"{points(row['before'])} → {points(row['after'])}"
-                is_same = row["before"] == row["after"]
-                return "" if is_same else f"{line_named(row['criterion'])}: {change}"
+                line = listed(row.get("unit"), line_named(row["criterion"]), between=" ")
+                is_idle = row["before"] == row["after"] and "unit" not in row
+                return "" if is_idle else f"{line}: {change}"
             case Value():
                 return f"({listed(*self.facts(value, awards), between=', ')})"
             case str() if names := names_of(info.annotation):

@@ -10,8 +10,8 @@ import typer
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
-from ledger.cli.console import say, say_file, say_json, tr
-from ledger.cli.inspecting.wording import Wording, cited, day_named, listed, named
+from ledger.cli.console import end_with_json, say, say_file, say_json, tr
+from ledger.cli.inspecting.wording import AnswerWords, cited, day_named, listed, named
 from ledger.cli.opening import (
     As,
     AsOf,
@@ -51,15 +51,10 @@ from ledger.settings import Settings
 SECRET_BYTES = 32
 _FEW_FINDINGS = 5
 """Up to so many findings are told one by one, even without `--all`."""
+app = typer.Typer()
 
 
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("calendar")(calendar_command)
-    app.command("findings")(findings_command)
-    app.command("calendar-address")(address_command)
-
-
+@app.command("calendar")
 def calendar_command(
     season: Season,
     cluster: Cluster,
@@ -81,10 +76,10 @@ def calendar_command(
         elif json:
             say_json(answer)
         else:
-            say_lines(_calendar_lines(Wording(ledger, answer, season), answer, rules))
+            say_lines(_calendar_lines(AnswerWords(ledger, answer, season), answer, rules))
 
 
-def _calendar_lines(words: Wording, answer: Calendar, rules: Regulation) -> Iterator[str]:
+def _calendar_lines(words: AnswerWords, answer: Calendar, rules: Regulation) -> Iterator[str]:
     yield listed(
         _scope(words, answer, f"{answer.name} ({answer.cluster})"),
         answer.conference_on and tr("hội nghị tổng kết {day}", day=answer.conference_on),
@@ -110,7 +105,7 @@ def _duty_row(duty: DutyTold, rules: Regulation) -> str:
     return f"{due:>10}  {facts}{cited(rules.cite(duty.clause), duty.done_by)}"
 
 
-def _scope(words: Wording, answer: Calendar | Findings, place: str | None) -> str:
+def _scope(words: AnswerWords, answer: Calendar | Findings, place: str | None) -> str:
     season = both(
         season_in_words(words.ledger, answer.season, "năm" if place else "Năm"),
         f"{'season' if place else 'Season'} {answer.season}",
@@ -119,6 +114,7 @@ def _scope(words: Wording, answer: Calendar | Findings, place: str | None) -> st
     return listed(place, scope, between=", ")
 
 
+@app.command("findings")
 def findings_command(
     season: Season,
     cluster: Annotated[str | None, typer.Option("--cluster", help="Mã cụm, khối.")] = None,
@@ -138,13 +134,11 @@ def findings_command(
             answer = calendars.findings_of_unit(ledger, season, unit, as_of=at, valid_on=on)
         else:
             answer = calendars.findings_of_season(ledger, season, as_of=at, valid_on=on)
-        if json:
-            say_json(answer)
-        else:
-            findings_layout(Wording(ledger, answer, season), answer, whole=whole).print(whole=whole)
+        end_with_json(answer, wanted=json)
+        findings_layout(AnswerWords(ledger, answer, season), answer, whole=whole).print(whole=whole)
 
 
-def findings_layout(words: Wording, answer: Findings, *, whole: bool) -> ShortAnswer:
+def findings_layout(words: AnswerWords, answer: Findings, *, whole: bool) -> ShortAnswer:
     """Return the most harmful findings by topic, a count by kind, and what is not recorded.
 
     `whole`: with every topic and every finding.
@@ -159,7 +153,7 @@ def findings_layout(words: Wording, answer: Findings, *, whole: bool) -> ShortAn
     for code, alike in topics.items():
         places = _places(words, (finding.unit or finding.cluster for finding in alike))
         topic = listed(in_chosen_language(topic_name(code) or code), places, between=": ")
-        lines = [f"{in_chosen_language(in_figures(len(alike))):>4}  {topic}"]
+        lines = [f"{in_chosen_language(in_figures(len(alike))):>3}×  {topic}"]
         lines += (_finding_row(words, finding, rules) for finding in alike if one_by_one)
         rows.append("\n".join(lines))
     counts = Counter(kind_of(finding).code for finding in findings)
@@ -191,7 +185,7 @@ def findings_layout(words: Wording, answer: Findings, *, whole: bool) -> ShortAn
     )  # fmt: skip
 
 
-def _finding_row(words: Wording, finding: DutyFinding, rules: Regulation) -> str:
+def _finding_row(words: AnswerWords, finding: DutyFinding, rules: Regulation) -> str:
     says = both(
         for_officials(finding.says, words.names), words.names.within(prefer_english(finding.says))
     )
@@ -207,7 +201,7 @@ def _finding_row(words: Wording, finding: DutyFinding, rules: Regulation) -> str
     return f"      · {day_named(finding.arose_on)}  {place}: {facts}"
 
 
-def _places(words: Wording, codes: Iterable[str | None]) -> str:
+def _places(words: AnswerWords, codes: Iterable[str | None]) -> str:
     """Return the names of one or two places; of more, the first and a count."""
     places = [words.name(code) for code in dict.fromkeys(codes) if code]
     if places[2:]:
@@ -215,6 +209,7 @@ def _places(words: Wording, codes: Iterable[str | None]) -> str:
     return ", ".join(places)
 
 
+@app.command("calendar-address")
 def address_command(
     season: Season,
     cluster: Cluster,

@@ -28,12 +28,9 @@ Issuer = Annotated[
     str | None,
     typer.Option("--issuer", help="Nơi cấp danh tính (iss); bỏ trống là THIDUA_ISSUER."),
 ]
-
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.add_typer(person, name="person")
-    app.add_typer(account, name="account")
+app = typer.Typer()
+app.add_typer(person, name="person")
+app.add_typer(account, name="account")
 
 
 @account.command("invite")

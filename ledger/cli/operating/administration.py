@@ -50,19 +50,11 @@ from ledger.settings import FIRST_START, Settings, office_data_directory
 
 erasure = typer.Typer(help="Lệnh xóa theo luật.", no_args_is_help=True)
 _WORKER = (sys.executable, "-m", "ledger.cli.worker")
+app = typer.Typer()
+app.add_typer(erasure, name="erasure")
 
 
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("migrate")(migrate_command)
-    app.add_typer(erasure, name="erasure")
-    app.command("init")(init_command)
-    role.command("appoint-admin")(appoint_command)
-    app.command("start")(start_command)
-    app.command("serve")(serve_command)
-    app.command("token")(token_command)
-
-
+@app.command("migrate")
 def migrate_command(
     new_password: Annotated[
         bool,
@@ -105,6 +97,7 @@ def erasure_reapply() -> None:
         raise CannotRun(unfinished[0])
 
 
+@app.command("init")
 def init_command(  # noqa: PLR0913, PLR0917 — its options
     who: Annotated[str, typer.Argument(metavar="NGƯỜI:CƠ_QUAN")],
     council: Annotated[str, typer.Option(help="Mã hội đồng.")] = "HDTDKT",
@@ -162,6 +155,7 @@ def init_command(  # noqa: PLR0913, PLR0917 — its options
         say(line)
 
 
+@role.command("appoint-admin")
 def appoint_command(
     who: Annotated[str, typer.Argument(metavar="NGƯỜI:CƠ_QUAN")],
     reason: Annotated[str, typer.Option(help="Vì sao không người quản trị nào giao được.")],
@@ -203,6 +197,7 @@ def _say_how_to_enter(person: str, body: str) -> None:
     )
 
 
+@app.command("start")
 def start_command() -> None:
     """Chạy sổ riêng của cơ quan, tách khỏi mùa mẫu; lần đầu in một địa chỉ để mở sổ."""
     from api.main import serve  # noqa: PLC0415 — only this command needs the web
@@ -240,6 +235,7 @@ def start_command() -> None:
     raise typer.Exit(serve(settings, greet=greeting, worker=_WORKER))
 
 
+@app.command("serve")
 def serve_command() -> None:
     """Chạy sổ cái tại HOST:PORT; thư mục mới và không có DATABASE_URL thì nạp mùa mẫu trước."""
     from api.main import serve  # noqa: PLC0415 — only this command needs the web
@@ -317,6 +313,7 @@ def _greeting(ledger: Ledger) -> str:
     )
 
 
+@app.command("token")
 def token_command(
     person: Annotated[str, typer.Argument(metavar="NGƯỜI")],
     others: Annotated[

@@ -97,15 +97,10 @@ Complete = Annotated[
 WithoutKeys = Annotated[
     bool, typer.Option("--without-keys", help="Chỉ để xem và kiểm chứng, hoặc khóa đã mất hẳn.")
 ]
+app = typer.Typer()
 
 
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("backup")(backup_command)
-    app.command("restore")(restore_command)
-    app.command("reopen")(reopen_command)
-
-
+@app.command("backup")
 def backup_command(
     file: File,
     move: Annotated[
@@ -228,6 +223,7 @@ def _events_in(file: Path) -> int:
     return 0
 
 
+@app.command("restore")
 def restore_command(
     file: File,
     complete: Complete = False,
@@ -415,6 +411,7 @@ def _say_restored(done: RestoreResult, position: int, made_at: datetime) -> None
         say(tr("nhật ký có sẵn trong thư mục dữ liệu được giữ nguyên, không thay bằng bản sao lưu"))
 
 
+@app.command("reopen")
 def reopen_command() -> None:
     """Mở lại sổ đã đóng bằng «thidua backup --move», khi việc chuyển đi không thành."""
     settings = Settings()

@@ -47,9 +47,8 @@ class Which(StrEnum):
     WITNESS = WITNESS
 
 
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.add_typer(_keys, name="keys")
+app = typer.Typer()
+app.add_typer(_keys, name="keys")
 
 
 @_keys.command("new")

@@ -35,7 +35,7 @@ from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.state import STAGES, state_of
 from ledger.settings import Settings
 
-__all__ = ["existing_register", "register"]
+__all__ = ["app", "existing_register"]
 
 ledgers = typer.Typer(help="Nhiều sổ trên một dịch vụ (THIDUA_LEDGERS).", no_args_is_help=True)
 ledgers.add_typer(ledger_list.commands)
@@ -49,11 +49,8 @@ Own = Annotated[
     list[str] | None,
     typer.Option("--set", metavar="BIẾN=GIÁ_TRỊ", help="Thiết lập riêng, như THIDUA_MAIL_FROM=…"),
 ]
-
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.add_typer(ledgers, name="ledgers")
+app = typer.Typer()
+app.add_typer(ledgers, name="ledgers")
 
 
 @ledgers.command("add")

@@ -66,11 +66,8 @@ _TELL_WITNESSES = phrase(
 _YES = {"đúng", "dung"}
 
 log_app = typer.Typer(help="Nhật ký minh bạch.", no_args_is_help=True)
-
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.add_typer(log_app, name="log")
+app = typer.Typer()
+app.add_typer(log_app, name="log")
 
 
 @log_app.command("begin")

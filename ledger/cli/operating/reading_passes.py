@@ -20,12 +20,9 @@ acting = typer.Typer(
     help="Khóa ghi sổ: cho chương trình ghi nhân danh một người, trong một vai trò.",
     no_args_is_help=True,
 )
-
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.add_typer(passes, name="reading-pass")
-    app.add_typer(acting, name="acting-pass")
+app = typer.Typer()
+app.add_typer(passes, name="reading-pass")
+app.add_typer(acting, name="acting-pass")
 
 
 def _is_acting(context: typer.Context) -> bool:

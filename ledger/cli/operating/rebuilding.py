@@ -15,12 +15,10 @@ from ledger.projections.rebuilding import Progress
 from ledger.projections.shipped import PROJECTIONS
 from ledger.settings import Settings
 
-
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("rebuild")(rebuild_command)
+app = typer.Typer()
 
 
+@app.command("rebuild")
 def rebuild_command(
     names: Annotated[
         list[str] | None,

@@ -24,13 +24,10 @@ _ROWS = {
     "files": "tệp đính kèm",
     "commands": "mã lệnh",
 }
+app = typer.Typer()
 
 
-def register(app: typer.Typer) -> None:
-    """Add the command."""
-    app.command("repair")(repair_command)
-
-
+@app.command("repair")
 def repair_command(
     file: Annotated[
         Path | None, typer.Argument(metavar="[TỆP]", help="Bản sao lưu từ trước khi sổ bị sửa.")

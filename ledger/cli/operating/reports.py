@@ -29,11 +29,8 @@ _EMBEDDED = (
     "trên máy này, khi sổ đang chạy, bằng tài khoản chạy sổ (tài khoản đó vào được cả sổ). Thư mục "
     "trong địa chỉ đổi sau mỗi lần khởi động. Để đọc từ máy khác, hãy đặt THIDUA_REPORTS_URL"
 )
-
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.add_typer(reports, name="reports")
+app = typer.Typer()
+app.add_typer(reports, name="reports")
 
 
 @reports.command("run")

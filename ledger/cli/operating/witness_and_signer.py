@@ -26,13 +26,10 @@ from ledger.proofs.merkle.reading import MalformedText, at_line
 from ledger.proofs.signing.keys import WITNESS, KeyMissing, Keyring, SigningKey
 from ledger.settings import Settings
 
-
-def register(app: typer.Typer) -> None:
-    """Add the commands."""
-    app.command("witness")(witness_command)
-    app.command("signer")(signer_command)
+app = typer.Typer()
 
 
+@app.command("witness")
 def witness_command(
     logs: Annotated[
         Path | None,
@@ -104,6 +101,7 @@ def witness_command(
     return _serve(settings, app, f"Nhân chứng {key.vkey}")
 
 
+@app.command("signer")
 def signer_command(
     begin: Annotated[
         Path | None,

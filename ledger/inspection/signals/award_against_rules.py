@@ -13,12 +13,12 @@ from ledger.inspection.signals.grants import (
     nomination_stake,
     nominations,
     standing_grants,
-    verdict_said,
 )
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.bilingual import joined
 from ledger.questions.awarding.nominations import dropped_in
+from ledger.questions.quotations import verdict_quoted
 from ledger.questions.working_year.findings.awards import is_lowered_twice, over_quota
 from ledger.rulebook.placing import depends_on_cluster
 
@@ -67,7 +67,7 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _verdict_then(step: AwardDecided | AwardNominated) -> str:
-    verdict = verdict_said(step.verdict, step.said)
+    verdict = verdict_quoted(step.verdict, step.said)
     return phrase("xét theo quy định khi đó: {verdict}", verdict=verdict)
 
 

@@ -11,7 +11,6 @@ from ledger.aggregates.award.wording import Wording
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.grants import (
     standing_grants,
-    verdict_said,
 )
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.stake import rank_of
@@ -19,6 +18,7 @@ from ledger.inspection.signals.view import NO_POINTS, NO_STAKE, SignalKind, Sign
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.questions.awarding.award_grounds import AwardGrounds
+from ledger.questions.quotations import verdict_quoted
 
 AWARD_MOVED = SignalKind(
     "AWARD_MOVED",
@@ -49,12 +49,12 @@ def award_moved(record: ClusterRecord) -> Iterator[SignalView]:
             since = phrase(
                 "sau đó {cause}, nay xét theo quy định: {verdict}",
                 cause=phrase(CAUSES[cause]),
-                verdict=verdict_said(now, last.said),
+                verdict=verdict_quoted(now, last.said),
             )
         elif not flags and (better := grounds.improved):
             since = phrase(
                 "nay xét theo quy định: {verdict}",
-                verdict=verdict_said(better, Wording.of(record.rules)),
+                verdict=verdict_quoted(better, Wording.of(record.rules)),
             )
         elif unit and gained and (changes or flags or unflagged):
             since = phrase("tổng điểm nay là {total}", total=unit.total)

@@ -4,17 +4,13 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ledger.aggregates.award import AwardDecided, AwardNominated
-from ledger.aggregates.award.events import Verdict
 from ledger.aggregates.award.wording import SHIPPED_WORDING, Wording
-from ledger.english import english
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.changes import UnitRecord
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.stake import rank_of
 from ledger.inspection.signals.view import SignalFigure, Stake
-from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.events import AnyRecorded, Recorded
-from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES
 from ledger.rulebook.regulation import Regulation
 
 
@@ -49,22 +45,6 @@ class StandingGrant(NamedTuple):
 def award_as_recorded(names: Wording, code: str) -> str:
     """Return the name that an event gives an award; an office's own stays as it was typed."""
     return phrase(names.award(code)) if names is SHIPPED_WORDING else names.award(code)
-
-
-def verdict_said(verdict: Verdict, names: Wording) -> str:
-    """Return a verdict's total, its headline, and the award that it allows."""
-    award = prefer_english(award_as_recorded(names, verdict.award)) if verdict.award else ""
-    headline = english(
-        (HEADLINES if names is SHIPPED_WORDING else ANY_HEADLINES)[verdict.headline]
-    ).lower()
-    if award:
-        headline = (
-            f"eligible up to {award}"
-            if verdict.headline == "ELIGIBLE"
-            else f"{headline}, at most {award}"
-        )
-    total = "no total" if verdict.points is None else f"{verdict.points:.2f} points"
-    return both(verdict.words(names), f"{total}, {headline}")
 
 
 def nomination_stake(rules: Regulation, level: str, award: str) -> Stake:

@@ -56,7 +56,7 @@ def _is_returned_by_council(unit: UnitRecord, change: ScoreChange) -> bool:
         c for c in unit.changes if (c.criterion, -c.points) == (change.criterion, change.points)
     ]
     is_of_reprimand = bool(undone) and all(cut.deduction for cut in undone)
-    return change.prompted and change.points > 0 and not is_of_reprimand
+    return change.points > 0 and not is_of_reprimand
 
 
 def _answers(unit: UnitRecord, back: ScoreChange, cut: ScoreChange) -> bool:

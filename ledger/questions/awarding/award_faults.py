@@ -7,6 +7,7 @@ still do about it is an open task, and is counted apart.
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 
+from ledger.english.phrases import phrase
 from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardTold
 from ledger.questions.awarding.loose_ends import UNDECIDED, LooseEnd
 from ledger.questions.owed.terms import DEBTS
@@ -15,14 +16,14 @@ from ledger.questions.working_year.finding_kinds import TITLES
 FAULT_TITLES: dict[str, str] = {
     LAPSED: "Nay không còn đủ điều kiện",
     "AGAINST_RULES": TITLES["AGAINST_RULES"],
-    MENDED: "Khi xét chưa đủ điều kiện, nay đã đủ",
+    MENDED: phrase("Khi xét chưa đủ điều kiện, nay đã đủ"),
     **TITLES,
 }
 """The titles of faults, the worst first."""
 TASK_TITLES: dict[str, str] = {
     **{str(code): title for code, title in DEBTS.items()},
     "UNAPPLIED_REPRIMAND": TITLES["UNAPPLIED_REPRIMAND"],
-    UNDECIDED: "Ý kiến khác nhau chưa giải quyết",
+    UNDECIDED: phrase("Ý kiến khác nhau chưa giải quyết"),
 }
 """The titles of open tasks, the most pressing first."""
 _Coded = tuple[AwardTold, list[str]]

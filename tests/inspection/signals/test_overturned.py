@@ -11,21 +11,22 @@ from ledger.inspection.signals.overturned import overturned
 from tests.inspection.signals.seasons import COUNCIL, NOTICE_DAY, PAPER, Played
 
 
-def cut_and_returned(cut, returned, **totals):
+def cut_and_returned(cut, returned, dispute="dispute/2024/YK", **totals):
     season = Played(**totals, B="700", C="700")
     season.quotas(GOV_FLAG=1)
     season.adjust("A", f"-{cut}")
     season.agree_on(*season.points)
     before = season.points["A"]["I"]
     line = {"criterion": "I", "before": before, "after": before + returned}
-    decided = CouncilScoreDetermined(lines=[line], document=PAPER, dispute="dispute/2024/YK")
+    decided = CouncilScoreDetermined(lines=[line], document=PAPER, dispute=dispute)
     season.on_card("A", decided, on=NOTICE_DAY, by=COUNCIL)
     return season
 
 
+@pytest.mark.parametrize("dispute", ["dispute/2024/YK", None])
 @pytest.mark.parametrize("returned", [5, 18, 20])
-def test_an_overturned_cut_is_one_matter_against_its_author(returned):
-    raised = cut_and_returned(20, returned, H="920", A="925").signals()
+def test_an_overturned_cut_is_one_matter_against_its_author(returned, dispute):
+    raised = cut_and_returned(20, returned, dispute, H="920", A="925").signals()
     (signal,) = (s for s in raised if s.signal == "OVERTURNED")
     assert (signal.strength, signal.listed, signal.priority[1]) == ("STRONG", True, 0)
     assert f"Hội đồng trả lại {returned},00 điểm ngày 11/12/2024" in signal.says

@@ -243,7 +243,9 @@ def criteria(of: Dossier) -> Iterator[Duty]:
     clause = of.asked("criteria.report")
     office = of.rules.name_of("DISTRICT")
     office = phrase(office) if of.rules.is_shipped else office
-    name = phrase("Báo cáo bộ tiêu chí với {office} và Hội đồng", office=office)
+    name = phrase(
+        "Báo cáo bộ tiêu chí với {office} và Hội đồng", office=both(office, "the organising body")
+    )
     for version in issued if clause and of.rules.scoring.review else ():
         group = version.stream.split("/")[3]
         reports = [
