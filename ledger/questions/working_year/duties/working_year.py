@@ -242,7 +242,6 @@ def criteria(of: Dossier) -> Iterator[Duty]:
         yield duty(of, "CRITERIA", name, clause, owed, of.due("CRITERIA"), done_by(issued))
     clause = of.asked("criteria.report")
     office = of.rules.name_of("DISTRICT")
-    office = phrase(office) if of.rules.is_shipped else office
     name = phrase(
         "Báo cáo bộ tiêu chí với {office} và Hội đồng", office=both(office, "the organising body")
     )
