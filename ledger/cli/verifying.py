@@ -12,7 +12,7 @@ import typer
 
 from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, TAMPERED, VERDICTS
 from ledger.audit.verification import Request, VerificationResult, verify_ledger
-from ledger.audit.verification.finding import SIGNED, verdict_line
+from ledger.audit.verification.finding import REMARK, SIGNED, verdict_line
 from ledger.cli.console import complain, say, tr
 from ledger.cli.evidence import (
     Bundle,
@@ -174,6 +174,7 @@ def _lines(request: Request, result: VerificationResult, *, whole: bool) -> Iter
     yield from (f"· {in_chosen_language(marked(remark))}" for remark in result.remarks)
     if not whole and max(counts.values(), default=0) > _EXAMPLES:
         yield tr("Muốn xem mọi phát hiện thì thêm --all.")
+    del counts[REMARK]
     for check, count in counts.items():
         yield tr("Số phát hiện của phép kiểm «{check}»: {count}", check=check, count=count)
     yield from _extent(request, result)

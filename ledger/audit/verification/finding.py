@@ -86,9 +86,10 @@ class Discrepancy(NamedTuple):
     def line(self) -> str:
         """Return the finding as one line, which carries English if its message does."""
         english = english_of(self.says)
+        check = "" if self.check == REMARK else f"{self.check}: "
         return both(
-            f"{self.check}: {self.where}: {self.says}",
-            english and f"{self.check}: {prefer_english(self.where)}: {english}",
+            f"{check}{self.where}: {self.says}",
+            english and f"{check}{prefer_english(self.where)}: {english}",
         )
 
     def as_json(self) -> str:
