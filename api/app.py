@@ -112,8 +112,8 @@ def create_app(  # noqa: PLR0913 — all but two are optional
         papers.router, regulations.router, season_reports.router,
     ):  # fmt: skip
         app.router.routes += router.routes  # one flat list, unlike `include_router`
-    if pages and (joining := getattr(import_module("api.pages"), "join", None)):
-        joining(app)
+    if pages:
+        import_module("api.pages").join(app)
         import_module("api.sign_in.pages").join(app)
         import_module("api.desk").join(app)
     for route in app.routes:

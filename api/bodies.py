@@ -161,12 +161,7 @@ def limited(request: Request, limit: int) -> Callable[[], Coroutine[Any, Any, Me
 
 async def content(request: Request, limit: int) -> bytes:
     """Return a body's bytes. NotServed: there are more than `limit` (413)."""
-    return b"".join([chunk async for chunk in _chunks(request, limit)])
-
-
-async def _chunks(request: Request, limit: int) -> AsyncIterator[bytes]:
-    async for chunk in Request(request.scope, limited(request, limit)).stream():
-        yield chunk
+    return await Request(request.scope, limited(request, limit)).body()
 
 
 def strict_json(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 — any JSON value

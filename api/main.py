@@ -37,7 +37,7 @@ from api.sign_in.demo_issuer import demo_issuer
 from api.sign_in.identity import Identity
 from api.sign_in.keys import OLD_KEYS
 from api.switchboard.application import Switchboard, limits_of
-from api.workers import Reported, Workers, handed_over, taken_socket
+from api.workers import Reported, Workers, handed_over
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.server.replication import waits_limited
@@ -46,7 +46,7 @@ from ledger.kernel.chosen_language import in_chosen_language, marked
 from ledger.kernel.system_errors import why
 from ledger.ledger import Ledger
 from ledger.log.running import Running
-from ledger.mail.delivery import Delivering
+from ledger.mail.delivery import delivering
 from ledger.operations.background_verification import BackgroundVerification
 from ledger.operations.bootstrap import (
     Addresses,
@@ -327,7 +327,7 @@ def _serve(
             incidents,
             reporting_to(incidents),
             shared_counters(settings.data) if further else contextlib.nullcontext(),
-            Delivering(ledger, mail, unsent) if mail else contextlib.nullcontext(),
+            delivering(ledger, mail, unsent) if mail else contextlib.nullcontext(),
             reports or contextlib.nullcontext(),
             BackgroundVerification(lambda: [(settings, where.owner)]),
             Workers(further, worker, handed, made, incidents) as workers,
@@ -411,8 +411,9 @@ def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
             register, incidents = Register(settings, handed["server"]), Reported(frozenset)
             limits = limits_of(handed["processes"], first=False)
             app = opened.enter_context(Switchboard(register, reported=incidents, limits=limits))
+        inherited = socket.socket(fileno=handed["socket"])
         with reporting_to(incidents):
-            run(app, taken_socket(handed["socket"]), alive=incidents.alive, stopping=count_down)
+            run(app, inherited, alive=incidents.alive, stopping=count_down)
 
 
 def _further(settings: Settings, worker: Sequence[str]) -> int:

@@ -143,10 +143,6 @@ class _OfLedger(Collector):
     ) -> None:
         self._ledger, self._unwell = ledger, unwell
 
-    def describe(self) -> Iterator[Metric]:
-        """Return nothing, so that registering needs no database."""
-        yield from ()
-
     def collect(self) -> Iterator[Metric]:
         """Return all available metrics; without the database, those that do not need it."""
         unwell, ledger = self._unwell(), self._ledger()

@@ -214,8 +214,3 @@ def handed_over() -> dict[str, Any]:
 
     threading.Thread(target=watch, name="service", daemon=True).start()
     return handed
-
-
-def taken_socket(number: int) -> socket.socket:
-    """Return the service's socket, which this worker inherited."""
-    return socket.socket(fileno=number)

@@ -100,10 +100,6 @@ class OfRegister(Collector):
         """Take the register."""
         self._register, self._parts = register, parts or SharedParts(register)
 
-    def describe(self) -> Iterator[Metric]:
-        """Return nothing, so that registering reads no file."""
-        yield from ()
-
     def collect(self) -> Iterator[Metric]:
         """Return the metrics; what cannot be read of a ledger is left out."""
         yield parts_up([part.value for part in self._parts.unwell()])

@@ -85,7 +85,8 @@ class Growing:
 
     def load(self) -> None:
         """Read the state from disk. Alarm: it is corrupt."""
-        with self._whole(), self._one_state():
+        with self._whole(), self._connection:
+            self._connection.execute("begin")  # another process may be integrating
             size, at, tail = self._connection.execute("select size, at, tail from tree").fetchone()
             self.size, self._at = size, datetime.fromisoformat(at)
             self._tail = unpack_entries(tail) if tail else []
@@ -152,9 +153,8 @@ class Growing:
 
     def keep(self, grown: Grown) -> None:
         """Store a grown tree as the current one; it is on disk when this returns."""
-        connection = self._connection
-        connection.execute("begin immediate")
-        try:
+        with self._connection as connection:
+            connection.execute("begin immediate")
             connection.executemany(
                 "insert into streams values (?, ?, ?) on conflict (oid) do update set"
                 " version = excluded.version, leaf = excluded.leaf",
@@ -166,11 +166,6 @@ class Growing:
                 "update tree set size = ?, at = ?, tail = ?",
                 (grown.size, grown.at.isoformat(), packed(grown.tail) if grown.tail else b""),
             )
-            connection.execute("commit")
-        except BaseException:
-            if connection.in_transaction:
-                connection.execute("rollback")
-            raise
         self.size, self._at = grown.size, grown.at
         self._tail, self._edge = grown.tail, grown.edge
 
@@ -183,16 +178,6 @@ class Growing:
             raise
         except (sqlite3.DatabaseError, ValueError, TypeError) as error:
             raise Alarm("MEMORY", f"kho của bộ tích hợp {self._file} hỏng: {error}") from None
-
-    @contextmanager
-    def _one_state(self) -> Iterator[None]:
-        """Read in one transaction, as another process may be integrating."""
-        self._connection.execute("begin")
-        try:
-            yield
-        finally:
-            if self._connection.in_transaction:
-                self._connection.execute("rollback")
 
     def _index(self, level: int) -> int:
         """Return the index of the incomplete tile of a level."""

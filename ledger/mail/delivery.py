@@ -4,7 +4,7 @@ import smtplib
 import ssl
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from datetime import datetime
 from email.headerregistry import Address
 from email.message import EmailMessage
@@ -350,26 +350,19 @@ def post(
             failed(error)
 
 
-class Delivering(AbstractContextManager["Delivering"]):
-    """Queues and sends letters in a thread of its own, inside this context."""
+@contextmanager
+def delivering(ledger: Ledger, mail: Mail, failed: Callable[[Exception], None]) -> Iterator[None]:
+    """Queue and send letters in a thread; `failed` reports a failure to the administrator."""
 
-    def __init__(self, ledger: Ledger, mail: Mail, failed: Callable[[Exception], None]) -> None:
-        """Take what letters need, and what reports a failure to the administrator."""
-        self._ledger, self._mail, self._failed = ledger, mail, failed
-        self._stop = threading.Event()
-        self._thread = threading.Thread(target=self._run, name="letters", daemon=True)
+    def run() -> None:
+        while not stop.is_set():
+            post(ledger, mail, failed, stop.is_set)
+            stop.wait(EVERY_SECONDS)
 
-    def __enter__(self) -> Self:
-        """Start."""
-        self._thread.start()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        """Stop after the letter that is being sent."""
-        self._stop.set()
-        self._thread.join(STOP_SECONDS)
-
-    def _run(self) -> None:
-        while not self._stop.is_set():
-            post(self._ledger, self._mail, self._failed, self._stop.is_set)
-            self._stop.wait(EVERY_SECONDS)
+    stop, thread = threading.Event(), threading.Thread(target=run, name="letters", daemon=True)
+    thread.start()
+    try:
+        yield
+    finally:
+        stop.set()  # it stops after the letter that is being sent
+        thread.join(STOP_SECONDS)

@@ -13,7 +13,7 @@ from starlette.testclient import TestClient
 from ledger.accounts import local_accounts
 from ledger.kernel.refusals import Refused
 from ledger.mail import delivery, letters
-from ledger.mail.delivery import Delivering, Mail, MailFile, MailUnusable, deliver
+from ledger.mail.delivery import Mail, MailFile, MailUnusable, deliver, delivering
 from ledger.settings import Settings
 from tests.mail.test_letters import (  # noqa: F401 — fixtures among them
     ADDRESS,
@@ -119,7 +119,7 @@ def test_waiting_letters_are_sent_even_if_new_ones_cannot_be_queued(
 
     one_letter(ledger)
     as_owner(office, "alter table desk.letter_rounds rename upto to gone")
-    with Delivering(ledger, mail._replace(way=Watched(tmp_path)), failures.append):
+    with delivering(ledger, mail._replace(way=Watched(tmp_path)), failures.append):
         assert taken.wait(30)
     assert [type(failure) for failure in failures] == [psycopg.errors.UndefinedColumn]
 

@@ -271,7 +271,5 @@ def _timeless(made: BytesIO) -> bytes:
     packed = BytesIO()
     with ZipFile(made) as given, ZipFile(packed, "w", ZIP_DEFLATED) as taken:
         for part in given.infolist():
-            named = ZipInfo(part.filename, _FIRST_MOMENT)
-            named.compress_type = ZIP_DEFLATED
-            taken.writestr(named, given.read(part))
+            taken.writestr(ZipInfo(part.filename, _FIRST_MOMENT), given.read(part), ZIP_DEFLATED)
     return packed.getvalue()

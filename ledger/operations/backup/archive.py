@@ -168,8 +168,7 @@ class Writer:
         return Written(self._size, self._digest.hexdigest())
 
     def _piece(self, part: str, number: int, data: bytes) -> None:
-        packer = zlib.compressobj(_LEVEL, wbits=_GZIP)
-        self._member(f"{part}/{number:08}.gz", packer.compress(data) + packer.flush())
+        self._member(f"{part}/{number:08}.gz", zlib.compress(data, _LEVEL, _GZIP))
 
     def _member(self, name: str, data: bytes) -> None:
         self._write(_header(name, len(data)) + data + bytes(-len(data) % _BLOCK))

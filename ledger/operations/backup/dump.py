@@ -111,7 +111,4 @@ def _tables(file: BinaryIO) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
 
 
 def _rows(file: BinaryIO) -> Iterator[bytes]:
-    for line in file:
-        if line == _END_OF_ROWS:
-            return
-        yield line
+    return takewhile(lambda line: line != _END_OF_ROWS, file)

@@ -97,9 +97,8 @@ def _walked(directory: Path) -> Iterator[Path]:
 def _packed(file: Path, name: str) -> Iterator[bytes]:
     try:
         with _opened(file) as opened:
-            descriptor = opened.fileno()
             info = tarfile.TarInfo(name)
-            info.size, info.mode = Path(f"/proc/self/fd/{descriptor}").stat().st_size, 0o644
+            info.size, info.mode = os.fstat(opened.fileno()).st_size, 0o644
             if name == "promises" or file.suffix in {".sqlite", ".json"}:
                 info.mode = 0o600
             yield info.tobuf(tarfile.PAX_FORMAT)

@@ -13,6 +13,7 @@ import zipfile
 import zlib
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime, time
 from html import unescape
@@ -165,11 +166,8 @@ def _damaged() -> UnreadableFile:
 
 
 def _feed(pipe: IO[bytes], raw: bytes) -> None:
-    try:
-        with pipe:
-            pipe.write(raw)
-    except BrokenPipeError:
-        return  # the process ended early; its exit code says why
+    with suppress(BrokenPipeError), pipe:  # the process ended early; its exit code says why
+        pipe.write(raw)
 
 
 def _checked_package(raw: bytes, most_rows: int) -> str | None:
