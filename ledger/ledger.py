@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, Self, TypeVar
 
 from psycopg import Connection
+from psycopg.abc import Params
 
 from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.journal.application import LedgerApplication, bound
@@ -126,11 +127,30 @@ class Ledger:
                 connection.execute("rollback")  # nothing was written; it may have failed
 
     def glancing(self, *, unchanging: bool = False) -> AbstractContextManager[Connection[Any]]:
-        """Lend a connection for one statement, which is consistent by itself.
+        """Lend a connection on which each statement is consistent only by itself.
 
         `unchanging`: what it reads outdates no cached answer, as a file that is found by its hash.
         """
         return self._recorder.reading(() if unchanging else None)
+
+    def rows(self, query: str, values: Params | None = None) -> list[Any]:
+        """Run one SQL statement, and return its rows as tuples."""
+        with self._recorder.reading() as connection:
+            return connection.execute(query, values).fetchall()
+
+    def row(self, query: str, values: Params | None = None) -> tuple[Any, ...] | None:
+        """Run one SQL statement, and return its first row, or None if it has none."""
+        with self._recorder.reading() as connection:
+            return connection.execute(query, values).fetchone()
+
+    def column(self, query: str, values: Params | None = None) -> list[Any]:
+        """Run one SQL statement that selects one column, and return its values."""
+        return [value for (value,) in self.rows(query, values)]
+
+    def execute(self, statement: str, values: Params | None = None) -> int:
+        """Run one SQL statement on a table beside the journal; return how many rows it changed."""
+        with self._recorder.reading() as connection:
+            return connection.execute(statement, values).rowcount
 
     def cut(self, as_of: int | date | None, valid_on: date | None = None) -> tuple[Cut, AsOf]:
         """Return the point in time that was asked for: a position, an instant, or now.

@@ -16,7 +16,9 @@ OPERATING = {
 }
 """What api/ may do with the journal. It may not hand the journal on."""
 ALWAYS = {"execute", "folded", "glancing", "histories", "of_kinds", "states_of", "with_its_act"}
-OF_A_READER = {"below", "chosen", "issued", "reading", "state", "states", "streams"}
+OF_A_READER = {
+    "below", "chosen", "column", "issued", "reading", "row", "rows", "state", "states", "streams",
+}  # fmt: skip
 """Other things have these names too, so they count only on a ledger or a reckoning."""
 READER = re.compile(r"(ledger|twin|read|(ledger_of|reckoning|rehearsing)\(.*\))$")
 

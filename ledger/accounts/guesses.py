@@ -71,8 +71,7 @@ def count(ledger: Ledger, name: str) -> None:
 
 def forget(ledger: Ledger, name: str) -> None:
     """Forget the tries for a name, after the right password."""
-    with ledger.glancing() as connection:
-        connection.execute(_FORGET, (_hash(name),))
+    ledger.execute(_FORGET, (_hash(name),))
 
 
 def know(ledger: Ledger, account: str, before: str = "") -> str:
@@ -86,8 +85,7 @@ def know(ledger: Ledger, account: str, before: str = "") -> str:
 
 def counted_as(ledger: Ledger, name: str, browser: str) -> str:
     """Return what tries for a name are counted by: apart, from a browser that knows the account."""
-    with ledger.glancing() as connection:
-        known = connection.execute(_KNOWN, (_hash(browser), name)).rowcount > 0
+    known = ledger.rows(_KNOWN, (_hash(browser), name))
     return f"{name}\n{browser}" if known else name
 
 

@@ -13,7 +13,7 @@ from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from ipaddress import ip_address
-from typing import Any, NamedTuple
+from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from psycopg.errors import UniqueViolation
@@ -161,7 +161,7 @@ def invite(ledger: Ledger, person: str, *, by: Actor, phone_lost: bool = False) 
     for account in ending:
         _put(ledger, "account.unlink", person, by, account=account)
     if earlier:
-        _execute(ledger, _SET_NAME, (earlier.name, id))
+        ledger.execute(_SET_NAME, (earlier.name, id))
     if first:
         sessions.end_all(ledger)
     return Invitation(person, secret, row[0], about_codes)
@@ -206,8 +206,7 @@ def invited_person(ledger: Ledger, account: LocalAccount) -> str:
 
 def invited(ledger: Ledger, secret: str) -> LocalAccount | None:
     """Return the account of an invitation; None if it was used, has ended, or never existed."""
-    with ledger.glancing() as connection:
-        row = connection.execute(_INVITED, (_hash(secret),)).fetchone()
+    row = ledger.row(_INVITED, (_hash(secret),))
     return LocalAccount(*row) if row and account_of(ledger, LOCAL, row[0]) else None
 
 
@@ -296,8 +295,7 @@ def signed_in(
     known = known_as(name)
     counted = guesses.counted_as(ledger, known, browser)
     guesses.count(ledger, counted)
-    with ledger.glancing() as connection:
-        row = connection.execute(_BY_NAME, (known,)).fetchone()
+    row = ledger.row(_BY_NAME, (known,))
     id, stored, key = row or ("", None, None)  # noqa: A001 — the word that fits
     right = passwords.matches(stored, password)
     step = _step_of(ledger, key, code, clock()) if key else 0
@@ -317,16 +315,14 @@ def person_called(ledger: Ledger, given: str) -> str:
     """
     if is_known(ledger, given):
         return given
-    with ledger.glancing() as connection:
-        row = connection.execute(_BY_NAME, (known_as(given),)).fetchone()
+    row = ledger.row(_BY_NAME, (known_as(given),))
     account = account_of(ledger, LOCAL, row[0]) if row else None
     return account.person if account else given
 
 
 def in_use(ledger: Ledger) -> bool:
     """Return whether anybody can sign in with a password."""
-    with ledger.glancing() as connection:
-        return connection.execute(_IN_USE).rowcount > 0
+    return bool(ledger.rows(_IN_USE))
 
 
 def own(ledger: Ledger, person: str) -> LocalAccount | None:
@@ -353,7 +349,7 @@ def change_password(ledger: Ledger, person: str, *, now: str, password: str, aga
     account, faults = _proven(ledger, person, now)
     passwords.check_new(faults, password, again, account.name or "")
     faults.refuse()
-    _execute(ledger, _SET_PASSWORD, (passwords.hashed(password), account.id))
+    ledger.execute(_SET_PASSWORD, (passwords.hashed(password), account.id))
     sessions.end_all(ledger, person)
 
 
@@ -381,7 +377,7 @@ def ask_codes(
     )
     faults.refuse()
     encrypted = code_keys.encrypt(key, ledger.journal.recorder.hold_key())
-    _execute(ledger, _SET_CODES, (encrypted, step, account.id))
+    ledger.execute(_SET_CODES, (encrypted, step, account.id))
     sessions.end_all(ledger, person)
 
 
@@ -392,7 +388,7 @@ def ask_no_codes(ledger: Ledger, person: str, *, now: str) -> None:
     """
     account, faults = _proven(ledger, person, now)
     faults.refuse()
-    _execute(ledger, _SET_CODES, (None, 0, account.id))
+    ledger.execute(_SET_CODES, (None, 0, account.id))
     sessions.end_all(ledger, person)
 
 
@@ -406,15 +402,13 @@ def with_unreadable_codes(ledger: Ledger) -> set[str]:
 
 def email_of(ledger: Ledger, person: str) -> str:
     """Return the address for letters to a person with a local account; empty if there is none."""
-    with ledger.glancing() as connection:
-        row = connection.execute(_EMAIL_OF, (LOCAL, person)).fetchone()
+    row = ledger.row(_EMAIL_OF, (LOCAL, person))
     return row[0] or "" if row else ""
 
 
 def emails(ledger: Ledger) -> dict[str, str]:
     """Return the address for letters of each person who gave one."""
-    with ledger.glancing() as connection:
-        found = dict(connection.execute(_EMAILS, (LOCAL,)).fetchall())
+    found = dict(ledger.rows(_EMAILS, (LOCAL,)))
     linked = linked_accounts(ledger) if found else []
     return {a.person: found[a.subject] for a in linked if a.issuer == LOCAL and a.subject in found}
 
@@ -427,7 +421,7 @@ def change_email(ledger: Ledger, person: str, *, now: str, email: str) -> None:
     account, faults = _proven(ledger, person, now)
     _check_email(faults, email.strip())
     faults.refuse()
-    _execute(ledger, _EMAIL, (email.strip() or None, LOCAL, account.id))
+    ledger.execute(_EMAIL, (email.strip() or None, LOCAL, account.id))
 
 
 def known_as(name: str) -> str:
@@ -462,8 +456,7 @@ def _proven(ledger: Ledger, person: str, password: str) -> tuple[LocalAccount, F
         raise AssertionError("an account without a name has no password")
     counted = f"{account.name}\n"  # apart from those who are not signed in
     guesses.count(ledger, counted)
-    with ledger.glancing() as connection:
-        row = connection.execute(_BY_NAME, (account.name,)).fetchone()
+    row = ledger.row(_BY_NAME, (account.name,))
     right = passwords.matches(row[1] if row else None, password)
     if right:
         guesses.forget(ledger, counted)
@@ -477,19 +470,17 @@ def _put(ledger: Ledger, act: str, person: str, by: Actor, **fields: str) -> Non
 
 
 def _accounts(ledger: Ledger, ids: list[str]) -> list[LocalAccount]:
-    with ledger.glancing() as connection:
-        rows = connection.execute(
-            f"select {_COLUMNS} from ledger.local_accounts where id = any(%s)"  # noqa: S608 — constants
-            " order by name nulls last",  # an interrupted invitation leaves one without a name
-            (ids,),
-        ).fetchall()
+    rows = ledger.rows(
+        f"select {_COLUMNS} from ledger.local_accounts where id = any(%s)"  # noqa: S608 — constants
+        " order by name nulls last",  # an interrupted invitation leaves one without a name
+        (ids,),
+    )
     return [LocalAccount(*row) for row in rows]
 
 
 def _stored_codes(ledger: Ledger, accounts: list[str]) -> tuple[bytes | None, int]:
     """Return the encrypted key of these accounts' one-time codes, and the last step used."""
-    with ledger.glancing() as connection:
-        return connection.execute(_CODES_OF, (accounts,)).fetchone() or (None, 0)
+    return ledger.row(_CODES_OF, (accounts,)) or (None, 0)
 
 
 def _decrypted(ledger: Ledger, code_key: bytes) -> bytes | None:
@@ -504,13 +495,7 @@ def _step_of(ledger: Ledger, code_key: bytes, code: str, seconds: float) -> int 
 
 def _first_use(ledger: Ledger, id: str, step: int) -> bool:  # noqa: A002 — the word that fits
     """Return whether a code, of which each is good once, was not used before; it is from now on."""
-    with ledger.glancing() as connection:
-        return connection.execute(_USE_CODE, (step, id, step)).rowcount == 1
-
-
-def _execute(ledger: Ledger, statement: str, values: tuple[Any, ...]) -> None:
-    with ledger.glancing() as connection:
-        connection.execute(statement, values)
+    return ledger.execute(_USE_CODE, (step, id, step)) == 1
 
 
 def _hash(secret: str) -> bytes:

@@ -17,16 +17,14 @@ _ENDED = "select from desk.choice_ended"
 def end(ledger: Ledger) -> None:
     """Let nobody be chosen in this ledger any more."""
     if not has_ended(ledger):
-        with ledger.glancing() as connection:
-            connection.execute(_END)
+        ledger.execute(_END)
 
 
 def has_ended(ledger: Ledger) -> bool:
     """Return whether an account was ever linked, or the choice was ended otherwise."""
     if ever_linked(ledger):
         return True
-    with ledger.glancing() as connection:
-        return connection.execute(_ENDED).rowcount > 0
+    return bool(ledger.rows(_ENDED))
 
 
 def kept_on_trial(ledger: Ledger) -> set[str]:

@@ -112,14 +112,12 @@ def end_marked(ledger: Ledger, mark: str, person: str | None = None) -> bool:
 
 def end_all(ledger: Ledger, person: str | None = None) -> None:
     """End every session, of this person if one is given."""
-    with ledger.glancing() as connection:
-        connection.execute(_END_ALL, (person,))
+    ledger.execute(_END_ALL, (person,))
 
 
 def listed(ledger: Ledger, person: str | None = None) -> list[OpenSession]:
     """Return the open sessions, of one person or of all; the last one used comes first."""
-    with ledger.glancing() as connection:
-        return [OpenSession(*row) for row in connection.execute(_LISTED, (person,))]
+    return [OpenSession(*row) for row in ledger.rows(_LISTED, (person,))]
 
 
 def mark_of(id: str) -> str:  # noqa: A002 — the word that fits
@@ -128,8 +126,7 @@ def mark_of(id: str) -> str:  # noqa: A002 — the word that fits
 
 
 def _end(ledger: Ledger, key: bytes) -> str:
-    with ledger.glancing() as connection:
-        found = connection.execute(_END, (key,)).fetchone()
+    found = ledger.row(_END, (key,))
     if found is None:  # an earlier try may have ended it without the standbys' word
         ledger.journal.wait_replicated()
     return str(found[0]) if found else ""

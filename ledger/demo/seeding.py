@@ -95,10 +95,7 @@ def demo_only(ledger: Ledger) -> bool:
     season_events = ledger.journal.history(Season.stream_id(SEASON))
     if not season_events or not (season_events[0].command or "").startswith(f"{PREFIX}."):
         return False
-    with ledger.glancing() as connection:
-        rows = connection.execute(
-            "select season, council from reading.season where starts_on is not null"
-        ).fetchall()
+    rows = ledger.rows("select season, council from reading.season where starts_on is not null")
     own = (SEASON, RUNNING) if _loaded_on(ledger) else (SEASON,)
     others = {*rows} - {(season, COUNCIL) for season in own}
     return not others or {season for season, _ in others} <= kept_on_trial(ledger)

@@ -30,9 +30,8 @@ def with_signed_file(
 
     number, day = printed_number(paper.printed), printed_day(paper.printed) or t.on
     command = f"{PREFIX}.file.{number['number']}"
-    with t.ledger.glancing() as connection:
-        for (file,) in connection.execute(_SENT, (by.person, command)):  # before an interruption
-            return paper.model_copy(update={"file": file})
+    for file in t.ledger.column(_SENT, (by.person, command)):  # before an interruption
+        return paper.model_copy(update={"file": file})
     kind, _, symbol = number["symbol"].partition("-")
     settings = OfficeSettings(name=office, symbol=symbol, place="Mẫu", signer="Nguyễn Văn Mẫu")
     letter = Letterhead(settings, Particulars(number=number["number"], date=day), kind, _INVENTED)

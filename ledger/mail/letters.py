@@ -129,8 +129,7 @@ class Round(NamedTuple):
 
 def latest_round(ledger: Ledger, kind: str) -> Round | None:
     """Return the latest round of a kind; None if there was none."""
-    with ledger.glancing() as connection:
-        row = connection.execute(_LATEST, (kind,)).fetchone()
+    row = ledger.row(_LATEST, (kind,))
     return Round(*row) if row else None
 
 
@@ -149,8 +148,7 @@ def queueing(letters: Sequence[NewLetter]) -> Write:
 
 def due(ledger: Ledger) -> list[QueuedLetter]:
     """Return the letters that are to be tried now, the oldest first."""
-    with ledger.glancing() as connection:
-        return [QueuedLetter(*row) for row in connection.execute(_DUE)]
+    return [QueuedLetter(*row) for row in ledger.rows(_DUE)]
 
 
 def claim(ledger: Ledger, letter: int) -> bool:
@@ -172,14 +170,12 @@ def claim(ledger: Ledger, letter: int) -> bool:
 
 def release(ledger: Ledger, letter: int) -> None:
     """Take back one's own claim, because the mail server has certainly not taken the letter."""
-    with ledger.glancing() as connection:
-        connection.execute(_RELEASE, (letter,))
+    ledger.execute(_RELEASE, (letter,))
 
 
 def end(ledger: Ledger, letter: int, fault: str | None = None) -> None:
     """Mark a letter as sent, or as given up with the reason."""
-    with ledger.glancing() as connection:
-        connection.execute(_END, (fault, letter))
+    ledger.execute(_END, (fault, letter))
 
 
 def put_off(ledger: Ledger, ids: Sequence[int], fault: str, *, refused: bool = False) -> None:
@@ -188,8 +184,7 @@ def put_off(ledger: Ledger, ids: Sequence[int], fault: str, *, refused: bool = F
     `refused`: the server answered that it did not take them, so they may be handed over again.
     """
     given = {"ids": ids, "fault": fault, "refused": refused, "pauses": list(PAUSES_MINUTES)}
-    with ledger.glancing() as connection:
-        connection.execute(_PUT_OFF, given)
+    ledger.execute(_PUT_OFF, given)
 
 
 def hold(ledger: Ledger, ids: Sequence[int], fault: str, *, away: bool = False) -> None:
@@ -210,9 +205,8 @@ def unsent(ledger: Ledger, *, waiting: bool = False) -> list[UnsentLetter]:
     `waiting`: also those that will be tried again after a failure.
     """
     given = {"unknown": UNKNOWN, "waits": WAITING, "minutes": HANDING_MINUTES, "days": SHOWN_DAYS}
-    with ledger.glancing() as connection:
-        rows = connection.execute(_UNSENT, {**given, "waiting": waiting})
-        return [UnsentLetter(*row) for row in rows]
+    rows = ledger.rows(_UNSENT, {**given, "waiting": waiting})
+    return [UnsentLetter(*row) for row in rows]
 
 
 def reader(ledger: Ledger, secret: str) -> str | None:
@@ -221,29 +215,23 @@ def reader(ledger: Ledger, secret: str) -> str | None:
         key = UUID(secret)
     except ValueError:
         return None
-    with ledger.glancing() as connection:
-        row = connection.execute(_READER, (key,)).fetchone()
+    row = ledger.row(_READER, (key,))
     return row[0] if row else None
 
 
 def without_letters(ledger: Ledger) -> frozenset[str]:
     """Return the persons who want no letters."""
-    with ledger.glancing() as connection:
-        return frozenset(
-            p for (p,) in connection.execute("select person from desk.without_letters")
-        )
+    return frozenset(ledger.column("select person from desk.without_letters"))
 
 
 def drop(ledger: Ledger, person: str) -> None:
     """Remove the letters that wait for a person."""
-    with ledger.glancing() as connection:
-        connection.execute(_DROP, (person,))
+    ledger.execute(_DROP, (person,))
 
 
 def choose(ledger: Ledger, person: str, *, wanted: bool) -> None:
     """Send letters to a person from now on, or none, not even those that wait."""
-    with ledger.glancing() as connection:
-        connection.execute(_WANT if wanted else _STOP, (person,))
+    ledger.execute(_WANT if wanted else _STOP, (person,))
     if not wanted:
         drop(ledger, person)
     ledger.journal.wait_replicated()  # a repeated choice writes nothing

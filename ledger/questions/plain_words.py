@@ -175,12 +175,11 @@ def _on(since: list[tuple[date, str]], day: date) -> str:
 
 def _kinds(ledger: Ledger) -> Mapping[str, list[tuple[date, str]]]:
     """Return for each cluster its kind, and for each unit those of its clusters by first day."""
-    with ledger.glancing() as connection:
-        rows = connection.execute(
-            "select m.unit, c.cluster, m.from_day, c.kind"
-            " from reading.member m join reading.cluster c using (cluster)"
-            " where m.from_day is not null order by m.from_day"
-        ).fetchall()
+    rows = ledger.rows(
+        "select m.unit, c.cluster, m.from_day, c.kind"
+        " from reading.member m join reading.cluster c using (cluster)"
+        " where m.from_day is not null order by m.from_day"
+    )
     kinds: dict[str, list[tuple[date, str]]] = defaultdict(list)
     for unit, cluster, first, kind in rows:
         kinds[unit].append((first, kind))

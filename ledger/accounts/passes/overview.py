@@ -65,8 +65,7 @@ def _rows(ledger: Ledger, person: str | None = None) -> list[ListedPass]:
     revoked = {
         r.facts.number: r.recorded_at for r in passes.past if isinstance(r.facts, PassRevoked)
     }
-    with ledger.glancing() as connection:
-        used = dict(connection.execute("select number, used from desk.pass_uses").fetchall())
+    used = dict(ledger.rows("select number, used from desk.pass_uses"))
     return [
         ListedPass(
             number=recorded.facts.number,

@@ -106,8 +106,7 @@ def admitted(
     issued = valid.get(_hash(secret))
     if not issued or not (acting if issued.facts.acting else reading) or has_lapsed(ledger, issued):
         return None
-    with ledger.glancing() as connection:
-        connection.execute(_USED, {"number": issued.facts.number})
+    ledger.execute(_USED, {"number": issued.facts.number})
     return issued
 
 

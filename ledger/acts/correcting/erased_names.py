@@ -87,21 +87,18 @@ _SAYS = {
 def earlier_names(ledger: Ledger, council: str, person: str) -> list[str]:
     """Return the names that a person had before; they are erased with the present one."""
     query = "select name from ledger.earlier_names where (council, person) = (%s, %s) order by 1"
-    with ledger.glancing() as connection:
-        return [name for (name,) in connection.execute(query, (council, person)) if name]
+    return [name for name in ledger.column(query, (council, person)) if name]
 
 
 def mail_addresses(ledger: Ledger, person: str) -> list[str]:
     """Return the e-mail addresses of a person's accounts; they are erased with the name."""
     query = "select email from ledger.accounts where person = %s and email is not null order by 1"
-    with ledger.glancing() as connection:
-        return [address for (address,) in connection.execute(query, (person,))]
+    return ledger.column(query, (person,))
 
 
 def names_in(ledger: Ledger, text: str, name: str) -> bool:
     """Tell whether a text has a whole name, in any case and with or without its marks."""
-    with ledger.glancing() as connection:
-        [(found,)] = connection.execute("select desk.names_in(%s, %s)", (text, name))
+    [(found,)] = ledger.rows("select desk.names_in(%s, %s)", (text, name))
     return bool(found)
 
 
@@ -120,8 +117,7 @@ def clearing_titles(council: str, person: str) -> Write:
 
 def touched(ledger: Ledger, person: str, name: str) -> Iterator[str]:
     """Yield in Vietnamese what erasing a person's name changes at the desk, without the name."""
-    with ledger.glancing() as connection:
-        rows = connection.execute(_NAMING, {"person": person, "name": name}).fetchall()
+    rows = ledger.rows(_NAMING, {"person": person, "name": name})
     offices = names_now(ledger)
     for kind, office, act, n in rows:
         if n:

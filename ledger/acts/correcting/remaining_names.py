@@ -121,8 +121,7 @@ def _search(ledger: Ledger, files: Sequence[str], names: Sequence[str]) -> dict[
 
 def _place(ledger: Ledger, file: str, names: Sequence[str]) -> str:
     """Return what a file is: an issued paper, the copy of a recorded document, or a draft's."""
-    with ledger.glancing() as connection:
-        rows = connection.execute(_PLACES, {"file": file}).fetchall()
+    rows = ledger.rows(_PLACES, {"file": file})
     places = [
         f"tệp kèm bản nháp «{TABLE[act].says if act in TABLE else act}»"
         if act

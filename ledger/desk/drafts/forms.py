@@ -173,8 +173,7 @@ def form(
     owners: Sequence[str] = (),
 ) -> Form | None:
     """Return a form of a person, or of bodies and clusters that share it; None: there is none."""
-    with ledger.glancing() as connection:
-        row = connection.execute(_ONE, (id, person, [*owners])).fetchone()
+    row = ledger.row(_ONE, (id, person, [*owners]))
     return None if row is None else Form.of(row)
 
 
@@ -191,17 +190,15 @@ def waiting(ledger: Ledger, person: str, owners: Sequence[str] = ()) -> list[For
 def kept_until(ledger: Ledger, form: Form) -> date:
     """Return the last day on which a shared form is kept, if nobody changes it from now on."""
     last = form.changed.astimezone(VIETNAM).date() if form.id else None
-    with ledger.glancing() as connection:
-        given = (last, SHARED_DAYS - 1, form.place.get("season"))
-        [(day,)] = connection.execute(_UNTIL, given)
+    given = (last, SHARED_DAYS - 1, form.place.get("season"))
+    [(day,)] = ledger.rows(_UNTIL, given)
     kept: date = day
     return kept
 
 
 def remove(ledger: Ledger, form: Form) -> None:
     """Remove a form that is not wanted any more, with its files."""
-    with ledger.glancing() as connection:
-        connection.execute("delete from desk.forms where id = %s", (form.id,))
+    ledger.execute("delete from desk.forms where id = %s", (form.id,))
 
 
 def shown(ledger: Ledger, form: Form, marks: Marks) -> Form | None:
@@ -209,9 +206,8 @@ def shown(ledger: Ledger, form: Form, marks: Marks) -> Form | None:
 
     The version goes up if these are others than before, so an older page cannot confirm them.
     """
-    with ledger.glancing() as connection:
-        given = ([*marks], [*marks], form.id, form.version)
-        row = connection.execute(_SHOWN, given).fetchone()
+    given = ([*marks], [*marks], form.id, form.version)
+    row = ledger.row(_SHOWN, given)
     return None if row is None else Form.of(row)
 
 
@@ -225,14 +221,12 @@ def recording(form: Form) -> list[Write]:
 
 def remember_content(ledger: Ledger, form: Form) -> None:
     """Keep a digest of what was typed in a form that has just been recorded."""
-    with ledger.glancing() as connection:
-        connection.execute(_REMEMBER, ([_digest(form.typed)], form.id))
+    ledger.execute(_REMEMBER, ([_digest(form.typed)], form.id))
 
 
 def was_recorded_with(ledger: Ledger, form: Form, typed: Typed) -> bool:
     """Tell whether a form was recorded with just this content, so that saving it adds nothing."""
-    with ledger.glancing() as connection:
-        return bool(connection.execute(_REMEMBERED, (form.id, [_digest(typed)])).fetchone())
+    return bool(ledger.row(_REMEMBERED, (form.id, [_digest(typed)])))
 
 
 def _digest(typed: Typed) -> str:

@@ -94,8 +94,7 @@ class OfficeFile:
 
 def known_meanings(ledger: Ledger, by: Actor, act: str) -> dict[str, str]:
     """Return what an office has said that the headings in its files for an act mean."""
-    with ledger.glancing() as connection:
-        return dict(connection.execute(_KNOWN, (by.body, act)).fetchall())
+    return dict(ledger.rows(_KNOWN, (by.body, act)))
 
 
 def keep_file(
@@ -137,22 +136,17 @@ def _file_of(row: Sequence[Any]) -> OfficeFile:
 
 def files_with(ledger: Ledger, by: Actor, key: str) -> list[tuple[str, str, str, bool]]:
     """Return somebody's files with a key: id, name, `answers[key]`, and whether it is recorded."""
-    with ledger.glancing() as connection:
-        return connection.execute(_WITH_KEY, by.model_dump(mode="json") | {"key": key}).fetchall()
+    return ledger.rows(_WITH_KEY, by.model_dump(mode="json") | {"key": key})
 
 
 def forms_recorded_since(ledger: Ledger, by: Actor, acts: Sequence[str], file: str) -> list[Form]:
     """Return the forms of some acts that somebody has recorded since a file was sent."""
-    with ledger.glancing() as connection:
-        return [
-            Form.of(row) for row in connection.execute(_RECORDED_SINCE, (by.person, acts, file))
-        ]
+    return [Form.of(row) for row in ledger.rows(_RECORDED_SINCE, (by.person, acts, file))]
 
 
 def file_at_hand(ledger: Ledger, by: Actor) -> OfficeFile | None:
     """Return the last file that somebody sent within the hour, unless a form has taken it."""
-    with ledger.glancing() as connection:
-        row = connection.execute(_LAST, (by.person,)).fetchone()
+    row = ledger.row(_LAST, (by.person,))
     file = office_file(ledger, row[0], by) if row else None
     return file if file and not file.answers.get(TAKEN_BY) else None
 
@@ -165,35 +159,31 @@ def unfinished_file(ledger: Ledger, by: Actor) -> OfficeFile | None:
 
 def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -> None:
     """Give a file its act and place, with what its office said about such columns before."""
-    with ledger.glancing() as connection:
-        connection.execute(_TAKEN, {"id": id_, "act": act, "place": json.dumps(dict(place))})
+    ledger.execute(_TAKEN, {"id": id_, "act": act, "place": json.dumps(dict(place))})
 
 
 def supposed_in(ledger: Ledger, form: str) -> list[str]:
     """Return the notices on what was assumed in the files that filled a form."""
-    with ledger.glancing() as connection:
-        rows = connection.execute(
-            "select distinct answers ->> %(says)s::text from desk.office_files"
-            " where answers ->> %(key)s::text = %(form)s order by 1",
-            {"says": SUPPOSED, "key": TAKEN_BY, "form": form},
-        )
-        return [says for (says,) in rows if says]
+    notices = ledger.column(
+        "select distinct answers ->> %(says)s::text from desk.office_files"
+        " where answers ->> %(key)s::text = %(form)s order by 1",
+        {"says": SUPPOSED, "key": TAKEN_BY, "form": form},
+    )
+    return [says for says in notices if says]
 
 
 def files_in(ledger: Ledger, form: str, keys: Sequence[str]) -> list[OfficeFile]:
     """Return the files, whoever sent them, that name a form under one of some keys."""
-    with ledger.glancing() as connection:
-        return [*map(_file_of, connection.execute(_IN_FORM, ([*keys], form)).fetchall())]
+    return [*map(_file_of, ledger.rows(_IN_FORM, ([*keys], form)))]
 
 
 def release_files(ledger: Ledger, form: str) -> None:
     """Let the files that filled a form wait again, since another takes their place in it."""
-    with ledger.glancing() as connection:
-        connection.execute(
-            "update desk.office_files set answers = answers - %(key)s::text"
-            " where answers ->> %(key)s::text = %(form)s",
-            {"key": TAKEN_BY, "form": form},
-        )
+    ledger.execute(
+        "update desk.office_files set answers = answers - %(key)s::text"
+        " where answers ->> %(key)s::text = %(form)s",
+        {"key": TAKEN_BY, "form": form},
+    )
 
 
 def explain(

@@ -80,8 +80,7 @@ def changes_since(
         "season_stream": Season.stream_id(season) if season else "",
         "codes": sorted(subjects - {""}),
     }
-    with ledger.glancing() as connection:
-        positions = [position for (position,) in connection.execute(_SINCE, filters)]
+    positions = ledger.column(_SINCE, filters)
     return _changes(ledger, ledger.journal.chosen(sorted(positions))) if positions else []
 
 

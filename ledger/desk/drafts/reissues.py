@@ -42,8 +42,7 @@ def last_issue(ledger: Ledger, act: str, place: Mapping[str, str]) -> int:
         Scorecard.stream_prefix(season),
         SelfScoreSubmitted.topic,
     )
-    with ledger.glancing() as connection:
-        [(position,)] = connection.execute(_LAST, given)
+    [(position,)] = ledger.rows(_LAST, given)
     return int(position)
 
 

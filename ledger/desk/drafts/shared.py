@@ -121,8 +121,7 @@ def present(ledger: Ledger, form: Form, by: Actor) -> None:
 
 def presented(ledger: Ledger, found: Sequence[Form]) -> dict[str, Presented]:
     """Return the latest such mark of each form that has one, by the form's id."""
-    with ledger.glancing() as connection:
-        rows = connection.execute(_PRESENTED, ([form.id for form in found], _MARK)).fetchall()
+    rows = ledger.rows(_PRESENTED, ([form.id for form in found], _MARK))
     return {form: Presented(person, at) for form, person, at in rows}
 
 
@@ -178,8 +177,7 @@ def opened_by(ledger: Ledger, by: Actor, id: str) -> Form | None:  # noqa: A002 
 
 def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> Form | None:
     """Return the shared form of an act at a place that is not recorded yet; None: there is none."""
-    with ledger.glancing() as connection:
-        row = connection.execute(_WAITING, (owner, act, json.dumps(dict(place)))).fetchone()
+    row = ledger.row(_WAITING, (owner, act, json.dumps(dict(place))))
     return None if row is None else _up_to_date(ledger, Form.of(row))
 
 
@@ -236,8 +234,7 @@ def _own(ledger: Ledger, form: Form, typed: Typed, opened: int) -> Form:
         ledger, by=form.by, act=form.act, place=form.place, typed=typed, id=form.id, opened=opened
     )
     if gone := [*subjects(form.typed).keys() - subjects(typed).keys()]:
-        with ledger.glancing() as connection:
-            connection.execute(_FILES_GONE, (kept.id, gone))
+        ledger.execute(_FILES_GONE, (kept.id, gone))
     return kept
 
 
@@ -313,11 +310,10 @@ def _stored(
 
 def typed_twice(ledger: Ledger, form: Form) -> list[TypedTwice]:
     """Return the fields in which the last author replaced what somebody else had just typed."""
-    with ledger.glancing() as connection:
-        return [
-            TypedTwice(field, "; ".join(now), "; ".join(over), *people)
-            for field, now, over, *people in connection.execute(_TWICE, (form.id,))
-        ]
+    return [
+        TypedTwice(field, "; ".join(now), "; ".join(over), *people)
+        for field, now, over, *people in ledger.rows(_TWICE, (form.id,))
+    ]
 
 
 def saves(ledger: Ledger, form: Form) -> int:

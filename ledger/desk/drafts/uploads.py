@@ -60,11 +60,8 @@ def keep(ledger: Ledger, form: Form, field: str, name: str, media_type: str, bod
 
     False: the form was recorded meanwhile, and takes no more files.
     """
-    with ledger.glancing() as connection:
-        stored = connection.execute(
-            _KEEP, (form.id, field, name, media_type, sha256(body).hexdigest(), body)
-        )
-        return stored.rowcount == 1
+    upload = (form.id, field, name, media_type, sha256(body).hexdigest(), body)
+    return ledger.execute(_KEEP, upload) == 1
 
 
 def copy_all(ledger: Ledger, holder: Form, form: Form, into: str = "") -> None:
@@ -78,8 +75,7 @@ def copy_all(ledger: Ledger, holder: Form, form: Form, into: str = "") -> None:
 
 def listed(ledger: Ledger, form: Form) -> list[Upload]:
     """Return the files of a form, without their content."""
-    with ledger.glancing() as connection:
-        files = [Upload(*row) for row in connection.execute(_LISTED, (form.id,))]
+    files = [Upload(*row) for row in ledger.rows(_LISTED, (form.id,))]
     reports = ledger.certificates.reports(file.sha256 for file in files)
     lines = {file: report.head.line for file, report in reports.items()}
     for file in files:
@@ -105,13 +101,10 @@ def _word_line(ledger: Ledger, form: Form, file: Upload) -> str:
 
 def remove_tables(ledger: Ledger, form: Form) -> None:
     """Take those files away from a form that were sent to be read as tables."""
-    with ledger.glancing() as connection:
-        fields = connection.execute(_TABLES, (form.id,)).fetchall()
-    for (field,) in fields:
+    for field in ledger.column(_TABLES, (form.id,)):
         remove(ledger, form, field)
 
 
 def remove(ledger: Ledger, form: Form, field: str) -> None:
     """Take a file away from a form."""
-    with ledger.glancing() as connection:
-        connection.execute(_REMOVE, (form.id, form.id, field))
+    ledger.execute(_REMOVE, (form.id, form.id, field))

@@ -30,8 +30,7 @@ def known_documents(ledger: Ledger, by: Actor) -> Mapping[str, DocumentRef]:
         for paper in signed_papers(ledger, offices(ledger, by))[:LATEST]
         if paper.signed
     }
-    with ledger.glancing() as connection:
-        positions = [p for (p,) in connection.execute(_NAMING_FILES, (_LOOKED_BACK,))]
+    positions = ledger.column(_NAMING_FILES, (_LOOKED_BACK,))
     found: dict[str, DocumentRef] = {}
     for recorded in reversed(ledger.journal.chosen(positions) if positions else ()):
         if recorded.by.body != by.body:

@@ -203,12 +203,8 @@ class KnownPlace:
     @cached_property
     def _stages(self) -> dict[str, str]:
         """Return the stage of each scorecard of the season, by unit."""
-        with self._ledger.glancing() as connection:
-            return dict(
-                connection.execute(
-                    "select unit, stage from reading.score where season = %s", (self.season,)
-                ).fetchall()
-            )
+        query = "select unit, stage from reading.score where season = %s"
+        return dict(self._ledger.rows(query, (self.season,)))
 
     @cached_property
     def cluster_kind(self) -> str:
@@ -218,10 +214,7 @@ class KnownPlace:
             _, units = self._members
             unit = units.get(self._place["unit"])
             cluster = next(iter(unit.clusters), None) if unit else None
-        with self._ledger.glancing() as connection:
-            row = connection.execute(
-                "select kind from reading.cluster where cluster = %s", (cluster,)
-            ).fetchone()
+        row = self._ledger.row("select kind from reading.cluster where cluster = %s", (cluster,))
         return row[0] if row else ""
 
     @property
@@ -255,11 +248,10 @@ class KnownPlace:
     @cached_property
     def _seasons(self) -> dict[str, str]:
         """Return the seasons of the role's councils; those that it works in come first."""
-        with self._ledger.glancing() as connection:
-            rows = connection.execute(
-                "select season, name, council from reading.season where starts_on is not null"
-                " order by closed, starts_on desc, season"
-            ).fetchall()
+        rows = self._ledger.rows(
+            "select season, name, council from reading.season where starts_on is not null"
+            " order by closed, starts_on desc, season"
+        )
         own = self._councils or {of for season, _, of in rows if season in self._working}
         names = {season: name for season, name, council in rows if not own or council in own}
         return {season: names[season] for season in (*self._working, *names) if season in names}
@@ -279,11 +271,10 @@ class KnownPlace:
 
     @cached_property
     def _open(self) -> tuple[str, ...]:
-        with self._ledger.glancing() as connection:
-            rows = connection.execute(
-                "select season from reading.season where starts_on is not null and not closed"
-            ).fetchall()
-        return tuple(season for (season,) in rows if season in (self._working or self._seasons))
+        seasons = self._ledger.column(
+            "select season from reading.season where starts_on is not null and not closed"
+        )
+        return tuple(season for season in seasons if season in (self._working or self._seasons))
 
     @cached_property
     def _members(self) -> tuple[dict[str, tuple[str, str]], dict[str, _Unit]]:

@@ -69,8 +69,7 @@ def last_source(ledger: Ledger, by: Actor, body: str, act: Action) -> DocumentRe
     One set of minutes usually stands for several steps of a review. Points that change after the
     review was completed are on another paper. A member's letter on a disagreement is only that.
     """
-    with ledger.glancing() as connection:
-        [(position,)] = connection.execute(_LAST, (body, by.person))
+    [(position,)] = ledger.rows(_LAST, (body, by.person))
     if position is None:
         return None
     events = ledger.journal.with_its_act(last := ledger.journal.at(position))

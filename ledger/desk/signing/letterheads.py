@@ -35,8 +35,7 @@ class StoredLetterhead(NamedTuple):
 
 def letterhead(ledger: Ledger, office: str, version: int | None = None) -> StoredLetterhead:
     """Return what an office typed, by default the last version."""
-    with ledger.glancing() as connection:
-        row = connection.execute(_LAST, (office, version, version)).fetchone()
+    row = ledger.row(_LAST, (office, version, version))
     if row is None:
         return StoredLetterhead(OfficeSettings())
     return StoredLetterhead(OfficeSettings.model_validate_json(row[1]), row[0], row[2])
@@ -50,9 +49,8 @@ def save(ledger: Ledger, office: str, settings: OfficeSettings, by: Actor) -> St
     expect_own(ledger, office, by)
     while (last := letterhead(ledger, office)).settings != settings:
         given = (office, settings.model_dump_json(), by.person, office)
-        with ledger.glancing() as connection:
-            if connection.execute(_SAVE, given).rowcount:
-                return letterhead(ledger, office)
+        if ledger.execute(_SAVE, given):
+            return letterhead(ledger, office)
     ledger.journal.wait_replicated()
     return last
 

@@ -148,9 +148,8 @@ def changed_since(
         draft = _cited_by(ledger, form.act, form.place, body, events)
     except Refused:  # it gives no paper, though it may have when it was drafted
         draft = None
-    with ledger.glancing() as connection:
-        given = {"id": form.id, "paper": _key(form, draft) if draft else None}
-        row = connection.execute(_LAST, given).fetchone()
+    given = {"id": form.id, "paper": _key(form, draft) if draft else None}
+    row = ledger.row(_LAST, given)
     if row is None:
         return None
     digest, day, noted_on = row
@@ -163,8 +162,7 @@ def changed_since(
 def _note(ledger: Ledger, form: Form, draft: Drafted, digest: str, day: date) -> None:
     """Note a paper's last draft on a form, and on no other that waits."""
     given = {"id": form.id, "paper": _key(form, draft), "digest": digest, "day": day}
-    with ledger.glancing() as connection:
-        connection.execute(_NOTE, given)
+    ledger.execute(_NOTE, given)
 
 
 def _key(form: Form, draft: Drafted) -> str:

@@ -178,8 +178,7 @@ def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn f
         by.person, digest,
     )  # fmt: skip
     try:
-        with ledger.glancing() as connection:
-            connection.execute(_SAVE, values)
+        ledger.execute(_SAVE, values)
     except UniqueViolation:
         if known := issued_before(ledger, id, season, wanted, typed):
             return known  # the same request was sent twice at once
@@ -212,22 +211,18 @@ def issued_papers(
 ) -> tuple[IssuedPaper, ...]:
     """Return the issued papers of a season, or those of one kind on one thing, the last first."""
     kind, about = (wanted.kind.value, wanted.about) if wanted else (None, None)
-    with ledger.glancing() as connection:
-        rows = connection.execute(_LISTED, (season, kind, kind, about, about)).fetchall()
+    rows = ledger.rows(_LISTED, (season, kind, kind, about, about))
     return tuple(IssuedPaper.of(row) for row in rows)
 
 
 def signed_papers(ledger: Ledger, offices: Sequence[str]) -> tuple[IssuedPaper, ...]:
     """Return the signed papers of some offices, the last first."""
-    with ledger.glancing() as connection:
-        rows = connection.execute(_OF_OFFICES, ([*offices],)).fetchall()
-    return tuple(IssuedPaper.of(row) for row in rows)
+    return tuple(IssuedPaper.of(row) for row in ledger.rows(_OF_OFFICES, ([*offices],)))
 
 
 def issued_paper(ledger: Ledger, id: str) -> IssuedPaper:  # noqa: A002 — the word that fits
     """Return an issued paper. Unknown: there is none of this id."""
-    with ledger.glancing() as connection:
-        row = connection.execute(_ONE, (id,)).fetchone()
+    row = ledger.row(_ONE, (id,))
     if row is None:
         raise Unknown("không có văn bản này: có thể đã được bỏ trước khi ký")
     return IssuedPaper.of(row)
@@ -278,8 +273,7 @@ def _with_file(ledger: Ledger, paper: IssuedPaper, document: DocumentRef, file: 
         _expect_free(ledger, paper.id, paper.office, document)
     named = document.model_copy(update={"file": file}).model_dump_json(exclude_none=True)
     try:
-        with ledger.glancing() as connection:
-            connection.execute(_SIGNED, (file, named, paper.id))
+        ledger.execute(_SIGNED, (file, named, paper.id))
     except UniqueViolation:
         raise _taken(document) from None
     return issued_paper(ledger, paper.id)
@@ -315,8 +309,7 @@ def withdraw(ledger: Ledger, paper: IssuedPaper, by: Actor) -> None:
     expect_own(ledger, paper.office, by)
     if paper.signed:
         raise Refused("văn bản đã ký thì không bỏ được")
-    with ledger.glancing() as connection:
-        connection.execute("delete from desk.papers where id = %s and signed is null", (paper.id,))
+    ledger.execute("delete from desk.papers where id = %s and signed is null", (paper.id,))
 
 
 def with_outdated(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
@@ -376,8 +369,7 @@ def outdated_among(ledger: Ledger, files: Collection[str], *, as_of: Moment = No
 
 
 def _signed_in(ledger: Ledger, files: Collection[str]) -> list[IssuedPaper]:
-    with ledger.glancing() as connection:
-        return [IssuedPaper.of(row) for row in connection.execute(_SIGNED_IN, ([*files],))]
+    return [IssuedPaper.of(row) for row in ledger.rows(_SIGNED_IN, ([*files],))]
 
 
 def is_outdated(ledger: Ledger, paper: IssuedPaper, *, as_of: Moment = None) -> bool:
@@ -442,9 +434,8 @@ def _expect_free(ledger: Ledger, id_: str, office: str, document: DocumentRef) -
     """Refuse a number that another paper of the office has in that year; «07» is «7»."""
     if document.number and document.date:
         key = (id_, office, document.symbol, document.number, str(document.date.year))
-        with ledger.glancing() as connection:
-            if connection.execute(_NUMBERED, key).rowcount:
-                raise _taken(document)
+        if ledger.rows(_NUMBERED, key):
+            raise _taken(document)
 
 
 def _used_for_another() -> Refused:

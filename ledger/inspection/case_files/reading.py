@@ -137,9 +137,8 @@ def pinned_subjects(ledger: Ledger, person: str, season: str) -> set[str]:
     own = [case.id for case in cases_of(ledger, person) if case.season == season]
     if not own:
         return set()
-    with ledger.glancing() as connection:
-        query = "select subject from desk.case_pins where case_id = any(%s)"
-        return {subject for (subject,) in connection.execute(query, (own,))}
+    query = "select subject from desk.case_pins where case_id = any(%s)"
+    return set(ledger.column(query, (own,)))
 
 
 def concluded_signals(
@@ -150,8 +149,7 @@ def concluded_signals(
     if not own:
         return {}
     now = {signal.key: signal.positions for signal in present}
-    with ledger.glancing() as connection:
-        rows = connection.execute(_LAST_CLOSINGS, (own,)).fetchall()
+    rows = ledger.rows(_LAST_CLOSINGS, (own,))
     return {
         key: ConcludedSignal(
             case=case,

@@ -230,6 +230,5 @@ def seasons_in_use(ledger: Ledger) -> list[str]:
         return seasons
     since, _ = ledger.cut(known.as_of.recorded_at - _LATELY)
     query = "select distinct season from reading.event where at_position > %s"
-    with ledger.glancing() as connection:
-        used = {season for (season,) in connection.execute(query, (since.position,))}
+    used = set(ledger.column(query, (since.position,)))
     return [*seasons[:2], *(season for season in seasons[2:] if season in used)]

@@ -47,8 +47,7 @@ def note_backup(owner: str, summary: Summary) -> None:
 
 def last_backup(ledger: Ledger) -> LastBackup | None:
     """Return the last backup that `thidua backup` completed; None if there was none."""
-    with ledger.glancing() as connection:
-        row = connection.execute("select made_at, position from desk.last_backup").fetchone()
+    row = ledger.row("select made_at, position from desk.last_backup")
     if row is None:
         return None
     made_at, position = row

@@ -17,17 +17,14 @@ from ledger.questions.plain_words import for_officials
 def copies_from(ledger: Ledger, position: int) -> list[AnyRecorded]:
     """Return the events, void ones too, that corrections put at a position or after it."""
     query = "select at_position from reading.event where stands_at >= %s and voids is null"
-    with ledger.glancing() as connection:
-        positions = [at for (at,) in connection.execute(query, (position,))]
-    return ledger.journal.chosen(positions)
+    return ledger.journal.chosen(ledger.column(query, (position,)))
 
 
 def mended_streams(ledger: Ledger, season: str, cut: Cut) -> Mapping[str, Sequence[AnyRecorded]]:
     """Return the histories of a season's streams, and of registers, that have corrections."""
     query = "select distinct stream from reading.event where stands_at is not null"
     query += " and season in (%s, '')"
-    with ledger.glancing() as connection:
-        streams = [stream for (stream,) in connection.execute(query, (season,))]
+    streams = ledger.column(query, (season,))
     return ledger.journal.histories(sorted(streams), cut) if streams else {}
 
 

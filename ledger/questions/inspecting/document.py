@@ -79,8 +79,7 @@ def document(
     cut, at = ledger.cut(as_of)
     if not code.isalnum():
         raise Unknown(NOT_NAMED)
-    with ledger.glancing() as connection:
-        named = connection.execute(_NAMED_AT, (f"'#{code}'", cut.position)).fetchall()
+    named = ledger.rows(_NAMED_AT, (f"'#{code}'", cut.position))
     if not named:
         raise Unknown(NOT_NAMED)
     last_named = {of_season: position for position, of_season in named if of_season}
@@ -139,9 +138,8 @@ def file_citations(ledger: Ledger, files: Collection[str], upto: int) -> tuple[F
     """Return who cited some files; an event entered in error cites nothing."""
     if not files:
         return ()
-    with ledger.glancing() as connection:
-        any_of = " | ".join(f"'#{file}'" for file in files)
-        found = [row[0] for row in connection.execute(_NAMED_AT, (any_of, upto))]
+    any_of = " | ".join(f"'#{file}'" for file in files)
+    found = [row[0] for row in ledger.rows(_NAMED_AT, (any_of, upto))]
     events = ledger.journal.chosen(found)
     void = voiders(ledger.journal.errors(sorted({event.stream for event in events}), Cut(upto)))
     first: dict[tuple[str, str], FileCitation] = {}
@@ -165,6 +163,5 @@ def units_citing(ledger: Ledger, season: str, events: Iterable[AnyRecorded], mos
     }
     if not marks:
         return set()
-    with ledger.glancing() as connection:
-        given = ([*marks], season, SelfScoreSubmitted.topic, most)
-        return {unit for (unit,) in connection.execute(_CITING, given)}
+    given = ([*marks], season, SelfScoreSubmitted.topic, most)
+    return set(ledger.column(_CITING, given))

@@ -34,14 +34,12 @@ class EnteredAct(NamedTuple):
 
 def bodies_entered_for(ledger: Ledger) -> list[str]:
     """Return the codes of the bodies for which something was entered."""
-    with ledger.glancing() as connection:
-        return [body for (body,) in connection.execute(_BODIES)]
+    return ledger.column(_BODIES)
 
 
 def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
     """Return the latest acts that were entered for a body and still count, the latest first."""
-    with ledger.glancing() as connection:
-        found = [at for (at,) in connection.execute(_LATEST, (body,))]
+    found = ledger.column(_LATEST, (body,))
     if not found:
         return []
     events, objected = ledger.journal.chosen(found), ledger.state(Objections, body).entries

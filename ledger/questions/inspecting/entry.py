@@ -70,13 +70,12 @@ def entry(
     """Return the stored event at a position. Unknown: there is none."""
     cut, _ = ledger.cut(as_of, valid_on)
     recorded = ledger.journal.at(position)
-    with ledger.glancing() as connection:
-        row = connection.execute(
-            "select convert_from(state, 'UTF8'), first, last from ledger.events"
-            " left join ledger.commands c on c.person = %s and c.id = %s"
-            " where notification_id = %s",
-            ((recorded.corrects or recorded).by.person, recorded.command, position),
-        ).fetchone()
+    row = ledger.row(
+        "select convert_from(state, 'UTF8'), first, last from ledger.events"
+        " left join ledger.commands c on c.person = %s and c.id = %s"
+        " where notification_id = %s",
+        ((recorded.corrects or recorded).by.person, recorded.command, position),
+    )
     if row is None:
         raise Unknown(both(f"không có sự kiện số {position}", f"There is no event {position}."))
     stored, first, last = row
@@ -188,27 +187,26 @@ def _may_follow(ledger: Ledger, recorded: AnyRecorded) -> Sequence[AnyRecorded]:
     These are what it caused at the same instant, and events about the same units whose bytes have
     the digits of its position or the id of its stream.
     """
-    with ledger.glancing() as connection:
-        rows = connection.execute(
-            "select notification_id from ledger.events"
-            " where recorded_at = %(at)s and notification_id > %(position)s"
-            " and position(%(caused)s in state) > 0"
-            " union select notification_id from reading.history of_it"
-            " join reading.history later on later.unit = of_it.unit"
-            " join ledger.events on notification_id = later.at_position"
-            " where of_it.at_position = %(position)s and later.at_position > %(position)s"
-            " and (position(%(digits)s in state) > 0"
-            " or originator_id <> %(stream)s and position(%(named)s in state) > 0)",
-            {
-                "position": recorded.position,
-                "at": recorded.recorded_at,
-                "stream": recorded.stream,
-                "caused": b'"causation":%d,' % recorded.position,
-                "digits": b"%d" % recorded.position,
-                "named": recorded.stream.encode(),
-            },
-        ).fetchall()
-    return ledger.journal.chosen([row[0] for row in rows]) if rows else ()
+    positions = ledger.column(
+        "select notification_id from ledger.events"
+        " where recorded_at = %(at)s and notification_id > %(position)s"
+        " and position(%(caused)s in state) > 0"
+        " union select notification_id from reading.history of_it"
+        " join reading.history later on later.unit = of_it.unit"
+        " join ledger.events on notification_id = later.at_position"
+        " where of_it.at_position = %(position)s and later.at_position > %(position)s"
+        " and (position(%(digits)s in state) > 0"
+        " or originator_id <> %(stream)s and position(%(named)s in state) > 0)",
+        {
+            "position": recorded.position,
+            "at": recorded.recorded_at,
+            "stream": recorded.stream,
+            "caused": b'"causation":%d,' % recorded.position,
+            "digits": b"%d" % recorded.position,
+            "named": recorded.stream.encode(),
+        },
+    )
+    return ledger.journal.chosen(positions) if positions else ()
 
 
 def positions_named(facts: BaseModel) -> Iterator[int]:

@@ -335,9 +335,8 @@ def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
         "select at_position from reading.event where season = %s and topic = %s"
         " and lowered is not null and papers is null and at_position <= %s"
     )
-    with ledger.glancing() as connection:
-        rows = connection.execute(query, (season, CriterionScored.topic, cut.position)).fetchall()
-    scored = ledger.journal.chosen([at for (at,) in rows])
+    positions = ledger.column(query, (season, CriterionScored.topic, cut.position))
+    scored = ledger.journal.chosen(positions)
     said = ledger.journal.below(Inquiries.stream_prefix(season), until=cut).values()
     reasoned = reasoned_acts(r for of in said for r in standing(of))
     return [

@@ -12,6 +12,5 @@ def events_outside(ledger: Ledger, season: str, positions: Collection[int]) -> s
     """Return those of `positions` whose events are not in a stream of `season`."""
     if not positions:
         return set()
-    with ledger.glancing() as connection:
-        streams = connection.execute(_STREAMS, ([*positions],)).fetchall()
+    streams = ledger.rows(_STREAMS, ([*positions],))
     return {*positions} - {position for position, stream in streams if season_of(stream) == season}

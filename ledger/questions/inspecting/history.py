@@ -155,12 +155,11 @@ def history_entries(
     `read` holds events that the caller has already loaded in full, to avoid reading them again.
     Raises `Unknown` if there are no events about the unit.
     """
-    with ledger.glancing() as connection:
-        rows = connection.execute(
-            "select at_position, criterion, before, after from reading.history"
-            " where unit = %s and season in (%s, '') and at_position <= %s order by at_position",
-            (unit, season, cut.position),
-        ).fetchall()
+    rows = ledger.rows(
+        "select at_position, criterion, before, after from reading.history"
+        " where unit = %s and season in (%s, '') and at_position <= %s order by at_position",
+        (unit, season, cut.position),
+    )
     if not rows:
         if ledger.journal.history(Season.stream_id(season)):  # it may have been recorded later
             season_at(ledger, season, Cut(cut.position))

@@ -267,9 +267,8 @@ def _distance(hit: Hit, wanted: Sequence[str]) -> tuple[int, bool, int, int]:
 def _completed(ledger: Ledger, hits: Sequence[Hits], cut: Cut) -> list[Hits]:
     """Return hits with the void ones marked; units and clusters get their last scored season."""
     shown = [hit for of_kind in hits for hit in of_kind.found]
-    with ledger.glancing() as connection:
-        codes = [hit.code for hit in shown if hit.season is None]
-        seasons = dict(connection.execute(_SEASONS, {"codes": codes}).fetchall())
+    codes = [hit.code for hit in shown if hit.season is None]
+    seasons = dict(ledger.rows(_SEASONS, {"codes": codes}))
     histories = ledger.journal.histories([*{s for hit in shown if (s := _stream(hit))}], cut)
     void = frozenset[int]().union(*map(mistaken, histories.values()))
 

@@ -91,8 +91,7 @@ def signatures_of(ledger: Ledger, files: Iterable[str | None]) -> dict[str, Sign
 def _verdicts(ledger: Ledger, files: Iterable[str | None]) -> dict[str, SignaturesView]:
     if not (wanted := [*{*filter(None, files)}]):
         return {}
-    with ledger.glancing() as connection:
-        drafts = dict(connection.execute(_ISSUED, (wanted,)).fetchall())
+    drafts = dict(ledger.rows(_ISSUED, (wanted,)))
     reports = ledger.certificates.reports([*wanted, *drafts.values()])
 
     def named(file: str) -> FileSignatures:

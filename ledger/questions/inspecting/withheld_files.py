@@ -52,8 +52,7 @@ def _papers_of(events: Iterable[AnyRecorded]) -> list[DocumentRef]:
 def _titled(ledger: Ledger, titles: list[str]) -> list[DocumentRef]:
     """Return the documents with files in the events that have one of these titles."""
     stored = [json.dumps(title, ensure_ascii=False).encode() for title in titles]
-    with ledger.glancing() as connection:
-        positions = [position for (position,) in connection.execute(_WITH_TITLE, (stored,))]
+    positions = ledger.column(_WITH_TITLE, (stored,))
     papers = _papers_of(ledger.journal.chosen(positions) if positions else ())
     return [*{paper: None for paper in papers if paper.file}]
 
@@ -63,9 +62,8 @@ def withheld_files(ledger: Ledger) -> set[str]:
     erased = ledger.kept.cached("erased positions", lambda: _erased_positions(ledger))
     if not (cited := erased and files_cited(ledger, ledger.journal.chosen(erased))):
         return set()
-    with ledger.glancing() as connection:
-        versions = connection.execute(_VERSIONS, ([*cited],)).fetchall()
-    return {*cited, *(file for (file,) in versions if file)}
+    versions = ledger.column(_VERSIONS, ([*cited],))
+    return {*cited, *(file for file in versions if file)}
 
 
 def _erased_positions(ledger: Ledger) -> list[int]:

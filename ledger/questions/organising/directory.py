@@ -132,11 +132,10 @@ def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
     """
 
     def by_years() -> dict[str, tuple[bool, str]]:
-        with ledger.glancing() as connection:
-            rows = connection.execute(
-                "select season, regulation, kind = 'SCHOOL', starts_on, ends_on from reading.season"
-                " where (kind = 'SCHOOL' or season !~ '[0-9]') and starts_on is not null"
-            ).fetchall()
+        rows = ledger.rows(
+            "select season, regulation, kind = 'SCHOOL', starts_on, ends_on from reading.season"
+            " where (kind = 'SCHOOL' or season !~ '[0-9]') and starts_on is not null"
+        )
         return {
             code: (school, f"{first.year}-{last.year}" if school else _years(first, last))
             for code, under, school, first, last in rows

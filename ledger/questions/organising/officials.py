@@ -32,8 +32,7 @@ def official_names(ledger: Ledger) -> Mapping[str, OfficialName]:
     """Return the stored names of all who ever had a role; the caller checks who may see them."""
 
     def ask() -> dict[str, OfficialName]:
-        with ledger.glancing() as connection:
-            rows = connection.execute(_NAMED).fetchall()
+        rows = ledger.rows(_NAMED)
         with_roles = {*ledger.journal.streams(RoleBinding.stream_prefix())} if rows else ()
         return {
             person: OfficialName(council, on_one_line(name))

@@ -93,8 +93,7 @@ def roles_of_unit(ledger: Ledger, unit: str, on: date, season: str) -> tuple[Pre
 
 def bygone_seasons(ledger: Ledger, on: date) -> frozenset[str]:
     """Return the seasons that nobody closed, though they are long over and a later one runs."""
-    with ledger.glancing() as connection:
-        return frozenset(code for (code,) in connection.execute(_BYGONE, (on - STALE, on)))
+    return frozenset(ledger.column(_BYGONE, (on - STALE, on)))
 
 
 def seasons_of(roles: Sequence[PresentRole], body: str, role: Role) -> tuple[str, ...]:

@@ -40,8 +40,7 @@ def changed_cards(ledger: Ledger, after: int, upto: int) -> Iterator[ChangedCard
 
     Only the difference counts: a figure that was changed and changed back is left out.
     """
-    with ledger.glancing() as connection:
-        streams = [stream for (stream,) in connection.execute(_CARDS, (after, upto))]
+    streams = ledger.column(_CARDS, (after, upto))
     for stream, history in ledger.journal.histories(streams, Cut(upto)).items():
         _, season, unit = stream.split("/")
         if figures := tuple(_changed(ledger, stream, unit, history, after)):

@@ -19,13 +19,12 @@ def criteria_source(ledger: Ledger, season: str, cluster: str, group: str) -> Cr
 
     Of that season it is the table of the same group, if there is one.
     """
-    with ledger.glancing() as connection:
-        before = connection.execute(
-            "select season from reading.season where starts_on is not null and starts_on <"
-            " (select starts_on from reading.season where season = %s) order by starts_on desc",
-            (season,),
-        ).fetchall()
-    for one in (season, *(code for (code,) in before)):
+    before = ledger.column(
+        "select season from reading.season where starts_on is not null and starts_on <"
+        " (select starts_on from reading.season where season = %s) order by starts_on desc",
+        (season,),
+    )
+    for one in (season, *before):
         sets = ledger.states(CriteriaSet, one, cluster).values()
         issued = {s.code(3): s.sets[s.latest] for s in sets if s.latest}
         if one == season:

@@ -422,19 +422,17 @@ def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[s
 
     Those of a unit are in the order in which it last joined them.
     """
-    with ledger.glancing() as connection:
-        return tuple(
-            cluster
-            for (cluster,) in connection.execute(
-                "select c.cluster from reading.season s"
-                " join reading.cluster c on c.council = s.council"
-                " join reading.member m on m.cluster = c.cluster"
-                " where s.season = %s and (%s::text is null or m.unit = %s)"
-                " and m.from_day <= s.ends_on and coalesce(m.to_day, s.starts_on) >= s.starts_on"
-                " group by 1 order by max(m.from_day) filter (where m.unit = %s), 1",
-                (season, unit, unit, unit),
-            )
+    return tuple(
+        ledger.column(
+            "select c.cluster from reading.season s"
+            " join reading.cluster c on c.council = s.council"
+            " join reading.member m on m.cluster = c.cluster"
+            " where s.season = %s and (%s::text is null or m.unit = %s)"
+            " and m.from_day <= s.ends_on and coalesce(m.to_day, s.starts_on) >= s.starts_on"
+            " group by 1 order by max(m.from_day) filter (where m.unit = %s), 1",
+            (season, unit, unit, unit),
         )
+    )
 
 
 def _answer(  # noqa: PLR0913 — the parts of the answer
