@@ -200,13 +200,7 @@ class Ledger:
         position = self.cut(as_of)[0].position if isinstance(as_of, date) else as_of
         head, at, found = self._recorder.select_at(streams, position, whole=whole)
         if position is not None and not 0 <= position <= head:
-            raise Refused(
-                both(
-                    f"sổ cái mới có {head} sự kiện, không có mốc {position}",
-                    f"This position lies in the future: the ledger ends with event {head}.",
-                ),
-                field="as_of",
-            )
+            raise _beyond_end(position, head)
         cut = Cut(head if position is None else position, valid_on)
         histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in streams}
         for recorded in found:
@@ -276,13 +270,7 @@ class Ledger:
     def _cut_at(self, position: int, valid_on: date | None) -> tuple[Cut, AsOf]:
         head, known = self._recorder.moment(position)
         if not 0 <= position <= head:
-            raise Refused(
-                both(
-                    f"sổ cái mới có {head} sự kiện, không có mốc {position}",
-                    f"This position lies in the future: the ledger ends with event {head}.",
-                ),
-                field="as_of",
-            )
+            raise _beyond_end(position, head)
         return Cut(position, valid_on), AsOf(position, known)
 
     def keep_file(
@@ -372,6 +360,14 @@ def head_of(connection: Connection[Any]) -> AsOf:
     if row is None:
         raise RuntimeError("the one row of ledger.head is gone")
     return AsOf(*row)
+
+
+def _beyond_end(position: int, head: int) -> Refused:
+    says = both(
+        f"sổ cái mới có {head} sự kiện, không có mốc {position}",
+        f"This position lies in the future: the ledger ends with event {head}.",
+    )
+    return Refused(says, field="as_of")
 
 
 def _moment(as_of: int | date | None) -> int | datetime | None:

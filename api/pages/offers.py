@@ -47,7 +47,7 @@ def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, 
     return {
         role.body: desk(role)
         for role in at_work(ledger, person, ledger.today()).roles
-        if allows(ledger, Actor(person=person, body=role.body, role=role.role), act, place)
+        if allows(ledger, role.actor(person), act, place)
     }
 
 
@@ -89,7 +89,7 @@ def _offers(ledger: Ledger, person: str, shown: Mapping[str, str]) -> list[Offer
         about["criterion"] = criterion
     found, possible = [], [*_about(about, topic)]
     for role in roles:
-        by = Actor(person=person, body=role.body, role=role.role)
+        by = role.actor(person)
         for action, query in possible:
             is_answer = bool(topic) and action.name == "inquiry.answer"
             if is_answer and role.role is not Role.MEMBER:

@@ -663,7 +663,7 @@ def debt_links(season: str, debt: Debt) -> list[tuple[str, str]]:
         return []
     ledger, person = drawing.ledger, drawing.caller.person
     held = at_work(ledger, person, ledger.today(), season).roles
-    roles = [Actor(person=person, body=role.body, role=role.role) for role in held]
+    roles = [role.actor(person) for role in held]
     return [*debt_forms(ledger, season, debt, roles)]
 
 

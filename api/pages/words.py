@@ -18,12 +18,13 @@ from ledger.kernel.terms import Conflict
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import EventTold
 from ledger.questions.awarding.award_register import AWARD_STATUSES
-from ledger.questions.awarding.award_words import AWARDS, RATINGS
+from ledger.questions.awarding.award_words import AWARDS
 from ledger.questions.awarding.eligibility import fits_lowered, verdict_tone, verdict_words
 from ledger.questions.inspecting.proof import proof_line
 from ledger.questions.plain_words import as_nominated, is_clusters_choice
 from ledger.questions.scoring.reprimand_states import TURNS
 from ledger.rulebook.eligibility import EFFECTS, effects_under
+from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.rulebook.steps import first_points, layer_names, layers_under
 
 __all__ = [
@@ -32,7 +33,7 @@ __all__ = [
     "EFFECTS",
     "FILE_STATES",
     "LAYER_FIELDS",
-    "RATINGS",
+    "PARTY_LEVELS",
     "SCORERS",
     "TURNS",
     "effects_under",

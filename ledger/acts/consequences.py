@@ -12,14 +12,14 @@ from typing import Any
 from ledger.acts.awarding.award_flags import CAUSES, flags_after
 from ledger.acts.context import ActContext
 from ledger.acts.judging import events_of
-from ledger.acts.scoring.recomputing import Histories, comparing_in, lines_after, versions
+from ledger.acts.scoring.recomputing import comparing_in, lines_after, versions
 from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT
 from ledger.journal.journal import Act
-from ledger.kernel.events import State
+from ledger.kernel.events import Histories, State
 from ledger.kernel.refusals import LedgerError
 from ledger.projections.projection import kind_of
 from ledger.rulebook.leaf import compares

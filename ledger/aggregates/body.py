@@ -32,7 +32,7 @@ from ledger.kernel.events import AnyRecorded, Event, StatedText
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import CouncilCode, Document, FromDay, Name, ToDay
-from ledger.kernel.values import Code, DocumentRef, viet_day
+from ledger.kernel.values import Code, DocumentRef, as_per, viet_day
 from ledger.rulebook.binding import Bindings, in_order, viet_days
 
 
@@ -168,7 +168,7 @@ class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.name} phục vụ Hội đồng {self.council} {viet_days(self.from_day, self.to_day)}"
-            f"{_resting_on(self.document)}"
+            f"{as_per(self.document)}"
         )
 
 
@@ -189,7 +189,7 @@ class BodyBindingEnded(Event, topic="body.binding-ended.v1", called="thôi phụ
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.name} thôi phục vụ Hội đồng {self.council} sau ngày {viet_day(self.to_day)}"
-            f"{_resting_on(self.document)}"
+            f"{as_per(self.document)}"
         )
 
 
@@ -313,8 +313,3 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
                 return replace(self, councils=self.councils.cut(e.council, e.to_day))
             case _:
                 return Organisation.after(self, recorded)
-
-
-def _resting_on(document: DocumentRef | None) -> str:
-    """Return the citation of a document for an event's description, or "" if there is none."""
-    return f", theo {document.printed}" if document else ""

@@ -22,7 +22,7 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import BodyCode, Document, FromDay, Name, ToDay
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import DocumentRef, PastDay, viet_day
+from ledger.kernel.values import DocumentRef, PastDay, as_per, viet_day
 from ledger.rulebook.binding import Bindings, in_order, viet_days
 
 DIRECTION = clause_about("cluster.members")
@@ -56,7 +56,7 @@ class CouncilEstablished(
         """Describe the event in plain Vietnamese."""
         return (
             f"Thành lập {self.name} ({_LEVELS[self.level]}) từ ngày {viet_day(self.from_day)}"
-            f"{_resting_on(self.document)}"
+            f"{as_per(self.document)}"
         )
 
 
@@ -84,7 +84,7 @@ class StandingBodyNamed(
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.body} làm Thường trực Hội đồng {viet_days(self.from_day, self.to_day)}"
-            f"{_resting_on(self.document)}"
+            f"{as_per(self.document)}"
         )
 
 
@@ -109,7 +109,7 @@ class StandingBodyEnded(
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.body} thôi làm Thường trực Hội đồng sau ngày {viet_day(self.to_day)}"
-            f"{_resting_on(self.document)}"
+            f"{as_per(self.document)}"
         )
 
 
@@ -244,8 +244,3 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
                 return replace(self, name=e.name)
             case _:
                 return self
-
-
-def _resting_on(document: DocumentRef | None) -> str:
-    """Return a Vietnamese suffix that cites the document, or "" if there is none."""
-    return f", theo {document.printed}" if document else ""

@@ -20,7 +20,7 @@ from ledger.kernel.fields import NEW_CODE, Called, CodeOf
 from ledger.kernel.refusals import Refused, Unjustified, WrongStage
 from ledger.kernel.terms import BodyInWords, Conclusion, Document, Name, OpenedOn, Subject
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, Day, DocumentRef, viet_day
+from ledger.kernel.values import Code, Day, DocumentRef, as_per, viet_day
 
 DEFERRAL = clause_about("award.defer")
 
@@ -55,10 +55,9 @@ class MatterOpened(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"{self.body} xem xét vụ việc {self.code} từ {viet_day(self.opened_on)}: đơn vị "
-            f"{self.name}{paper}"
+            f"{self.name}{as_per(self.document)}"
         )
 
 

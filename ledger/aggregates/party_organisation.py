@@ -19,7 +19,7 @@ from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Assumed, Document, FromDay, Name, ToDay, UnitCode
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, DocumentRef, viet_day
+from ledger.kernel.values import Code, DocumentRef, as_per, viet_day
 from ledger.rulebook.binding import Bindings, in_order, viet_days
 
 PARTY_RATING = clause_about("party.condition")
@@ -126,10 +126,9 @@ class UnitCoverageEnded(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"Tổ chức đảng này không còn bao gồm đơn vị {self.unit} "
-            f"sau ngày {viet_day(self.to_day)}{paper}"
+            f"sau ngày {viet_day(self.to_day)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:

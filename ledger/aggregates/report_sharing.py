@@ -13,7 +13,7 @@ from ledger.kernel.events import AnyRecorded, Event, State
 from ledger.kernel.refusals import WrongStage
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import Document
-from ledger.kernel.values import DocumentRef
+from ledger.kernel.values import DocumentRef, as_per
 
 AGREED = "report-sharing.agreed.v1"
 
@@ -29,7 +29,7 @@ class SharingAgreed(Event, topic=AGREED, called="đồng ý gửi số liệu"):
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Đồng ý gửi số liệu của sổ sang kho báo cáo chung{_resting_on(self.document)}"
+        return f"Đồng ý gửi số liệu của sổ sang kho báo cáo chung{as_per(self.document)}"
 
 
 class SharingWithdrawn(Event, topic="report-sharing.withdrawn.v1", called="thôi gửi số liệu"):
@@ -43,7 +43,7 @@ class SharingWithdrawn(Event, topic="report-sharing.withdrawn.v1", called="thôi
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Thôi gửi số liệu của sổ sang kho báo cáo chung{_resting_on(self.document)}"
+        return f"Thôi gửi số liệu của sổ sang kho báo cáo chung{as_per(self.document)}"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -74,10 +74,6 @@ class ReportSharing(
     def after(self, recorded: AnyRecorded) -> Self:
         """Apply one event and return the new state."""
         return replace(self, agreed=isinstance(recorded.facts, SharingAgreed))
-
-
-def _resting_on(document: DocumentRef | None) -> str:
-    return f", theo {document.printed}" if document else ""
 
 
 STREAM = ReportSharing.stream_id("1")

@@ -18,7 +18,15 @@ from ledger.kernel.events import AnyRecorded, Event, State, StatedText
 from ledger.kernel.fields import FOR_PROGRAMS, Called, Link, Topics
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Document, Listing, UnitCode
-from ledger.kernel.values import Code, DocumentRef, EffectiveDay, OneLine, Position, fold_marks
+from ledger.kernel.values import (
+    Code,
+    DocumentRef,
+    EffectiveDay,
+    OneLine,
+    Position,
+    as_per,
+    fold_marks,
+)
 
 ResultKind = Literal["AWARD", "GRADE", "PARTY_RATING", "NOTHING"]
 RESULT_KINDS: dict[ResultKind, str] = {
@@ -117,7 +125,7 @@ class ResultRecorded(Event, topic="results.recorded.v1", called="ghi thành tíc
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         name = f" «{self.name}»" if self.name else ""
-        paper = f", theo {self.document.printed}" if self.document else ""
+        paper = as_per(self.document)
         return f"Thành tích năm {self.year} của {self.unit}: {RESULT_KINDS[self.kind]}{name}{paper}"
 
     def concerns(self) -> tuple[str, ...]:

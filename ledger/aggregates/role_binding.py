@@ -19,7 +19,7 @@ from ledger.kernel.fields import Called, CodeOf, NeverChosen
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Document, FromDay, ToDay
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, DocumentRef, viet_day
+from ledger.kernel.values import Code, DocumentRef, as_per, viet_day
 from ledger.rulebook.binding import Bindings, in_order, viet_days
 
 LEADERSHIP = clause_about("cluster.leadership")
@@ -66,10 +66,9 @@ class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"Giao vai trò {self.role.viet} của {self.body} "
-            f"{viet_days(self.from_day, self.to_day)}{paper}"
+            f"{viet_days(self.from_day, self.to_day)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -122,8 +121,7 @@ class AdministratorAppointed(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        paper = f", theo {self.document.printed}" if self.document else ""
-        return f"Chủ cơ sở dữ liệu chỉ định người quản trị của {self.body}{paper}"
+        return f"Chủ cơ sở dữ liệu chỉ định người quản trị của {self.body}{as_per(self.document)}"
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -33,7 +33,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, Day, DocumentRef, EffectiveDay, Text, viet_day
+from ledger.kernel.values import Code, Day, DocumentRef, EffectiveDay, Text, as_per, viet_day
 from ledger.rulebook.binding import in_order, viet_days, years_later
 from ledger.rulebook.validity import Ended, replacement
 
@@ -115,10 +115,9 @@ class RegulationAdopted(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
-        paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"Áp dụng {_named(self.regulation, self.title)} từ ngày {viet_day(self.from_day)}"
-            f"{paper} (mã kiểm SHA-256 {self.digest[:12]}…){self._out_of_date()}"
+            f"{as_per(self.document)} (mã kiểm SHA-256 {self.digest[:12]}…){self._out_of_date()}"
         )
 
     def _out_of_date(self) -> str:
@@ -146,8 +145,7 @@ class SeasonClosed(Event, topic="season.closed.v1", called="kết thúc năm thi
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
-        paper = f", theo {self.document.printed}" if self.document else ""
-        return f"Kết thúc năm thi đua{paper}"
+        return f"Kết thúc năm thi đua{as_per(self.document)}"
 
 
 class ResultsAggregated(

@@ -1,6 +1,6 @@
 """The regulations that a ledger knows: those shipped with the program, and those issued in it."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable
 from copy import copy
 from datetime import date
 from importlib.resources import files
@@ -16,15 +16,13 @@ from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.journal.history_marks import OfThisHistory
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.bilingual import both
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import Histories
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, from_text, regulation
 from ledger.rulebook.validity import Ended, ending, status_on
 
 _OF_COMMUNES = "sau-2025-07"
-
-Histories = Mapping[str, Sequence[AnyRecorded]]
 
 
 class Adoptable(NamedTuple):

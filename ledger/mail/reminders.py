@@ -11,7 +11,7 @@ from ledger.aggregates.season import Season
 from ledger.inspection.signals.override_list import bodies_concerned
 from ledger.inspection.signals.overriding import override_deed
 from ledger.journal.journal import Cut
-from ledger.kernel.actors import Actor, Role
+from ledger.kernel.actors import Role
 from ledger.kernel.values import VIETNAM, counted, viet, viet_day
 from ledger.ledger import Ledger
 from ledger.mail import letters
@@ -101,7 +101,7 @@ def _owed(
             for role in at_work(ledger, person, day, season).roles
             if season in role.seasons
         ]
-        actors = {(r.body, r.role): Actor(person=p, body=r.body, role=r.role) for p, r in working}
+        actors = {(r.body, r.role): r.actor(p) for p, r in working}
         found = boards(ledger, season, [*actors.values()], valid_on=day)
         owed = {
             role: [work for work in board.own if work.due and late <= work.due <= day + AHEAD]

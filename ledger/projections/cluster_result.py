@@ -31,7 +31,7 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, Histories
 from ledger.projections.card_score import NO_SCORE, Score, score_in
 from ledger.projections.eligibility import (
     SEASON_ITSELF,
@@ -58,7 +58,6 @@ from ledger.rulebook.quota import Places
 from ledger.rulebook.regulation import AwardRule, Regulation
 from ledger.rulebook.scale import Summing
 
-Histories = Mapping[str, Sequence[AnyRecorded]]
 NO_CLUSTER = ""
 OF_A_UNIT = (Scorecard, Award, Conduct, Matters, UnitGrade)
 """The aggregate types that have one stream per unit and season, and affect its result."""

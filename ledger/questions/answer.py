@@ -216,6 +216,15 @@ def season_at(ledger: Ledger, season: str, cut: Cut) -> Season:
     return state
 
 
+def nothing_about(unit: str, season: str) -> Unknown:
+    """Return the error for a unit about which a season has no event."""
+    says = both(
+        f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}",
+        f"Nothing is recorded about a unit {unit} in the season {season}.",
+    )
+    return Unknown(says).among(Unit.stream_prefix(), unit)
+
+
 def no_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
     """Build the error for a season that the ledger lacks. Its English names those that exist."""
     codes = ", ".join(sorted(code for code, one in ledger.states(Season).items() if one.starts_on))

@@ -10,6 +10,7 @@ from calendar import monthrange
 from datetime import date, timedelta
 from typing import Literal, NamedTuple
 
+from ledger.kernel.values import ONE_DAY
 from ledger.rulebook.regulation import DayOfYear, Deadline, Duty, Lead, Regulation
 from ledger.rulebook.working_days import before_working_days, certain
 
@@ -18,8 +19,6 @@ Timing = Literal["IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "LATE", "SPECIAL"]
 
 SPECIAL: after the last day, but within the later one that special cases have.
 """
-
-_ONE_DAY = timedelta(days=1)
 
 
 class Due(NamedTuple):
@@ -96,7 +95,7 @@ def _in_year(deadline: Deadline, starts: date) -> Due:
     day, opens, special = day_of(deadline), deadline.opens, deadline.special
     return Due(
         deadline.clause,
-        day if deadline.inclusive else day - _ONE_DAY,
+        day if deadline.inclusive else day - ONE_DAY,
         day,
         day_of(opens, -1 if day_of(opens) > day else 0) if opens else None,
         day_of(special, 1 if day_of(special) < day else 0) if special else None,

@@ -8,15 +8,15 @@ lacks. Days of other years are computed too, and reported as not certain.
 
 import tomllib
 from collections.abc import Mapping
-from datetime import date, timedelta
+from datetime import date
 from functools import cache
 from importlib.resources import files
 from typing import TYPE_CHECKING, NamedTuple
 
+from ledger.kernel.values import ONE_DAY
+
 if TYPE_CHECKING:
     from holidays.countries.vietnam import Vietnam
-
-_ONE_DAY = timedelta(days=1)
 
 
 class Year(NamedTuple):
@@ -60,7 +60,7 @@ def next_working_day(day: date) -> date:
     '2025-02-03'
     """
     while not works(day):
-        day += _ONE_DAY
+        day += ONE_DAY
     return day
 
 
@@ -71,7 +71,7 @@ def after_working_days(day: date, count: int) -> date:
     '2025-02-04'
     """
     for _ in range(count):
-        day = next_working_day(day + _ONE_DAY)
+        day = next_working_day(day + ONE_DAY)
     return day
 
 
@@ -82,7 +82,7 @@ def before_working_days(day: date, count: int) -> date:
     '2025-01-23'
     """
     while count:
-        day -= _ONE_DAY
+        day -= ONE_DAY
         count -= works(day)
     return day
 

@@ -8,7 +8,6 @@ does not fit. Nothing that does not fit prevents a step.
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from secrets import token_hex
 from typing import Any, NamedTuple, get_args
 
 from pydantic import BaseModel
@@ -17,11 +16,11 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.beside_tables import LETTER, has_letter, letter_in, with_letter
+from api.desk.forms.sharing_state import sharing_state
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
-from ledger.desk.drafts import shared
 from ledger.desk.drafts.forms import Form, kept_until, with_values
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import drawn, elsewhere
@@ -223,10 +222,8 @@ def draw(
         },
         guiding=hat.offer(ledger, "guidance.issue", season=form.place["season"]),
         filling=[*_upward(step, hat, rows, choices), *_granting(step, rows, choices.rules)],
-        twice=shared.typed_twice(ledger, form) if form.id else [],
-        page_id=token_hex(8),
         kept_until=kept_until(ledger, form),
-        seen=shared.saves(ledger, form) if form.id else 0,
+        **sharing_state(ledger, form),
     )
 
 

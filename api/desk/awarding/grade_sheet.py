@@ -2,20 +2,19 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from secrets import token_hex
 from typing import NamedTuple
 
 from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
+from api.desk.forms.sharing_state import sharing_state
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.acts.awarding.grades import GradeLine
 from ledger.acts.steps import scopes_of
-from ledger.desk.drafts import shared
 from ledger.desk.drafts.forms import Form, Typed, kept_until
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
@@ -93,10 +92,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
             *(("", says) for says in elsewhere(fields, filled) if says not in told),
         ],
         chosen=sum(bool(row.grade.value) for row in rows),
-        twice=shared.typed_twice(ledger, form) if form.id else [],
-        page_id=token_hex(8),
         kept_until=kept_until(ledger, form),
-        seen=shared.saves(ledger, form) if form.id else 0,
+        **sharing_state(ledger, form),
     )
 
 

@@ -47,7 +47,6 @@ from ledger.desk.forms.form_fields import Filled
 from ledger.inspection.scrutiny.same_matters import not_among
 from ledger.inspection.signals.override_list import OverrideView, overrides_foreseen
 from ledger.inspection.signals.query import signals_raised
-from ledger.kernel.actors import Actor
 from ledger.kernel.events import (
     AnyRecorded,
     EnteredInError,
@@ -77,7 +76,7 @@ At = Annotated[int, Path(ge=1, le=LAST_POSITION)]
 def in_a_role(request: Request, ledger: Asked, caller: By, position: At) -> Response:
     """Lead to the correction of an event, in the first of the reader's roles that may make it."""
     role = correcting_role(ledger, caller.person, position, along="along" in request.query_params)
-    hat = Hat(Actor(person=caller.person, body=role.body, role=role.role))
+    hat = Hat(role.actor(caller.person))
     query = f"?{request.url.query}" if request.url.query else ""
     return RedirectResponse(hat.link(f"/corrections/{position}") + query, HTTPStatus.SEE_OTHER)
 

@@ -150,7 +150,7 @@ def _sits(ledger: Ledger, by: Actor, council: str) -> bool:
 def _hats(ledger: Ledger, person: str, season: str, council: str, worn: Hat | None) -> list[Hat]:
     """Return the roles in which a person works in a council's session, the one worn first."""
     held = at_work(ledger, person, ledger.today()).roles
-    actors = [Actor(person=person, body=role.body, role=role.role) for role in held]
+    actors = [role.actor(person) for role in held]
     actors.sort(key=lambda by: not worn or by != worn.actor)
     return [Hat.at_work(ledger, by, "", (), season) for by in actors if _sits(ledger, by, council)]
 

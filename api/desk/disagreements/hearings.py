@@ -30,7 +30,7 @@ from ledger.desk.forms.fields import drawn, with_file_needed
 from ledger.desk.forms.form_fields import Filled, FormField
 from ledger.desk.forms.reprimand_fields import asked_together, of_raise, whose_points
 from ledger.journal.journal import Cut
-from ledger.kernel.actors import Actor, Role
+from ledger.kernel.actors import Role
 from ledger.kernel.code_names import names_of
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import TEXT_LENGTH, Code, DocumentRef, points, typed_points
@@ -193,7 +193,7 @@ def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
         Role.STANDING_BODY: standing_bodies(ledger, today).get(council),
     }
     hats = [
-        Hat(Actor(person=person, body=held.body, role=held.role))
+        Hat(held.actor(person))
         for held in at_work(ledger, person, today).roles
         if bodies.get(held.role) == held.body
     ]

@@ -10,7 +10,7 @@ from api.pages.rendering import address, called
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import DisputeStage
 from ledger.desk.forms.open_matters import takes
-from ledger.kernel.actors import Actor, Role
+from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.questions.disagreements.dispute import (
     DisputeProgress,
@@ -45,7 +45,7 @@ def steps_of(
 ) -> tuple[_Links, _Links]:
     """Return a person's next acts, and the further ones that they can enter as a `clerk`."""
     held = at_work(ledger, person, ledger.today(), season).roles
-    actors = [Actor(person=person, body=role.body, role=role.role) for role in held]
+    actors = [role.actor(person) for role in held]
     own, further, place = _Links(), _Links(), {"season": season, "dispute": row.dispute}
     state, names = dispute_progress(ledger, season, row.dispute), names_now(ledger)
     turn = row.turn

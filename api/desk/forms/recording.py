@@ -262,7 +262,7 @@ def check(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # no
     ):
         again = tried(ledger, free, files)
         if again.faults != found.faults:  # another form was recorded under its number
-            form, found = _retyped(ledger, free, free.typed, form.opened), again
+            form, found = forms.retyped(ledger, free, free.typed, form.opened), again
             overtaken = ["Sổ vừa có thêm một việc cùng loại; hãy xem phiếu này có ghi trùng không"]
     if found.faults:
         if page := page_of(ledger, hat, form, faults=True):
@@ -641,7 +641,7 @@ def _pages(hat: Hat, stream: str, names: Mapping[str, str]) -> Iterator[tuple[st
 def _as_shown(ledger: Ledger, form: Form, typed: forms.Typed, marks: forms.Marks) -> Form:
     """Return the form with what its check page shows; its version goes up if that is new."""
     if [*typed] != [*form.typed]:
-        form = _retyped(ledger, form, typed, form.opened)
+        form = forms.retyped(ledger, form, typed, form.opened)
     return forms.shown(ledger, form, marks) or form
 
 
@@ -650,7 +650,7 @@ def _settled(ledger: Ledger, hat: Hat, form: Form, own: dict[str, str]) -> Respo
     for button in own.keys() & _CHOICES:
         field, value = _CHOICES[button], "1" if own[button] == "1" else "0"
         if field != KEEP_SIZE or is_correction(form.typed):
-            _retyped(ledger, form, with_values(form.typed, {field: value}), form.opened)
+            forms.retyped(ledger, form, with_values(form.typed, {field: value}), form.opened)
         return _to(hat, form)
     moved = tried(ledger, form, uploads.listed(ledger, form)).moved
     left = [one for one in moved if own.get(f"_moved.{one.name}") == "leave"]
@@ -659,7 +659,9 @@ def _settled(ledger: Ledger, hat: Hat, form: Form, own: dict[str, str]) -> Respo
         return RedirectResponse(hat.link(), 303)
     on = [one for one in moved if own.get(f"_moved.{one.name}") == "go"]
     if len(on) + len(left) == len(moved):
-        _retyped(ledger, form, without(go_on(form.typed, on), left), ledger.cut(None)[0].position)
+        forms.retyped(
+            ledger, form, without(go_on(form.typed, on), left), ledger.cut(None)[0].position
+        )
     return _to(hat, form)
 
 
@@ -667,20 +669,10 @@ def _back(ledger: Ledger, hat: Hat, form: Form, why: str, query: str) -> Respons
     """Lead back to the check page, which still has the reason that was typed there."""
     now = opened_form(ledger, hat, form.id) if why else form
     if now.recorded is None and why != dict(now.typed).get(WHY, ""):
-        _retyped(ledger, now, with_values(now.typed, {WHY: why.replace("\0", " ")}), now.opened)
+        forms.retyped(
+            ledger, now, with_values(now.typed, {WHY: why.replace("\0", " ")}), now.opened
+        )
     return _to(hat, form, query)
-
-
-def _retyped(ledger: Ledger, form: Form, typed: forms.Typed, opened: int) -> Form:
-    return forms.keep(
-        ledger,
-        by=form.by,
-        act=form.act,
-        place=form.place,
-        typed=typed,
-        id=form.id,
-        opened=opened,
-    )
 
 
 def opened_form(ledger: Ledger, hat: Hat, id: str) -> Form:  # noqa: A002 — the word that fits

@@ -4,13 +4,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from itertools import count
-from secrets import token_hex
 from typing import NamedTuple
 
 from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
+from api.desk.forms.sharing_state import sharing_state
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.menu import NEXT_SEASON
@@ -19,7 +19,6 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.organising.next_season import NextCluster, NextMember, NextTable, proposed_row
 from ledger.acts.steps import scopes_of
 from ledger.aggregates.criteria import Criterion
-from ledger.desk.drafts import shared
 from ledger.desk.drafts.forms import Form, Typed
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import drawn, elsewhere, wrong_fields
@@ -130,9 +129,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         own_offices=letterheads.offices(ledger, hat.actor),
         faults=filled.faults,
         wrong=[*at_fields, *(("", says) for says in others)],
-        twice=shared.typed_twice(ledger, form) if form.id else [],
-        page_id=token_hex(8),
-        seen=shared.saves(ledger, form) if form.id else 0,
+        **sharing_state(ledger, form),
     )
 
 

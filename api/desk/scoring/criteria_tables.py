@@ -7,26 +7,25 @@ and which fact they reward is shown for one criterion at a time.
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from decimal import Decimal, InvalidOperation
-from secrets import token_hex
+from decimal import Decimal
 
 from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
+from api.desk.forms.sharing_state import sharing_state
 from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import VIET_REWARDED, Criterion
-from ledger.desk.drafts import shared
 from ledger.desk.drafts.forms import Form, Typed, kept_until
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.days import overdue
 from ledger.desk.forms.fields import drawn
 from ledger.desk.forms.form_fields import Filled
 from ledger.kernel.actors import Role
-from ledger.kernel.values import Code, typed_points, viet
+from ledger.kernel.values import Code, typed_number, viet
 from ledger.ledger import Ledger
 from ledger.questions.organising.clauses import rules_at_hand
 from ledger.questions.organising.directory import names_in_season
@@ -106,10 +105,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         is_standing=is_standing,
         may_cap=not rules.is_shipped,
         leaves=sum(bool(row.kind) for row in rows),
-        twice=shared.typed_twice(ledger, form) if form.id else [],
-        page_id=token_hex(8),
         kept_until=kept_until(ledger, form),
-        seen=shared.saves(ledger, form) if form.id else 0,
+        **sharing_state(ledger, form),
     )
 
 
@@ -130,8 +127,8 @@ def _rows(filled: Filled) -> Iterator[TableRow]:
             code=code,
             parent=parent,
             kind=filled.value(f"{name}.type"),
-            most=_points(filled.value(f"{name}.max")),
-            cap=_points(filled.value(f"{name}.cap")),
+            most=typed_number(filled.value(f"{name}.max")),
+            cap=typed_number(filled.value(f"{name}.cap")),
             depth=depths[code],
             rule=tuple(rules[name]),
         )
@@ -186,14 +183,6 @@ def _sums(rows: Sequence[TableRow], filled: Filled) -> Mapping[str, Decimal]:
 def _apart(filled: Filled) -> frozenset[str]:
     """Return the kinds of criteria that are outside the scale."""
     return OUTSIDE_BASE - ({"bonus"} if filled.value("bonus_inside") == "1" else set())
-
-
-def _points(typed: str) -> Decimal | None:
-    try:
-        number = Decimal(typed_points(typed))
-    except InvalidOperation:
-        return None
-    return number if number.is_finite() else None
 
 
 SHEETS[ACT] = ActSheet(_PATH, draw, cleaned)

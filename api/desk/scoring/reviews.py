@@ -7,7 +7,6 @@ A clerk who enters their paper gets the page of `typed_minutes` instead.
 from collections.abc import Iterator
 from decimal import Decimal, InvalidOperation
 from functools import partial
-from secrets import token_hex
 from typing import NamedTuple
 
 from starlette.requests import Request
@@ -15,13 +14,14 @@ from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.on_page import PAGES
+from api.desk.forms.sharing_state import sharing_state
 from api.desk.forms.sheets import OPEN, SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.desk.scoring.typed_minutes import PATH, typing_page
 from api.pages.rendering import Page, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import CardStage
-from ledger.desk.drafts import reissues, shared
+from ledger.desk.drafts import reissues
 from ledger.desk.drafts.forms import Form, Typed, kept_until
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import drawn
@@ -117,10 +117,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         address_of=lambda awaited: _address(ledger, hat, form, awaited),
         offer=partial(hat.offer, ledger, season=form.place["season"]),
         at_once=_AT_ONCE.get(hat.actor.role, frozenset()) if hat.may(ACT) else (),
-        twice=shared.typed_twice(ledger, form) if form.id else [],
-        page_id=token_hex(8),
         kept_until=kept_until(ledger, form),
-        seen=shared.saves(ledger, form) if form.id else 0,
+        **sharing_state(ledger, form),
     )
 
 

@@ -3,13 +3,13 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
-from secrets import token_hex
 
 from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
 from api.desk.forms.beside_tables import LETTER, paper_of
+from api.desk.forms.sharing_state import sharing_state
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, render
@@ -133,11 +133,9 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         scale=summing.scale,
         done=sum(row.counted is not None for row in asked),
         of=len(asked),
-        twice=shared.typed_twice(ledger, form) if form.id else [],
-        page_id=token_hex(8),
         presented=shared.presented(ledger, [form]).get(form.id),
         kept_until=kept_until(ledger, form),
-        seen=shared.saves(ledger, form) if form.id else 0,
+        **sharing_state(ledger, form),
     )
 
 

@@ -8,19 +8,18 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import count
-from secrets import token_hex
 from typing import NamedTuple
 
 from starlette.requests import Request
 from starlette.responses import Response
 
 from api.asking import Asked, page_router
+from api.desk.forms.sharing_state import sharing_state
 from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, begun
 from api.desk.hats import Hat, Worn
 from api.pages.rendering import Page, called, render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
-from ledger.desk.drafts import shared
 from ledger.desk.drafts.forms import SHARED_DAYS, Form, Typed
 from ledger.desk.forms.choices import ChoiceGroup, Choices
 from ledger.desk.forms.days import overdue
@@ -130,10 +129,8 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, filled: Filled)
         wrong=list(_wrong(filled, fields, rows, names)),
         came=came,
         again="again" in request.query_params or bool(form.id),
-        twice=shared.typed_twice(ledger, form) if form.id else [],
-        page_id=token_hex(8),
         shared_days=SHARED_DAYS,
-        seen=shared.saves(ledger, form) if form.id else 0,
+        **sharing_state(ledger, form),
     )
 
 

@@ -420,8 +420,7 @@ def _letterhead(ledger: Ledger, person: str, office: str) -> str | None:
 def _hats(ledger: Ledger, person: str) -> dict[str, Hat]:
     """Return in which role a person can issue papers today, by office."""
     held: Iterable[Actor] = (
-        Actor(person=person, body=role.body, role=role.role)
-        for role in at_work(ledger, person, ledger.today()).roles
+        role.actor(person) for role in at_work(ledger, person, ledger.today()).roles
     )
     hats = [Hat(actor, scopes=present_scopes(ledger, actor)) for actor in held]
     return {office: hat for hat in hats for office in letterheads.offices(ledger, hat.actor)}

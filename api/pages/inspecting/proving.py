@@ -22,7 +22,6 @@ from ledger.audit.evidence.findings import ERASED, SOUND, VERDICTS, BundleFindin
 from ledger.audit.evidence.glossary import glossary
 from ledger.audit.evidence.single import single_file
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
-from ledger.kernel.actors import Actor
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.proofs.merkle.reading import TEXT_BYTES
@@ -118,7 +117,7 @@ def makers(ledger: Ledger, person: str, season: str, unit: str) -> list[PresentR
     return [
         role
         for role in at_work(ledger, person, ledger.today()).roles
-        if allows(ledger, Actor(person=person, body=role.body, role=role.role), _MAKE, place)
+        if allows(ledger, role.actor(person), _MAKE, place)
     ]
 
 

@@ -297,7 +297,7 @@ def raising(
     roles = at_work(ledger, caller.person, ledger.today(), season).roles if caller else ()
     for role in roles:
         if caller and role.role is Role.MEMBER and role.cluster and role.body in units:
-            hat = Hat(Actor(person=caller.person, body=role.body, role=role.role))
+            hat = Hat(role.actor(caller.person))
             given = {"season": season, "cluster": role.cluster, "unit": role.body, "kind": kind}
             return hat.offer(ledger, "dispute.raise", **given)
     return None
@@ -308,7 +308,7 @@ def _objecting(request: Request, ledger: Ledger, card: Explanation) -> str | Non
     role = next((r for r in _roles(request, ledger) if r.role is Role.STANDING_BODY), None)
     if role is None or not card.cluster or not card.way:
         return None
-    by = Actor(person=request.state.caller.person, body=role.body, role=role.role)
+    by = role.actor(request.state.caller.person)
     given = {"season": card.season, "cluster": card.cluster, "unit": card.unit, "kind": "SCORE"}
     return Hat(by).offer(ledger, "dispute.raise", **given, on_behalf_of=card.unit)
 

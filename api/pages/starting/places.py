@@ -92,7 +92,7 @@ def places(
         calendar = f"/seasons/{season}/clusters/{role.cluster}/calendar" if mine else ""
         links = _links(ledger, role, season, board_of(role, at.roles, season))
         near = [one for one in mine if one.duty.due and one.duty.due <= ledger.today() + SOON]
-        by = Actor(person=person, body=role.body, role=role.role)
+        by = role.actor(person)
         forms = {d.duty: form for d, _ in near if (form := _form(ledger, by, role, season, d))}
         waiting = _turns(ledger, season, person, role)
         place = RoleOverview(
@@ -157,7 +157,7 @@ def _turns(
     """Return what waits for a role in a season, each with its address."""
     if season is None or role.role in READERS:
         return []
-    by = Actor(person=person, body=role.body, role=role.role)
+    by = role.actor(person)
     return [(turn, address_of(turn, season, desk(role))) for turn in open_turns(ledger, season, by)]
 
 

@@ -252,7 +252,7 @@ def _chosen(request: Request, ledger: Ledger, person: str, to: str) -> Response:
 
 def _waiting(ledger: Ledger, person: str, roles: Sequence[PresentRole]) -> list[WaitingForm]:
     """Return the forms that are begun and not recorded: a person's own, and those they share."""
-    hats = [Actor(person=person, body=role.body, role=role.role) for role in roles]
+    hats = [role.actor(person) for role in roles]
     found = {form.id: (hat, form) for hat in hats for form in shared.begun(ledger, hat)}
     marks = shared.presented(ledger, [form for _, form in found.values()])
     several = len({season for role in roles for season in role.seasons}) > 1

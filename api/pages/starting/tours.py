@@ -189,7 +189,7 @@ def cast_for(ledger: Ledger, name: str, person: str) -> Cast | None:
     def ask() -> Cast | None:
         for role in at_work(ledger, person, today).roles:
             if role.role is tour.role:
-                return tour.cast(ledger, Actor(person=person, body=role.body, role=role.role), role)
+                return tour.cast(ledger, role.actor(person), role)
         return None
 
     return ledger.kept.cached(("tour", name, person, today), ask)

@@ -3,7 +3,7 @@
 Every act that can take an administrator's role or account away asks here first.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from datetime import date, timedelta
 from typing import Any, NamedTuple
 
@@ -14,12 +14,10 @@ from ledger.aggregates.role_binding import Held, RoleBinding
 from ledger.journal.journal import Act
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import Histories
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet_day
 from ledger.rulebook.binding import Binding
-
-_Histories = Mapping[str, Sequence[AnyRecorded]]
 
 
 class _Term(NamedTuple):
@@ -75,7 +73,7 @@ def keep_administrator(
     return {stream: len(known.get(stream, ())) for stream in streams}
 
 
-def _terms(histories: _Histories) -> list[_Term]:
+def _terms(histories: Histories) -> list[_Term]:
     terms = []
     for stream, history in histories.items():
         kind, _, person = stream.partition("/")

@@ -8,7 +8,7 @@ from itertools import groupby
 from typing import Any, NamedTuple, cast
 
 from ledger.acts.context import ActContext
-from ledger.acts.scoring.recomputing import Histories, imagined, may_move, versions, with_events
+from ledger.acts.scoring.recomputing import imagined, may_move, versions, with_events
 from ledger.aggregates.award import Award, AwardDecided, Level, ReviewCause
 from ledger.aggregates.award import Verdict as Relied
 from ledger.aggregates.award.award import Decision, needs_review
@@ -22,7 +22,7 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act
-from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event
+from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event, Histories
 from ledger.projections.cluster_result import OF_A_UNIT
 from ledger.projections.eligibility import NOTHING_KNOWN, UnitCase, case, known_in_memory
 from ledger.projections.inversions import days_of

@@ -4,7 +4,7 @@ They are the City's, unless the office founds its clusters itself: see `ledger.a
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from datetime import date, timedelta
+from datetime import date
 from typing import Annotated, Any
 
 from pydantic import Field
@@ -28,14 +28,13 @@ from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
 from ledger.kernel.terms import ClusterCode, CouncilCode, FromDay, Name, NewCode, ToDay, UnitCode
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import DocumentRef, viet_day
+from ledger.kernel.values import ONE_DAY, DocumentRef, viet_day
 from ledger.questions.organising.directory import body_above
 
 CLUSTER = Cluster.stream_template
 DISSOLVE = "Giải thể cụm, khối"
 MERGE = "Sáp nhập cụm, khối"
 LEAVE = "Đưa đơn vị ra khỏi cụm, khối"
-ONE_DAY = timedelta(days=1)
 
 EndsMemberships = Annotated[
     bool,

@@ -15,7 +15,7 @@ from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.combined import Combined
 from ledger.acts.needed import NeededWhen
 from ledger.acts.offering import Offering
-from ledger.acts.organising.clusters import ONE_DAY, admit, leave, rename
+from ledger.acts.organising.clusters import admit, leave, rename
 from ledger.acts.organising.clusters_leadership import assign
 from ledger.acts.organising.seasons import SEASON, open_season
 from ledger.acts.rights import STANDING_BODY
@@ -29,7 +29,7 @@ from ledger.journal.journal import Receipt
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
 from ledger.kernel.refusals import WrongStage
 from ledger.kernel.terms import ClusterCode, Document, Name, SeasonCode, UnitCode
-from ledger.kernel.values import Code, DocumentRef, EffectiveDay, Value, viet_day
+from ledger.kernel.values import ONE_DAY, Code, DocumentRef, EffectiveDay, Value, viet_day
 from ledger.questions.organising.coming_season import (
     ComingSeason,
     coming_season,

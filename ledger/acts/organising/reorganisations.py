@@ -11,7 +11,7 @@ after the unit's last day cannot be ended, and a notice names it.
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 from typing import Annotated, TypeVar
 
 from pydantic import Field
@@ -32,14 +32,13 @@ from ledger.kernel.events import Event
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.terms import Name, NewCode, ToDay
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, DocumentRef, Value
+from ledger.kernel.values import ONE_DAY, Code, DocumentRef, Value
 from ledger.rulebook.binding import Names
 from ledger.rulebook.succession import Share, Transfer, given_by, taken_by
 
 S = TypeVar("S", bound=Unit | Body)
 
 MEMBERS = clause_about("cluster.members")
-ONE_DAY = timedelta(days=1)
 UNITS = "Ghi nhận sáp nhập, chia tách đơn vị"
 BODIES = "Ghi nhận sáp nhập, chia tách cơ quan"
 

@@ -30,11 +30,10 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.movements import lines_set
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act
-from ledger.kernel.events import AnyRecorded, Chronicle, EnteredInError, Event
+from ledger.kernel.events import AnyRecorded, Chronicle, EnteredInError, Event, Histories
 from ledger.rulebook.formulas import Achieved
 from ledger.rulebook.leaf import Others
 
-Histories = Mapping[str, Sequence[AnyRecorded]]
 Decision = Callable[[int], Event]
 
 _MOVING_NOTHING = (

@@ -19,12 +19,12 @@ from ledger.aggregates.scorecard import Paper, Scorecard, Withdrawal
 from ledger.aggregates.scorecard.reprimand_references import Applied
 from ledger.aggregates.season import Season
 from ledger.kernel.bilingual import both
-from ledger.kernel.events import viet_stream
+from ledger.kernel.events import Histories, viet_stream
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.projections.reprimand_account import Account, Accounts, owed
-from ledger.questions.scoring.reprimand_states import Histories, accounts_on, listed
+from ledger.questions.scoring.reprimand_states import accounts_on, listed
 
 REPRIMANDS = clause_about("reprimand.batch")
 

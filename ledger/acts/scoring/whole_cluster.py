@@ -28,7 +28,7 @@ from ledger.acts.rights import (
 from ledger.acts.scope import resolve
 from ledger.acts.scoring.cited_numbers import with_noted_papers
 from ledger.acts.scoring.recomputing import others_together
-from ledger.acts.scoring.review import OF_CLUSTER, acts_on_lines, on_lines, scorer
+from ledger.acts.scoring.review import OF_CLUSTER, acts_on_lines, scorer
 from ledger.acts.scoring.review_table import SelfScoredOn
 from ledger.acts.scoring.scorecards import CARD
 from ledger.aggregates.criteria import CriteriaSet
@@ -190,7 +190,7 @@ def score_all(
             by_meeting=desk.by_meeting,
         )
 
-    return on_lines(desk, season, [line.unit for line in lines], scoring)
+    return desk.record(acts_on_lines(desk, season, [line.unit for line in lines], scoring))
 
 
 class SentLine(SelfScored):

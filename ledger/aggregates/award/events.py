@@ -36,7 +36,7 @@ from ledger.kernel.terms import (
     MeetingNamed,
 )
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, Points, Position, Text, Value, viet
+from ledger.kernel.values import Code, Points, Position, Text, Value, as_per, viet
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, Headline
 from ledger.rulebook.regulation import AwardLevel, NominatedLevel
 
@@ -337,7 +337,7 @@ class AwardReviewClosed(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        paper = f", theo {self.document.printed}" if self.document else ""
+        paper = as_per(self.document)
         after = f" sau khiếu nại số {self.complaint}" if self.complaint else ""
         step = f"việc {STEPS[self.step]} " if self.step else ""
         return f"Đã xem xét lại{after} và giữ nguyên {step}{self.said.award(self.level)}{paper}"

@@ -17,7 +17,7 @@ Stream: `cluster/<code>`.
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from datetime import date, timedelta
+from datetime import date
 
 from ledger.aggregates.cluster.events import (
     ClusterDissolved,
@@ -38,7 +38,7 @@ from ledger.kernel.actors import must_not_be_the_citys
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults, Refused, Unjustified, WrongStage
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import DocumentRef, viet_day
+from ledger.kernel.values import ONE_DAY, DocumentRef, viet_day
 from ledger.rulebook.binding import in_order, years_later
 from ledger.rulebook.delegation import DELEGATION, in_writing
 from ledger.rulebook.leadership import LEADERSHIP, VIET_LEADS, Leader, Leads
@@ -47,7 +47,6 @@ from ledger.rulebook.quorum import too_few
 CITY_DECIDES = clause_about("cluster.members")
 COLLECTIVE = clause_about("cluster.quorum")
 
-ONE_DAY = timedelta(days=1)
 NAMING = (ClusterEstablished, ClusterRenamed)
 
 

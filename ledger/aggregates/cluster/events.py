@@ -28,7 +28,7 @@ from ledger.kernel.terms import (
     ToDay,
     UnitCode,
 )
-from ledger.kernel.values import DocumentRef, viet_day
+from ledger.kernel.values import DocumentRef, as_per, viet_day
 from ledger.rulebook.binding import Binding, viet_days
 from ledger.rulebook.leadership import VIET_LEADS, Leader, LeadingRole
 
@@ -235,10 +235,9 @@ class LeadershipAssigned(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         season = f" cho năm thi đua {self.season}" if self.season else ""
-        paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"Phân công đơn vị {self.unit} làm {VIET_LEADS[self.role]}{season}, "
-            f"{viet_days(self.from_day, self.to_day)}{paper}"
+            f"{viet_days(self.from_day, self.to_day)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -268,10 +267,9 @@ class LeadershipEnded(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         season = f" của năm thi đua {self.season}" if self.season else ""
-        paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"Đơn vị {self.unit} thôi làm {VIET_LEADS[self.role]}{season} "
-            f"sau ngày {viet_day(self.to_day)}{paper}"
+            f"sau ngày {viet_day(self.to_day)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:

@@ -33,7 +33,7 @@ from ledger.kernel.dependence import steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
 from ledger.kernel.fields import STATED, Called
 from ledger.kernel.terms import Addressees, DecidedAt, Document, NotifiedOf, ReceivedOn, UnitCode
-from ledger.kernel.values import DocumentRef, Value, viet_day
+from ledger.kernel.values import Value, as_per, viet_day
 from ledger.rulebook.complaints import INSTANCES
 
 
@@ -70,11 +70,6 @@ class ComplaintEvent(Event):
         return tuple(dict.fromkeys(u for u in both if u))
 
 
-def _by(document: DocumentRef | None) -> str:
-    """Return the citation of a document for an event's description, or "" if there is none."""
-    return f", theo {document.printed}" if document else ""
-
-
 class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="nhận khiếu nại"):
     """A complaint against an award decision was received.
 
@@ -97,7 +92,7 @@ class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="n
         """Describe the event in plain Vietnamese."""
         return (
             f"Nhận {self.matter.words()} ngày {viet_day(self.received_on)}; biết quyết định ngày "
-            f"{viet_day(self.known_on)}{_by(self.document)}"
+            f"{viet_day(self.known_on)}{as_per(self.document)}"
         )
 
 
@@ -117,7 +112,7 @@ class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1", called="t
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.settled_by} thụ lý giải quyết {INSTANCES[self.instance]} {self.matter.words()}"
-            f"{_by(self.document)}"
+            f"{as_per(self.document)}"
         )
 
 
@@ -141,7 +136,7 @@ class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1", called="kh�
         named = f": {self.provision}" if self.provision else ""
         return (
             f"{self.settled_by} không thụ lý {INSTANCES[self.instance]} {self.matter.words()} vì "
-            f"{REFUSALS[self.ground]}{named}{_by(self.document)}"
+            f"{REFUSALS[self.ground]}{named}{as_per(self.document)}"
         )
 
 
@@ -169,7 +164,7 @@ class ComplexityDeclared(
         law = " (NĐ 155/2026/NĐ-CP)" if self.defined else ""
         return (
             f"Ghi vào hồ sơ: {self.matter.words()} là vụ việc phức tạp, {COMPLEXITIES[self.ground]}"
-            f"{law}{_by(self.document)}"
+            f"{law}{as_per(self.document)}"
         )
 
 
@@ -193,7 +188,7 @@ class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1", called="�
         came = f", có {', '.join(self.present)}" if self.present else ""
         return (
             f"Đối thoại về {self.matter.words()} ngày {viet_day(self.held_on)}{came}"
-            f"{_by(self.minutes)}"
+            f"{as_per(self.minutes)}"
         )
 
 
@@ -219,7 +214,7 @@ class ComplaintDecided(
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.settled_by} giải quyết {INSTANCES[self.instance]} {self.matter.words()}: "
-            f"{FINDINGS[self.found]}, {EFFECTS[self.effect]}{_by(self.document)}"
+            f"{FINDINGS[self.found]}, {EFFECTS[self.effect]}{as_per(self.document)}"
         )
 
 
@@ -242,7 +237,7 @@ class ComplaintDecisionSent(
         """Describe the event in plain Vietnamese."""
         return (
             f"Gửi quyết định giải quyết (sự kiện số {self.told}) {self.matter.words()} tới "
-            f"{', '.join(self.addressees)}{_by(self.document)}"
+            f"{', '.join(self.addressees)}{as_per(self.document)}"
         )
 
 
@@ -259,7 +254,7 @@ class ComplaintWithdrawn(ComplaintEvent, topic="complaint.withdrawn.v1", called=
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Rút {self.matter.words()}{_by(self.document)}"
+        return f"Rút {self.matter.words()}{as_per(self.document)}"
 
 
 class SecondComplaintReceived(
@@ -283,5 +278,5 @@ class SecondComplaintReceived(
         after = f", sau quyết định lần đầu (sự kiện số {self.decided})" if self.decided else ""
         return (
             f"Nhận khiếu nại lần hai ngày {viet_day(self.received_on)}{after}: "
-            f"{self.matter.words()}{_by(self.document)}"
+            f"{self.matter.words()}{as_per(self.document)}"
         )

@@ -43,7 +43,7 @@ from ledger.kernel.terms import (
     Person,
     Subject,
 )
-from ledger.kernel.values import Code, Position, Text, Value, viet_day
+from ledger.kernel.values import Code, Position, Text, Value, as_per, viet_day
 from ledger.rulebook.regulation import (
     DISCIPLINES,
     PARTY_LEVELS,
@@ -88,10 +88,9 @@ class InspectionOpened(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         signs = "có" if self.signs_of_violation else "không có"
-        paper = f", theo {self.document.printed}" if self.document else ""
         return (
             f"{self.body} bắt đầu {INSPECTIONS[self.kind]} từ {viet_day(self.opened_on)} "
-            f"({self.code}), {signs} dấu hiệu vi phạm{paper}"
+            f"({self.code}), {signs} dấu hiệu vi phạm{as_per(self.document)}"
         )
 
 
@@ -597,5 +596,4 @@ class ConditionsConfirmed(
             for applies, verb in ((True, "thuộc"), (False, "không thuộc"))
             if (names := [f"«{one.name}»" for one in self.answers if one.applies is applies])
         ]
-        paper = f", theo {self.document.printed}" if self.document else ""
-        return f"Xác nhận đơn vị {'; '.join(parts)}{paper}"
+        return f"Xác nhận đơn vị {'; '.join(parts)}{as_per(self.document)}"

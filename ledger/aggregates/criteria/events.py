@@ -22,7 +22,7 @@ from ledger.kernel.terms import (
     Scorer,
     UnitCode,
 )
-from ledger.kernel.values import Code, Points, Text, Value, viet
+from ledger.kernel.values import Code, Points, Text, Value, as_per, viet
 from ledger.rulebook.formulas import LeafType, Rule
 from ledger.rulebook.scale import Scale
 from ledger.rulebook.tariffs import TARIFF_LINE
@@ -202,7 +202,6 @@ class CriteriaSetIssued(
         leaves = sum(1 for c in self.criteria if c.type is not None and c.code != TARIFF_LINE)
         place = "trong" if self.bonus_inside else "ngoài"
         units = f"cho {', '.join(self.units)}" if self.units else "cho mọi đơn vị"
-        paper = f", theo {self.document.printed}" if self.document else ""
         cloned = (
             f", chép từ {self.origin.criteria} lần {self.origin.version}" if self.origin else ""
         )
@@ -218,7 +217,7 @@ class CriteriaSetIssued(
         return (
             f"{issued} {units}: {leaves} tiêu chí{added}, "
             f"điểm chuẩn {viet(self.base_total)}, điểm thưởng {viet(self.bonus_total)} "
-            f"({place} thang điểm); {spared}{cloned}{paper}"
+            f"({place} thang điểm); {spared}{cloned}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -246,8 +245,7 @@ class CriteriaSetReported(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         to = ", ".join(COUNCIL_OR_DISTRICT[addressee] for addressee in self.to)
-        paper = f", theo {self.document.printed}" if self.document else ""
-        return f"Báo cáo bộ tiêu chí lần {self.version} với {to}{paper}"
+        return f"Báo cáo bộ tiêu chí lần {self.version} với {to}{as_per(self.document)}"
 
 
 class CriterionMarkedNotApplicable(

@@ -50,7 +50,7 @@ from ledger.kernel.terms import (
     PointsBefore,
     UnitCode,
 )
-from ledger.kernel.values import Code, Value, viet, viet_day
+from ledger.kernel.values import Code, Value, as_per, viet, viet_day
 from ledger.rulebook.ballots import counts_said
 from ledger.rulebook.leadership import VIET_LEADS, LeadingRole
 from ledger.rulebook.regulation import NominatedLevel
@@ -294,8 +294,7 @@ class DisagreementWithdrawn(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        paper = f", theo {self.document.printed}" if self.document else ""
-        return f"Rút {self.matter.words()}{paper}"
+        return f"Rút {self.matter.words()}{as_per(self.document)}"
 
 
 class OpinionReserved(
@@ -347,8 +346,7 @@ class DisagreementEscalated(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        paper = f", theo {self.document.printed}" if self.document else ""
-        matter = f"{self.matter.words()}{paper}{_conflict(self.conflict)}"
+        matter = f"{self.matter.words()}{as_per(self.document)}{_conflict(self.conflict)}"
         if self.escalated_by_role == "HEAD":
             return f"Cụm trưởng, khối trưởng báo cáo Hội đồng quyết định {matter}"
         return f"Thường trực Hội đồng ghi nhận việc xin ý kiến Hội đồng {matter}"

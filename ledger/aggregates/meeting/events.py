@@ -39,7 +39,7 @@ from ledger.kernel.events import Event, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import Assumed, ClusterCode, Document, StatedContent, UnitCode
-from ledger.kernel.values import DocumentRef, Value, viet_day
+from ledger.kernel.values import Value, as_per, viet_day
 from ledger.rulebook.sessions import CONTENTS, DELEGATES, PARTICIPATION, VIET_ITEM, VIET_PART, Part
 
 
@@ -66,7 +66,7 @@ class MeetingProposed(
         """Describe the event in plain Vietnamese."""
         return (
             f"Báo cáo Hội đồng về {self.kind.viet}{_of(self.cluster)}, "
-            f"dự kiến ngày {viet_day(self.on_day)}{_by(self.document)}"
+            f"dự kiến ngày {viet_day(self.on_day)}{as_per(self.document)}"
         )
 
 
@@ -94,7 +94,7 @@ class CouncilConcurrenceGiven(
         """Describe the event in plain Vietnamese."""
         return (
             f"Hội đồng thống nhất nội dung và ngày tổ chức {viet_day(self.on_day)}"
-            f"{_by(self.document)}"
+            f"{as_per(self.document)}"
         )
 
 
@@ -178,7 +178,7 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
         return (
             f"Tổ chức {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}{until}"
             f"{chair}: {NO_ATTENDANCE if self.is_attendance_assumed else count}{standing}{writing}"
-            f"{_by(self.minutes)}{appointed}"
+            f"{as_per(self.minutes)}{appointed}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -216,7 +216,7 @@ class ConcurrenceWithheld(
         other = f", yêu cầu ngày {viet_day(self.on_day)}" if self.on_day else ""
         return (
             f"Hội đồng {VIET_OBJECTION[self.outcome]} nội dung, thời gian cuộc họp dự kiến ngày "
-            f"{viet_day(self.proposed_for)}{other}{_by(self.document)}"
+            f"{viet_day(self.proposed_for)}{other}{as_per(self.document)}"
         )
 
 
@@ -241,9 +241,7 @@ class MeetingArranged(
             *([f"{self.host} đăng cai"] if self.host else []),
             *([f"mời thêm {', '.join(self.guests)}"] if self.guests else []),
         ]
-        return (
-            f"Chuẩn bị {self.kind.viet}{_of(self.cluster)}: {'; '.join(parts)}{_by(self.document)}"
-        )
+        return f"Chuẩn bị {self.kind.viet}{_of(self.cluster)}: {'; '.join(parts)}{as_per(self.document)}"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the codes of the host and the guests."""
@@ -307,7 +305,7 @@ class AttendanceDetailed(
         return (
             f"Thành phần dự {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}: "
             f"{'; '.join(d.words() for d in self.delegates)}; "
-            f"{observer} thành viên Hội đồng theo dõi{_by(self.document)}"
+            f"{observer} thành viên Hội đồng theo dõi{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -335,7 +333,7 @@ class AbsenceExplained(
         """Describe the event in plain Vietnamese."""
         return (
             f"Đơn vị {self.unit} nêu lý do vắng {self.kind.viet}{_of(self.cluster)} "
-            f"ngày {viet_day(self.held_on)}{_by(self.document)}"
+            f"ngày {viet_day(self.held_on)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -373,7 +371,7 @@ class ContentRecorded(
         items = "; ".join(VIET_ITEM[item] for item in self.items)
         return (
             f"Nội dung {self.kind.viet}{_of(self.cluster)} ngày {viet_day(self.held_on)}: "
-            f"{items}{_by(self.document)}"
+            f"{items}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -384,8 +382,3 @@ class ContentRecorded(
 def _of(cluster: str | None) -> str:
     """Return the Vietnamese phrase " of <cluster>", or "" if there is no cluster."""
     return f" của {cluster}" if cluster else ""
-
-
-def _by(document: DocumentRef | None) -> str:
-    """Return the Vietnamese phrase ", according to <document>", or "" if there is no document."""
-    return f", theo {document.printed}" if document else ""

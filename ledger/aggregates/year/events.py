@@ -41,7 +41,7 @@ from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import CouncilCode, Document, MeetingNamed, SentOn, StatedContent, UnitCode
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, DocumentRef, viet_day
+from ledger.kernel.values import Code, as_per, viet_day
 
 
 class DocumentAdopted(
@@ -125,7 +125,7 @@ class ModelRegistered(
         to = ", ".join(VIET_RECIPIENT[r] for r in self.sent_to)
         return (
             f"Đơn vị {self.unit} đăng ký {VIET_MODEL[self.kind]} «{self.title}» "
-            f"ngày {viet_day(self.registered_on)}, gửi {to}{_by(self.document)}"
+            f"ngày {viet_day(self.registered_on)}, gửi {to}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -163,7 +163,7 @@ class ModelIntroduced(
         known = f" (đăng ký tại sự kiện số {self.model})" if self.model else ""
         return (
             f"Đơn vị {self.by_unit} giới thiệu mô hình, cách làm «{self.title}» "
-            f"của {self.unit}{known}{_at(self.meeting)}{_by(self.document)}"
+            f"của {self.unit}{known}{_at(self.meeting)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -192,7 +192,7 @@ class ModelSpread(
         """Describe the event in plain Vietnamese, for display."""
         return (
             f"Nhân rộng mô hình, cách làm «{self.title}» của {self.unit} "
-            f"(sự kiện số {self.model}) tới {', '.join(self.units)}{_by(self.document)}"
+            f"(sự kiện số {self.model}) tới {', '.join(self.units)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -218,7 +218,7 @@ class OpinionGiven(
         """Describe the event in plain Vietnamese, for display."""
         return (
             f"Đơn vị {self.unit} góp ý xây dựng {VIET_OPINION[self.about]} "
-            f"của cụm, khối{_by(self.document)}"
+            f"của cụm, khối{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -260,7 +260,7 @@ class ReportSubmitted(
         to = f"gửi Hội đồng TĐKT{channel}" if self.of_cluster else "gửi cụm, khối trưởng"
         return (
             f"Đơn vị {self.unit} báo cáo {VIET_PERIOD[self.period]} {what}, {to} "
-            f"ngày {viet_day(self.sent_on)}{_by(self.document)}"
+            f"ngày {viet_day(self.sent_on)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -294,7 +294,7 @@ class AchievementsAppraised(
         besides = f", cùng {', '.join(self.bodies)}" if self.bodies else ""
         return (
             f"Thẩm định thành tích của {', '.join(self.units)}, phối hợp với Hội đồng "
-            f"{self.council}{besides}{_by(self.document)}"
+            f"{self.council}{besides}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -325,7 +325,7 @@ class AgreedScoresReported(
         channel = f" (qua {self.through})" if self.through else ""
         return (
             f"Báo cáo Thường trực Hội đồng{channel} kết quả chấm điểm đã thống nhất"
-            f"{_at(self.meeting)}, ngày {viet_day(self.sent_on)}{_by(self.document)}"
+            f"{_at(self.meeting)}, ngày {viet_day(self.sent_on)}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -363,7 +363,7 @@ class ActivityHeld(
         away = f"; không tham gia: {', '.join(self.stayed_away)}" if self.stayed_away else ""
         return (
             f"Tổ chức hoạt động «{self.title}» ngày {viet_day(self.held_on)}{asked}: "
-            f"{took} tham gia{away}{_by(self.document)}"
+            f"{took} tham gia{away}{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -407,7 +407,7 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
         whom = f"cụm, khối (qua {units})" if self.whole_cluster else units
         return (
             f"{who} đôn đốc {whom} về việc {DUTIES.named(self.duty)}, ngày {viet_day(self.sent_on)}"
-            f"{_by(self.document)}"
+            f"{as_per(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -418,8 +418,3 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
 def _at(meeting: str | None) -> str:
     """Return the Vietnamese phrase "at meeting X" for a meeting's stream id, or "" for None."""
     return f" tại cuộc họp {meeting.rpartition('/')[2]}" if meeting else ""
-
-
-def _by(document: DocumentRef | None) -> str:
-    """Return the Vietnamese phrase "according to document X", or "" for None."""
-    return f", theo {document.printed}" if document else ""

@@ -28,14 +28,13 @@ from ledger.kernel.fields import (
     plain,
 )
 from ledger.kernel.values import Value
-from ledger.questions.awarding.award_words import RATINGS
 from ledger.questions.inspecting.overrides import OVERRIDE_KINDS
 from ledger.rulebook.formulas import LeafType
-from ledger.rulebook.regulation import AWARDS, SHIPPED, regulation
+from ledger.rulebook.regulation import AWARDS, PARTY_LEVELS, SHIPPED, regulation
 
 OPEN_NAMES = {
     **AWARDS,
-    **RATINGS,
+    **PARTY_LEVELS,
     **SCORERS,
     **AUTHORITIES,
     **names_of(Authority),

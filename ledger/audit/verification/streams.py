@@ -380,18 +380,7 @@ class Pass:
         try:
             rows = [(draft, in_memory(draft, stream, history)) for draft in drafts]
         except CONTENT_ERRORS as error:
-            found.add(
-                [
-                    Discrepancy(
-                        UNREADABLE,
-                        stream,
-                        both(
-                            f"chuỗi không dựng lại được: {error!r}",
-                            "The stream cannot be replayed.",
-                        ),
-                    )
-                ]
-            )
+            found.add([_unreplayable(stream, error)])
             return
         for draft, folded in rows:
             for table in draft.tables:
@@ -519,20 +508,14 @@ class Pass:
                 ]
             )
         except CONTENT_ERRORS as error:
-            found.add(
-                [
-                    Discrepancy(
-                        UNREADABLE,
-                        stream,
-                        both(
-                            f"chuỗi không dựng lại được: {error!r}",
-                            "The stream cannot be replayed.",
-                        ),
-                    )
-                ]
-            )
+            found.add([_unreplayable(stream, error)])
             return False
         return True
+
+
+def _unreplayable(stream: str, error: Exception) -> Discrepancy:
+    says = both(f"chuỗi không dựng lại được: {error!r}", "The stream cannot be replayed.")
+    return Discrepancy(UNREADABLE, stream, says)
 
 
 def _command_of(recorded: AnyRecorded) -> int:

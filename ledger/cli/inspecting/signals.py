@@ -12,9 +12,7 @@ from ledger.cli.screen import All, ShortAnswer
 from ledger.inspection.scrutiny.matters import SeasonMatter, matters_said, season_matters
 from ledger.inspection.signals.query import SignalsView, signals
 from ledger.inspection.signals.view import STRENGTHS, SignalView
-from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language
-from ledger.questions.plain_words import for_officials
 
 app = typer.Typer()
 
@@ -75,10 +73,10 @@ def _layout(
 def _matter_lines(words: AnswerWords, matter: SeasonMatter, *, whole: bool) -> Iterator[str]:
     lead = matter.lead
     positions = [lead.item.position] if lead.source == "cancellation" else lead.item.positions
-    says = with_names(words, matter.says, matter.cluster)
+    says = words.sentence(matter.says, matter.cluster)
     yield f"{in_chosen_language(lead.title)}: {says}{_where(lead.units, positions)}"
     if effect := matter.effect_line(words.names):
-        yield with_names(words, effect, matter.cluster)
+        yield words.sentence(effect, matter.cluster)
     if whole and lead.source == "signal":
         yield from _assessment(words, lead.item, with_stake=not lead.item.table)
     for signal in matter.of("signal") if whole else ():
@@ -87,7 +85,7 @@ def _matter_lines(words: AnswerWords, matter: SeasonMatter, *, whole: bool) -> I
 
 
 def _signal_lines(words: AnswerWords, signal: SignalView) -> Iterator[str]:
-    says = with_names(words, signal.says, signal.cluster)
+    says = words.sentence(signal.says, signal.cluster)
     yield f"· {in_chosen_language(signal.title)}: {says}{_where(signal.units, signal.positions)}"
     yield from (f"  {line}" for line in _assessment(words, signal))
 
@@ -101,15 +99,9 @@ def _assessment(
     words: AnswerWords, signal: SignalView, *, with_stake: bool = True
 ) -> Iterator[str]:
     if with_stake and signal.at_stake:
-        yield f"{with_names(words, signal.at_stake, signal.cluster).removesuffix('.')}."
+        yield f"{words.sentence(signal.at_stake, signal.cluster).removesuffix('.')}."
     yield tr(
         "Dấu hiệu {strength}. Có thể có lý do chính đáng: {explanation}",
         strength=named(signal.strength, STRENGTHS),
         explanation=signal.rule_out,
     )
-
-
-def with_names(words: AnswerWords, text: str, cluster: str = "") -> str:
-    """Return a sentence in the chosen language, with names in place of codes."""
-    vietnamese = for_officials(text, words.names, about=[cluster])
-    return in_chosen_language(both(vietnamese, words.names.within(prefer_english(text))))

@@ -11,7 +11,6 @@ from ledger.cli.console import (
     model_in_file,
     tr,
 )
-from ledger.cli.inspecting.signals import with_names
 from ledger.cli.inspecting.standings import ranking_lines
 from ledger.cli.inspecting.wording import AnswerWords, listed
 from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, opened
@@ -60,7 +59,7 @@ def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
 def _layout(words: AnswerWords, answer: Supposition, *, whole: bool) -> ShortAnswer:
     """Return each unit that would differ; `whole`: then the affected events and the standings."""
     table = supposed_table(answer, words.ledger.regulations)
-    rows = [f"· {with_names(words, line)}" for line in table.lines(words.names)]
+    rows = [f"· {words.sentence(line)}" for line in table.lines(words.names)]
     counts = []
     for events, heading in (
         (answer.consequences, tr("Bỏ theo, vì tiếp theo những gì đã bỏ")),
@@ -112,4 +111,4 @@ def _affected_lines(words: AnswerWords, events: Sequence[Affected]) -> Iterator[
     views = {view.position: view for view in views_at(words.ledger, recorded, words.cut)}
     for event in events:
         yield from words.event(views[event.position])
-        yield f"    → {with_names(words, event.why)}"
+        yield f"    → {words.sentence(event.why)}"

@@ -17,7 +17,7 @@ from ledger.cli.console import tr
 from ledger.english.phrases import phrase
 from ledger.journal.cut import Cut
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import STREAMS, TOPICS, AnyRecorded, EnteredInError
@@ -28,7 +28,7 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventTold, event_view, reason_of
 from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.organising.directory import names_in_season, names_over_time
-from ledger.questions.plain_words import is_clusters_choice, with_titles
+from ledger.questions.plain_words import for_officials, is_clusters_choice, with_titles
 from ledger.rulebook.regulation import PartyLevel, Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import out_of_date
@@ -160,6 +160,11 @@ class AnswerWords:
     def name(self, code: str) -> str:
         """Return the name of a unit, cluster or body."""
         return self.names.get(code, code)
+
+    def sentence(self, text: str, cluster: str = "") -> str:
+        """Return a sentence in the chosen language, with names in place of codes."""
+        vietnamese = for_officials(text, self.names, about=[cluster])
+        return in_chosen_language(both(vietnamese, self.names.within(prefer_english(text))))
 
     def rung(self, code: str | None) -> str:
         """Return the name of an award or a grade; an office's own stay as it typed them."""

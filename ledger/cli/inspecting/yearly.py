@@ -27,11 +27,10 @@ from ledger.cli.opening import (
 )
 from ledger.cli.screen import All, ShortAnswer, say_lines
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
 from ledger.questions.organising.directory import season_in_words
-from ledger.questions.plain_words import for_officials
 from ledger.questions.quotations import in_figures
 from ledger.questions.working_year import calendar as calendars
 from ledger.questions.working_year.calendar import Calendar, DutyFinding, DutyTold, Findings
@@ -186,12 +185,9 @@ def findings_layout(words: AnswerWords, answer: Findings, *, whole: bool) -> Sho
 
 
 def _finding_row(words: AnswerWords, finding: DutyFinding, rules: Regulation) -> str:
-    says = both(
-        for_officials(finding.says, words.names), words.names.within(prefer_english(finding.says))
-    )
     unit = finding.unit and words.name(finding.unit)
     facts = listed(
-        in_chosen_language(says) + cited(rules.cite(finding.clause), finding.positions),
+        words.sentence(finding.says) + cited(rules.cite(finding.clause), finding.positions),
         finding.rule and tr("cách hiểu {rule}", rule=finding.rule),
         finding.cured_on
         and tr("đã khắc phục ngày {day}", day=finding.cured_on) + cited(None, finding.cured_by),

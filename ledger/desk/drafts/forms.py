@@ -161,6 +161,13 @@ def keep(
     return Form.of(row)
 
 
+def retyped(ledger: Ledger, form: Form, typed: Typed, opened: int) -> Form:
+    """Store a form of one person with other content, and return it with its present version."""
+    return keep(
+        ledger, by=form.by, act=form.act, place=form.place, typed=typed, id=form.id, opened=opened
+    )
+
+
 def stored(ledger: Ledger, form: Form) -> Form:
     """Store a form of one person as it is, and return it with its present version."""
     return keep(ledger, by=form.by, act=form.act, place=form.place, typed=form.typed, id=form.id)

@@ -230,9 +230,7 @@ def keep_own(
 
 def _own(ledger: Ledger, form: Form, typed: Typed, opened: int) -> Form:
     """Return a form of one person with other content; the files of a row go with it."""
-    kept = forms.keep(
-        ledger, by=form.by, act=form.act, place=form.place, typed=typed, id=form.id, opened=opened
-    )
+    kept = forms.retyped(ledger, form, typed, opened)
     if gone := [*subjects(form.typed).keys() - subjects(typed).keys()]:
         ledger.execute(_FILES_GONE, (kept.id, gone))
     return kept

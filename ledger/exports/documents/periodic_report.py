@@ -22,10 +22,10 @@ from ledger.exports.documents.parts import (
     head,
 )
 from ledger.exports.documents.period_facts import PeriodFacts, ReportFacts
-from ledger.exports.documents.scores import ClusterNames, whole
+from ledger.exports.documents.scores import ClusterNames
 from ledger.kernel.actors import Role
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import fold_marks, viet, viet_day
+from ledger.kernel.values import fold_marks, viet, viet_day, viet_whole
 from ledger.questions.plain_words import for_officials, sentence
 from ledger.questions.scoring.season_overview import is_past
 from ledger.questions.scoring.standings import Standing
@@ -279,7 +279,7 @@ def _scores(facts: ReportFacts) -> Iterator[Part]:
             lambda row: _points(before.get(row.unit), _scales([*scored, *earlier]), rank=True),
         )
     scales = _scales(scored)
-    scale = f", theo thang {whole(min(scales))} điểm" if len(scales) == 1 else ""
+    scale = f", theo thang {viet_whole(min(scales))} điểm" if len(scales) == 1 else ""
     yield Paragraph(f"Có {len(scored)}/{len(rows)} đơn vị đã có điểm{scale}:")
     yield _table(
         {name: shape for name, (shape, _) in columns.items()},
@@ -303,7 +303,7 @@ def _points(row: Standing | None, scales: set[Decimal], *, rank: bool = False) -
     """Return a unit's points, with its scale where several are compared."""
     if row is None or row.figure is None:
         return _NO_FIGURE
-    out_of = f" trên {whole(row.out_of)}" if row.out_of and len(scales) > 1 else ""
+    out_of = f" trên {viet_whole(row.out_of)}" if row.out_of and len(scales) > 1 else ""
     return viet(row.figure) + out_of + (f" (thứ\u00a0{row.rank})" if rank and row.rank else "")
 
 
@@ -379,7 +379,7 @@ def _figures(facts: PeriodFacts) -> dict[str, str]:
     mean = _NO_FIGURE
     if points and len(scales) <= 1:
         mean = viet((sum(points) / Decimal(len(points))).quantize(_CENT, ROUND_HALF_UP))
-        mean += "".join(f" trên\u00a0{whole(scale)}" for scale in scales)
+        mean += "".join(f" trên\u00a0{viet_whole(scale)}" for scale in scales)
     return {
         "Đơn vị thành viên": str(len(rows)),
         "Mô hình, chuyên đề đăng ký": str(len(facts.models)),

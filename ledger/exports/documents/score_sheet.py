@@ -23,10 +23,9 @@ from ledger.exports.documents.scores import (
     reasons,
     remainders,
     sums,
-    whole,
 )
 from ledger.kernel.actors import Role
-from ledger.kernel.values import viet
+from ledger.kernel.values import viet, viet_whole
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.organising.directory import short_name
 from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
@@ -138,7 +137,7 @@ def _totals(card: Explanation, layers: Sequence[str], also: int = 0) -> list[Pri
     rows = []
     for name, most_of_all, points in (
         ("Cộng các tiêu chí", "", card.sums or card.uncut),
-        ("Tổng cộng", whole(card.card_scale.total) if card.card_scale else "", card.totals),
+        ("Tổng cộng", viet_whole(card.card_scale.total) if card.card_scale else "", card.totals),
     ):
         if points is not None:
             figures = [getattr(points, LAYER_FIELDS[layer]) for layer in layers]

@@ -12,7 +12,7 @@ from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Unknown
-from ledger.kernel.values import DocumentRef, viet, viet_day
+from ledger.kernel.values import DocumentRef, viet, viet_day, viet_whole
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import EventTold, ObjectionView
@@ -70,7 +70,7 @@ class ClusterNames:
     def scale(self) -> str:
         """Return the regulation's points in all; nothing where each criteria set has its own."""
         total = self.rules.scale.total
-        return "" if total == "CRITERIA" else whole(total)
+        return "" if total == "CRITERIA" else viet_whole(total)
 
     def within(self, text: str) -> str:
         """Return a sentence with the names of units and bodies in place of their codes."""
@@ -214,13 +214,8 @@ def most(line: LineTold) -> str:
     >>> most(LineTold(criterion="P.1", type="penalty", max=Decimal("25.00")))
     'trừ 25'
     """
-    figure = "" if line.max is None or line.rest_of else whole(line.max)
+    figure = "" if line.max is None or line.rest_of else viet_whole(line.max)
     return f"trừ {figure}" if line.type == "penalty" and figure else figure
-
-
-def whole(points: Decimal) -> str:
-    """Return points without decimals that are noughts."""
-    return viet(points).removesuffix(",00")
 
 
 def sums(

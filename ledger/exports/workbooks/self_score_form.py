@@ -6,7 +6,7 @@ which unit, season and criteria the form is; `ledger.tables.scores.printed_forms
 
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
-from decimal import Decimal, InvalidOperation
+from decimal import Decimal
 from typing import NamedTuple
 
 from xlsxwriter.utility import xl_rowcol_to_cell
@@ -25,7 +25,7 @@ from ledger.exports.workbooks.book import (
 )
 from ledger.exports.workbooks.rule_formulas import points_formula, total_formula
 from ledger.kernel.refusals import Refused
-from ledger.kernel.values import typed_points, viet, viet_day, with_point
+from ledger.kernel.values import typed_number, viet, viet_day, with_point
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_in_season, season_called
 from ledger.questions.scoring.unit_criteria import UnitCriteria, unit_criteria
@@ -278,7 +278,7 @@ class _Drawing:
 
     def _enter(self, row: int, column: int, typed: str, **look: object) -> None:
         """Write an open cell with what is filled in already, as a number where it is one."""
-        number = _number(typed)
+        number = typed_number(typed)
         cell = typed if number is None else number
         self.book.write(self.page, row, column, cell, locked=False, bg_color=_OPEN, **look)
 
@@ -343,7 +343,7 @@ class _Drawing:
         """Return the points of a criterion as the form is filled in; None if there are none yet."""
         leaf, typed = self.leaves[code], self._typed(code)
         if leaf.rule is None:
-            return _number(typed)
+            return typed_number(typed)
         if leaf.compares or not typed:
             return None
         try:
@@ -399,12 +399,3 @@ def _applying(criteria: Sequence[Criterion], leaves: Mapping[str, Leaf]) -> Iter
             used.add(at)
             at = parents.get(at)
     return (criterion for criterion in criteria if criterion.code in used)
-
-
-def _number(typed: str) -> Decimal | None:
-    """Return a typed number; None if the text is none."""
-    try:
-        number = Decimal(typed_points(typed))
-    except InvalidOperation:
-        return None
-    return number if number.is_finite() else None

@@ -7,7 +7,7 @@ another cluster, leader or party organisation replaces the one before it, and th
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
-from datetime import date, timedelta
+from datetime import date
 from hashlib import sha256
 from typing import NamedTuple, TypeVar
 
@@ -36,7 +36,7 @@ from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import Chronicle, Event, State, named_at
 from ledger.kernel.refusals import Conflict, Refused, Unknown
-from ledger.kernel.values import DocumentRef, viet_day
+from ledger.kernel.values import ONE_DAY, DocumentRef, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.organising.accounts import ever_linked
 from ledger.questions.organising.directory import (
@@ -60,7 +60,6 @@ from ledger.text.names import Namesakes, near_names, numbers_differ, spelling, u
 
 S = TypeVar("S", bound=State)
 
-_ONE_DAY = timedelta(days=1)
 _REASON = "Theo danh sách đơn vị mới"
 _RENAMED, _MISSPELT = "ten-moi", "viet-sai"
 """Begin the answers that a row has the new or the right name of a known unit; its code follows."""
@@ -425,7 +424,7 @@ class UnitChanges:
                         continue
                     if held.from_day >= day:
                         raise Refused(f"đơn vị thuộc {old.names.last} {held.days()}; {_LATER}")
-                    left = old.leave(unit, to_day=day - _ONE_DAY, document=self._paper)
+                    left = old.leave(unit, to_day=day - ONE_DAY, document=self._paper)
                     self._put(Cluster, old.stream, *left, behalf=self._founder)
                     leading = ", thôi làm trưởng, phó ở đó" if len(left) > 1 else ""
                     self.units[unit].changes.append(f"Rời {old.names.last}{leading}")
@@ -472,7 +471,7 @@ class UnitChanges:
             with self._at(row, "lead"):
                 self._end_terms(code, lead, unit)
                 cluster, term = self._cluster(code), self._scope.rules.leadership
-                whole = years_later(self._day, term.term_years) - _ONE_DAY if term else self._last
+                whole = years_later(self._day, term.term_years) - ONE_DAY if term else self._last
                 is_late = self._scope.day(date.min) < self._day
                 assigned = cluster.assign(
                     unit,
@@ -509,7 +508,7 @@ class UnitChanges:
             if term.from_day == self._day:
                 raise Refused(f"{name} làm {title} {term.days()}; {_LATER}")
             ended = cluster.end_leadership(
-                holder, role, to_day=self._day - _ONE_DAY, reason=_REASON, season=season
+                holder, role, to_day=self._day - ONE_DAY, reason=_REASON, season=season
             )
             self._put(Cluster, cluster.stream, ended, behalf=self._appointer)
             self.units[unit].changes.append(f"{name} thôi làm {title}")
@@ -551,7 +550,7 @@ class UnitChanges:
                     if held := old.coverages.clash(unit, day, None):
                         if held.from_day >= day:
                             raise Refused(f"đơn vị thuộc {old.name} {held.days()}; {_LATER}")
-                        ended = old.end_coverage(unit, to_day=day - _ONE_DAY, reason=_REASON)
+                        ended = old.end_coverage(unit, to_day=day - ONE_DAY, reason=_REASON)
                         self._put(PartyOrganisation, old.stream, ended)
                         changes.append(f"Xếp loại đảng không còn lấy theo {old.name}")
                 paper = None if own else DocumentRef(printed=self.terms.certificate)

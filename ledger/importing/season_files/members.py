@@ -7,7 +7,7 @@ its own, with a document.
 
 from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
-from datetime import date, timedelta
+from datetime import date
 from functools import partial
 from typing import NamedTuple
 
@@ -35,7 +35,7 @@ from ledger.kernel.bilingual import both, extended, joined
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import DocumentRef, viet_day
+from ledger.kernel.values import ONE_DAY, DocumentRef, viet_day
 from ledger.rulebook.binding import Binding, Names
 from ledger.tables.candidates import NO, YES, choose
 from ledger.tables.file_table import FileRow, FileTable
@@ -44,7 +44,6 @@ from ledger.tables.scores.printed_sums import LOOK_AGAIN
 from ledger.tables.table import TableReading
 from ledger.text.names import Namesakes, spelling
 
-ONE_DAY = timedelta(days=1)
 ELSEWHERE = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm"
 _MEMBERS = clause_about("cluster.members")
 

@@ -12,8 +12,8 @@ from ledger.inspection.signals.changes import ScoreChange
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.events import AnyRecorded, standing, voided
-from ledger.questions.awarding.bilingual_figures import signed_change
 from ledger.questions.inspecting.overrides import has_day_of_document
+from ledger.questions.quotations import signed_change
 
 BACKDATED = SignalKind(
     "BACKDATED",

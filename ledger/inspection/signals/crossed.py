@@ -40,13 +40,13 @@ from ledger.inspection.signals.view import (
 )
 from ledger.kernel.bilingual import joined
 from ledger.kernel.events import AnyRecorded, EnteredInError
-from ledger.questions.awarding.bilingual_figures import (
+from ledger.questions.awarding.outcome_changes import differences
+from ledger.questions.awarding.outcomes import AwardOutcome, Baseline, OutcomeHistory, OutcomeStep
+from ledger.questions.quotations import (
     capitalised,
     event_name,
     whole_points,
 )
-from ledger.questions.awarding.outcome_changes import differences
-from ledger.questions.awarding.outcomes import AwardOutcome, Baseline, OutcomeHistory, OutcomeStep
 from ledger.questions.supposing.foreseen import unit_of
 from ledger.rulebook.regulation import Regulation
 

@@ -63,12 +63,6 @@ from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
 from ledger.projections.versions import is_correction, mistaken
 from ledger.questions.answer import reason_of
-from ledger.questions.awarding.bilingual_figures import (
-    award_name,
-    capitalised,
-    event_name,
-    with_others,
-)
 from ledger.questions.awarding.deciding_acts import changed_traits, traits_of
 from ledger.questions.awarding.empty_places import vacated_places
 from ledger.questions.awarding.outcome_changes import differences
@@ -82,6 +76,12 @@ from ledger.questions.inspecting.overrides import (
     replaces,
 )
 from ledger.questions.organising.season_streams import streams_of
+from ledger.questions.quotations import (
+    award_name,
+    capitalised,
+    event_name,
+    with_others,
+)
 from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.findings import Finding, findings

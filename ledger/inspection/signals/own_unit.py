@@ -11,7 +11,7 @@ from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.stake import gain_or_loss
 from ledger.inspection.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView
 from ledger.kernel.bilingual import both
-from ledger.questions.awarding.bilingual_figures import signed_change
+from ledger.questions.quotations import signed_change
 
 OWN_UNIT = SignalKind(
     "OWN_UNIT",

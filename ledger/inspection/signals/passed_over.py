@@ -20,9 +20,9 @@ from ledger.inspection.signals.grants import (
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalFigure, SignalKind, SignalView
 from ledger.kernel.events import Recorded
-from ledger.questions.awarding.bilingual_figures import award_name
 from ledger.questions.disagreements.moved_places import carries_out
 from ledger.questions.inspecting.corrected import is_reasoned
+from ledger.questions.quotations import award_name
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.regulation import Regulation
 

@@ -19,7 +19,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.values import DocumentRef, fold_marks, printed_day
 from ledger.questions.answer import documents_of
-from ledger.questions.awarding.bilingual_figures import (
+from ledger.questions.quotations import (
     with_others,
 )
 

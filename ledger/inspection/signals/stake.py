@@ -27,8 +27,8 @@ from ledger.kernel.bilingual import joined
 from ledger.kernel.refusals import Refused
 from ledger.projections.cluster_result import ClusterResult
 from ledger.questions.awarding.award_state import state_pairs
-from ledger.questions.awarding.bilingual_figures import award_name, whole_points
 from ledger.questions.awarding.effect_table import effect_table
+from ledger.questions.quotations import award_name, whole_points
 from ledger.questions.supposing.effect import Amounts, ClusterEffect, ClusterEvents
 from ledger.questions.supposing.shifts import allotment
 from ledger.questions.supposing.supposed_cards import present_points

@@ -8,7 +8,7 @@ from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.stake import from_to
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.bilingual import both
-from ledger.questions.awarding.bilingual_figures import signed_change
+from ledger.questions.quotations import signed_change
 from ledger.rulebook.total_line import TOTAL_LINE
 
 UNEXPLAINED = SignalKind(

@@ -98,14 +98,9 @@ def silent(name: str) -> LedgerState:
 
 
 def state_of(
-    register: Register,
-    name: str,
-    *,
-    away: str | None = None,
-    shared: Faults | None = None,
-    sparing: bool = False,
+    register: Register, name: str, *, shared: Faults | None = None, sparing: bool = False
 ) -> LedgerState:
-    """Return a ledger's state, however damaged it is. `away`: why the server is not asked.
+    """Return a ledger's state, however damaged it is.
 
     `sparing`: its database is asked only if an act has failed or waits for a checkpoint, or if
     an earlier call, in any process, has noted a fault there in the file `watched`.
@@ -119,7 +114,7 @@ def state_of(
         state.faults, state.unwell = [str(damaged)], {ServicePart.ACTS: NOT_SERVED}
         return state
     state.address = settings.address
-    shared = {ServicePart.DATABASE: away} if away else shared or {}
+    shared = shared or {}
     found: Faults = {}
     if register.name_at(state.host) != name:
         found[ServicePart.ACTS] = f"một sổ khác cũng ghi tên miền {state.host}"

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, joined, prefer_english
 from ledger.questions.awarding.award_state import AwardState, StatePair
-from ledger.questions.awarding.bilingual_figures import award_label
+from ledger.questions.quotations import award_label
 from ledger.rulebook.regulation import Regulation
 
 _NONE = both("không", "none")

@@ -18,11 +18,8 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import SHORTCOMINGS
 from ledger.aggregates.issued_regulation import REGULATIONS
 from ledger.aggregates.season import Season
-from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.bilingual import both
-from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, Value, viet_day
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.cluster_result import result_around
@@ -36,7 +33,7 @@ from ledger.projections.eligibility import (
     verdicts,
 )
 from ledger.projections.rosters import rosters
-from ledger.questions.answer import Answer, Moment, cut_view, season_at
+from ledger.questions.answer import Answer, Moment, cut_view, nothing_about, season_at
 from ledger.questions.awarding import award_words
 from ledger.questions.awarding.ground_conflicts import (
     GroundConflict,
@@ -247,12 +244,7 @@ def eligibility(
     known, around = _known(ledger, season, [unit], as_of, valid_on)
     if unit not in known:
         season_at(ledger, season, around.cut)
-        raise Unknown(
-            both(
-                f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}",
-                f"Nothing is recorded about a unit {unit} in the season {season}.",
-            )
-        ).among(Unit.stream_prefix(), unit)
+        raise nothing_about(unit, season)
     return _judged(ledger, season, unit, known[unit], around)
 
 

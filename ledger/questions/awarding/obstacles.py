@@ -14,8 +14,8 @@ from ledger.kernel.bilingual import both, joined
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Points, viet
 from ledger.projections.cluster_result import ClusterResult
-from ledger.questions.awarding.bilingual_figures import award_label, whole_points
 from ledger.questions.awarding.place_views import used_places, why_outside
+from ledger.questions.quotations import award_label, whole_points
 from ledger.rulebook.eligibility import EFFECTS, UnitGrounds, VerdictFinding, exclusion
 from ledger.rulebook.placing import Placing
 

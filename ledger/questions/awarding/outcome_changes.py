@@ -34,10 +34,6 @@ from ledger.questions.answer import (
     voiders,
 )
 from ledger.questions.awarding.award_state import AwardState, StatePair
-from ledger.questions.awarding.bilingual_figures import (
-    award_name,
-    with_others,
-)
 from ledger.questions.awarding.deciding_acts import (
     CauseClaim,
     DecidingPaper,
@@ -60,6 +56,10 @@ from ledger.questions.awarding.outcomes import (
     compared_outcomes,
     moves_in_standings,
     replayed_year,
+)
+from ledger.questions.quotations import (
+    award_name,
+    with_others,
 )
 from ledger.rulebook.regulation import Regulation
 
@@ -317,10 +317,9 @@ class SeasonOutcomes:
         every = (m for c in self.clusters for m in _moved(self.read, self.season, c, self.on))
         return sorted(moved for moved in every if moved.baseline.kind == since)
 
-    def undone(self, cluster: str = "") -> list[str]:
+    def undone(self) -> list[str]:
         """Return the units whose outcome changed after their notice, and is as it was again."""
-        clusters = [cluster] if cluster else self.clusters
-        return [unit for c in clusters for unit in _undone(self.read, self.season, c, self.on)]
+        return [unit for c in self.clusters for unit in _undone(self.read, self.season, c, self.on)]
 
     def rows(self, units: Sequence[MovedUnit]) -> list[OutcomeRow]:
         """Return the rows of some of those."""

@@ -35,11 +35,10 @@ from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.events import AnyRecorded, EnteredInError, Histories
 from ledger.projections.cluster_result import (
     OF_A_UNIT,
     ClusterResult,
-    Histories,
     MemberResult,
     result_of,
 )

@@ -27,10 +27,9 @@ from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.bilingual import both
-from ledger.kernel.events import AnyRecorded, standing, successors
+from ledger.kernel.events import AnyRecorded, Histories, standing, successors
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import Histories
 from ledger.projections.criteria import line_of, with_group
 from ledger.projections.history import units_of
 from ledger.projections.versions import as_corrected, carried_from

@@ -49,10 +49,11 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.movements import movements
+from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT
 from ledger.journal.journal import Cut
 from ledger.journal.mapper import canonical
 from ledger.kernel import patterns as re
-from ledger.kernel.events import AnyRecorded, Event, Recorded, standing
+from ledger.kernel.events import AnyRecorded, Event, Histories, Recorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.projections.versions import carried_from
@@ -64,15 +65,11 @@ from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import rest_of
 
-Histories = Mapping[str, Sequence[AnyRecorded]]
 Read = Callable[[Sequence[str]], Histories]
 Readings = Callable[[Cut], DossierSources]
 """Where the journal is read up to a cut."""
 
 _DISTRICTS = re.compile("(UBND|Hội đồng TĐKT) quận")
-_BEFORE_REVIEW = frozenset(
-    {CardStage.EMPTY, CardStage.MISSING, CardStage.RETURNED, CardStage.SUBMITTED}
-)
 
 
 class Prepared(NamedTuple):
@@ -326,7 +323,7 @@ def _reached(card: Scorecard) -> list[Layer]:
     """Return the layers that the card has reached."""
     stage = card.closed_from or card.stage
     found = [Layer.SELF]
-    if stage not in _BEFORE_REVIEW:
+    if stage not in OPEN_FOR_UNIT:
         found.append(Layer.REVIEW)
     if stage in LOCKED:
         found.append(Layer.AGREED)

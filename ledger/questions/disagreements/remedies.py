@@ -11,7 +11,6 @@ decision binds the standing body, the cluster and its units. Other bodies can on
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import timedelta
 from decimal import Decimal
 from functools import cached_property, partial
 from itertools import takewhile
@@ -34,7 +33,7 @@ from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event
-from ledger.kernel.values import DocumentRef
+from ledger.kernel.values import ONE_DAY, DocumentRef
 from ledger.projections.cluster_result import ClusterResult, cluster_result, result_around
 from ledger.projections.criteria import with_group
 from ledger.projections.reprimand_account import LineCost
@@ -54,7 +53,6 @@ from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.rulebook.unitemised import codes_below
 
 ACCEPTED_IN_PART = "chấp nhận một phần ý kiến"
-_ONE_DAY = timedelta(days=1)
 _KEEP = "hoặc trả lời là giữ nguyên"
 Parts = list[Act[Any]]
 NewDebt = Callable[..., Debt]
@@ -801,8 +799,8 @@ class LeaderRemedy(ChoiceRemedy):
             if role == term.what.role or unit == term.what.unit
         ]
         # A term cannot be ended before its first day.
-        first = max([first, *(term.from_day + _ONE_DAY for term in terms)])
-        paper, eve = ruling.document, first - _ONE_DAY
+        first = max([first, *(term.from_day + ONE_DAY for term in terms)])
+        paper, eve = ruling.document, first - ONE_DAY
 
         def assign(cluster: Cluster) -> Iterator[Event]:
             for old in (term.what for term in terms):

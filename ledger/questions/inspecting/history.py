@@ -12,7 +12,6 @@ from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
-from ledger.aggregates.unit import Unit
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.kernel.bilingual import both
@@ -28,6 +27,7 @@ from ledger.questions.answer import (
     Moment,
     cut_view,
     event_view,
+    nothing_about,
     season_at,
     version_fields,
     version_view,
@@ -163,12 +163,7 @@ def history_entries(
     if not rows:
         if ledger.journal.history(Season.stream_id(season)):  # it may have been recorded later
             season_at(ledger, season, Cut(cut.position))
-        raise Unknown(
-            both(
-                f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}",
-                f"Nothing is recorded about a unit {unit} in the season {season}.",
-            )
-        ).among(Unit.stream_prefix(), unit)
+        raise nothing_about(unit, season)
     figures = {row[0]: row[1:] for row in rows}
     known = {r.position: r for r in read}
     known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}

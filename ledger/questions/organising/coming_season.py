@@ -11,7 +11,7 @@ from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.kernel import patterns as re
-from ledger.kernel.values import viet_day
+from ledger.kernel.values import ONE_DAY, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import unknown_season
 from ledger.rulebook.binding import years_later
@@ -19,7 +19,6 @@ from ledger.rulebook.leadership import VIET_LEADS, Leads
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import ending, out_of_date
 
-_ONE_DAY = timedelta(days=1)
 _YEAR = re.compile(r"(?<!\d)20\d\d(?!\d)|(?<=20\d\d[-–/])\d\d(?!\d)")
 
 
@@ -80,9 +79,9 @@ def awaits_next(ledger: Ledger, season: str) -> bool:
 
 def days_after(this: Season) -> tuple[date, date]:
     """Return the usual first and last day of the season after one."""
-    after = (this.ends_on or date.min) + _ONE_DAY
+    after = (this.ends_on or date.min) + ONE_DAY
     again = years_later(this.starts_on or date.min, 1)
-    return max(after, again) if this.kind == "SCHOOL" else after, years_later(after, 1) - _ONE_DAY
+    return max(after, again) if this.kind == "SCHOOL" else after, years_later(after, 1) - ONE_DAY
 
 
 def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) -> ComingSeason:

@@ -5,7 +5,7 @@ but always shown (R-02). Days without a Head or Deputy are shown too, whatever t
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from datetime import date, timedelta
+from datetime import date
 from itertools import pairwise
 
 from ledger.aggregates.cluster import (
@@ -21,13 +21,12 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, standing
-from ledger.kernel.values import VIETNAM, DocumentRef, Value, viet_day
+from ledger.kernel.values import ONE_DAY, VIETNAM, DocumentRef, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, not_found
 from ledger.rulebook.binding import Binding, Names
 from ledger.rulebook.leadership import Leader, Leads
 
-ONE_DAY = timedelta(days=1)
 ROLES: tuple[Leads, ...] = ("HEAD", "DEPUTY")
 
 

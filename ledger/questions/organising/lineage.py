@@ -6,7 +6,7 @@ here; ending it takes an act of someone with the right to it.
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import date, timedelta
+from datetime import date
 from typing import Literal
 
 from ledger.aggregates.body import Body
@@ -14,12 +14,10 @@ from ledger.aggregates.organisation import Dissolved, Divided, Inherited, Organi
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.kernel.events import standing
-from ledger.kernel.values import DocumentRef, Value
+from ledger.kernel.values import ONE_DAY, DocumentRef, Value
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, not_found
 from ledger.questions.organising.still_open import StillOpen, standing_open
-
-ONE_DAY = timedelta(days=1)
 
 
 class NameBorne(Value):

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.season import Season
-from ledger.kernel.actors import Role
+from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.projections.directory import belongs_to, memberships
 from ledger.questions.organising.clauses import rules_at_hand
@@ -59,6 +59,10 @@ class PresentRole(NamedTuple):
         """Return the role as people say it, with the body, whose name may say it already."""
         said = self.role is Role.COUNCIL or self.title in self.name
         return self.name if said else f"{self.title}, {self.name}"
+
+    def actor(self, person: str) -> Actor:
+        """Return a person as acting in this role."""
+        return Actor(person=person, body=self.body, role=self.role)
 
 
 class AtWork(NamedTuple):

@@ -104,11 +104,6 @@ class Sheets:
         """Return the sheets that people see."""
         return tuple(sheet for sheet in self.sheets if not sheet.hidden)
 
-    @property
-    def is_text(self) -> bool:
-        """Tell whether places are lines of text, and not cells such as `D11`."""
-        return all(not sheet.name for sheet in self.sheets)
-
 
 def width_of(rows: Iterable[SheetRow]) -> int:
     """Return the number of cells in the longest row."""

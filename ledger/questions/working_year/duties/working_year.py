@@ -11,7 +11,7 @@ clause on its topic.
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 from typing import Any
 
 from ledger.aggregates.award import Award, AwardNominated, AwardProposed, FileReceived
@@ -48,7 +48,8 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event, Recorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
-from ledger.questions.quotations import capitalised
+from ledger.kernel.values import ONE_DAY
+from ledger.questions.quotations import sentence_cased
 from ledger.questions.working_year.dossier import Dossier, Sitting
 from ledger.questions.working_year.duties.duty import (
     Duty,
@@ -79,7 +80,6 @@ CONFERENCES: dict[DutyCode, MeetingKind] = {
 """The three conferences of a year, by what the regulation's data call them."""
 ADOPTED: tuple[Adoptable, ...] = ("REGULATION", "PLAN", "PROGRAMME")
 """What a cluster adopts; the pledge is signed by each member."""
-_ONE_DAY = timedelta(days=1)
 _SHIPPED_NAMES = (
     phrase("Đăng ký mô hình, chuyên đề thi đua"),
     phrase("Hội nghị ký giao ước thi đua"),
@@ -195,7 +195,9 @@ def conferences(of: Dossier) -> Iterator[Duty]:
     """
     for code, kind in CONFERENCES.items():
         when = of.due(code)
-        name, clause = _named(of, code, capitalised(phrase(kind.viet)), f"meeting.{code.lower()}")
+        name, clause = _named(
+            of, code, sentence_cased(phrase(kind.viet)), f"meeting.{code.lower()}"
+        )
         sitting = of.sitting(kind)
         if when is None and sitting is None and (of.deadline(code) or clause is None):
             continue  # the season has no such day, and nobody speaks of the conference
@@ -480,7 +482,7 @@ def results(of: Dossier) -> Iterator[Duty]:
     name = phrase("Báo cáo Thường trực Hội đồng kết quả đã thống nhất, trước hội nghị")
     yield duty(
         of, "AGREED_REPORT", name, clause, owed,
-        Due(clause, day - _ONE_DAY, day - _ONE_DAY) if day else None,
+        Due(clause, day - ONE_DAY, day - ONE_DAY) if day else None,
         done_by_all(reports), begun=any(reports), **counted,
     )  # fmt: skip
 

@@ -6,17 +6,15 @@ with its rule.
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from datetime import timedelta
 
 from ledger.english.phrases import phrase
 from ledger.kernel.events import EnteredInError
+from ledger.kernel.values import ONE_DAY
 from ledger.questions.quotations import days_in_english
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import Duty, duties
 from ledger.questions.working_year.duties.duty import NOT_KNOWN
 from ledger.questions.working_year.findings.finding import Finding
-
-_ONE_DAY = timedelta(days=1)
 
 
 def missed(known: Iterable[Duty]) -> Iterator[Finding]:
@@ -26,7 +24,7 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
             continue
         mended = duty.state != "MISSING"
         early = duty.state == "TOO_EARLY"
-        arose = duty.done_on if early and duty.done_on else duty.due.boundary + _ONE_DAY
+        arose = duty.done_on if early and duty.done_on else duty.due.boundary + ONE_DAY
         if duty.done_on == duty.due.boundary:
             arose = duty.due.boundary
         facts = {"about": _about(duty), "last": duty.due.last}
@@ -75,7 +73,7 @@ def voided_before_ledger(of: Dossier, known: Iterable[Duty]) -> Iterator[Finding
                     about=_about(duty), day=met.done_on, last=duty.last,
                 ),
                 unit=duty.unit, positions=tuple(sorted(void)),
-                arose_on=duty.due.boundary + _ONE_DAY,
+                arose_on=duty.due.boundary + ONE_DAY,
             )  # fmt: skip
 
 

@@ -16,7 +16,7 @@ from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, joined
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
-from ledger.questions.quotations import capitalised, event_quoted
+from ledger.questions.quotations import event_quoted, sentence_cased
 from ledger.questions.working_year.dossier import Dossier, Sitting
 from ledger.questions.working_year.findings.finding import Finding, cured
 from ledger.rulebook.sessions import (
@@ -179,4 +179,4 @@ def _held(of: Dossier) -> Iterator[tuple[Sitting, AnyRecorded]]:
 
 def _name(sitting: Sitting, held: AnyRecorded, *, low: bool = False) -> str:
     name = phrase("{meeting} ngày {day}", meeting=phrase(sitting.kind.viet), day=held.facts.held_on)
-    return name if low else capitalised(name)
+    return name if low else sentence_cased(name)

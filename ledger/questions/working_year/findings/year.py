@@ -7,7 +7,7 @@ where the regulation has the rule, or where the records contradict each other.
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 from itertools import pairwise
 
 from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged
@@ -52,7 +52,7 @@ from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, joined
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import VIETNAM
+from ledger.kernel.values import ONE_DAY, VIETNAM
 from ledger.projections.versions import FactVersions, is_forestalled
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.in_force import out_of_date_in
@@ -91,7 +91,6 @@ READING = 15
 """The version of the rules that compute findings. It rises when the same events give other findings
 or other texts. Findings that a hearing file froze under an earlier version are not recomputed.
 """
-_ONE_DAY = timedelta(days=1)
 
 
 def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
@@ -426,7 +425,7 @@ def ended_members(of: Dossier) -> Iterator[Finding]:
     Cured when the City lets them leave; from the first day on where that is their last day.
     """
     for ended in of.of(UnitDissolved, "unit"):
-        unit, after = ended.stream.split("/")[1], ended.facts.to_day + _ONE_DAY
+        unit, after = ended.stream.split("/")[1], ended.facts.to_day + ONE_DAY
         beyond = [b for b in of.cluster.memberships if b.what == unit and b.overlaps(after, None)]
         if not beyond or not of.starts_on <= after <= of.ends_on:
             continue
@@ -450,7 +449,7 @@ def without_cluster(of: Dossier) -> Iterator[Finding]:
     last = of.cluster.to_day
     if last is None or not of.asked("cluster.members"):
         return
-    after = last + _ONE_DAY
+    after = last + ONE_DAY
     (ended,) = of.of(ClusterDissolved, "cluster")
     gone = {r.stream.split("/")[1]: r.facts.to_day for r in of.of(UnitDissolved, "unit")}
     for unit in of.cluster.roster(last):
@@ -489,8 +488,8 @@ def long_terms(of: Dossier) -> Iterator[Finding]:
         unit, role, term = assigned.facts.unit, assigned.facts.role, assigned.facts
         if not of.starts_on <= term.from_day <= of.ends_on:
             continue
-        begins = of.ends_on + _ONE_DAY if term.from_day >= closing else term.from_day
-        last = years_later(begins, years) - _ONE_DAY
+        begins = of.ends_on + ONE_DAY if term.from_day >= closing else term.from_day
+        last = years_later(begins, years) - ONE_DAY
         if term.to_day <= last:
             continue
         ended = [
@@ -604,7 +603,7 @@ def sessions(of: Dossier) -> Iterator[Finding]:
                 count=count, asked=asked,
             ),
             positions=tuple(s.held.position for s in (*held, *thematic) if s.held),
-            arose_on=last + _ONE_DAY, before_ledger=count >= asked_from(of.knows_from),
+            arose_on=last + ONE_DAY, before_ledger=count >= asked_from(of.knows_from),
         )  # fmt: skip
 
 

@@ -1,0 +1,17 @@
+"""What every sheet that colleagues fill in together needs in order to merge their saves."""
+
+from secrets import token_hex
+from typing import Any
+
+from ledger.desk.drafts import shared
+from ledger.desk.drafts.forms import Form
+from ledger.ledger import Ledger
+
+
+def sharing_state(ledger: Ledger, form: Form) -> dict[str, Any]:
+    """Return for a template the fields typed twice, a new page id, and the last save it shows."""
+    return {
+        "twice": shared.typed_twice(ledger, form) if form.id else [],
+        "page_id": token_hex(8),
+        "seen": shared.saves(ledger, form) if form.id else 0,
+    }
