@@ -5,5 +5,6 @@ from argparse import ArgumentParser
 
 from ledger.audit.evidence.single import single_file
 
-ArgumentParser("python -m ledger.evidence", description=__doc__).parse_args()
-sys.stdout.write(single_file())
+if __name__ == "__main__":
+    ArgumentParser("python -m ledger.evidence", description=__doc__).parse_args()
+    sys.stdout.write(single_file())

@@ -57,7 +57,7 @@ def test_every_declared_pattern_compiles_and_matches_as_in_re():
         import_module(module.name)
         for package in (api, ledger)
         for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}.")
-        if not module.name.endswith(("__main__", "ledger.evidence"))  # they run when imported
+        if not module.name.endswith("__main__")  # it runs when imported
     ]
     constants = [value for one in modules for name, value in vars(one).items() if name.isupper()]
     declared = set(patterns_in(constants))

@@ -241,7 +241,8 @@ class MeetingArranged(
             *([f"{self.host} đăng cai"] if self.host else []),
             *([f"mời thêm {', '.join(self.guests)}"] if self.guests else []),
         ]
-        return f"Chuẩn bị {self.kind.viet}{_of(self.cluster)}: {'; '.join(parts)}{as_per(self.document)}"
+        meeting = f"{self.kind.viet}{_of(self.cluster)}"
+        return f"Chuẩn bị {meeting}: {'; '.join(parts)}{as_per(self.document)}"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the codes of the host and the guests."""

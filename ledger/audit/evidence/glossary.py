@@ -34,7 +34,7 @@ from ledger.rulebook.regulation import AWARDS, PARTY_LEVELS, SHIPPED, regulation
 
 OPEN_NAMES = {
     **AWARDS,
-    **PARTY_LEVELS,
+    **{str(level): name for level, name in PARTY_LEVELS.items()},
     **SCORERS,
     **AUTHORITIES,
     **names_of(Authority),

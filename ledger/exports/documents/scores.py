@@ -100,7 +100,7 @@ class ClusterScores:
     def scale(self) -> str:
         """Return the points in all of the cards; where they differ, each figure once."""
         totals = {card.card_scale.total for card in self.cards.values() if card.card_scale}
-        return "; ".join(map(whole, sorted(totals))) or self.places.scale
+        return "; ".join(map(viet_whole, sorted(totals))) or self.places.scale
 
     def unit(self, code: str) -> str:
         """Return the name of a unit."""
