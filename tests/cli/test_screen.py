@@ -129,7 +129,7 @@ def test_the_advice_to_give_a_directory_back_quotes_it(tmp_path):
 
 @pytest.mark.slow
 def test_a_short_answer_does_not_wait_for_the_web_framework():
-    program = "import sys, ledger.cli.briefs; sys.exit('fastapi' in sys.modules)"
+    program = "import sys, ledger.cli.inspecting.explaining; sys.exit('fastapi' in sys.modules)"
     subprocess.run([sys.executable, "-c", program], check=True)
 
 

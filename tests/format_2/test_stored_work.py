@@ -1,5 +1,6 @@
 """A ledger of format 2 is whole after an upgrade, and after a restore of its backup or its dump."""
 
+import re
 from hashlib import sha256
 
 import pytest
@@ -54,8 +55,8 @@ def test_it_answers_as_it_did_before_and_after_a_rebuild(stored, thidua):
         return [thidua(stored, *words) for words in asked]
 
     standings, history, events = before = answers()
-    assert [line.split()[1:3] for line in standings[1].splitlines()[2:6]] == [
-        ["PX06", "962,50"], ["PX02", "957,50"], ["PX01", "942,50"], ["PX03", "937,50"],
+    assert re.findall(r"\((PX\d+)\): ([\d,]+) điểm", standings[1])[:4] == [
+        ("PX06", "962,50"), ("PX02", "957,50"), ("PX01", "942,50"), ("PX03", "937,50"),
     ]  # fmt: skip
     assert (history[0], events[0], len(events[1].splitlines())) == (0, 0, HEAD)
     bootstrap.rebuild(stored.owner, [])

@@ -5,12 +5,14 @@ import pty
 import re
 import subprocess
 from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import pytest
 
 from tests.cli.readme import is_shown
 from tests.interop.office import THIDUA, office
-from tests.server import CLONE
+from tests.server import CLONE, place
 
 pytestmark = pytest.mark.slow
 
@@ -45,12 +47,19 @@ def in_terminal(script, folder, environment):
     return output.decode()
 
 
+@pytest.fixture
+def folder():
+    with TemporaryDirectory(dir=place()) as name:
+        Path(name).chmod(0o711)  # the account that runs PostgreSQL for root must get through
+        yield Path(name)
+
+
 @pytest.mark.parametrize("name", ["inspecting.md", "reporting.md"])
-def test_every_command_of_the_page_prints_what_the_page_shows(name, demo, tmp_path):
+def test_every_command_of_the_page_prints_what_the_page_shows(name, demo, folder):
     page = (CLONE / "docs" / name).read_text("utf-8")
-    (tmp_path / ".venv").symlink_to(THIDUA.parents[1])
+    (folder / ".venv").symlink_to(THIDUA.parents[1])
     for file, query in re.findall(r"(?s)`(\w+\.sql)`:\n\n```sql\n(.*?)```", page):
-        (tmp_path / file).write_text(query, "utf-8")
+        (folder / file).write_text(query, "utf-8")
     sessions = re.findall(r"(?ms)^\$ ([^\n]*)\n(.*?)(?=^\$ |^```)", page)
     assert len(sessions) >= 8
     in_prose = [(command, "") for command in re.findall(r"`(thidua [\w-]+ 2024[^`]*)`", page)]
@@ -59,7 +68,7 @@ def test_every_command_of_the_page_prints_what_the_page_shows(name, demo, tmp_pa
 
     script = f"\necho '{SEPARATOR}'\n".join(command for command, _ in sessions)
     script = script.replace("http://127.0.0.1:8000", demo.address)
-    outputs = in_terminal(script, tmp_path, demo.environment).split(SEPARATOR)
+    outputs = in_terminal(script, folder, demo.environment).split(SEPARATOR)
 
     for (command, shown), printed in zip(sessions, outputs, strict=True):
         assert is_shown(shown, printed), f"{command}\n{printed[:3000]}"

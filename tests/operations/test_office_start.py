@@ -50,7 +50,7 @@ def status(service: Running, path: str) -> int:
 def test_every_process_serves_the_offices_ledger(data, monkeypatch):
     monkeypatch.setenv("THIDUA_WORKERS", "2")
     program = (
-        "import os, pathlib; from ledger.cli import administration; "
+        "import os, pathlib; from ledger.cli.operating import administration; "
         "office = pathlib.Path(os.environ.pop('THIDUA_DATA')); "
         f"administration.office_data_directory = lambda: office; {PROGRAM.format(['start'])}"
     )

@@ -837,10 +837,11 @@ def shows_objections(person: str, address: str, walk: Any) -> None:
     text = re.sub(
         r'<details class="cut">.*?</details>|<a rel=.*?>', "", response.text, flags=re.DOTALL
     )
+    linked = {*map(int, re.findall(r'href="/events/(\d+)(?:\?season=[^"&]+)?"', text))}
     for raised in _objections(walk.ledger):
         entry, says = raised.facts.entry, f"{address} lacks the objection {raised.position}"
-        if f'href="/events/{entry}"' in text or address == f"/events/{entry}":
-            assert f'href="/events/{raised.position}"' in text, says
+        if entry in linked or address == f"/events/{entry}":
+            assert raised.position in linked, says
         if f'"position":{entry},"stream"' in text and '"as_of"' in text:
             assert raised.position in [
                 o["position"] for o in response.json().get("contested", ())

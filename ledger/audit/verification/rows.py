@@ -146,8 +146,8 @@ def _differing(copied: Columns, columns: Columns) -> Iterator[str]:
             )
 
 
-def _shown(value: object) -> object:
-    return instant(value) if isinstance(value, datetime) else value
+def _shown(value: object) -> str:
+    return instant(value) if isinstance(value, datetime) else str(value)
 
 
 def _part(
