@@ -38,9 +38,9 @@ from ledger.kernel.refusals import Conflict, Faults, Moved, Path, Refused, Stale
 class Gathering(Overlay):
     """A journal that keeps what acts decide, and shows it to the acts after them."""
 
-    def __init__(self, journal: Journal) -> None:
+    def __init__(self, journal: Journal, *, snapshot: bool = False) -> None:
         """Read the events of the given journal, which records everything at the end."""
-        super().__init__(journal)
+        super().__init__(journal, snapshot=snapshot)
         self.gathered: list[AnyRecorded] = []
         self.acts: list[Act[Any]] = []
         self.relies_on: dict[str, int] = {}
@@ -74,7 +74,7 @@ class Gathering(Overlay):
         ]
         self.gathered += run.events
         for event in run.events:
-            self.appended[event.stream] = (*self.appended.get(event.stream, ()), event)
+            self.append(event)
         return Receipt(tuple(run.events))
 
 

@@ -16,7 +16,7 @@ from ledger.acts.judging import mark
 from ledger.acts.overrulings import noting_rulings
 from ledger.acts.scope import Scope
 from ledger.acts.submitting import put
-from ledger.journal.journal import Act, Cut, Mandate, Receipt
+from ledger.journal.journal import Act, Mandate, Receipt
 from ledger.journal.kept import Kept
 from ledger.journal.regulations import Regulations
 from ledger.journal.statements import Write
@@ -34,10 +34,7 @@ class ActSeries(Gathering):
 
         All its events get the `correlation`, if given.
         """
-        super().__init__(ledger.journal)
-        self._head = ledger.journal.head()
-        self._until = Cut(self._head[0])
-        self.has_read_models = False
+        super().__init__(ledger.journal, snapshot=True)
         self._correlation = correlation or pass_correlation()
         self._under = Mandate(by=by, on=ledger.today())
         self._desk = Desk(ledger, self._under, Scope())

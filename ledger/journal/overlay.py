@@ -5,6 +5,7 @@ from the stored ones. Every read of such a view must agree with every other, so 
 once, here. Subclasses decide only what `record` does.
 """
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import datetime
 from itertools import chain
@@ -33,52 +34,67 @@ class Overlay(Journal):
         journal: Journal,
         until: Cut | None = None,
         select: Callable[[str, History], History] | None = None,
+        *,
+        snapshot: bool = False,
     ) -> None:
-        """`select` picks the events to show from a stream's history, in place of any `until`.
+        """A `snapshot` reads each stream once, with its erasable fields, and keeps it in `read`.
 
-        With it, the overlay is a snapshot: each stream is read once, with its erasable fields, and
-        is kept in `read`.
+        `select` picks the events to show from a stream's history, in place of any `until`. It
+        implies a snapshot.
         """
         self.base, self.recorder, self._select = journal, journal.recorder, select
-        self.has_read_models = journal.has_read_models and select is None
-        self._head = journal.head() if select else None
+        self._is_snapshot = snapshot or select is not None
+        self.has_read_models = journal.has_read_models and not self._is_snapshot
+        self._head = journal.head() if self._is_snapshot else None
         self._until = until or (self._head and Cut(self._head[0]))
         self.read: Histories = {}
         self._listed: dict[str, Sequence[str]] = {}
         self.rewritten: Histories = {}
         """The histories that replace those of `base`, by stream."""
         self.appended: Histories = {}
-        """The events that follow those of `base`, by stream."""
+        """The events that follow those of `base`, by stream; see `append`."""
+        self._appended_count = 0
+        self._appended_by_kind = defaultdict[str, list[str]](list)
+
+    def append(self, event: AnyRecorded) -> None:
+        """Show an event after all others."""
+        if event.stream not in self.appended:
+            self._appended_by_kind[event.stream.partition("/")[0]].append(event.stream)
+        self.appended[event.stream] = (*self.appended.get(event.stream, ()), event)
+        self._appended_count += 1
 
     def head(self) -> tuple[int, datetime]:
         """Return the last position in use, even after `until`, so new events get unused ones."""
         position, at = self._head or self.base.head()
-        return position + sum(map(len, self.appended.values())), at
+        return position + self._appended_count, at
 
     def histories(
         self, streams: Sequence[str], until: Cut | None = None, *, whole: bool = False
     ) -> Histories:
         """Return the events of several streams, keyed by stream."""
-        if self._select is None:
+        if not self._is_snapshot:
             return self._overlaid(self.base.histories(streams, self._cut(until), whole=whole))
         if unread := [stream for stream in streams if stream not in self.read]:
             self.read |= self.base.histories(unread, self._until, whole=True)
+        if until and not self._select:
+            return self._overlaid({s: tuple(filter(until.keeps, self.read[s])) for s in streams})
         return self._overlaid({stream: self.read[stream] for stream in streams})
 
     def below(self, *prefixes: str, until: Cut | None = None) -> Histories:
         """Return the histories of the streams that have events and one of these prefixes."""
         own = self._own_streams(prefixes)
-        if self._select is None:
+        if not self._is_snapshot:
             stored = self.base.below(*prefixes, until=self._cut(until))
             histories = self._overlaid(stored | {s: () for s in own if s not in stored})
         else:
             self._listed |= {p: self.base.streams(p) for p in prefixes if p not in self._listed}
-            histories = self.histories(sorted({*own}.union(*(self._listed[p] for p in prefixes))))
+            streams = {*own}.union(*map(self._listed.__getitem__, prefixes))
+            histories = self.histories(sorted(streams), until)
         return {stream: history for stream, history in histories.items() if history}
 
     def streams(self, prefix: str, until: Cut | None = None) -> tuple[str, ...]:
         """Return the ids of the streams that have events and begin with a prefix, in order."""
-        if self._select or self.rewritten:
+        if self._is_snapshot or self.rewritten:
             return tuple(sorted(self.below(prefix, until=until)))
         stored = self.base.streams(prefix, self._cut(until))
         return tuple(sorted({*stored, *self._own_streams((prefix,))}))
@@ -159,7 +175,8 @@ class Overlay(Journal):
         return Cut(min(until.position, self._until.position), min(days, default=None))
 
     def _own_streams(self, prefixes: tuple[str, ...]) -> list[str]:
-        return sorted(s for s in {*self.rewritten, *self.appended} if s.startswith(prefixes))
+        kinds = [self._appended_by_kind.get(prefix.partition("/")[0], ()) for prefix in prefixes]
+        return sorted([s for s in {*self.rewritten}.union(*kinds) if s.startswith(prefixes)])
 
     def _overlaid(self, stored: Histories) -> Histories:
         """Turn histories of `base` into those of the overlay."""

@@ -169,6 +169,11 @@ class ClusterResult:
         return [self.units[unit] for unit, left_on in self.members if left_on is None]
 
     @cached_property
+    def left_on(self) -> Mapping[str, date | None]:
+        """The day on which each member left; None if it stays."""
+        return dict(self.members)
+
+    @cached_property
     def counted(self) -> Mapping[str, MemberResult]:
         """The members whose awards use this cluster's slots: all that did not move to another."""
         return {unit: one for unit, one in self.units.items() if unit not in self.moved_on}
@@ -188,7 +193,7 @@ class ClusterResult:
         """Whether the regulation or the quota document gives the cluster award slots to fill."""
         return has_places(self.rules, self.quotas)
 
-    @property
+    @cached_property
     def is_placed(self) -> bool:
         """Whether a unit's awards or grade may depend on others, so callers need `placing`."""
         return self.has_places or depends_on_cluster(self.rules)

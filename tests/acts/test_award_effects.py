@@ -37,7 +37,7 @@ def test_each_supposed_state_is_that_of_the_what_if_of_its_scenario(office, seed
     changes = [r.position for r in ledger.journal.all() if "criterion-adjusted" in r.topic]
     assert changes
     for without in (changes, *([position] for position in changes)):
-        before, after, _ = effect(ledger.reckoning(), "2024", "C1", frozenset(without))
+        before, after = effect(ledger.reckoning(), "2024", "C1", frozenset(without))
         answer = what_if(ledger, Scenario(season="2024", without=without))
         supposed = {unit.unit: unit.states for unit in answer.units}
         for pair in state_pairs(before, after, [A, B]):

@@ -45,7 +45,7 @@ def height(*awards):
 def test_leaving_out_changes_of_points_never_changes_what_was_granted(seed):
     year, changes = changed_year(seed)
     for without in (changes, *([position] for position in changes)):
-        before, after, _ = effect(year.reckoning(), "2024", "C1", frozenset(without))
+        before, after = effect(year.reckoning(), "2024", "C1", frozenset(without))
         pairs = state_pairs(before, after, year.cases)
         assert [pair.before.granted for pair in pairs] == [pair.after.granted for pair in pairs]
         assert any(pair.before.total != pair.after.total for pair in pairs)
@@ -115,7 +115,7 @@ def cut_after_its_flag():
 
 def test_the_table_keeps_conditions_places_and_grants_apart():
     year, cut = cut_after_its_flag()
-    before, after, _ = effect(year.reckoning(), "2024", "C1", frozenset([cut]))
+    before, after = effect(year.reckoning(), "2024", "C1", frozenset([cut]))
     top, flag, merit = map(RULES.award_label, (GOV, FLAG, MERIT))
     assert effect_table(state_pairs(before, after, ["B"]), RULES).lines() == [
         (

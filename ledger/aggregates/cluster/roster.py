@@ -54,6 +54,8 @@ class Roster(State):
     @property
     def memberships(self) -> Bindings[str]:
         """Return all membership periods, truncated at the cluster's dissolution."""
+        if self.to_day is None:
+            return self.members
         found = (self.as_far_as_it_stood(b) for b in self.members)
         return Bindings(tuple(b for b in found if b is not None))
 

@@ -180,9 +180,10 @@ class Stakes:
         )  # fmt: skip
         deductions = (SignalDeduction(unit=u, criterion=c, points=-p) for u, c, p in amounts)
         scenario = SignalScenario(without=left_out, decisions=tuple(deductions))
-        losers = frozenset(shift.unit for shift in effect.shifts if shift.loses)
+        shifts = effect.shifts
+        losers = frozenset(shift.unit for shift in shifts if shift.loses)
         stake = Stake("AWARD", "", total, mark, figures, scenario, losers=losers)
-        moved = {rung for shift in effect.shifts for rung in shift.at_stake}
+        moved = {rung for shift in shifts for rung in shift.at_stake}
         if not moved and mark is None:
             if has.rank == would.rank:
                 return stake._replace(level="NONE", says=phrase("Không đổi mốc điểm hay thứ hạng"))

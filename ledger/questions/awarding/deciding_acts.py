@@ -25,11 +25,13 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing, successors
 from ledger.kernel.values import VIETNAM, Points
+from ledger.projections.history import units_of
 from ledger.projections.versions import is_correction, mistaken
 from ledger.questions.awarding.award_state import AwardState, StatePair
 from ledger.questions.awarding.effect_table import effect_table
@@ -209,13 +211,44 @@ def deciding_acts(
         units = {unit: member for result in results for unit, member in result.units.items()}
         return replace(year.now, units={**year.now.units, **units}, results=results)
 
-    candidates = _candidates(year, present)
-    return {
-        (unit, baseline.position): [*_causes(year, candidates, without, history, baseline)]
-        for unit, history in compared_outcomes(read, season, cluster, on).items()
+    changes = [
+        (history, baseline)
+        for history in compared_outcomes(read, season, cluster, on).values()
         for baseline in history.baselines
         if baseline.kind == since and changed_traits(baseline.outcome, history.outcome)
-    }
+    ]
+    if not changes:
+        return {}
+    candidates = _candidates(year, present)
+    reaches = _reaches(read, year.now, candidates)
+    causes = {}
+    for history, baseline in changes:
+        unit = history.unit
+        near = [act for act, units in zip(candidates, reaches, strict=True) if unit in units]
+        causes[unit, baseline.position] = [*_causes(year, near, without, history, baseline)]
+    return causes
+
+
+def _reaches(
+    read: Reckoning, known: KnownYear, candidates: Sequence[_Candidate]
+) -> list[Collection[str]]:
+    """Return for each act the units whose outcome could differ without it.
+
+    Where units do not compete, an act on which nothing depends reaches only the units it names.
+    """
+    from ledger.questions.supposing.effect import cluster_events  # noqa: PLC0415 — as above
+
+    streams = {event.stream for act in candidates for event in act.changes}
+    may_compete = any(kind.owns(s) for s in streams for kind in (Season, Cluster, Guidance))
+    if may_compete or len(known.results) != 1 or known.results[0].is_placed:
+        return [known.units] * len(candidates)
+    unneeded = cluster_events(read, known.season, known.results[0].cluster).unneeded
+    return [
+        {unit for event in act.changes for unit in units_of(event)}
+        if all(event.position in unneeded for event in act.changes)
+        else known.units
+        for act in candidates
+    ]
 
 
 def weightiest_part(then: AwardOutcome, now: AwardOutcome) -> tuple[str, ...]:

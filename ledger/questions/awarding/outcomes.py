@@ -16,7 +16,7 @@ from decimal import Decimal
 from functools import lru_cache
 from itertools import groupby, takewhile
 from math import inf
-from operator import attrgetter, itemgetter
+from operator import attrgetter, itemgetter, ne
 from typing import Literal, NamedTuple, cast
 
 from ledger.aggregates.award import Award
@@ -189,8 +189,9 @@ class KnownYear:
         stream, guided = Season.stream_id(season), Guidance.stream_id(season)
         year = Season.folded(stream, histories[stream])
         rules = self.regulations.of(year, year.within(self.on))
+        names = {*changed}
         touched = [
-            u for u, own in self.streams.items() if not changed.keys().isdisjoint((stream, *own))
+            u for u, own in self.streams.items() if stream in names or not names.isdisjoint(own)
         ]
         own = {s: histories.get(s, ()) for unit in touched for s in (stream, *self.streams[unit])}
         alone = [MemberPlace(unit, None) for unit in touched]
@@ -208,15 +209,29 @@ class KnownYear:
                 for c in clusters
                 if c.council == year.council
             ]  # fmt: skip
-        results = [replace(r, units={u: units[u] for u, _ in r.members}) for r in results]
+        results = [
+            replace(r, units={u: units[u] for u, _ in r.members})
+            if r.units is units or not r.units.keys().isdisjoint(touched)
+            else r
+            for r in results
+        ]
         return replace(self, histories=histories, units=units, results=results)
+
+    def changed_since(self, earlier: "KnownYear") -> Collection[str]:
+        """Return the units whose outcome or cluster may be another than in an earlier state."""
+        rosters = ([(r.cluster, r.members) for r in side.results] for side in (self, earlier))
+        if ne(*rosters):
+            return self.units
+        units = {u for u, member in self.units.items() if member is not earlier.units.get(u)}
+        for result, was in zip(self.results, earlier.results, strict=True):
+            if result is not was and (result.is_placed or was.is_placed):
+                units.update(result.units)
+        return units
 
     def home(self, unit: str) -> ClusterResult | None:
         """Return the result of the cluster in which a unit stays, or else which it left last."""
         homes = (result for result in self.results if unit in result.units)
-        return max(
-            homes, key=lambda r: (dict(r.members)[unit] or date.max, r.cluster), default=None
-        )
+        return max(homes, key=lambda r: (r.left_on[unit] or date.max, r.cluster), default=None)
 
     def state(self, unit: str) -> AwardState:
         """Return a unit's award state."""
@@ -227,7 +242,7 @@ class KnownYear:
         """Return what a unit may get and gets."""
         member, home = self.units[unit], self.home(unit)
         award, rules = member.award, member.rules
-        stays = home is not None and (unit, None) in home.members
+        stays = home is not None and home.left_on[unit] is None
         if home and stays and home.is_placed:
             home = home.as_asked if self.ceilings is None else home
             own, filled = _chances(home.placing.grounds[unit].facts, rules), home.placing.awards
@@ -460,6 +475,7 @@ class _Replay:
         self.histories = {
             unit: OutcomeHistory(unit, self.applied) for unit in sorted(known.streams)
         }
+        self.untouched = {*self.histories}
 
     def take(self, act: ActEvents) -> None:
         """Note what an act changed for whom."""
@@ -471,8 +487,9 @@ class _Replay:
             self.seen[stream] += tuple(new)
             if matters:
                 changed[stream] = self.seen[stream]
+        earlier = self.known
         if changed:
-            self.known = self.known.after(
+            self.known = earlier.after(
                 self.seen if any(map(Season.owns, changed)) else changed, self.cards
             )
 
@@ -481,14 +498,25 @@ class _Replay:
         scored = {u for u, _ in of_cards if self.known.units[u].score.figure is not None}
         new_units = {u for u in scored if not self.histories[u].baselines}
         first = bool(new_units) and lines.keys().isdisjoint(scored - new_units)
-        for unit in self.histories if changed else {*returned, *lines}:
-            self._note(unit, act, lines.get(unit, {}), first=first, returned=unit in returned)
+        # A place means nothing while the first scores come in, so the history of a unit to which
+        # nothing else has happened begins anew.
+        anew = self.untouched - {unit for unit in lines if lines[unit]} if first else set()
+        noted = {*returned, *lines, *self.known.changed_since(earlier)}
+        for unit in sorted(noted):
+            self._note(unit, act, lines.get(unit, {}), anew=unit in anew, returned=unit in returned)
+        for history in map(self.histories.__getitem__, anew):
+            history.counted.add(act[0].position)
+            if history.baselines:  # Once the ratings are filled in, this rival may move its place.
+                history.moments[history.baselines[0].position] = self.known
         for unit, recorded in of_cards:
             kind, history = _BASELINES.get(type(recorded.facts)), self.histories[unit]
             if kind and not (recorded.corrects and history.baseline(kind)):
                 known = history.outcome, history.total
                 history.baselines.append(Baseline(kind, act[-1].position, recorded.on, *known))
                 history.moments[act[-1].position] = self.known
+                noted.add(unit)
+        self.untouched -= noted
+        self.untouched |= {unit for unit in noted if _is_untouched(self.histories[unit])}
 
     def _fold_card(
         self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
@@ -517,28 +545,22 @@ class _Replay:
         act: ActEvents,
         lines: Mapping[str, Decimal],
         *,
-        first: bool,
+        anew: bool,
         returned: bool,
     ) -> None:
         """Add a step to a unit's history if anything changed, or begin it with the first score.
 
-        `first`: the act gave some unit its first score, and changed no other unit's points.
-        A place means nothing while the first scores come in, so the history of a unit to which
-        nothing else has happened begins anew.
+        `anew`: the history begins again, with the state after this act.
         """
         member, history = self.known.units[unit], self.histories[unit]
         outcome, total = self.known.outcome(unit), member.score.figure
         self.applied[member.rules.id] = member.rules
-        is_early = all(b.kind == "FIRST_SCORE" for b in history.baselines)
-        untouched = is_early and not lines and all(map(_is_first_rating, history.steps))
-        if first and untouched:
-            history.counted.add(act[0].position)
         if lines or returned or (outcome, total) != (history.outcome, history.total):
             corrector = next((r.corrects.by for r in act if r.corrects and not r.makes_room), None)
             if corrector and total is None and not history.baselines[1:]:
                 history.baselines, history.steps = [], []  # the card was another unit's
                 history.retyped = None
-            elif history.baselines and not (first and untouched):
+            elif history.baselines and not anew:
                 late = history.baseline("NOTICE") is not None
                 change = history.outcome, outcome, history.total, total
                 history.steps.append(
@@ -559,16 +581,17 @@ class _Replay:
                     Baseline("FIRST_SCORE", last.position, last.on, outcome, total)
                 ]
                 history.moments = {last.position: self.known}
-        if first and untouched and history.baselines:
-            # Once the ratings are filled in, this rival may move the unit's place after all.
-            history.moments[history.baselines[0].position] = self.known
         history.outcome, history.total = outcome, total
         if home := self.known.home(unit):
             history.cluster = home.cluster
 
 
-def _is_first_rating(step: OutcomeStep) -> bool:
-    return all(type(r.facts) is PartyRatingRecorded and r.version == 1 for r in step.events)
+def _is_untouched(history: OutcomeHistory) -> bool:
+    """Return whether a unit has had nothing but its first score and first party ratings."""
+    events = (event for step in history.steps for event in step.events)
+    return all(baseline.kind == "FIRST_SCORE" for baseline in history.baselines) and all(
+        type(event.facts) is PartyRatingRecorded and event.version == 1 for event in events
+    )
 
 
 def _outside(

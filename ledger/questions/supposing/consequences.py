@@ -47,6 +47,21 @@ def read_from(named: Sequence[AnyRecorded]) -> int:
     return min(begins) - _ACT
 
 
+def unneeded(events: Sequence[AnyRecorded]) -> set[int]:
+    """Return the positions of the events that can be left out, in any number, with no other one."""
+    wanted = set[Key]()
+    for event in events:
+        grounds = rested_on(event, is_needed=False, in_scenarios=False)
+        wanted.update(key for key, _ in (*needs(event, ()), *grounds))
+        wanted.update(("event", position) for position in vars(event.facts).get("relies_on", ()))
+    return {
+        event.position
+        for event in events
+        if not isinstance(event.facts, EnteredInError | ConductAttributed)
+        and wanted.isdisjoint(gives(event))
+    }
+
+
 def dependants(
     events: Sequence[AnyRecorded], gone: Collection[int], withdrawn: Collection[Paper] = ()
 ) -> Outcome:

@@ -6,14 +6,16 @@ query `what_if`, with which it shares the rewriting of scorecards, but reads onl
 
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
+from functools import cached_property
 from itertools import chain
 from operator import attrgetter
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -25,7 +27,7 @@ from ledger.projections.criteria import line_of
 from ledger.projections.history import units_of
 from ledger.projections.rosters import places
 from ledger.questions.organising.season_streams import streams_of
-from ledger.questions.supposing.consequences import dependants, read_from
+from ledger.questions.supposing.consequences import dependants, read_from, unneeded
 from ledger.questions.supposing.shifts import Shift, shifts
 from ledger.questions.supposing.supposed_cards import check_formulas, points_without, settings
 
@@ -34,17 +36,19 @@ Amounts = tuple[tuple[str, str, Decimal], ...]
 
 
 class ClusterEffect(NamedTuple):
-    """A cluster as it is and as it would be, and the units that differ.
-
-    Both sides fill only the award slots that are requested today.
-    """
+    """A cluster as it is and as it would be. Both fill only the slots that are requested today."""
 
     before: ClusterResult
     after: ClusterResult
-    shifts: Sequence[Shift]
+
+    @property
+    def shifts(self) -> Sequence[Shift]:
+        """The units that differ."""
+        return shifts(self.before.placing, self.after.placing)
 
 
-class ClusterEvents(NamedTuple):
+@dataclass(frozen=True)
+class ClusterEvents:
     """All events that bear on a cluster. `present` maps replaced events to their replacements."""
 
     season: Season
@@ -53,6 +57,20 @@ class ClusterEvents(NamedTuple):
     in_order: Sequence[AnyRecorded]
     present: Mapping[int, AnyRecorded]
     regulations: Regulations
+
+    @cached_property
+    def unneeded(self) -> Collection[int]:
+        """The positions of the events on which no other one depends."""
+        return unneeded(self.in_order)
+
+    @cached_property
+    def _units_by_stream(self) -> Mapping[str, set[str]]:
+        return {s: {u for r in past for u in units_of(r)} for s, past in self.histories.items()}
+
+    def _streams_about(self, units: set[str]) -> list[str]:
+        """Return the streams of the whole season, and those that name one of some units."""
+        shared = (self.season.stream, Guidance.stream_id(self.season.code(1)))
+        return [s for s, named in self._units_by_stream.items() if s in shared or named & units]
 
     def effect(
         self,
@@ -68,7 +86,8 @@ class ClusterEvents(NamedTuple):
         first = read_from(named) if named else LAST_POSITION
         later = [r for r in self.in_order if r.position > first]
         gone = {r.position for r in named}
-        gone.update(dependants(later, gone).left)
+        if not all(position in self.unneeded for position in gone):
+            gone.update(dependants(later, gone).left)
         dropped = [r for r in later if r.position in gone]
 
         added = defaultdict[str, dict[str, Decimal]](lambda: defaultdict(Decimal))
@@ -95,12 +114,13 @@ class ClusterEvents(NamedTuple):
         if rules.id != before.rules.id:
             touched = {m.unit for m in members}
         changed = [m for m in members if m.unit in touched or m.unit not in before.units]
-        anew = result_of(season, before.cluster, changed, rules, supposed)
+        bearing = self._streams_about({m.unit for m in changed})
+        anew = result_of(season, before.cluster, changed, rules, {s: supposed[s] for s in bearing})
         units = {m.unit: anew.units.get(m.unit) or before.units[m.unit] for m in members}
         after = replace(before, rules=rules, members=members, units=units, guidance=anew.guidance)
         if exact and dropped:
             check_formulas(*([m.card for m in side.units.values()] for side in (before, after)))
-        return ClusterEffect(before, after, shifts(before.placing, after.placing))
+        return ClusterEffect(before, after)
 
 
 @reckoned
