@@ -11,6 +11,7 @@ from typing import NamedTuple
 from ledger.kernel.bilingual import Bilingual, both, joined, prefer_english
 from ledger.kernel.chosen_language import marked
 from ledger.kernel.refusals import Invalid
+from ledger.tables.files.limits import FAULTS_LISTED, MOST_FAULTS
 from ledger.tables.questions import QUESTIONS, FileQuestion
 
 _SHOWN = 60
@@ -131,6 +132,15 @@ def remark_on(file: str, says: str) -> str:
     return Detail(remark) if isinstance(says, Detail) else remark
 
 
+def given_up(file: str, unchecked: int) -> FileFault:
+    """Return the fault that ends the search for further ones in a file."""
+    says = both(
+        f"đã có {MOST_FAULTS} lỗi nên dừng lại; còn {unchecked} dòng chưa kiểm tra",
+        f"Checking stopped after {MOST_FAULTS} faults, with {unchecked} rows to go.",
+    )
+    return FileFault(file, 0, "", says)
+
+
 def questions_of(faults: Iterable[FileFault]) -> list[FileQuestion]:
     """Return what a person must decide, each question once, in the order of the errors."""
     return [*dict.fromkeys(f.asked or QUESTIONS[f.question] for f in faults if f.question)]
@@ -144,7 +154,10 @@ class FaultyFiles(Invalid):
 
         `unjudged` says what could not be checked because of them and may contain more errors.
         """
-        super().__init__(joined("\n", (fault.bilingual for fault in (*faults, *unjudged))))
+        lines = [fault.bilingual for fault in (*faults[:FAULTS_LISTED], *unjudged)]
+        if more := len(faults[FAULTS_LISTED:]):
+            lines.append(both(f"và {more} lỗi khác", f"Further faults: {more}."))
+        super().__init__(joined("\n", lines))
         self.faults = faults
         self.unjudged = unjudged
 

@@ -13,7 +13,7 @@ from ledger.tables.candidates import NO, YES, FileReading, at_header, choose, co
 from ledger.tables.cells import AS_TEXT, MADE_A_DAY, changed_by_spreadsheet, words
 from ledger.tables.faults import FileFault, shown
 from ledger.tables.file_table import TablePart, fault_at
-from ledger.tables.files.sheets import Cell, Sheet, SheetRow, letters
+from ledger.tables.files.sheets import Cell, Sheet, SheetRow, letters, texts_in
 from ledger.tables.headings import YEARLY, Header, plain
 from ledger.tables.left_out import row_words, rows_left_out
 from ledger.tables.paper_head import other_year, years_in
@@ -130,6 +130,9 @@ def _with_dittos(
     coded: Container[str],
 ) -> Iterator[SheetRow]:
     """Yield the rows with the last filled cell of its column in the place of each «-nt-»."""
+    if not any(map(is_ditto, texts_in(rows))):
+        yield from rows
+        return
     names = {at: c for c, best in header.places.items() for at in header.rivals.get(c, (best,))}
     above: dict[int, Cell] = {}
     for row in rows:

@@ -44,7 +44,7 @@ from ledger.tables.cells import (
     written_day_first,
 )
 from ledger.tables.days import time_in
-from ledger.tables.faults import Detail, FileFault, questions_of, shown
+from ledger.tables.faults import Detail, FileFault, given_up, questions_of, shown
 from ledger.tables.file_table import (
     Column,
     FileRow,
@@ -54,6 +54,7 @@ from ledger.tables.file_table import (
     fault_at,
     unreadable_table,
 )
+from ledger.tables.files.limits import MOST_FAULTS
 from ledger.tables.files.opening import open_sheets
 from ledger.tables.files.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.grids import IGNORED
@@ -462,7 +463,12 @@ class TableReading:
         `sums`: also yield the rows that a person marked as groups or totals.
         `is_note` picks rows to leave out; a stray comma in them is no error.
         """
-        for line in part.sheet.rows[part.last + 1 :]:
+        lines = part.sheet.rows[part.last + 1 :]
+        for done, line in enumerate(lines):
+            if len(self.faults) >= MOST_FAULTS:
+                self.whole = False
+                self.faults.insert(0, given_up(self.file, len(lines) - done))
+                return
             row = RowReading(self, part, line.number, line.cells or ())
             if not sums and row.ruled in {"group", "total"}:
                 continue

@@ -28,6 +28,7 @@ from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.scoring.card_results import CardResult
 from ledger.questions.scoring.scorecard import LineTold
 from ledger.rulebook.regulation import ScoringSteps
+from ledger.rulebook.scale import codes_under
 from ledger.rulebook.steps import layer_names
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import code_shown, rest_of
@@ -245,8 +246,5 @@ class _Unit(NamedTuple):
 
     def _leaves(self, code: str) -> list[str]:
         """Return the criteria with points of their own below a heading."""
-        found = []
-        for line in self.lines.values():
-            if line.parent == code:
-                found += self._leaves(line.criterion) if line.heading else [line.criterion]
-        return found
+        parents = {criterion: line.parent for criterion, line in self.lines.items()}
+        return [below for below in codes_under(parents, code) if not self.lines[below].heading]

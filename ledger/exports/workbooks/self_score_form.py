@@ -41,7 +41,7 @@ from ledger.rulebook.formulas import (
     Rule,
 )
 from ledger.rulebook.leaf import Leaf
-from ledger.rulebook.scale import SHIPPED_SCALE
+from ledger.rulebook.scale import SHIPPED_SCALE, codes_under
 from ledger.tables.scores import self_scores
 from ledger.tables.scores.printed_forms import MARKS
 
@@ -354,8 +354,8 @@ class _Drawing:
 
     def _known(self, above: str | None) -> Decimal:
         """Return the sum below a heading, or of all criteria, as the form is filled in."""
-        below = (c.code for c in self.criteria if c.parent == above)
-        found = (self._counted(c) if c in self.leaves else self._known(c) for c in below)
+        below = codes_under({c.code: c.parent for c in self.criteria}, above)
+        found = (self._counted(code) for code in below if code in self.leaves)
         return sum((points for points in found if points is not None), Decimal(0))
 
     # The hidden sheet

@@ -27,6 +27,7 @@ from datetime import date, time, timedelta
 from decimal import ROUND_HALF_UP, Decimal
 from functools import cache, partial
 from itertools import pairwise, product
+from typing import IO
 from xml.etree.ElementTree import Element, iterparse
 from zipfile import ZipFile
 
@@ -68,7 +69,7 @@ _CODE_FORMAT = re.compile(r'(?:"[^"]*"|\\.)*0+(?:(?:-|"[^"]*"|\\.)+0+)*')
 _LEAST_PLACES = 2
 """Points have two decimals, so a format with fewer would hide a part of them."""
 _NOISE = Decimal("1e-9")
-_ZIP, _LARGEST = b"PK\x03\x04", 50 * 2**20
+_ZIP = b"PK\x03\x04"
 
 
 # Numbers
@@ -178,10 +179,14 @@ def _elements(package: ZipFile, name: str, *tags: str) -> Iterator[tuple[str, El
     """Yield some elements of a part, each when it is complete; it is emptied afterwards."""
     if part := _part(package, name):
         with package.open(part) as content:
-            for _, element in iterparse(content):  # noqa: S314 — memory and time are capped
-                if (tag := _local(element.tag)) in tags:
-                    yield tag, element
-                    element.clear()
+            yield from _parsed(content, *tags)
+
+
+def _parsed(markup: IO[bytes], *tags: str) -> Iterator[tuple[str, Element]]:
+    for _, element in iterparse(markup):  # noqa: S314 — memory and time are capped
+        if (tag := _local(element.tag)) in tags:
+            yield tag, element
+            element.clear()
 
 
 def _targets(package: ZipFile, book: str) -> dict[str, str]:
@@ -236,6 +241,11 @@ def _shifted(text: Element) -> _Look | None:
 
 
 _NOT_PLAIN = re.compile(rb"""vertAlign|[<:]f[\s/>]|t=["']e["']|hidden=["'][1t]""")
+_EMPTY_ROWS = re.compile(
+    rb"""(?:<row r="(?![^<>]*hidden=["'][1t])[^<>]*+"""
+    rb"(?:(?<=/)>|>(?:<c [^<>]*+(?<=/)>)*+</row>)){1,999}(?=<row r=|</sheetData>)"
+)
+"""Numbered, visible rows with only formats. A whole column may have one, down to row 1,048,576."""
 
 
 def _xlsx_sheet(
@@ -247,11 +257,11 @@ def _xlsx_sheet(
     has_styles: bool,
 ) -> _Looks:
     part = _part(package, name)
-    small = part and package.getinfo(part).file_size <= _LARGEST
-    if part and small and not has_styles and not _NOT_PLAIN.search(package.read(part)):
+    markup = _EMPTY_ROWS.sub(b"", package.read(part)) if part else b""
+    if not (markup and (has_styles or _NOT_PLAIN.search(markup))):
         return
     row = 0
-    for tag, cells in _elements(package, name, "col", "row"):
+    for tag, cells in _parsed(io.BytesIO(markup), "col", "row"):
         hidden = cells.get("hidden", "0") not in _OFF
         if tag == "col":
             if hidden:

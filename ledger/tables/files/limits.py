@@ -19,6 +19,8 @@ MOST_SHEETS = 50
 MOST_CELLS = 5_000_000
 MOST_TEXT = 200 * MEGABYTE
 """All cells of a workbook together; one text that is used in many cells counts each time."""
+MOST_FAULTS, FAULTS_LISTED = 1_000, 100
+"""So many faults of a file are sought, and so many are printed."""
 MOST_UNPACKED = 1_000 * MEGABYTE
 """A workbook is a packed file; a small one can unpack to more than the machine's memory."""
 
@@ -38,8 +40,8 @@ class Counting:
         self.cells += cells
         self.text += text
         if self.text > MOST_TEXT:
-            most = f"tối đa {MOST_TEXT // MEGABYTE} MB"
-            raise UnreadableFile("có quá nhiều chữ trong các ô", most)
+            says = both("có quá nhiều chữ trong các ô", "The cells hold too much text.")
+            raise UnreadableFile(says, _at_most(MOST_TEXT // MEGABYTE, " MB"))
         check_rows(self.rows, self.most_rows)
         check_cells(self.cells)
 
@@ -47,39 +49,43 @@ class Counting:
 def check_rows(rows: int, most: int) -> None:
     """Raise UnreadableFile if there are too many rows."""
     if rows > most:
-        raise UnreadableFile(
-            both(f"có hơn {_dotted(most)} dòng", "The file has too many rows."),
-            both(f"tối đa {_dotted(most)}", f"at most {most}"),
-        )
+        says = both(f"có hơn {_dotted(most)} dòng", "The file has too many rows.")
+        raise UnreadableFile(says, _at_most(most))
 
 
 def check_cells(cells: int) -> None:
     """Raise UnreadableFile if there are too many cells."""
     if cells > MOST_CELLS:
-        raise UnreadableFile(f"có hơn {_dotted(MOST_CELLS)} ô", f"tối đa {_dotted(MOST_CELLS)}")
+        says = both(f"có hơn {_dotted(MOST_CELLS)} ô", "The file has too many cells.")
+        raise UnreadableFile(says, _at_most(MOST_CELLS))
 
 
 def check_size(raw: bytes) -> None:
     """Raise UnreadableFile if a file is too large."""
     if len(raw) > MOST_BYTES:
         says = both(f"lớn hơn {MOST_BYTES // MEGABYTE} MB", "The file is too large.")
-        raise UnreadableFile(
-            says,
-            both(f"tối đa {MOST_BYTES // MEGABYTE} MB", f"at most {MOST_BYTES // MEGABYTE} MB"),
-        )
+        raise UnreadableFile(says, _at_most(MOST_BYTES // MEGABYTE, " MB"))
 
 
 def check_sheets(sheets: int) -> None:
     """Raise UnreadableFile if a workbook has too many sheets."""
     if sheets > MOST_SHEETS:
-        raise UnreadableFile(f"có {sheets} trang tính", f"tối đa {MOST_SHEETS} trang")
+        says = both(f"có {sheets} trang tính", f"The workbook has {sheets} sheets.")
+        raise UnreadableFile(says, both(f"tối đa {MOST_SHEETS} trang", f"at most {MOST_SHEETS}"))
 
 
 def check_unpacked(size: int) -> None:
     """Raise UnreadableFile if a packed file would grow too large."""
     if size > MOST_UNPACKED:
-        says = f"giải nén ra hơn {MOST_UNPACKED // MEGABYTE} MB, có thể là tệp hỏng"
-        raise UnreadableFile(says, "lưu lại bằng Excel hoặc LibreOffice, chỉ giữ trang cần nạp")
+        says = both(
+            f"giải nén ra hơn {MOST_UNPACKED // MEGABYTE} MB, có thể là tệp hỏng",
+            f"The file unpacks to more than {MOST_UNPACKED // MEGABYTE} MB, and may be damaged.",
+        )
+        accepts = both(
+            "lưu lại bằng Excel hoặc LibreOffice, chỉ giữ trang cần nạp",
+            "the file, saved again with only the sheets to be loaded",
+        )
+        raise UnreadableFile(says, accepts)
 
 
 @contextmanager
@@ -99,6 +105,10 @@ def reading_in_time(file: str = "") -> Iterator[None]:
             "đoạn rất dài, lặp đi lặp lại như vậy trong tệp, rồi thử lại"
         )
         raise UnreadableFile(says) from None
+
+
+def _at_most(number: int, unit: str = "") -> str:
+    return both(f"tối đa {_dotted(number)}{unit}", f"at most {number}{unit}")
 
 
 def _dotted(number: int) -> str:

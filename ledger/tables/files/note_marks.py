@@ -5,7 +5,7 @@ from dataclasses import replace
 from itertools import groupby
 
 from ledger.kernel import patterns as re
-from ledger.tables.files.sheets import Sheets, letters
+from ledger.tables.files.sheets import Sheets, letters, texts_in
 
 _RAISED, _LOWERED = "⁰¹²³⁴⁵⁶⁷⁸⁹⁽⁾", "₀₁₂₃₄₅₆₇₈₉₍₎"
 _SHIFTED = {
@@ -41,12 +41,13 @@ def without_note_marks(sheets: Sheets) -> Sheets:
     bare, remarks = [], [*sheets.remarks]
     for sheet in sheets.sheets:
         rows, said, written = [*sheet.rows], [], {}
-        for n, row in enumerate(sheet.rows):
+        marked = {text: match for text in texts_in(rows) if (match := _MARKED.fullmatch(text))}
+        for n, row in enumerate(sheet.rows if marked else ()):
             cells = None
             for at, cell in enumerate(row.cells or ()):
-                if isinstance(cell, str) and (marked := _MARKED.fullmatch(cell)):
+                if isinstance(cell, str) and cell in marked:
                     cells = cells or [*(row.cells or ())]
-                    cells[at] = "".join(marked.groups(""))
+                    cells[at] = "".join(marked[cell].groups(""))
                     written[row.number, at] = cell.strip()
                     said.append(f"ô {letters(at)}{row.number} «{cell.strip()}» đọc là {cells[at]}")
             if cells:

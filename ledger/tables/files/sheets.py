@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, time
+from itertools import chain
 from typing import Literal, NamedTuple
 
 from ledger.tables.grids import SheetGrid
@@ -121,3 +122,9 @@ def letters(column: int) -> str:
         rest, letter = divmod(rest - 1, 26)
         name = chr(ord("A") + letter) + name
     return name
+
+
+def texts_in(rows: Iterable[SheetRow]) -> set[str]:
+    """Return the distinct cells of some rows that hold text."""
+    cells = set(chain.from_iterable([row.cells or () for row in rows]))
+    return {cell for cell in cells if isinstance(cell, str)}

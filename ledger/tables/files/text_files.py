@@ -1,6 +1,7 @@
 """Read text files of rows (CSV, TSV, «Unicode text») as offices and their programs save them."""
 
 import csv
+from collections import deque
 from collections.abc import Iterator
 
 from ledger.kernel import patterns as re
@@ -23,6 +24,8 @@ def read_text(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
         text, delimiter, first_line = text[named.end() :], named[1], 2
     delimiter = delimiter or _delimiter(text)
     check_cells(text.count(delimiter))  # before the memory for them is taken
+    if max(text.count("\n"), text.count("\r")) > most_rows:  # likewise; some lines may be empty
+        deque(_rows(text, delimiter, first_line, Counting(most_rows=most_rows)), maxlen=0)
     rows = tuple(_rows(text, delimiter, first_line, Counting(most_rows=most_rows)))
     return Sheets(file, (Sheet("", rows, delimiter=delimiter),), (remark,) if remark else ())
 
@@ -49,7 +52,7 @@ def _rows(text: str, delimiter: str, first_line: int, counting: Counting) -> Ite
             counting.add(0)
             yield SheetRow(begins, None, _broken(error))
             continue
-        if any(cell.strip() for cell in cells):
+        if "".join(cells).strip():
             counting.add(len(cells))
             yield SheetRow(begins, tuple(cells))
 

@@ -205,7 +205,8 @@ def _count_ahead(package: zipfile.ZipFile, document: str | None, most_rows: int)
         if part.file_size > _LONG_PART and part.filename.startswith(tables):
             with package.open(part) as markup:
                 while markup.tell() < MOST_BYTES and (piece := markup.read(MEGABYTE)):
-                    rows += sum(1 for row in _ROW_END.split(piece)[:-1] if _FILLED.search(row))
+                    ended = _ROW_END.split(piece)[:-1] if _FILLED.search(piece) else ()
+                    rows += sum(1 for row in ended if _FILLED.search(row))
                     check_rows(rows, most_rows)
 
 
