@@ -35,6 +35,7 @@ FIRST_PAGE = (
 """The commands that a newcomer needs."""
 _ENGLISH = "For English, put --lang en before the command, or set THIDUA_LANG=en."
 _OPTIONS = {
+    "--office": "Làm việc với sổ của cơ quan, do «thidua start» mở.",
     "--ledger TÊN": "Làm việc với một trong nhiều sổ (THIDUA_LEDGERS).",
     "--version": "In phiên bản của chương trình.",
     "--help": "In trang này; sau tên lệnh: in cách dùng lệnh đó.",

@@ -53,6 +53,7 @@ def opened() -> Iterator[Ledger]:
     with configured(Settings()) as ledger, _citing(ledger):
         if not ledger.journal.head()[0]:
             say(tr("sổ còn trống: chưa ghi sự kiện nào"), err=True)
+        ledger.kept.look()  # the parts of one answer share what they work out, as on a page
         try:
             yield ledger
         except Unknown as unknown:

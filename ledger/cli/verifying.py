@@ -1,7 +1,5 @@
 """`thidua verify`: verify the ledger against its log and witnesses, or an evidence bundle."""
 
-import sys
-import time
 from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
@@ -25,6 +23,7 @@ from ledger.cli.evidence import (
     verify_bundle,
 )
 from ledger.cli.output_files import Replace, expect_free, write_files
+from ledger.cli.progress_bar import progress_bar
 from ledger.cli.screen import All, is_brief, say_lines
 from ledger.english.phrases import phrase
 from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
@@ -59,7 +58,6 @@ Json = Annotated[
         "Gói: in kết quả dạng JSON.",
     ),
 ]
-EVERY_SECONDS = 0.5
 _EXAMPLES = 2
 app = typer.Typer()
 
@@ -133,10 +131,10 @@ def _verify(
     settings: Settings, request: Request, *, is_own: bool, quiet: bool
 ) -> VerificationResult:
     """Verify. Only the ledger's own policy gives a verdict: a wrong one fails any ledger."""
-    progress = _Progress(quiet=quiet)
-    if is_own:
-        return verify_and_note(settings, request, progress).result
-    return verify_ledger(request, progress)
+    with progress_bar(both("Đang kiểm chứng", "Verifying"), quiet=quiet) as progress:
+        if is_own:
+            return verify_and_note(settings, request, progress).result
+        return verify_ledger(request, progress)
 
 
 def _say_verdict(settings: Settings, result: VerificationResult, *, is_own: bool) -> None:
@@ -196,22 +194,3 @@ def _extent(request: Request, result: VerificationResult) -> Iterator[str]:
         yield tr("Chỉ đọc phần sau điểm kiểm của --since.")
     if not request.signatures:
         yield tr("Không kiểm tra chữ ký của ứng dụng.")
-
-
-class _Progress:
-    """Prints the number of events read to standard error from time to time."""
-
-    def __init__(self, *, quiet: bool) -> None:
-        self._quiet = quiet
-        self._began = self._printed = time.monotonic()
-
-    def __call__(self, done: int, of: int) -> None:
-        now = time.monotonic()
-        if self._quiet or (now - self._printed < EVERY_SECONDS and done != of):
-            return
-        self._printed = now
-        rate = int(done / max(now - self._began, 0.001))
-        end = "\n" if done == of else "   "
-        progress = tr("{done}/{of} sự kiện, {rate}/giây", done=done, of=of, rate=rate)
-        sys.stderr.write(f"\r{progress}{end}")
-        sys.stderr.flush()

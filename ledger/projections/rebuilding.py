@@ -66,22 +66,11 @@ _INDEXING = {
 
 
 class Progress(NamedTuple):
-    """A rebuild's progress: `done` events out of an estimated total (`of`), after `seconds`."""
+    """A rebuild's progress: `done` events out of an estimated total (`of`)."""
 
     name: str
     done: int
     of: int
-    seconds: float
-
-    @property
-    def rate(self) -> int:
-        """Return events per second so far."""
-        return int(self.done / self.seconds) if self.seconds else 0
-
-    @property
-    def seconds_left(self) -> int:
-        """Return the estimated seconds remaining, or 0 if there is no rate yet."""
-        return int((self.of - self.done) / self.rate) if self.rate else 0
 
 
 Report = Callable[[Progress], None]
@@ -149,7 +138,6 @@ class Rebuild:
         kinds = sorted({kind for p in self.projections for kind in p.drafts})
         of = estimated(owner, upto, kinds)
         name = ", ".join(p.name for p in self.projections)
-        began = time.monotonic()
         counted = 0
         helpers = self.workers - 1 if of > WORTH_HELP else 0
         many = self.workers * SPANS_EACH if helpers else 1
@@ -165,11 +153,11 @@ class Rebuild:
                 nonlocal counted
                 counted += events
                 seen = counted + sum(other.folded for other in others)
-                report(Progress(name, seen, max(of, seen), time.monotonic() - began))
+                report(Progress(name, seen, max(of, seen)))
 
             work(done)
         folded = counted + sum(other.folded for other in others)
-        report(Progress(name, folded, folded, time.monotonic() - began))
+        report(Progress(name, folded, folded))
 
     def _index(self, waiting: Iterator[Table]) -> None:
         """Create keys, indexes and statistics for each shadow table from the shared iterator."""

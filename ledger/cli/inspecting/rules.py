@@ -6,6 +6,7 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import content_of, end_with_json, exit_on_faults, say, tr
+from ledger.cli.language import is_english
 from ledger.cli.opening import AsOf, Cluster, Json, Season, ValidOn, day, moment, opened
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.organising.clauses import clause as clause_of
@@ -71,6 +72,8 @@ def clause_command(
     if answer.source:
         say(tr("bản dựng của sổ cái, không phải văn bản; nguồn: {source}", source=answer.source))
     say(f"{answer.id}\n{answer.label} {answer.text}".strip())
+    if is_english() and under in SHIPPED:
+        say("This is the Vietnamese original. docs/rules.md explains the rules in English.")
 
 
 @app.command("assess")

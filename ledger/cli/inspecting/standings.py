@@ -44,6 +44,7 @@ from ledger.questions.awarding.eligibility import (
     Eligibility,
     Lowered,
     VerdictTold,
+    eligibilities_at,
     eligibility,
     is_unverified,
 )
@@ -130,11 +131,9 @@ def _standings_lines(words: AnswerWords, answer: Standings) -> Iterator[str]:
     yield from (words.regulation(), "")
     awards = award_register(ledger, season, as_of=at, valid_on=on).awards
     flagged = [(award.unit, award.level) for award in awards if award.review_flagged]
-    bars = {
-        row.unit: _bar(words, eligibility(ledger, season, row.unit, as_of=at, valid_on=on))
-        for row in answer.rows
-        if row.rank
-    }
+    ranked = {row.unit: row for row in answer.rows if row.rank}
+    cases = eligibilities_at(ledger, season, [*ranked], at, valid_on=on)
+    bars = {case.unit: _bar(words, case) or _open_to(words, case, ranked) for case in cases}
     yield from ranking_lines(words, answer.rows, answer.places, bars, flagged)
     if answer.scale:
         yield tr(
@@ -196,6 +195,13 @@ def _bar(words: AnswerWords, case: Eligibility) -> str:
     return (
         headline_named(words, headlines.pop()) if len(headlines) == 1 and headlines < BARS else ""
     )
+
+
+def _open_to(words: AnswerWords, case: Eligibility, rows: Mapping[str, Standing]) -> str:
+    """Return the highest award whose conditions a unit meets, unless it was granted one."""
+    met = words.rules.in_order(v.award for v in case.verdicts if v.requested_met and v.award)
+    is_wanting = met and not rows[case.unit].granted
+    return tr("đủ điều kiện đến: {award}", award=words.rung(met[0])) if is_wanting else ""
 
 
 def _lowering(words: AnswerWords, lowered: Lowered) -> str:

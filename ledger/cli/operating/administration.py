@@ -5,7 +5,7 @@ Migrate, erasure, init, appoint-admin, start, serve, token.
 
 import sys
 from contextlib import closing, suppress
-from datetime import date, datetime
+from datetime import datetime
 from shlex import quote
 from typing import Annotated
 
@@ -20,6 +20,7 @@ from ledger.cli.console import say
 from ledger.cli.opening import day, recording
 from ledger.cli.operating.first_sign_in import address_lines, how_to_sign_in
 from ledger.cli.pasting import pasteable
+from ledger.cli.progress_bar import progress_bar
 from ledger.cli.writing import name_and_value, role
 from ledger.demo.seeding import share_loaded
 from ledger.english.phrases import phrase
@@ -27,7 +28,6 @@ from ledger.importing.season_files import init
 from ledger.importing.season_files.founding import appoint_administrator
 from ledger.journal.erasure import reapply
 from ledger.kernel.bilingual import both, joined, prefer_english
-from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.operations.bootstrap import (
@@ -265,17 +265,11 @@ def serve_command() -> None:
             )
             return
         owner = open_ledger(where.owner, keyring(settings), pool=2, promises=promises(settings))
-        label = in_chosen_language(both("Đang nạp dữ liệu mẫu", "Loading the demo"))
-        bar = typer.progressbar(
-            length=100, label=label, fill_char="█", empty_char="░", show_eta=False, file=sys.stderr
-        )
-
-        def report(loading: date) -> None:
-            bar.update(round(100 * share_loaded(ledger, loading)) - bar.pos)
-
-        with closing(owner), bar:
-            demo.seed(ledger, owner, report)
-            bar.update(100 - bar.pos)
+        label = both("Đang nạp dữ liệu mẫu", "Loading the demo")
+        if not sys.stderr.isatty():
+            say(label, err=True)  # the service's log explains the wait
+        with closing(owner), progress_bar(label) as show:
+            demo.seed(ledger, owner, lambda day: show(share_loaded(ledger, day), 1))
 
     raise typer.Exit(serve(settings, fill, _greeting, demo.demo_only, _WORKER))
 

@@ -1,17 +1,15 @@
 """The command `rebuild`. It loads no acts, which would stay in memory while it runs."""
 
-import sys
 from typing import Annotated
 
 import typer
 
 from ledger.cli.console import say
+from ledger.cli.progress_bar import progress_bar
 from ledger.journal.checking.verdict import VerdictFile
-from ledger.kernel.bilingual import both, english_of, prefer_english
-from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.bilingual import both, english_of
 from ledger.operations.bootstrap import addresses, rebuild
 from ledger.operations.bootstrap.read_check import configured_read_check
-from ledger.projections.rebuilding import Progress
 from ledger.projections.shipped import PROJECTIONS
 from ledger.settings import Settings
 
@@ -44,12 +42,14 @@ def rebuild_command(
             )
         )
     settings = Settings()
-    with addresses(settings, there=True, despite_damage=True) as where:
+    with (
+        addresses(settings, there=True, despite_damage=True) as where,
+        progress_bar(both("Đang dựng lại", "Rebuilding")) as show,
+    ):
         position = rebuild(
-            where.owner, list(names or []), _report,
+            where.owner, list(names or []), lambda progress: show(progress.done, progress.of),
             checked=configured_read_check(settings), without_damaged=without_damaged,
         )  # fmt: skip
-    say("", err=True)
     say(both(f"đã dựng lại đến sự kiện số {position}", f"Rebuilt up to event {position}."))
     if warning := VerdictFile(settings.log_home).read().warning:
         say(
@@ -59,16 +59,3 @@ def rebuild_command(
             ),
             err=True,
         )
-
-
-def _report(progress: Progress) -> None:
-    # All names would need two lines on a terminal.
-    name = both("Đang dựng lại", "Rebuilding") if sys.stderr.isatty() else progress.name
-    says = both(
-        f"\r{name}: {progress.done}/{progress.of} sự kiện, {progress.rate}/giây, "
-        f"còn {progress.seconds_left} giây   ",
-        f"\r{prefer_english(name)}: {progress.done}/{progress.of} events, {progress.rate}/s, "
-        f"{progress.seconds_left} s left   ",
-    )
-    sys.stderr.write(in_chosen_language(says))
-    sys.stderr.flush()

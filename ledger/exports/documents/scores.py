@@ -1,6 +1,6 @@
 """The answers from which the papers of a cluster are made, all for one point in time."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
@@ -21,9 +21,10 @@ from ledger.questions.organising.directory import NamesView, names_in_season, st
 from ledger.questions.organising.present_roles import leader_title
 from ledger.questions.plain_words import plainly, sentence
 from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explained
-from ledger.questions.scoring.scorecard import LineTold, card_in
+from ledger.questions.scoring.scorecard import LineTold, card_in, prefetch_cards
 from ledger.questions.scoring.standings import Standing, Standings, standings_in
 from ledger.rulebook.regulation import Regulation
+from ledger.rulebook.scale import codes_under
 from ledger.rulebook.steps import first_points
 
 LATER_LAYERS = tuple(LAYER_FIELDS)[1:]
@@ -116,7 +117,9 @@ def scores_in(
 ) -> ClusterScores:
     """Return the same from a reckoning, which may suppose events after `at`."""
     ranked, cards = standings_in(ledger, read, at, season, cluster), {}
-    for unit in (row.unit for row in ranked.rows if row.has_points):
+    units = [row.unit for row in ranked.rows if row.has_points]
+    prefetch_cards(read, season, units)
+    for unit in units:
         card = card_in(ledger, read, at, season, unit)
         cards[unit] = explained(ledger, card, season, unit, valid_on=read.valid_on)
     known = places(ledger, season, cluster, as_of=at.position, valid_on=read.valid_on)
@@ -222,19 +225,14 @@ def sums(
     lines: Sequence[LineExplained], heading: str, layers: Sequence[str]
 ) -> tuple[Decimal | None, ...]:
     """Return the sum below a heading for each layer; None where a line has no figure."""
-    below = [*_below(lines, heading)]
+    codes = {*codes_under({line.criterion: line.parent for line in lines}, heading)}
+    below = [line for line in lines if line.criterion in codes and not line.heading]
     return tuple(_sum([getattr(line, LAYER_FIELDS[layer]) for line in below]) for layer in layers)
 
 
 def _sum(figures: Sequence[Decimal | None]) -> Decimal | None:
     known = [figure for figure in figures if figure is not None]
     return sum(known, Decimal("0.00")) if figures and len(known) == len(figures) else None
-
-
-def _below(lines: Sequence[LineExplained], heading: str) -> Iterator[LineExplained]:
-    for line in lines:
-        if line.parent == heading:
-            yield from _below(lines, line.criterion) if line.heading else [line]
 
 
 def reached(cards: Collection[Explanation]) -> tuple[str, ...]:

@@ -32,6 +32,7 @@ from ledger.kernel.refusals import Fault, LedgerError, Refused
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import FileTable
+from ledger.tables.files.limits import MOST_FAULTS
 
 Outcome = Literal["new", "corrected", "equal", "voided", "unchecked", "faulty"]
 _COLUMNS = {
@@ -78,7 +79,7 @@ class RowComparison:
         """The rows of reprimands, by their document."""
         self.faults, self.warnings = list[FileFault](), list[FileFault]()
 
-    def run(self, tables: Sequence[FileTable]) -> None:
+    def run(self, tables: Sequence[FileTable], progress: Callable[[int, int], None]) -> None:
         """Void the facts that are gone, correct those that changed, then record the rest."""
         self._doubtful += (Fact(table.layout.file, {}) for table in tables if not table.readable)
         rows = self._distinct_rows()
@@ -103,10 +104,13 @@ class RowComparison:
             self._attempt(row, partial(self._correct, row, matching.facts[row]))
         for row in rows:
             self._attempt(row, partial(self._make_room, row))
-        for row in sorted([*rows, *self._displaced()], key=self._order):
+        recording = sorted([*rows, *self._displaced()], key=self._order)
+        for done, row in enumerate(recording):
+            progress(done, len(recording))
             self._attempt(row, partial(self._record, row))
-            if any(self._may_rest_on(row, f) for f in self._doubtful if f.key != row.key):
-                self._outcomes.setdefault(row, "unchecked")
+            others = (fact for fact in self._doubtful if fact.key != row.key)
+            if row not in self._outcomes and any(self._may_rest_on(row, fact) for fact in others):
+                self._outcomes[row] = "unchecked"
         if not self.faults:
             self._judge_again(awards)
 
@@ -152,6 +156,8 @@ class RowComparison:
 
     def _attempt(self, row: Row, step: Callable[[], None]) -> None:
         """Take one step for a row, and turn its refusal into faults of the row's cells."""
+        if len(self.faults) >= MOST_FAULTS:
+            self._outcomes.setdefault(row, "unchecked")
         if row in self._outcomes:
             return
         faults: Sequence[Fault] = ()

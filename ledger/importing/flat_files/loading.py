@@ -5,7 +5,7 @@ every event that a real run would record.
 """
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import date
 from pathlib import Path
@@ -78,9 +78,12 @@ class FlatLoad:
         by: Actor | None,
         answers: Answers,
         correct: str | None = None,
+        *,
+        progress: Callable[[int, int], None] = lambda _done, _rows: None,
     ) -> None:
         """Plan the load. `correct` is the reason for replacing events that differ from the files.
 
+        `progress` is told how many of the facts' rows have been planned.
         NotAllowed: the author may not load this season.
         """
         self._stored, self.by = ledger, by or IMPORTER
@@ -113,7 +116,7 @@ class FlatLoad:
             self.unchecked = sum(row.source.sound for row in rows)
             return
         comparison = RowComparison(self._series, self.season, rows, self.by, answers, correct)
-        comparison.run(tables)
+        comparison.run(tables, progress)
         self._digest = comparison.digest
         self.counts = {table.place: comparison.counts(table.layout.file) for table in tables}
         self.unchecked = sum(counts["unchecked"] for counts in self.counts.values())

@@ -17,6 +17,7 @@ from pydantic import Field
 from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import SHORTCOMINGS
 from ledger.aggregates.issued_regulation import REGULATIONS
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
@@ -29,7 +30,7 @@ from ledger.projections.eligibility import (
     case,
     known_in_memory,
     known_now,
-    streams_about,
+    own_streams,
     verdicts,
 )
 from ledger.projections.rosters import rosters
@@ -319,10 +320,16 @@ def _known(
         return now.known, around
     ledger.kept.expect_complete()
     cut, at = ledger.cut(as_of, valid_on)
+    streams = {unit: own_streams(season, unit) for unit in units}
+    histories = ledger.journal.histories(sorted(set[str]().union(*streams.values())), cut)
+    ratings = ledger.journal.below(PartyRating.stream_prefix(season), until=cut)
+    for stream, history in ratings.items():
+        for unit in streams.keys() & {unit for event in history for unit in event.facts.concerns()}:
+            streams[unit].append(stream)
+    histories |= ratings
     known = {}
-    for unit in units:
-        streams = streams_about(ledger.journal, season, unit, cut)
-        if facts := known_in_memory(ledger.journal.histories(streams, cut), season, unit):
+    for unit, about in streams.items():
+        if facts := known_in_memory({s: histories[s] for s in about}, season, unit):
             known[unit] = facts
     around = _Around(ledger, season, at, valid_on)
     around.conflicts = conflicts_in(around.read(), season, known)

@@ -30,6 +30,7 @@ from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.calendar import duties_of_cluster
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.leaf import NOTHING
+from ledger.rulebook.scale import codes_under
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
 from ledger.rulebook.unitemised import itemises_question, rest_name, rest_of
 
@@ -219,13 +220,10 @@ def _tables(
 
 def _with_group(card: Scorecard, group: str, table: _Table) -> Scorecard:
     """Return a card that can give the figure of a heading of its criteria, or of its total."""
-
-    def is_below(code: str | None) -> bool:
-        return group in {code, TOTAL_LINE} or bool(
-            code and code in table and is_below(table[code].parent)
-        )
-
-    return card if group in card.leaves else card.knowing(group, (*filter(is_below, card.leaves),))
+    if group in card.leaves:
+        return card
+    below = {*codes_under({code: row.parent for code, row in table.items()}, group)}
+    return card.knowing(group, tuple(c for c in card.leaves if c in below or group == TOTAL_LINE))
 
 
 def _leads(cluster: Cluster, unit: str, today: date, season: str) -> str | None:

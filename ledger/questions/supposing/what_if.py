@@ -10,7 +10,7 @@ same holds for a group or the total. Without its first scoring, a criterion has 
 Leaving out a correction's error declaration leaves out the whole correction.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from decimal import Decimal
@@ -321,10 +321,20 @@ def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded
     for stream, points in supposed.items():
         history, after = read.histories([stream])[stream], read.cut.position + len(coming)
         coming += settings(history, gone, points, after, groups.get(stream), exact=True)
+    remaining, cards = read.supposing(coming, without), dict[str, Scorecard]()
+
+    def card_of(unit: str) -> Scorecard:
+        stream = Scorecard.stream_id(scenario.season, unit)
+        if stream not in cards:
+            cards[stream] = remaining.state(Scorecard, scenario.season, unit)
+        return cards[stream]
+
     for n, decision in enumerate(scenario.decisions, start=len(coming) + 1):
-        stream, event = _event(read, scenario.season, decision, read.supposing(coming, without))
-        if event is not None:
-            coming.append(imagined(stream, event, read.cut.position + n))
+        stream, facts = _event(read, scenario.season, decision, card_of)
+        if facts is not None:
+            coming.append(event := imagined(stream, facts, read.cut.position + n))
+            if stream in cards:
+                cards[stream] = cards[stream].after(event)
     return read.supposing(coming, without)
 
 
@@ -409,7 +419,7 @@ def _no_criterion(unit: str, criterion: str) -> Unknown:
 
 
 def _event(
-    read: Reckoning, season: str, decision: Supposed, so_far: Reckoning
+    read: Reckoning, season: str, decision: Supposed, card_of: Callable[[str], Scorecard]
 ) -> tuple[str, Event | None]:
     """Return the event that a supposed decision would record, and its stream."""
     match decision:
@@ -429,9 +439,9 @@ def _event(
                 criterion=matter.criterion,
                 points=dispute.claimed,
             )
-            return _event(read, season, line, so_far)
+            return _event(read, season, line, card_of)
         case SetLine(unit=unit, criterion=criterion, points=points):
-            card = with_group(read, so_far.state(Scorecard, season, unit), criterion)
+            card = with_group(read, card_of(unit), criterion)
             if not card.has(criterion):
                 raise _no_criterion(unit, criterion)
             card.check_points(criterion, points)

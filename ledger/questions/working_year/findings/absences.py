@@ -6,6 +6,7 @@ ledger has that step elsewhere in its cluster.
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
+from functools import cache
 from typing import NamedTuple
 
 from ledger.aggregates.cluster import MemberAdmitted
@@ -109,7 +110,8 @@ def rests_on_absence(finding: Finding) -> bool:
 
 def shared_marked(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
     """Yield findings; an open one on a step that the cluster has nowhere is `only_unrecorded`."""
+    is_recorded = cache(lambda step: step.is_recorded(of))
     for one in found:
         is_open = not (one.cured_on or one.before_ledger)
         step = LACKING.get(one.code) if is_open and rests_on_absence(one) else None
-        yield replace(one, only_unrecorded=True) if step and not step.is_recorded(of) else one
+        yield replace(one, only_unrecorded=True) if step and not is_recorded(step) else one
