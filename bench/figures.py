@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import NamedTuple
 
-from bench import deciding, own_files, rebuilding, serving, verifying, views
+from bench import deciding, loading, own_files, rebuilding, serving, verifying, views
 from bench.bare import bare_loop
 from bench.counting import Steps
 from bench.office import CLUSTER_OF
@@ -94,6 +94,9 @@ DEFAULT = {
         [Reference("1/4 số đơn vị", partial(own_files.loading, 1), 4.8)],
         turns=3,
         warming=1,
+    ),
+    "load": Figure(
+        loading.flat_year, [Reference("save của thư viện", loading.stock_save)], turns=3, warming=1
     ),
     "first-view-of-unit": _view(views.UNIT_PAGE, "large", _TENTH, 2),
     "first-view-of-season": _view(views.SEASON_PAGE, "large", _TENTH, 3),

@@ -39,6 +39,7 @@ from bench.stage import forget_events
 from ledger import cli
 from ledger.accounts import sessions
 from ledger.acts.act import ACTIONS
+from ledger.acts.act_help import SAMPLE_EXAMPLES
 from ledger.cli.language import INSPECTING, VERIFYING
 from ledger.cli.program import program
 from ledger.exports.documents.kinds import PaperKind
@@ -60,7 +61,7 @@ _VALUES: Mapping[str, list[str]] = {
     "new": ["60"], "earlier": ["1"], "later": ["1"], "id": ["B.II.2"], "clause": ["B.II.2"],
     "regulation": ["ha-dong-2024"], "file": ["scenario.json"], "hat": ["{hat}"], "feed": [*SERVED],
     "name": [*SERVED], "report": [*REPORTS], "paper": [*PaperKind], "kind": [*PaperKind],
-    "about": ["{about}"], "act": [*ACTIONS],
+    "about": ["{about}"], "act": [*SAMPLE_EXAMPLES],
 }  # fmt: skip
 """Values for the parameters. What needs another one is listed as not reached."""
 _CLERK = f"--season {SEASON} --reason Met --as import:PNV:STANDING_BODY"

@@ -34,7 +34,9 @@ def search(
     ledger: Asked,
     response: Response,
     to: Sees,
-    q: Annotated[str, Query(max_length=200, description="Các chữ phải có; không cần dấu.")],
+    q: Annotated[
+        str, Query(max_length=searches.MOST_LETTERS, description="Các chữ phải có; không cần dấu.")
+    ],
     as_of: AsOf = None,
 ) -> SearchResult:
     """Return what has these words in its name or number."""

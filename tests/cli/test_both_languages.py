@@ -42,6 +42,7 @@ ASKED = {
     "eligibility": ["2024 CEDAR", "2024 GORSE"],
     "awards": ["2024"],
     "history": ["2024 CEDAR", "2024 ELDER"],
+    "changes": ["2024"],
     "what-if": ["scenario.json"],
     "reprimands": ["2024"],
     "double-effect": ["2024 ALDER 2024-11-1 1"],

@@ -28,7 +28,7 @@ def test_a_nightly_run_goes_on_from_the_checkpoint_the_last_one_saved(thidua, lo
         0,
         "Số sự kiện trong sổ: 30\nChưa có nhân chứng độc lập nào ký các sự kiện mới nhất.\nKẾT LUẬN 0: sổ cái đúng: không có sai lệch nào\n",
     )
-    assert "30/30 sự kiện" in told
+    assert told == "", "progress is drawn only on a terminal"
     assert saved.read_bytes() == logged.view.published().note.bytes()
     logged.record(10)
     logged.round()

@@ -108,9 +108,12 @@ def test_any_split_of_1000_is_sound_and_any_other_sum_is_not(parts):
     assert (problems == ()) == (total == 1000)
 
 
-def test_a_very_deep_tree_is_judged_like_any_other():
-    deep = [row("g0", None, "1000"), *(row(f"g{n}", f"g{n - 1}", "1000") for n in range(1, 3000))]
-    assert scale_problems([*deep, row("leaf", "g2999", "1000", "graded")], RULES) == ()
+@pytest.mark.parametrize(("levels", "refused"), [(30, []), (31, ["g30"]), (3000, ["g30"])])
+def test_criteria_have_at_most_thirty_levels(levels, refused):
+    *groups, leaf = [(f"g{n}", f"g{n - 1}" if n else None, "1000") for n in range(levels)]
+    problems = scale_problems([*(row(*group) for group in groups), row(*leaf, "graded")], RULES)
+    assert [problem.code for problem in problems] == refused
+    assert all("tối đa 30 cấp" in problem.says for problem in problems)
 
 
 def test_without_a_regulation_the_tree_is_judged_and_the_sums_are_not():

@@ -17,7 +17,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.inspecting.document import EVENTS_SHOWN, document, file_citations
-from ledger.questions.inspecting.search import Hit, search
+from ledger.questions.inspecting.search import MOST_LETTERS, Hit, search
 from ledger.questions.inspecting.signatures import file_signatures, mistyped
 from ledger.questions.organising.body import body, terms_led
 from ledger.questions.organising.directory import directory, names_over_time
@@ -56,7 +56,7 @@ def search_page(
     ledger: Asked,
     cut: CutAsked,
     to: Sees,
-    q: Annotated[str, Query(max_length=1_000)] = "",
+    q: Annotated[str, Query(max_length=MOST_LETTERS)] = "",
 ) -> Response:
     """Return what was found for some words, each with where the words were found."""
     answer = search(ledger, q.strip(), as_of=cut.as_of, to=to)

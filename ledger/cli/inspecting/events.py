@@ -22,6 +22,7 @@ from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, 
 from ledger.cli.screen import All, say_lines
 from ledger.kernel.code_names import names_of
 from ledger.questions.inspecting.attribution import with_objections
+from ledger.questions.inspecting.event_list import Sorting, Wanted, whole_list
 from ledger.questions.inspecting.history import (
     PAGE_MAX,
     EventPage,
@@ -100,6 +101,29 @@ def history_lines(words: AnswerWords, answer: History) -> Iterator[str]:
                 "Khi xét, tổng điểm bị ghi nhầm; đúng là {points}.", points=entry.corrected.points
             )
     yield from ("", *words.foot())
+
+
+@app.command("changes")
+def changes_command(
+    season: Season, as_of: AsOf = None, valid_on: ValidOn = None, whole: All = False
+) -> None:
+    """Mỗi cơ quan đã đổi điểm của đơn vị nào, khi nào và vì sao."""
+    with opened() as ledger:
+        wanted, by_day = Wanted(change="ANY"), Sorting("DAY", descending=False)
+        at, on = moment(as_of), day(valid_on)
+        answer = whole_list(ledger, season, wanted, by_day, as_of=at, valid_on=on)
+        answer = with_objections(ledger, answer)
+        words, by_author = AnswerWords(ledger, answer, season, whole=whole), dict[str, list[str]]()
+        for entry in answer.events:
+            moves = (
+                f"{line_named(change.criterion)} {points(change.before)} → {points(change.after)}"
+                for change in entry.changes
+            )
+            figures = f"{listed(*map(words.name, entry.units))}: {listed(*moves)}"
+            author = entry.on_behalf_of or entry.by.body
+            lines = by_author.setdefault(author, [f"{words.name(author)} ({author})"])
+            lines += words.event(entry, figures)
+        say_lines([*(line for lines in by_author.values() for line in (*lines, "")), *words.foot()])
 
 
 @app.command("events")

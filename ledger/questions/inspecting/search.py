@@ -43,7 +43,8 @@ _COMPARED = 100
 
 A word as common as «ủy ban» is in nearly all documents.
 """
-_WORDS = 12
+MOST_WORDS, MOST_LETTERS = 12, 1_000
+"""Further words of a search are ignored; a longer search is refused."""
 _EVENT = re.compile(r"(?:su kien|so|#|[.:]|\s)*(\d+)")
 
 _FOUND = f"""
@@ -140,7 +141,7 @@ def search(ledger: Ledger, asked: str, *, as_of: Moment = None, to: Seer = NOBOD
     point in time is found.
     """
     cut, at = ledger.cut(as_of)
-    words = shortened(words_of(asked))[:_WORDS]
+    words = shortened(words_of(asked))[:MOST_WORDS]
     answer = SearchResult(as_of=cut_view(at), asked=asked)
     if not words:
         return answer
