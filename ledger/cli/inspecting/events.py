@@ -22,7 +22,7 @@ from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, 
 from ledger.cli.screen import All, say_lines
 from ledger.kernel.code_names import names_of
 from ledger.questions.inspecting.attribution import with_objections
-from ledger.questions.inspecting.event_list import Sorting, Wanted, whole_list
+from ledger.questions.inspecting.event_list import Wanted, whole_list
 from ledger.questions.inspecting.history import (
     PAGE_MAX,
     EventPage,
@@ -109,12 +109,11 @@ def changes_command(
 ) -> None:
     """Mỗi cơ quan đã đổi điểm của đơn vị nào, khi nào và vì sao."""
     with opened() as ledger:
-        wanted, by_day = Wanted(change="ANY"), Sorting("DAY", descending=False)
         at, on = moment(as_of), day(valid_on)
-        answer = whole_list(ledger, season, wanted, by_day, as_of=at, valid_on=on)
+        answer = whole_list(ledger, season, Wanted(change="ANY"), as_of=at, valid_on=on)
         answer = with_objections(ledger, answer)
         words, by_author = AnswerWords(ledger, answer, season, whole=whole), dict[str, list[str]]()
-        for entry in answer.events:
+        for entry in sorted(answer.events, key=lambda entry: (entry.on, entry.position)):
             moves = (
                 f"{line_named(change.criterion)} {points(change.before)} → {points(change.after)}"
                 for change in entry.changes

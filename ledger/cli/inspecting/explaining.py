@@ -51,6 +51,7 @@ from ledger.questions.scoring.explanation import (
 )
 from ledger.questions.scoring.reprimand_states import STATES, ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.rulebook.scale import codes_under
 from ledger.rulebook.total_line import TOTAL_LINE
 
 app = typer.Typer()
@@ -79,7 +80,9 @@ def explain_command(
         answer = with_objections(ledger, ask(criterion))
         end_with_json(answer, wanted=json)
         words = AnswerWords(ledger, answer, season, whole=whole)
-        say_lines(explanation_lines(words, answer, answer.lines[0] if criterion else None))
+        line = answer.lines[0] if criterion else None
+        whole_card = with_objections(ledger, ask()) if line and line.heading else answer
+        say_lines(explanation_lines(words, whole_card, line))
 
 
 def explanation_lines(
@@ -155,7 +158,11 @@ class _Changes:
     papers: Sequence[ReprimandTold]
 
     def of_criterion(self, line: LineExplained) -> Iterator[str]:
-        """Yield every event that set a criterion's points."""
+        """Yield every event that set a criterion's points, or those of a group's criteria."""
+        below = codes_under({own.criterion: own.parent for own in self.card.lines}, line.criterion)
+        for leaf in self.card.lines if line.heading else ():
+            if leaf.criterion in below and not leaf.heading:
+                yield from (_criterion(leaf), *self.of_criterion(leaf))
         for step in line.steps:
             yield from self._step(step, _step_figures(step))
         for posting in self.card.postings:

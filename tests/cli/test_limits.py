@@ -1,0 +1,83 @@
+"""Input beyond a limit is refused briefly, and long work shows progress only on a terminal."""
+
+import csv
+import sys
+
+import openpyxl
+import pytest
+from openpyxl.styles import Font
+
+from ledger.rulebook import scale
+from tests.cli.test_load import TOTALS, loaded, office
+
+__all__ = ["loaded", "office"]
+
+
+def nest_budget(office, levels):
+    """Put RIVER's criterion A at the bottom of so many levels."""
+    parents = ["", *(f"G{level}" for level in range(1, levels))]
+    groups = [f"RIVER,G{n + 1},{above},Group,500,," for n, above in enumerate(parents[:-1])]
+    office.edit("criteria", "RIVER,A,,", "\n".join([*groups, f"RIVER,A,{parents[-1]},"]))
+
+
+def test_criteria_beyond_the_deepest_level_are_refused(office):
+    nest_budget(office, 2000)
+    said = office.refused()
+    assert "at most 30 levels" in said
+    assert len(said.splitlines()) < 5
+
+
+@pytest.mark.parametrize("levels", [30, pytest.param(1200, marks=pytest.mark.slow)])
+def test_stored_criteria_of_any_depth_are_exported(office, monkeypatch, tmp_path, levels):
+    nest_budget(office, levels)
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(scale, "MOST_LEVELS", levels)
+        office.load()
+    assert office.totals() == TOTALS
+    monkeypatch.chdir(tmp_path)
+    office.run("results", "2024")
+    office.run("self-score-form", "2024", "--cluster", "RIVER")
+    assert "440" in office.run("explain", "2024", "ALDER", "G1")
+    assert [*tmp_path.rglob("*.xlsx")]
+
+
+@pytest.mark.parametrize(
+    "row", ["ALDER,B,,many,2024-12-05,Note {},Why,", "NO{},B,,1,2024-12-05,N,W,"]
+)
+def test_a_hundred_faults_are_listed_and_the_rest_counted(office, row):
+    office.add("adjustments", *map(row.format, range(5000)))
+    *faults, count = office.refused().splitlines()
+    assert len(faults) == 100
+    assert "The first 100 are listed." in count
+
+
+def test_empty_formatted_rows_change_nothing_and_keep_the_numbers_of_later_rows(office):
+    book, table = openpyxl.Workbook(), office.folder / "adjustments.csv"
+    *rows, last = csv.reader(table.read_text().splitlines())
+    table.unlink()
+    for row in rows:
+        book.active.append(row)
+    for number in range(len(rows) + 1, 3000):
+        book.active.cell(number, 1).font = Font(bold=True)
+    book.active.append(last)
+    book.active.row_dimensions[3000].hidden = True
+    book.save(table.with_suffix(".xlsx"))
+    assert "3000" in office.refused(), "the hidden row is asked about"
+    book.active.row_dimensions[3000].hidden = False
+    book.save(table.with_suffix(".xlsx"))
+    office.load()
+    assert office.totals() == TOTALS
+
+
+@pytest.mark.parametrize("is_terminal", [False, True])
+def test_progress_is_drawn_only_on_a_terminal(office, monkeypatch, is_terminal):
+    monkeypatch.setattr(sys.stderr, "isatty", lambda: is_terminal)
+    for said in office.load(), office.run("rebuild"):
+        assert ("100%" in said, "\r" in said) == (is_terminal, is_terminal)
+
+
+def test_changes_are_listed_under_who_made_them(loaded):
+    by_river, by_hill, by_council, _ = loaded.run("--lang", "en", "changes", "2024").split("\n\n")
+    assert "A 480.00 → 430.00" in by_river
+    assert "Tax receipts missing" in by_river
+    assert [part.count("\n· ") for part in (by_river, by_hill, by_council)] == [5, 2, 1]
