@@ -1,9 +1,5 @@
 # The application alone; its PostgreSQL is the compose file's, or any that DATABASE_URL names.
-FROM debian:bookworm-slim
-
-RUN apt-get update \
-    && apt-get install --yes --no-install-recommends ca-certificates python3 python3-venv tzdata \
-    && rm -rf /var/lib/apt/lists/*
+FROM python:3.14-slim
 
 # What changes seldom comes first: the locked packages, by their hashes.
 COPY requirements/run.txt /opt/thidua/requirements.txt

@@ -85,7 +85,7 @@ bench: setup ## count statements, rows and calls against bench/counts.toml, and 
 	test -d $(AGAINST) || git clone -q --no-checkout . $(AGAINST)
 	git -C $(AGAINST) cat-file -e ac080052 || git -C $(AGAINST) fetch -q
 	git -C $(AGAINST) checkout -q ac080052
-	$(MAKE) -C $(AGAINST) setup
+	PATH="$(CURDIR)/.venv/bin:$$PATH" $(MAKE) -C $(AGAINST) setup
 	$(PYTHON) -m bench --against $(AGAINST)
 
 bench-province: setup ## measure memory, connections and speed of one service with 126 ledgers

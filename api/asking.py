@@ -3,7 +3,7 @@
 from contextvars import ContextVar
 from datetime import date, datetime
 from hashlib import sha256
-from typing import Annotated, Any, NamedTuple, TypeVar
+from typing import Annotated, Any, NamedTuple
 from urllib.parse import urlencode
 
 from fastapi import APIRouter, Depends, Header, Query
@@ -25,8 +25,6 @@ from ledger.questions.answer import Answer
 from ledger.questions.cuts import IsoDay, WrittenMoment
 from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.persons import Seer, seer
-
-A = TypeVar("A", bound=Answer)
 
 _ROLES = "|".join(role.value for role in Role)
 ROLE_OF_BODY = rf"^[A-Za-z0-9][A-Za-z0-9._-]{{0,63}}:({_ROLES})$"
@@ -206,7 +204,7 @@ IdempotencyKey = Annotated[
 ]
 
 
-def marked(response: Response, answer: A) -> A:
+def marked[A: Answer](response: Response, answer: A) -> A:
     """Return the answer with the objections to its events; a header names its position."""
     response.headers["Ledger-Position"] = str(answer.as_of.position)
     return with_objections(ledger, answer) if (ledger := _READ.get()) else answer

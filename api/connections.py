@@ -75,7 +75,7 @@ class Connections(ServerState):
         self.limit = limit
         self._refused = refused
 
-    def admit(self, new: "PatientProtocol") -> None:
+    def admit(self, new: PatientProtocol) -> None:
         """Close an idle connection for a new one; refuse the new one if all others are in use."""
         if len(self.connections) <= self.limit:
             return
@@ -148,7 +148,7 @@ class Accepting:
                 task = self._loop.create_task(beginning)
                 self._begun.add(task)
                 task.add_done_callback(self._begun.discard)
-        except (BlockingIOError, InterruptedError, ConnectionAbortedError):
+        except BlockingIOError, InterruptedError, ConnectionAbortedError:
             pass  # another process has taken it, or the client has left
         except OSError:
             pause = SECONDS_WITHOUT_FILES

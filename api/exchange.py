@@ -69,7 +69,7 @@ def not_since(asked: Headers, modified: str | None) -> bool:
     try:
         since = parsedate_to_datetime(asked["if-modified-since"])
         return parsedate_to_datetime(modified) <= since
-    except (TypeError, ValueError):  # no date, or one without a zone: the header is ignored
+    except TypeError, ValueError:  # no date, or one without a zone: the header is ignored
         return False
 
 

@@ -53,7 +53,7 @@ class WorkQueue:
         with await self.take(seat.share if seat else None):
             yield
 
-    async def take(self, share: "LedgerShare | None", *, patient: bool = False) -> ExitStack:
+    async def take(self, share: LedgerShare | None, *, patient: bool = False) -> ExitStack:
         """Wait for a turn; return what ends it. NotServed: there is none, unless `patient`."""
         if (turns := self._turns.get(None)) is None:
             self._turns.set(turns := Semaphore(self.at_once, fast_acquire=True))

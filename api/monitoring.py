@@ -6,7 +6,7 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from functools import partial, wraps
 from ipaddress import ip_address
-from typing import Annotated, ParamSpec, TypeVar
+from typing import Annotated
 
 from anyio import CapacityLimiter, to_thread
 from fastapi import APIRouter, Header
@@ -29,14 +29,12 @@ from ledger.questions.organising.accounts import administers
 OPEN = ("/metrics",)
 """Paths that the guard lets through, because this module asks for credentials of its own."""
 
-P = ParamSpec("P")
-T = TypeVar("T")
 _AT_ONCE = 8
 
 router = APIRouter(tags=["health"])
 
 
-def set_apart(route: Callable[P, T]) -> Callable[P, Awaitable[T]]:
+def set_apart[**P, T](route: Callable[P, T]) -> Callable[P, Awaitable[T]]:
     """Give a route threads of its own, so that it answers while all others wait for a disk."""
     limiter = CapacityLimiter(_AT_ONCE)
 

@@ -125,7 +125,7 @@ class Workers:
                 name, words, request, seen = json.loads(line)
                 self._incidents.report(name, partial(str, words), request, seen=seen)
             return worker.wait(min(STOP_SECONDS, self._killed_at - time.monotonic()))
-        except (TimeoutError, subprocess.TimeoutExpired):
+        except TimeoutError, subprocess.TimeoutExpired:
             worker.kill()
             self._incidents.report("một tiến trình phụ bị treo", lambda: "đã buộc dừng")
             return worker.wait()

@@ -19,7 +19,7 @@ from bench.calls import counting
 from bench.memory import peak_megabytes
 
 Step = Callable[[], object]
-Steps = Generator[Step, None, None]
+Steps = Generator[Step]
 """Endless like steps. Only the steps are measured, not what the generator does between them."""
 
 _READ = """

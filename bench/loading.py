@@ -44,7 +44,7 @@ def stock_save(stage: Stage) -> Steps:
 
 
 @contextmanager
-def _planning(stage: Stage) -> Iterator["partial[flat_loading.FlatLoad]"]:
+def _planning(stage: Stage) -> Iterator[partial[flat_loading.FlatLoad]]:
     """Yield what plans the load into a new ledger."""
     with stage.copy() as new, closing(open_ledger(new.owner, KEYS)) as ledger:
         write_year(folder := new.directory / "year", UNITS, CLUSTER_SIZE, seed=1)

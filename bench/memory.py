@@ -31,7 +31,7 @@ def _family(pid: int) -> Iterator[int]:
     for task in Path(f"/proc/{pid}/task").glob("*/children"):
         try:
             children = task.read_text().split()
-        except (FileNotFoundError, ProcessLookupError):
+        except FileNotFoundError, ProcessLookupError:
             continue  # it has just ended
         for child in children:
             yield from _family(int(child))
@@ -40,6 +40,6 @@ def _family(pid: int) -> Iterator[int]:
 def _pss(pid: int, fields: tuple[str, ...]) -> int:
     try:
         text = Path(f"/proc/{pid}/smaps_rollup").read_text()
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return 0  # it has just ended
     return sum(int(line.split()[1]) for line in text.splitlines() if line.startswith(fields))

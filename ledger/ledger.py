@@ -4,10 +4,10 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from copy import copy
 from datetime import date, datetime
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from hashlib import sha256
 from pathlib import Path
-from typing import Any, NamedTuple, Self, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple, Self
 
 from psycopg import Connection
 from psycopg.abc import Params
@@ -15,7 +15,6 @@ from psycopg.abc import Params
 from ledger.aggregates.criteria import CriteriaSetIssued
 from ledger.journal.application import LedgerApplication, bound
 from ledger.journal.beside import document_files
-from ledger.journal.beside.certificates import Certificates
 from ledger.journal.beside.names import StoredName, names
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.clock import Clocks
@@ -38,8 +37,8 @@ from ledger.kernel.refusals import Invalid, Refused, Unknown
 from ledger.kernel.values import VIETNAM, day, end_of_day
 from ledger.log.view import LogView
 
-T = TypeVar("T")
-S = TypeVar("S", bound=State)
+if TYPE_CHECKING:
+    from ledger.journal.beside.certificates import Certificates
 
 ISSUED_KEPT = 1_024
 """How many criteria sets are cached, with all their versions."""
@@ -82,13 +81,20 @@ class Ledger:
         self.journal = Journal(recorder)
         self.regulations = Regulations(self.journal, recorder.history)
         self.kept = Kept(recorder)
-        self.certificates = Certificates(recorder, certificates)
+        self._certificate_folder = certificates
         self.today, self.checked = today, recorder.checked
         self.clock, self.sets_back = recorder.clock, False
         self.log = log
         self._recorder, self._named = recorder, named
         self._expected: frozenset[str] = frozenset()
         self._read = OfThisHistory[_Read](recorder.history)
+
+    @cached_property
+    def certificates(self) -> Certificates:
+        """The authorities' certificates. Their libraries would slow the start of every command."""
+        from ledger.journal.beside.certificates import Certificates  # noqa: PLC0415
+
+        return Certificates(self._recorder, self._certificate_folder)
 
     def over(self, journal: Journal) -> Self:
         """Return a copy of this ledger that reads and records through another journal."""
@@ -208,22 +214,26 @@ class Ledger:
                 histories[recorded.stream].append(recorded)
         return {s: tuple(h) for s, h in histories.items()}, cut, AsOf(cut.position, at)
 
-    def remembered(self, key: Hashable, ask: Callable[[], T], at: int | None = None) -> T:
+    def remembered[T](self, key: Hashable, ask: Callable[[], T], at: int | None = None) -> T:
         """Return `Kept.cached`, but ask anew in a rehearsal or a correction."""
         return self.kept.cached(key, ask, at=at) if type(self.journal) is Journal else ask()
 
-    def state(self, kind: type[S], *codes: str | None, until: Cut | None = None) -> S:
+    def state[S: State](self, kind: type[S], *codes: str | None, until: Cut | None = None) -> S:
         """Return the state of the stream with these codes, now or at a point in time."""
         stream = kind.stream_id(*codes)
         return kind.folded(stream, self.journal.histories([stream], until)[stream])
 
-    def states(self, kind: type[S], *codes: str | None, until: Cut | None = None) -> dict[str, S]:
+    def states[S: State](
+        self, kind: type[S], *codes: str | None, until: Cut | None = None
+    ) -> dict[str, S]:
         """Return the states of all streams whose first codes are these, by the rest of the id."""
         prefix = kind.stream_prefix(*codes)
         histories = self.journal.below(prefix, until=until)
         return {s.removeprefix(prefix): kind.folded(s, history) for s, history in histories.items()}
 
-    def states_of(self, kind: type[S], streams: Sequence[str], until: Cut | None = None) -> list[S]:
+    def states_of[S: State](
+        self, kind: type[S], streams: Sequence[str], until: Cut | None = None
+    ) -> list[S]:
         """Return the states of some streams of one kind, in their order."""
         histories = self.journal.histories(streams, until) if streams else {}
         return [kind.folded(stream, history) for stream, history in histories.items()]
@@ -311,11 +321,11 @@ class Ledger:
         twin._expected |= frozenset(files)  # noqa: SLF001 — it is our own
         return twin
 
-    def at_given_times(self, time: Callable[[], datetime]) -> "Ledger":
+    def at_given_times(self, time: Callable[[], datetime]) -> Ledger:
         """Return the owner's ledger for loading the demo, which gives the times."""
         return Ledger(self._recorder.at_given_times(time), self.today, self.log, named=self._named)
 
-    def setting_back(self) -> "Ledger":
+    def setting_back(self) -> Ledger:
         """Return the owner's ledger for confirming a clock that is behind the last event."""
         twin = Ledger(self._recorder.setting_back(), self.today, self.log, named=self._named)
         twin.sets_back = True

@@ -39,7 +39,7 @@ def main() -> int:
         return program.wait()
 
 
-def pass_on(came: "queue.SimpleQueue[int]", program: "subprocess.Popen[bytes]") -> None:
+def pass_on(came: queue.SimpleQueue[int], program: subprocess.Popen[bytes]) -> None:
     """Pass signals on to the program, those that come at the same time as one."""
     last = -SAME_TIME_SECONDS
     while True:
@@ -75,7 +75,7 @@ def foreground() -> Iterator[None]:
         os.close(terminal)
 
 
-def watch(make: int, came: "queue.SimpleQueue[int]") -> None:
+def watch(make: int, came: queue.SimpleQueue[int]) -> None:
     """Tell the program to end once make has died or has caught a SIGINT sent to it alone.
 
     A make that caught one waits for its program with the default action set again.

@@ -37,14 +37,14 @@ class Exploring:
         Random(self.seed).shuffle(items)  # noqa: S311 — no secret
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
-    def pytest_runtest_setup(self) -> Generator[None, None, None]:
+    def pytest_runtest_setup(self) -> Generator[None]:
         yield from self._until_the_deadline()
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
-    def pytest_runtest_call(self) -> Generator[None, None, None]:
+    def pytest_runtest_call(self) -> Generator[None]:
         yield from self._until_the_deadline()
 
-    def _until_the_deadline(self) -> Generator[None, None, None]:
+    def _until_the_deadline(self) -> Generator[None]:
         """Skip a test that the deadline interrupts, even if its cleanup then raises an error."""
         signal.signal(signal.SIGALRM, _interrupt)
         try:

@@ -12,15 +12,13 @@ Events are recorded at positions 1, 2, 3, …; one that needs its own day or act
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 import pytest
 
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, Event, Recorded, State
 from ledger.kernel.refusals import Conflict, Refused
-
-S = TypeVar("S", bound=State)
 
 SOMEBODY = Actor(person="p-01", body="PNV", role=Role.STANDING_BODY)
 A_DAY = date(2024, 12, 1)
@@ -59,7 +57,7 @@ def recorded(events: Sequence[Event | At], *, stream: str) -> tuple[AnyRecorded,
 
 
 @dataclass(frozen=True)
-class When(Generic[S]):
+class When[S: State]:
     """A decision put to a state."""
 
     state: S
@@ -84,7 +82,7 @@ class When(Generic[S]):
 
 
 @dataclass(frozen=True)
-class Given(Generic[S]):
+class Given[S: State]:
     """A state that a history has left."""
 
     state: S
@@ -94,6 +92,6 @@ class Given(Generic[S]):
         return When(self.state, decision)
 
 
-def given(kind: type[S], *events: Event | At, stream: str) -> Given[S]:
+def given[S: State](kind: type[S], *events: Event | At, stream: str) -> Given[S]:
     """Fold a history."""
     return Given(kind.folded(stream, recorded(events, stream=stream)))

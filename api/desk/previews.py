@@ -2,7 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 from urllib.parse import urlencode
 
 from api.desk.forms.sent import Sent
@@ -19,8 +19,6 @@ from ledger.tables.headings import plain
 from ledger.tables.overruling import EMPTIED, not_followed, rulings_said
 from ledger.tables.questions import NAMES, RULING, TICKS, FileQuestion
 from ledger.tables.table import cell_at
-
-T = TypeVar("T")
 
 _ROWS, _COLUMNS, _CELLS = 300, 150, 8_000
 """The most rows of a sheet, columns, and cells of all sheets on one page."""
@@ -243,7 +241,7 @@ def _cells(sheet: Sheet, row: SheetRow, width: int, wrong: set[str]) -> Iterator
         yield GridCell(place, text, typed, recorded, end - at, is_open, place in wrong)
 
 
-def _by_row(placed: Iterable[tuple[FileFault, T]]) -> dict[tuple[str, str, int], list[T]]:
+def _by_row[T](placed: Iterable[tuple[FileFault, T]]) -> dict[tuple[str, str, int], list[T]]:
     rows = defaultdict(list)
     for fault, one in placed:
         rows[fault.file, fault.sheet, fault.line].append(one)

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 __all__ = ["join"]
 
 
-def join(app: "FastAPI") -> None:
+def join(app: FastAPI) -> None:
     """Add the pages, the stylesheet and the HTML error pages to an application."""
     # Imported late: the CLI reuses this package's rankings and texts, and routes load slowly.
     from api.pages.mounting import mount  # noqa: PLC0415

@@ -102,7 +102,7 @@ class Hat(NamedTuple):
     @classmethod
     def at_work(
         cls, ledger: Ledger, by: Actor, title: str, seasons: tuple[str, ...], season: str | None
-    ) -> "Hat":
+    ) -> Hat:
         """Return the hat of a role that works in some seasons, on a page about one or none."""
         scopes = scopes_of(ledger, by, [season]) if season else present_scopes(ledger, by)
         shown = [scope.season for scope in scopes if scope.season and scope.season_state]
@@ -118,7 +118,7 @@ class Hat(NamedTuple):
         """Return the address of a page of the desk in this role."""
         return address(f"/desk/{self.written}{path}")
 
-    def about(self, season: str | None) -> "Hat":
+    def about(self, season: str | None) -> Hat:
         """Return the hat for a page that is about a season, or about none."""
         is_one_of_several = season in self.seasons and len(self.seasons) > 1
         return self._replace(season=season if is_one_of_several else None)

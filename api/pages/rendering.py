@@ -303,7 +303,7 @@ def _desk_for(act: str, **place: str) -> str | None:
     return caller and next(iter(desks_for(ledger, caller.person, act, **place).values()), None)
 
 
-def _with_objections(drawing: "_Drawing", body: str) -> str:
+def _with_objections(drawing: _Drawing, body: str) -> str:
     """Mark each link to a contested event, and put the objections to a page's events at its top."""
     ledger, page = drawing.ledger, drawing.page
     is_past = page.as_of is not None or page.valid_on

@@ -39,7 +39,7 @@ def time_asked(query: Mapping[str, str]) -> tuple[int | datetime | None, date | 
     as_of, valid_on = (query.get(name, "").strip() for name in TIME_PARAMETERS)
     try:
         return moment(as_of) if as_of else None, day_written(valid_on)
-    except (Invalid, ValueError):
+    except Invalid, ValueError:
         return None, None
 
 

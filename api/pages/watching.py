@@ -2,18 +2,16 @@
 
 from collections.abc import Callable, Hashable
 from time import monotonic, sleep
-from typing import TypeVar
 
 from ledger.ledger import Ledger
 
-T = TypeVar("T")
 _BUSY = 10
 """A ledger is busy if so many events are recorded while an answer is worked out."""
 _PAUSE, _LONGEST_PAUSE = 2, 3.0
 """Then the next answer waits so many times as long as that one took, up to so many seconds."""
 
 
-def watched(ledger: Ledger, key: Hashable, came: float, ask: Callable[[], T]) -> T:
+def watched[T](ledger: Ledger, key: Hashable, came: float, ask: Callable[[], T]) -> T:
     """Return an answer that was begun after a request came, by `time.monotonic`.
 
     Such requests wait in the queue `WATCHING`, so those that waited together get the same answer.

@@ -6,7 +6,7 @@ https://c2sp.org/tlog-tiles, "Parameters".
 """
 
 from collections.abc import Callable
-from typing import Annotated, Any, TypeVar
+from typing import Annotated, Any
 
 from fastapi import APIRouter, Path, Query
 from starlette.responses import Response
@@ -20,8 +20,6 @@ from ledger.proofs.merkle.reading import LARGEST, MalformedText, MerkleError, ba
 from ledger.proofs.merkle.tiles import read_path
 from ledger.questions.inspecting.proof import LogTold, log_state_view, proof, published_log
 from ledger.questions.inspecting.proof import consistency as proven_consistency
-
-R = TypeVar("R")
 
 TEXT = "text/plain; charset=utf-8"
 _BYTES = "application/octet-stream"
@@ -42,7 +40,7 @@ def _answers(media_type: str, says: str) -> dict[int | str, dict[str, Any]]:
     }
 
 
-def read_log(read: Callable[[], R]) -> R:
+def read_log[R](read: Callable[[], R]) -> R:
     """Return the content of the log's files; 503 if they are damaged."""
     try:
         return read()

@@ -131,7 +131,7 @@ class Guard:
             and not _from_elsewhere(request, None, self.identity.public)
         )
 
-    def _recognised(self, request: Request, came: float) -> tuple[Caller | None, "_Refusal"]:
+    def _recognised(self, request: Request, came: float) -> tuple[Caller | None, _Refusal]:
         """Return the caller, and the refusal if the path requires one and there is none."""
         wrong = {"WWW-Authenticate": f'{_CHALLENGE}, error="invalid_token"'}
         try:

@@ -141,7 +141,7 @@ def _understood(member: object) -> Key | None:
         key = import_key({k: v for k, v in member.items() if k in wanted})
         key.ensure_kid()
         return key if isinstance(key.kid, str) else None
-    except (JoseError, ValueError, TypeError, LookupError, AttributeError, UnsupportedAlgorithm):
+    except JoseError, ValueError, TypeError, LookupError, AttributeError, UnsupportedAlgorithm:
         return None
 
 

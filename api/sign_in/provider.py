@@ -20,9 +20,9 @@ from typing import Any, NamedTuple
 from urllib.parse import quote, quote_plus, unquote, urlencode, urlsplit
 
 import httpx2
-from authlib.integrations.base_client import OAuthError  # type: ignore[import-untyped]
-from authlib.integrations.httpx_client import OAuth2Client  # type: ignore[import-untyped]
-from authlib.oidc.core import CodeIDToken  # type: ignore[import-untyped]
+from authlib.integrations.base_client import OAuthError
+from authlib.integrations.httpx_client import OAuth2Client
+from authlib.oidc.core import CodeIDToken
 from joserfc.errors import JoseError
 
 from api.sign_in.choosing import is_loopback
@@ -65,7 +65,7 @@ class Attempt(NamedTuple):
     to: str
 
     @classmethod
-    def begin(cls, to: str) -> "Attempt":
+    def begin(cls, to: str) -> Attempt:
         """Return a new attempt, which nobody can guess.
 
         >>> Attempt.begin("/search?q=an").to, Attempt.begin("/search?q=" + "&" * 1200).to
@@ -75,7 +75,7 @@ class Attempt(NamedTuple):
         return cls(state, nonce, verifier, to if len(quote(to)) <= _TO_BYTES else "/")
 
     @classmethod
-    def read(cls, written: str) -> "Attempt | None":
+    def read(cls, written: str) -> Attempt | None:
         """Return an attempt as a cookie has it; None if it is none."""
         parts = written.split("|")
         if len(parts) != len(cls._fields):
@@ -169,7 +169,7 @@ class Provider:
             if not isinstance(end, str):
                 return None
             _safe(end)
-        except (ProviderAway, ValueError):
+        except ProviderAway, ValueError:
             return None  # signed out here in any case
         asked = {"client_id": self._client, "post_logout_redirect_uri": callback}
         if len(id_token) <= HINT_LENGTH:
@@ -207,8 +207,8 @@ class Provider:
         try:
             header, _ = unverified(id_token)
             claims = CodeIDToken(
-                Issuer(self.issuer, self._client, self.keys).signed(id_token, header),
-                header,
+                dict(Issuer(self.issuer, self._client, self.keys).signed(id_token, header)),
+                dict(header),
                 {
                     "iss": {"essential": True, "value": self.issuer},
                     "aud": {"essential": True, "value": self._client},
@@ -263,7 +263,7 @@ class Provider:
             return known[1]
         try:
             found = _description(fetched(f"{self.issuer.rstrip('/')}{DESCRIPTION}"), self.issuer)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             if known is None:
                 raise
             found = known[1]

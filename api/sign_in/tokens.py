@@ -166,7 +166,7 @@ class Issuer:
         for key in keys:
             try:
                 return jwt.decode(token, key, algorithms=ALGORITHMS, registry=_REGISTRY).claims
-            except (BadSignatureError, InvalidKeyTypeError):
+            except BadSignatureError, InvalidKeyTypeError:
                 continue
             except (JoseError, ValueError, TypeError) as error:
                 raise Unauthenticated("thẻ có phần đầu (header) không được hỗ trợ") from error
@@ -297,7 +297,7 @@ def unverified(token: str) -> tuple[Mapping[str, Any], Mapping[str, Any]]:
     try:
         header, claims, _ = token.split(".")
         parts = [json.loads(urlsafe_b64decode(p + "=" * (-len(p) % 4))) for p in (header, claims)]
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         parts = []
     if not parts or not all(isinstance(part, dict) for part in parts):
         raise Unauthenticated("thẻ truy cập không đọc được")

@@ -131,7 +131,7 @@ class Switchboard:
             return await self._own(scope, receive, send)
         try:
             slot = await self._slot_at(header)
-        except (CannotRun, OSError):
+        except CannotRun, OSError:
             return await self._refuse(scope, receive, send, 503, _NOT_OPENED)
         if slot is None:
             return await self._refuse(scope, receive, send, 404, _UNKNOWN)

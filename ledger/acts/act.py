@@ -17,7 +17,7 @@ import inspect
 from collections.abc import Callable, Collection, Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache
-from typing import Annotated, Any, Generic, NamedTuple, TypeVar, get_type_hints
+from typing import Annotated, Any, NamedTuple, get_type_hints
 
 from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create_model
 
@@ -51,7 +51,6 @@ from ledger.kernel.values import (
 )
 from ledger.ledger import Ledger
 
-S = TypeVar("S", bound=State)
 _Versions = Mapping[str, int] | None
 
 
@@ -103,7 +102,7 @@ class Desk(ActContext):
     _cards: dict[str, int] = field(default_factory=dict, init=False)
     """The version of each scorecard read so far. Empty in a copy, as for a sub-command or retry."""
 
-    def state(self, kind: type[S], stream: str) -> S:
+    def state[S: State](self, kind: type[S], stream: str) -> S:
         """Load an aggregate's state; for a scorecard, track its version to detect conflicts.
 
         If that scorecard changes before the command commits, the command is retried. `states`
@@ -114,11 +113,11 @@ class Desk(ActContext):
             self._cards.setdefault(stream, state.version)
         return state
 
-    def on(self, kind: type[S], *codes: str | None) -> "_OnStream[S]":
+    def on[S: State](self, kind: type[S], *codes: str | None) -> _OnStream[S]:
         """Return a handle for recording a decision on the aggregate identified by `codes`."""
         return _OnStream(self, kind, kind.stream_id(*codes))
 
-    def decide(
+    def decide[S: State](
         self,
         kind: type[S],
         stream: str,
@@ -181,7 +180,7 @@ class Desk(ActContext):
             if moved.stream in self.versions:
                 raise _stale(moved.stream) from None
             raise
-        except (Refused, Conflict):
+        except Refused, Conflict:
             if len(acts) > 1:
                 judged(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
             raise
@@ -201,7 +200,7 @@ class Desk(ActContext):
         return replace(act, decision=decision)
 
 
-class _OnStream(NamedTuple, Generic[S]):
+class _OnStream[S: State](NamedTuple):
     desk: Desk
     kind: type[S]
     stream: str

@@ -3,15 +3,12 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import TypeVar
 
 from ledger.acts.policy import Scope
 from ledger.journal.journal import Mandate
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import State
 from ledger.ledger import Ledger
-
-S = TypeVar("S", bound=State)
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,15 +25,15 @@ class ActContext:
         clerk = self.mandate.clerk
         return (clerk, self.ledger.today()) if clerk else (self.mandate.by, self.mandate.on)
 
-    def state(self, kind: type[S], stream: str) -> S:
+    def state[S: State](self, kind: type[S], stream: str) -> S:
         """Return the current state of a stream."""
         return self.ledger.states_of(kind, [stream])[0]
 
-    def states(self, kind: type[S], streams: Sequence[str]) -> list[S]:
+    def states[S: State](self, kind: type[S], streams: Sequence[str]) -> list[S]:
         """Return the current states of several streams of one kind."""
         return self.ledger.states_of(kind, streams)
 
-    def states_below(self, kind: type[S], prefix: str) -> list[S]:
+    def states_below[S: State](self, kind: type[S], prefix: str) -> list[S]:
         """Return the current states of all streams whose ids begin with a prefix."""
         histories = self.ledger.journal.below(prefix)
         return [kind.folded(stream, history) for stream, history in histories.items()]

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from datetime import UTC, date, datetime
 from functools import cache
 from types import UnionType
-from typing import Annotated, Any, NamedTuple, TypeVar, Union, get_args, get_origin
+from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 
 from pydantic import BaseModel
 
@@ -29,7 +29,6 @@ from ledger.projections.projection import kind_of
 from ledger.questions.awarding.ground_conflicts import quoted
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
-S = TypeVar("S", bound=State)
 
 
 class DayField(NamedTuple):
@@ -109,7 +108,7 @@ def ahead(way: Path, day: date, today: date) -> Refused:
     )
 
 
-def in_order(
+def in_order[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], on: date, *, dated: bool
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Return a decision that refuses events dated before the events that they follow."""
@@ -146,7 +145,7 @@ def later_reprimands(event: Event, past: Sequence[AnyRecorded], day: date) -> li
     return later if all(isinstance(step.facts, kinds) for step in later) else []
 
 
-def not_behind(
+def not_behind[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], on: date
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Return a decision on a card that raises `BehindLaterStep` where it is."""
@@ -163,7 +162,7 @@ def not_behind(
     return decide
 
 
-def overruling_nothing(
+def overruling_nothing[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], under: Mandate, void: set[int]
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Return a decision that refuses to replace what an event of a later day has set.
@@ -217,7 +216,9 @@ def overrules(inversion: Inversion) -> Refused:
     )
 
 
-def _in_the_way(decision: Callable[[S], object], state: S, day: date) -> list[AnyRecorded]:
+def _in_the_way[S: State](
+    decision: Callable[[S], object], state: S, day: date
+) -> list[AnyRecorded]:
     """Return a stream's events of later days, if a refused decision could be made without them."""
     later = [r for r in state.past if (stated_day(r) or day) > day]
     try:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from types import UnionType
-from typing import Annotated, Any, TypeVar, Union, get_args, get_origin
+from typing import Annotated, Any, Union, get_args, get_origin
 
 from pydantic import BaseModel
 
@@ -12,13 +12,11 @@ from ledger.journal.journal import Decided
 from ledger.kernel.events import State
 from ledger.kernel.refusals import Conflict, Fault, Path, Refused
 
-S = TypeVar("S", bound=State)
-
 HEADERS = frozenset({"If-Match", "Idempotency-Key"})
 """Parts of a request, outside its body and path, that an error may name."""
 
 
-def at_places(
+def at_places[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]],
     field: str,
     places: Sequence[Path],
@@ -32,7 +30,7 @@ def at_places(
     def decide(state: S) -> Decided | Sequence[Decided]:
         try:
             return decision(state)
-        except (Refused, Conflict):
+        except Refused, Conflict:
             with placed_at(field, places):
                 raise
 
@@ -49,7 +47,7 @@ def placed_at(field: str, places: Sequence[Path]) -> Iterator[None]:
         raise
 
 
-def of_part(
+def of_part[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], *way: str | int
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Return a decision on one part of a body, whose errors include the path to that part."""
@@ -64,7 +62,7 @@ def of_part(
     return decide
 
 
-def named_by(
+def named_by[S: State](
     field: str, own: Collection[str], decision: Callable[[S], Decided | Sequence[Decided]]
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Return a decision whose errors about fields in `own` name the act's `field` instead."""

@@ -54,7 +54,7 @@ def refused_besides(
         found = [f._replace(path=_as_sent(f.path, left_out)) for f in answer.errors]
         answer.errors = tuple(f for f in found if _is_sure(model, sent, f.path, left_out))
         return answer if answer.errors else None
-    except (Sound, LedgerError, ValidationError):
+    except Sound, LedgerError, ValidationError:
         return None
     raise AssertionError("judging records nothing")
 
@@ -147,7 +147,7 @@ def _is_sure(model: type[BaseModel], sent: object, path: Path, left_out: set[Pat
     """
     if not path or path[0] not in model.model_fields.keys() - {"on_behalf_of", "represented"}:
         return False
-    if any(all(map(eq, path, gone)) for gone in left_out):
+    if any(all(map(eq, path, gone, strict=False)) for gone in left_out):
         return False
     needed = any(isinstance(mark, Needed) for mark in model.model_fields[str(path[0])].metadata)
     return needed or way_in(sent, path) == path

@@ -227,7 +227,7 @@ class Credentials(NamedTuple):
     """Whether their body was only registered in error."""
 
     @classmethod
-    def of(cls, ledger: Ledger, by: Actor, on: date) -> "Credentials":
+    def of(cls, ledger: Ledger, by: Actor, on: date) -> Credentials:
         """Read the facts."""
         standing = {} if by.role in NO_BODIES else standing_bodies(ledger, on)
         serves = () if by.role in NO_BODIES else councils_served(ledger, by.body, on, standing)

@@ -67,7 +67,7 @@ class ResultYear(NamedTuple):
     is_school: bool = False
 
     @classmethod
-    def read(cls, written: str) -> "ResultYear":
+    def read(cls, written: str) -> ResultYear:
         """Parse a calendar or school year. Raises Refused for other text, or for a longer period.
 
         >>> ResultYear.read("Năm học 2024 – 2025").label, ResultYear.read("2023").ends_on.month

@@ -5,7 +5,6 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, suppress
 from pathlib import Path
-from typing import TypeVar
 
 import typer
 from pydantic import BaseModel, ValidationError
@@ -22,7 +21,6 @@ from ledger.kernel.terminal import escaped
 from ledger.log.alarm import CannotRun
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 
-M = TypeVar("M", bound=BaseModel)
 UNKNOWN = both(
     "Lệnh ghi có thể đã ghi trọn, hoặc chưa ghi gì: chạy lại với cùng --key thì không ghi hai lần; "
     "không có --key thì xem «thidua events» trước khi chạy lại",
@@ -95,7 +93,7 @@ def text_of(file: Path) -> str:
             raise FaultyInput((InputFault(line, WHOLE, says),)) from None
 
 
-def model_in_file(model: type[M], file: Path) -> M:
+def model_in_file[M: BaseModel](model: type[M], file: Path) -> M:
     """Parse a JSON file as a model; print its errors with line and field, and exit with 2."""
     text = text_of(file)
     with exit_on_faults():

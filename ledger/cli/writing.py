@@ -222,7 +222,9 @@ def _with_file(part: object, steps: Sequence[str], paper: SentFile) -> Any:  # n
     """Return a part of a body in which the document at a path names a file."""
     match part, steps:
         case DocumentRef(file=None) as document, []:
-            return DocumentRef(**document.model_dump(exclude_unset=True) | {"file": paper.sha256})
+            return DocumentRef(
+                **document.model_dump(exclude_unset=True, exclude={"file"}), file=paper.sha256
+            )
         case BaseModel() as record, [name, *rest] if name in dict(record):
             return record.model_copy(update={name: _with_file(dict(record)[name], rest, paper)})
         case tuple(rows), [step, *rest] if step.isdecimal() and (n := int(step)) < len(rows):

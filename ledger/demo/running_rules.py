@@ -43,7 +43,8 @@ def regulation_text(loaded_on: date) -> str:
     for theirs, ours in _NAMES.items():
         text = text.replace(theirs, ours)
     first, _ = span(loaded_on)
-    tables = tomllib.loads(text) | {"id": REGULATION, "valid_from": first}
+    tables = tomllib.loads(text)
+    tables.update(id=REGULATION, valid_from=first)
     tables["paper"] |= {"date": first, "year": first.year}
     tables["deadlines"] = [row for row in tables["deadlines"] if row["code"] in DUE_IN]
     tables["clauses"] = [row for row in tables["clauses"] if row.get("about") != ["model"]]

@@ -50,7 +50,7 @@ def with_signed_file(
 
 
 @cache
-def _holders() -> tuple["KeyHolder", "KeyHolder", "KeyHolder"]:
+def _holders() -> tuple[KeyHolder, KeyHolder, KeyHolder]:
     from ledger.demo.authority import certified, timestamp_service  # noqa: PLC0415 — likewise
 
     root = certified("Nơi cấp giả định")

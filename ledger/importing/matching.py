@@ -10,7 +10,7 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
 from decimal import Decimal
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 from unicodedata import normalize
 
 from ledger.acts.policy import SEASON_LOAD
@@ -23,8 +23,6 @@ from ledger.tables.candidates import NO, YES, FileReading, choose
 from ledger.tables.faults import FileFault
 from ledger.tables.headings import plain
 
-K = TypeVar("K", bound=Hashable)
-F = TypeVar("F", bound=Hashable)
 Values = Mapping[str, object]
 """A row's or a fact's values by label. A value that either side lacks is not compared."""
 
@@ -45,7 +43,7 @@ class ValueMismatch(NamedTuple):
 
 
 @dataclass
-class SortedRows(Generic[K]):
+class SortedRows[K: Hashable]:
     """The keys of a file's rows, sorted by how they relate to the ledger.
 
     Attributes:
@@ -61,7 +59,7 @@ class SortedRows(Generic[K]):
     differences: dict[K, list[ValueMismatch]] = field(default_factory=dict)
 
 
-def compare(
+def compare[K: Hashable](
     rows: Mapping[K, Values], recorded: Mapping[K, Values], void: Iterable[tuple[K, Values]] = ()
 ) -> SortedRows[K]:
     """Compare rows with the valid facts of the same keys, and with the `void` versions of facts."""
@@ -81,7 +79,9 @@ def compare(
     return result
 
 
-def pair(rows: Mapping[K, Sequence[Hashable]], facts: Mapping[F, Sequence[Hashable]]) -> dict[K, F]:
+def pair[K: Hashable, F: Hashable](
+    rows: Mapping[K, Sequence[Hashable]], facts: Mapping[F, Sequence[Hashable]]
+) -> dict[K, F]:
     """Pair rows and facts, each at most once, by the marks that they share.
 
     Each has its marks from the most telling to the least; None matches nothing. All first marks are

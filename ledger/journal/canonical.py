@@ -43,7 +43,7 @@ def read_canonical(data: bytes) -> dict[str, Any] | None:
             return None
         if len(data) > 2 * _DEEPEST and data.count(b"{") + data.count(b"[") > _DEEPEST:
             from_json(data)  # refuses what is nested too deeply to be read as an event
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return value
 
@@ -52,7 +52,7 @@ def all_canonical(texts: list[bytes]) -> bool:
     """Say whether each text is canonical JSON without a float; its depth is not checked."""
     try:
         return [*map(_write, map(_read, texts))] == texts
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
 
 

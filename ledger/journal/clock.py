@@ -85,12 +85,12 @@ class Clocks(NamedTuple):
     """`now` less the monotonic clock, in seconds: it changes only when a clock is set."""
 
     @classmethod
-    def at(cls, now: datetime, last: datetime) -> "Clocks":
+    def at(cls, now: datetime, last: datetime) -> Clocks:
         """Add this machine's clocks to what the database has just said."""
         return cls(now, last, datetime.now(UTC), now.timestamp() - _running())
 
     @classmethod
-    def of(cls, connection: Connection[Any]) -> "Clocks":
+    def of(cls, connection: Connection[Any]) -> Clocks:
         """Read them all."""
         (row,) = connection.cursor(row_factory=tuple_row).execute(_CLOCKS)
         return cls.at(*row)

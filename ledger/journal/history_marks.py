@@ -7,15 +7,13 @@ not tell. The hash of the signed entry does: it covers the event's time and a ra
 from collections.abc import Callable
 from datetime import UTC
 from hashlib import sha256
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from psycopg import Connection
 from psycopg.rows import tuple_row
 
-T = TypeVar("T")
 
-
-class OfThisHistory(Generic[T]):
+class OfThisHistory[T]:
     """A cache by name of what recorded events say; it is empty again when the history changes."""
 
     def __init__(self, history: Callable[[], int]) -> None:

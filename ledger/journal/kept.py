@@ -21,7 +21,7 @@ from dataclasses import dataclass, field
 from itertools import repeat
 from threading import Lock
 from time import monotonic
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from warnings import warn
 
 from ledger.aggregates.erasure_register import ErasureRegister
@@ -30,8 +30,6 @@ from ledger.journal.checking.deletions import DELETION_MARK, Deletions
 from ledger.journal.reads import ANY, all_under, changed_by, note, traced
 from ledger.journal.reckoning import ReckonedMemory
 from ledger.journal.recorder import LedgerRecorder
-
-T = TypeVar("T")
 
 MOST = 20_000
 """The limit on cached results: a ledger has many pages and may not change for months."""
@@ -60,7 +58,7 @@ _SINCE = (
 as well as its hash would, without a second table. With both bounds in subqueries, the server plans
 the statement only once.
 """
-_LOOKED: ContextVar["Kept | None"] = ContextVar("looked", default=None)
+_LOOKED: ContextVar[Kept | None] = ContextVar("looked", default=None)
 
 
 class _Answer(NamedTuple):
@@ -203,7 +201,7 @@ class Kept:
             is_known = cache.memory.begun <= position <= cache.head[0]
             return cache.memory if is_ours and is_known else None
 
-    def cached(
+    def cached[T](
         self, key: Hashable, ask: Callable[[], T], *, at: int | None = None, source: object = None
     ) -> T:
         """Return the cached result of the query `ask`, running it if its dependencies have changed.

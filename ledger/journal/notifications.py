@@ -158,7 +158,7 @@ class JournalSubscription(Subscription[PostgresApplicationRecorder]):
         datastore, before = self._recorder.datastore, self._at.position
         try:
             found, self._at, _ = page_after(datastore, self._checked, self._at, self._topics)
-        except (OperationalError, InterfaceError):
+        except OperationalError, InterfaceError:
             if datastore.pool.closed:
                 raise
             return False

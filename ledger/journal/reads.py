@@ -13,11 +13,9 @@ The recorder notes them whenever it lends a connection, so no read can go past i
 import re
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from psycopg import Cursor
-
-T = TypeVar("T")
 
 ANY = "*"
 """The events of all streams."""
@@ -33,7 +31,7 @@ def note(names: Iterable[str]) -> None:
         reads.update(names)
 
 
-def traced(ask: Callable[[], T]) -> tuple[T, set[str]]:
+def traced[T](ask: Callable[[], T]) -> tuple[T, set[str]]:
     """Return an answer and what it read. An answer around it is told only if this one raises."""
     reads = set[str]()
     outer = READS.set(reads)

@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import wraps
-from typing import Any, Concatenate, Literal, NamedTuple, ParamSpec, TypeVar, cast
+from typing import Any, Concatenate, Literal, NamedTuple, cast
 
 from ledger.journal.journal import Cut, Journal
 from ledger.journal.reads import ANY, READS, changed_by, note
@@ -20,9 +20,6 @@ from ledger.journal.regulations import Regulations
 from ledger.kernel.events import AnyRecorded, State, standing
 from ledger.kernel.refusals import LedgerError
 
-P = ParamSpec("P")
-S = TypeVar("S", bound=State)
-T = TypeVar("T")
 Histories = dict[str, tuple[AnyRecorded, ...]]
 _Call = tuple[Callable[..., Any], tuple[Hashable, ...]]
 _Form = Literal["list", "events", "whole events"]
@@ -93,7 +90,7 @@ class Reckoning:
 
     def supposing(
         self, coming: Iterable[AnyRecorded] = (), without: Iterable[AnyRecorded] = ()
-    ) -> "Reckoning":
+    ) -> Reckoning:
         """Return the recorded events with others after them, and as if some had never been.
 
         Call it outside reckoned functions: what the other reckoning reads is not recorded here.
@@ -110,7 +107,7 @@ class Reckoning:
         other._supposed.update(other._without)
         return other
 
-    def at(self, position: int) -> "Reckoning":
+    def at(self, position: int) -> Reckoning:
         """Return the events up to an earlier position; streams that began later are empty.
 
         A reckoned function may call it: no later event changes what is read there.
@@ -162,12 +159,12 @@ class Reckoning:
         found = self.histories(self.streams(prefix), undated=undated)
         return {stream: history for stream, history in found.items() if history}
 
-    def state(self, kind: type[S], *codes: str, undated: bool = False) -> S:
+    def state[S: State](self, kind: type[S], *codes: str, undated: bool = False) -> S:
         """Return the state of the stream with these codes."""
         stream = kind.stream_id(*codes)
         return kind.folded(stream, self.histories([stream], undated=undated)[stream])
 
-    def states(self, kind: type[S], *codes: str, undated: bool = False) -> dict[str, S]:
+    def states[S: State](self, kind: type[S], *codes: str, undated: bool = False) -> dict[str, S]:
         """Return the states of all streams whose first codes are these, by the rest of the id."""
         prefix = kind.stream_prefix(*codes)
         histories = self.below(prefix, undated=undated)
@@ -188,7 +185,7 @@ class Reckoning:
         coming = (r for some in self._coming.values() for r in some if r.act == recorded.act)
         return sorted(coming, key=lambda r: r.position)
 
-    def _read(
+    def _read[T](
         self,
         names: Sequence[str],
         form: _Form,
@@ -299,7 +296,7 @@ class Reckoning:
 _NOTHING = _Result(-1, (), ())
 
 
-def reckoned(
+def reckoned[**P, T](
     function: Callable[Concatenate[Reckoning, P], T],
 ) -> Callable[Concatenate[Reckoning, P], T]:
     """Cache a function of a reckoning and of hashable, positional arguments.

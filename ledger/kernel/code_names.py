@@ -7,15 +7,13 @@ code can mean different things in two lists, so web pages look up names by the f
 from collections.abc import Collection, Mapping
 from enum import Enum, StrEnum
 from types import UnionType
-from typing import Annotated, Any, Final, Literal, TypeVar, Union, get_args, get_origin
-
-C = TypeVar("C", bound=str)
+from typing import Annotated, Any, Final, Literal, Union, get_args, get_origin
 
 _LISTS: Final[dict[Any, Mapping[str, str]]] = {}
 """The names of each list of codes, by the `Literal` or the enumeration that declares it."""
 
 
-def name_codes(codes: Any, names: Mapping[C, str]) -> None:  # noqa: ANN401 — a Literal or an Enum
+def name_codes[C: str](codes: Any, names: Mapping[C, str]) -> None:  # noqa: ANN401 — a Literal or an Enum
     """Register the Vietnamese display names of the codes in a `Literal` or an enumeration.
 
     Raises TypeError unless `names` has exactly those codes as keys.

@@ -13,7 +13,7 @@ from decimal import Decimal
 from enum import Enum
 from functools import cache
 from types import UnionType
-from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin
+from typing import Annotated, Any, Literal, Union, get_args, get_origin
 
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
@@ -105,10 +105,8 @@ NUMBER = _Mark("a number that is written as text")
 BLANK_IS_NULL = _Mark("a count that is 0 if a program leaves it out, and null if its box is blank")
 FOR_PROGRAMS = _Mark("an identifier for programs, which pages leave out")
 
-M = TypeVar("M")
 
-
-def marks_of(field: FieldInfo, kind: type[M]) -> Iterator[M]:
+def marks_of[M](field: FieldInfo, kind: type[M]) -> Iterator[M]:
     """Yield a field's `Annotated` metadata of type `kind`, last declared first.
 
     The field's own metadata comes before the metadata nested in its type.
@@ -136,7 +134,7 @@ def names_something(field: FieldInfo) -> CodeOf | None:
     return found if isinstance(found, CodeOf) else None
 
 
-def marks_in(hint: Any, kind: type[M]) -> Iterator[M]:  # noqa: ANN401 — any annotation
+def marks_in[M](hint: Any, kind: type[M]) -> Iterator[M]:  # noqa: ANN401 — any annotation
     """Yield the `Annotated` metadata of type `kind` in an annotation, last declared first.
 
     This looks inside unions and tuples, so it finds the metadata of `Code` in `Code | None`.

@@ -4,15 +4,13 @@ from collections.abc import Callable, Hashable
 from concurrent.futures import Future
 from threading import Lock, Thread
 from time import monotonic
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 _lock = Lock()
 _under_way: dict[Hashable, tuple[Future[Any], float]] = {}
 
 
-def within(seconds: float, key: Hashable, call: Callable[[], T]) -> T:
+def within[T](seconds: float, key: Hashable, call: Callable[[], T]) -> T:
     """Run `call` in a background thread, and return its result or raise TimeoutError.
 
     The timeout counts from the start of the call, which continues to run after a timeout. Callers

@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from re import escape
 from time import thread_time
-from typing import Any, AnyStr, Generic, TypeVar
+from typing import Any, AnyStr
 
 import regex
 from regex import ASCII, DOTALL, IGNORECASE, MULTILINE, Match
@@ -27,7 +27,6 @@ __all__ = [
     "compile", "escape", "findall", "finditer", "fullmatch", "match", "search", "split", "sub",
 ]  # fmt: skip
 
-T = TypeVar("T")
 
 CALL_SECONDS = 5.0
 """`regex` counts the processor time of all threads, so under load one call gets less than this."""
@@ -101,7 +100,7 @@ def budget(*, share: bool = False) -> Iterator[None]:
         _BUDGET.reset(outer)
 
 
-def _limited(run: Callable[..., T], text: str | bytes, *arguments: object) -> T:
+def _limited[T](run: Callable[..., T], text: str | bytes, *arguments: object) -> T:
     """Return the result of a matching method of `regex`. TooSlow: it exceeded a limit.
 
     A call that ends within its allowance is not charged, and succeeds even when the budget is
@@ -126,7 +125,7 @@ def _limited(run: Callable[..., T], text: str | bytes, *arguments: object) -> T:
     raise TooSlow(text)
 
 
-class Pattern(Generic[AnyStr]):
+class Pattern[AnyStr: (bytes, str)]:
     """A pattern with the methods of `re.Pattern`, each of which may raise `TooSlow`."""
 
     def __init__(self, pattern: AnyStr, flags: int = 0) -> None:
@@ -134,7 +133,7 @@ class Pattern(Generic[AnyStr]):
         self.flags = flags
 
     @cached_property
-    def _compiled(self) -> "regex.Pattern[AnyStr]":
+    def _compiled(self) -> regex.Pattern[AnyStr]:
         """Compile at the first use, because a command uses few of the patterns that it imports."""
         if self.flags & ASCII or isinstance(self.pattern, bytes):
             return regex.compile(self.pattern, self.flags)
@@ -197,7 +196,7 @@ class Pattern(Generic[AnyStr]):
 _cached: Callable[[Any, int], Pattern[Any]] = lru_cache(maxsize=1024)(Pattern)
 
 
-def compile(pattern: AnyStr, flags: int = 0) -> Pattern[AnyStr]:  # noqa: A001 — as in `re`
+def compile[AnyStr: (bytes, str)](pattern: AnyStr, flags: int = 0) -> Pattern[AnyStr]:  # noqa: A001 — as in `re`
     """Return a pattern. An error in it is raised only at its first use."""
     return _cached(pattern, flags)
 
@@ -207,17 +206,21 @@ def match(pattern: str, text: str, flags: int = 0) -> Match[str] | None:
     return compile(pattern, flags).match(text)
 
 
-def fullmatch(pattern: AnyStr, text: AnyStr, flags: int = 0) -> Match[AnyStr] | None:
+def fullmatch[AnyStr: (bytes, str)](
+    pattern: AnyStr, text: AnyStr, flags: int = 0
+) -> Match[AnyStr] | None:
     """See `Pattern.fullmatch`."""
     return compile(pattern, flags).fullmatch(text)
 
 
-def search(pattern: AnyStr, text: AnyStr, flags: int = 0) -> Match[AnyStr] | None:
+def search[AnyStr: (bytes, str)](
+    pattern: AnyStr, text: AnyStr, flags: int = 0
+) -> Match[AnyStr] | None:
     """See `Pattern.search`."""
     return compile(pattern, flags).search(text)
 
 
-def findall(pattern: AnyStr, text: AnyStr, flags: int = 0) -> list[Any]:
+def findall[AnyStr: (bytes, str)](pattern: AnyStr, text: AnyStr, flags: int = 0) -> list[Any]:
     """See `Pattern.findall`."""
     return compile(pattern, flags).findall(text)
 

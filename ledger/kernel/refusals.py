@@ -10,11 +10,9 @@ not cover program failures, such as an unavailable database or a violated invari
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from datetime import date
 from decimal import Decimal
-from typing import Any, ClassVar, Literal, NamedTuple, Self, TypedDict, TypeVar, Unpack, cast
+from typing import Any, ClassVar, Literal, NamedTuple, Self, TypedDict, Unpack, cast
 
 from ledger.kernel.bilingual import both, english_of, extended
-
-T = TypeVar("T")
 
 Path = tuple[str | int, ...]
 """The path to a value in a request body: field names and list indexes, outermost first."""
@@ -205,7 +203,7 @@ class Unknown(LedgerError):
     """The season, unit, event or page does not exist (404)."""
 
     code = "unknown"
-    sought: "Sought | None" = None
+    sought: Sought | None = None
 
     def among(self, prefix: str, code: str, says: str | None = None) -> Self:
         """Note which code was not found, so that a command can list those that exist."""
@@ -266,7 +264,7 @@ class Faults:
     def __bool__(self) -> bool:
         return bool(self._found)
 
-    def at(self, *path: str | int) -> "_At":
+    def at(self, *path: str | int) -> _At:
         """Return a context manager that catches and collects an error raised in its block.
 
         It catches `Refused` and `Conflict`, except `Stale` and `Moved`, and prefixes the error's
@@ -295,7 +293,7 @@ class Faults:
             self._found.append(Refused(says, under=under, field=field, path=path, **detail))
         return bool(sound)
 
-    def given(
+    def given[T](
         self, value: T | None, says: str, *, under: str | None = None, field: str | None = None
     ) -> T:
         """Return a required value, and collect the error `says` if it is None or an empty string.
@@ -306,7 +304,7 @@ class Faults:
         self.check(value is not None and value != "", says, under=under, field=field)
         return cast("T", value)
 
-    def basis(
+    def basis[T](
         self,
         value: T | None,
         says: str,
@@ -323,7 +321,7 @@ class Faults:
             self.add(Unjustified(says, under=under or self._under, field=field, path=path))
         return cast("T", value)
 
-    def paper(self, document: T | None, act: str, *, under: str | None = None) -> T:
+    def paper[T](self, document: T | None, act: str, *, under: str | None = None) -> T:
         """Return a required supporting document, and collect an error if it is missing.
 
         `act` names the command in the Vietnamese error message.
@@ -394,7 +392,7 @@ class _At:
         return True
 
 
-def resting_on(document: T | None, reason: str | None, act: str, under: str) -> tuple[T, str]:
+def resting_on[T](document: T | None, reason: str | None, act: str, under: str) -> tuple[T, str]:
     """Check that a command has both a supporting document and a reason, and return them.
 
     Raises Unjustified if either is missing. The error names the command as `act`, and cites the

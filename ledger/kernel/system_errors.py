@@ -78,7 +78,7 @@ def account_name(uid: int) -> str:
 def is_there(path: Path) -> bool:
     """Return whether a path exists. Raises OSError if that is unknown, as when access is denied.
 
-    From Python 3.14, `Path.exists` returns False in that case, so a key or a log would seem absent.
+    `Path.exists` returns False in that case, so a key or a log would seem absent.
     """
     try:
         path.stat()

@@ -28,7 +28,7 @@ class Alarm(Exception):  # noqa: N818 — a finding about the ledger, not an err
         self.words = words
         self.position = position
 
-    def __reduce__(self) -> tuple[type["Alarm"], tuple[str, str, int]]:
+    def __reduce__(self) -> tuple[type[Alarm], tuple[str, str, int]]:
         """Return how to recreate the alarm, so that it can be pickled to another process."""
         return Alarm, (self.code, self.words, self.position)
 

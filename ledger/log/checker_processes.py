@@ -97,7 +97,7 @@ def serve() -> None:
                 _send(answers, ([*zip(*leaves, strict=True)], alarm))
     except psycopg.Error as error:
         _send(answers, error)
-    except (EOFError, BrokenPipeError):
+    except EOFError, BrokenPipeError:
         return
 
 

@@ -137,7 +137,7 @@ def _checked(row: RecordedRow | None, position: int, trust: Trust) -> CheckedEnt
         raise Alarm("ENTRY_MISSING", f"sự kiện số {position} không có mục nhật ký", position)
     try:
         return _as_made(row, row.entry, row.key, trust) or _read(row, row.entry, row.key, trust)
-    except (AttributeError, TypeError):
+    except AttributeError, TypeError:
         if None not in row:
             raise
         raise Alarm("COLUMNS", f"sự kiện số {position} có cột trống", position) from None

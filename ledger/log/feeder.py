@@ -14,7 +14,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ledger.journal.clock import LEEWAY
 from ledger.kernel.values import viet_moment
@@ -45,8 +45,6 @@ from ledger.proofs.merkle.witnessing import (
     read_size,
 )
 from ledger.proofs.signing.signatures import verify
-
-T = TypeVar("T")
 
 PATIENCE_SECONDS = 5
 """How long to wait for a witness to answer."""
@@ -189,7 +187,7 @@ def _moment(seconds: int) -> str:
     return viet_moment(datetime.fromtimestamp(min(seconds, _LAST_SECOND), UTC))
 
 
-def _at_once(ask: Callable[[_Door], T], doors: Sequence[_Door]) -> list[T]:
+def _at_once[T](ask: Callable[[_Door], T], doors: Sequence[_Door]) -> list[T]:
     """Ask all in parallel and return each one's answer; this takes as long as the slowest."""
     if len(doors) <= 1:
         return [ask(door) for door in doors]
@@ -264,7 +262,7 @@ def _held(door: _Door, note: Note, answer: WebResponse) -> SignatureLine:
     try:
         lines = read_signatures(answer.body)
         return next(line for line in lines if signed_with(note.text, line, door.key, verify))
-    except (MerkleError, StopIteration):
+    except MerkleError, StopIteration:
         raise _Unusable("chữ ký trả về không phải của khóa trong chính sách") from None
 
 
@@ -298,7 +296,7 @@ def _served(door: _Door, origin: str) -> Checkpoint | None:
     raise _Unusable("điểm kiểm trả về không có chữ ký của khóa trong chính sách")
 
 
-def _answer(ask: Callable[[T], WebResponse], what: T) -> WebResponse:
+def _answer[T](ask: Callable[[T], WebResponse], what: T) -> WebResponse:
     try:
         return ask(what)
     except NoAnswer as away:

@@ -180,7 +180,7 @@ def _marks(directory: Path) -> dict[str, str]:
     """Return the marks in a directory, each with the machine that added it."""
     try:
         lines = (directory / _FILE).read_text("utf-8", "replace").splitlines()
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return {}
     return {mark: machine for mark, _, machine in (line.partition(" ") for line in lines)}
 

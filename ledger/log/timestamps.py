@@ -100,7 +100,7 @@ def _in_order(answer: bytes) -> bytes:
     try:
         signed_data = TimeStampResp.load(answer)["time_stamp_token"]["content"]
         certificates = [certificate.dump() for certificate in signed_data["certificates"]]
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return answer
     return answer.replace(b"".join(certificates), b"".join(sorted(certificates)), 1)
 

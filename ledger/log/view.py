@@ -301,7 +301,7 @@ def _content(path: Path, *, again: bool = True) -> bytes | None:
             return b"".join(iter(partial(os.read, file, _READ_BYTES), b""))
         finally:
             os.close(file)
-    except (FileNotFoundError, NotADirectoryError, IsADirectoryError):
+    except FileNotFoundError, NotADirectoryError, IsADirectoryError:
         return None
     except OSError as error:
         if again and error.errno == errno.ESTALE:  # on NFS: another host has just replaced it

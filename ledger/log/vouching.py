@@ -106,7 +106,7 @@ class Vouching(OutsideEvidence):
         """
         try:
             return self._read_ends(oids) if oids else {}
-        except (OSError, sqlite3.Error):
+        except OSError, sqlite3.Error:
             return {}
 
     def is_current(self, connection: Connection[Any]) -> bool:
@@ -194,7 +194,9 @@ class Vouching(OutsideEvidence):
         key = os.getpid(), inode  # a forked worker must not use its parent's connection
         if (opened := self._connections.get(key)) is None:
             address = f"{file.absolute().as_uri()}?mode=ro"
-            state = sqlite3.connect(address, LOCK_SECONDS, uri=True, check_same_thread=False)
+            state = sqlite3.connect(
+                address, timeout=LOCK_SECONDS, uri=True, check_same_thread=False
+            )
             weakref.finalize(self, state.close)
             opened = self._connections[key] = state, Lock()
         return opened

@@ -26,7 +26,7 @@ class WebResponse(NamedTuple):
     media_type: str = PLAIN
 
     @classmethod
-    def saying(cls, status: int, words: str, media_type: str = PLAIN) -> "WebResponse":
+    def saying(cls, status: int, words: str, media_type: str = PLAIN) -> WebResponse:
         """Return an answer of one line."""
         return cls(status, f"{words}\n".encode(), media_type)
 

@@ -203,7 +203,7 @@ def _server(settings: Settings, sender: str) -> MailServer:
         at = urlsplit(settings.smtp or "")
         host, port = at.hostname or "", at.port or _PORTS[at.scheme]
         host.encode("idna")  # as connecting does, where its error would be no OSError
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         host = ""
     if not host or at.username or at.path.strip("/") or at.query:
         raise MailUnusable(

@@ -125,7 +125,7 @@ def recorded(owner: str) -> int | None:
     with connect(owner) as connection:
         try:
             return last_position(connection)
-        except (psycopg.errors.UndefinedTable, psycopg.errors.InvalidSchemaName):
+        except psycopg.errors.UndefinedTable, psycopg.errors.InvalidSchemaName:
             return None
 
 

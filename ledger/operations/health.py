@@ -22,7 +22,7 @@ from datetime import datetime
 from enum import Enum
 from functools import partial
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import psycopg
 
@@ -50,7 +50,6 @@ from ledger.proofs.signing.promises import (
 )
 from ledger.settings import Settings
 
-T = TypeVar("T")
 Check = Callable[[], str | None]
 
 EMBEDDED_ROOM_BYTES = 17 * 2**20
@@ -411,7 +410,7 @@ class Hanging(CannotRun):
     """A directory does not answer."""
 
 
-def in_time(directory: Path, call: Callable[[], T], key: Hashable | None = None) -> T:
+def in_time[T](directory: Path, call: Callable[[], T], key: Hashable | None = None) -> T:
     """Return the result of a call that uses a directory; `key` as for `within`. Hanging."""
     try:
         return within(HANGING_SECONDS, key or call, call)

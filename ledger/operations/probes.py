@@ -116,7 +116,7 @@ def why_key_refused(connection: psycopg.Connection[Any], keys: Keyring) -> str |
         SignedEntries(keys.app, keyring=keys).hold(connection)
     except (KeyUnknown, MerkleError) as error:
         return str(error)
-    except (KeyUnusable, OSError, psycopg.ProgrammingError):
+    except KeyUnusable, OSError, psycopg.ProgrammingError:
         pass  # there is no key to compare, or the database is not migrated yet
     return None
 

@@ -249,7 +249,7 @@ def _draft_on_trial(first: Path) -> Iterator[None]:
     """Delete the prepared log if the act that would begin it is refused."""
     try:
         yield
-    except (LedgerError, KeyUnusable, CannotRun):
+    except LedgerError, KeyUnusable, CannotRun:
         shutil.rmtree(prepared_directory(first), ignore_errors=True)
         raise
 

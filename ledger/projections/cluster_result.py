@@ -255,7 +255,7 @@ class ClusterResult:
         return any(award.nominated or award.titles or award.ended for award in awards)
 
     @property
-    def as_asked(self) -> "ClusterResult":
+    def as_asked(self) -> ClusterResult:
         """This result with no slots filled for the awards that nobody requested.
 
         A quota is a maximum, and need not be used.
@@ -263,7 +263,7 @@ class ClusterResult:
         return self._capped or self
 
     @cached_property
-    def _capped(self) -> "ClusterResult | None":
+    def _capped(self) -> ClusterResult | None:
         if self.ceilings or not (self.has_nominations or any(self._aims.values())):
             return None
         limited = (

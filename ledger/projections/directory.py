@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from datetime import date
-from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
+from typing import Any, ClassVar, NamedTuple
 
 from psycopg import Connection
 
@@ -16,7 +16,6 @@ from ledger.kernel.values import fold_marks
 from ledger.projections.projection import Key, Projection, RowBuilder, Table
 from ledger.rulebook.binding import Names
 
-S = TypeVar("S", bound=State)
 Contents = Mapping[Key, tuple[Any, ...]]
 
 SEASON = Table(
@@ -101,7 +100,7 @@ def borne(code: str, names: Names) -> Contents:
     return {(code, since): (name,) for since, name in names.rows}
 
 
-class StateDraft(RowBuilder, Generic[S]):
+class StateDraft[S: State](RowBuilder):
     """A row builder that derives its rows from the aggregate's state after each event.
 
     The position of a row is that of the event that last changed its content.

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
 from functools import lru_cache
-from typing import Any, ClassVar, NamedTuple, TypeVar
+from typing import Any, ClassVar, NamedTuple
 
 from msgspec import Struct, json
 from psycopg import Connection
@@ -148,10 +148,9 @@ class StreamFacts(Struct, frozen=True, omit_defaults=True):
 _NOTHING, _NO_CONDUCT = StreamFacts(), ConductGrounds()
 said_in = lru_cache(maxsize=4_096)(json.Decoder(StreamFacts).decode)
 """Decode a row's JSON. Caching is safe because it holds no data that may have to be erased."""
-S = TypeVar("S", bound=State)
 
 
-class _FactDraft(StateDraft[S]):
+class _FactDraft[S: State](StateDraft[S]):
     blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NOTHING_SAID,)}
     tables: ClassVar[tuple[Table, ...]] = (FACT,)
 

@@ -78,7 +78,7 @@ class RowBuilder:
         for recorded in events:
             self.fold(recorded)
 
-    def succeed(self, before: "RowBuilder", position: int) -> None:
+    def succeed(self, before: RowBuilder, position: int) -> None:
         """Set the rows' `position` column after a rebuild that left out a voided event.
 
         `before` is the builder that this one replaces. New and changed rows get `position`, that of

@@ -98,7 +98,7 @@ class Rebuild:
         """
         try:
             return self._run(report)
-        except (Damaged, RuntimeError):  # a failed worker surfaces only as RuntimeError
+        except Damaged, RuntimeError:  # a failed worker surfaces only as RuntimeError
             with connect(self.conninfo) as owner:
                 damages = damaged_events(self.checked, owner)
             if not (damages := [*filter(self._stops, damages)]):
@@ -211,7 +211,7 @@ class Rebuild:
                                     SHADOW.of(table), Identifier(table.name)
                                 )
                             )
-            except (psycopg.errors.LockNotAvailable, psycopg.errors.DeadlockDetected):
+            except psycopg.errors.LockNotAvailable, psycopg.errors.DeadlockDetected:
                 time.sleep(PAUSE_SECONDS)
             else:
                 return head

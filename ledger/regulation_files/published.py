@@ -55,6 +55,6 @@ def _read(file: Path) -> Publication | None:
         read = Publication.model_validate_json(file.read_bytes())
         is_whole = sha256(read.text.encode()).hexdigest() == read.digest
         is_whole = is_whole and read.rules.id == read.id == file.stem
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return None
     return read if is_whole else None

@@ -8,18 +8,15 @@ not ended but declared entered in error.
 from collections.abc import Hashable, Iterator
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
-from typing import Generic, TypeVar
 
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.values import viet_day
 
-What = TypeVar("What", bound=Hashable)
-
 
 @dataclass(frozen=True, slots=True)
-class Binding(Generic[What]):
+class Binding[What: Hashable]:
     """One binding; `ended` when an act cut it short rather than its own last day."""
 
     what: What
@@ -43,7 +40,7 @@ class Binding(Generic[What]):
 
 
 @dataclass(frozen=True, slots=True)
-class Bindings(Generic[What]):
+class Bindings[What: Hashable]:
     """All bindings of one kind, in the order in which they were recorded."""
 
     rows: tuple[Binding[What], ...] = ()
@@ -55,11 +52,11 @@ class Bindings(Generic[What]):
         """Return the bindings in effect on a day, earliest first."""
         return tuple(b.what for b in self.rows if b.covers(day))
 
-    def bound(self, what: What, from_day: date, to_day: date | None) -> "Bindings[What]":
+    def bound(self, what: What, from_day: date, to_day: date | None) -> Bindings[What]:
         """Return them with one more."""
         return Bindings((*self.rows, Binding(what, from_day, to_day)))
 
-    def cut(self, what: What, to_day: date) -> "Bindings[What]":
+    def cut(self, what: What, to_day: date) -> Bindings[What]:
         """Return them with every binding of `what` that covers the day ending on it."""
         return Bindings(
             tuple(
@@ -68,7 +65,7 @@ class Bindings(Generic[What]):
             )
         )
 
-    def cut_before(self, what: What, day: date) -> "Bindings[What]":
+    def cut_before(self, what: What, day: date) -> Bindings[What]:
         """End the binding of `what` that covers a day just before it; drop it if it began then."""
         return Bindings(
             tuple(
@@ -111,15 +108,15 @@ class Names:
         """Return the latest name; empty if there is none."""
         return self.rows[-1][1] if self.rows else ""
 
-    def borne(self, name: str, from_day: date) -> "Names":
+    def borne(self, name: str, from_day: date) -> Names:
         """Return them with one more."""
         return Names((*self.rows, (from_day, name)))
 
-    def borne_before(self, name: str, from_day: date) -> "Names":
+    def borne_before(self, name: str, from_day: date) -> Names:
         """Return them with the name it bore at first, which became known after later ones."""
         return Names(((from_day, name), *(row for row in self.rows if row[0] > from_day)))
 
-    def respelt(self, name: str, from_day: date) -> "Names":
+    def respelt(self, name: str, from_day: date) -> Names:
         """Return them with another spelling of the name that begins on a day."""
         return Names(tuple((since, name if since == from_day else n) for since, n in self.rows))
 

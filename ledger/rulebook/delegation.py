@@ -38,11 +38,11 @@ class Delegations:
 
     rows: Bindings[Delegated] = field(default_factory=Bindings)
 
-    def bound(self, what: Delegated, from_day: date, to_day: date) -> "Delegations":
+    def bound(self, what: Delegated, from_day: date, to_day: date) -> Delegations:
         """Return them with one more."""
         return Delegations(self.rows.bound(what, from_day, to_day))
 
-    def cut(self, position: int, to_day: date) -> "Delegations":
+    def cut(self, position: int, to_day: date) -> Delegations:
         """Return them with the one granted at a position ended; as they are when there is none."""
         granted = [b.what for b in self.rows if b.what.position == position]
         return Delegations(self.rows.cut(granted[0], to_day)) if granted else self

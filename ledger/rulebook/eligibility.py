@@ -287,7 +287,7 @@ class _Limits(NamedTuple):
     excluded: bool = False
     zero: bool = False
 
-    def together(self, other: "_Limits") -> "_Limits":
+    def together(self, other: _Limits) -> _Limits:
         """Combine two sets of limits by taking the stricter of each, so downgrades never add up."""
         return _Limits(
             min(self.points, other.points),

@@ -80,11 +80,11 @@ class Leadership:
         ]
         return max(current, key=lambda b: b.from_day).what.unit if current else None
 
-    def bound(self, leader: Leader, from_day: date, to_day: date) -> "Leadership":
+    def bound(self, leader: Leader, from_day: date, to_day: date) -> Leadership:
         """Return it with one more term."""
         return Leadership(self.terms.bound(leader, from_day, to_day))
 
-    def cut(self, leader: Leader, to_day: date) -> "Leadership":
+    def cut(self, leader: Leader, to_day: date) -> Leadership:
         """Return it with a term ended early."""
         return Leadership(self.terms.cut(leader, to_day))
 

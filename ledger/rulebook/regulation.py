@@ -370,7 +370,7 @@ class AwardRule(Parameter):
         free = self.threshold is None and self.threshold_percent is None
         return self.lowered_only and free and self.granted_by == "DISTRICT"
 
-    def may_precede(self, higher: "AwardRule") -> bool:
+    def may_precede(self, higher: AwardRule) -> bool:
         """Tell whether the office may grant it while another grantor decides on a higher award."""
         return self.granted_by == "DISTRICT" and higher.granted_by != "DISTRICT"
 
@@ -778,7 +778,7 @@ class Regulation(Value):
             return f"«{self.title}»"
         return f"Hướng dẫn năm {self.paper.year} của {self.paper.issuer}"
 
-    def known_beside(self, other: "Regulation") -> str:
+    def known_beside(self, other: Regulation) -> str:
         """Return what it is called in a sentence that also names another, maybe of its title."""
         if self.known_as != other.known_as or not (self.paper and other.paper):
             return self.known_as

@@ -103,7 +103,7 @@ def years() -> Mapping[int, Year]:
 
 
 @cache
-def _calendar() -> "Vietnam":
+def _calendar() -> Vietnam:
     from holidays.countries.vietnam import Vietnam  # noqa: PLC0415 — only a due day needs it
 
     return Vietnam()  # type: ignore[no-untyped-call]

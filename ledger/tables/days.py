@@ -90,7 +90,7 @@ def _moment_in(text: str) -> datetime | None:
         if moment != other or not re.search(year, text):
             return None
         return moment.astimezone(VIETNAM) if moment.tzinfo else moment
-    except (ValueError, ArithmeticError):
+    except ValueError, ArithmeticError:
         return None
 
 

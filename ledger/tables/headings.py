@@ -278,7 +278,7 @@ class Header(NamedTuple):
             return None
         return "same" if all(met) else "moved"
 
-    def with_place(self, column: str, at: int) -> "Header":
+    def with_place(self, column: str, at: int) -> Header:
         """Return the header once it is decided where a column stands."""
         return self._replace(
             places={name: n for name, n in self.places.items() if n != at} | {column: at},

@@ -119,7 +119,7 @@ class SheetLayout:
     """What the paper's head says for every row, in columns that the table lacks."""
 
     @classmethod
-    def of(cls, sheet: Sheet, header: Header, written: Sheet | None = None) -> "SheetLayout":
+    def of(cls, sheet: Sheet, header: Header, written: Sheet | None = None) -> SheetLayout:
         """Return the table under a header; `written` is the sheet with the file's own headings."""
         says = [*header.headings]
         for row in written.rows[header.first : header.last + 1] if written else ():
@@ -140,7 +140,7 @@ class SheetLayout:
         headings = {h.column: h.says for h in self.headings if h.column}
         return TablePart(self.sheet.name, self.places, headings)
 
-    def with_header(self, header: Header) -> "SheetLayout":
+    def with_header(self, header: Header) -> SheetLayout:
         """Return the table with its columns where a person said that they are."""
         means = {at: name for name, at in header.places.items()}
         headings = tuple(one._replace(column=means.get(one.at)) for one in self.headings)
@@ -156,7 +156,7 @@ class SheetLayout:
 class RowReading(NamedTuple):
     """A row of a sheet, with its number there."""
 
-    table: "TableReading"
+    table: TableReading
     part: SheetLayout
     number: int
     cells: Sequence[Cell]
@@ -239,7 +239,7 @@ def find_table(
     answers: Answers = NOTHING_ANSWERED,
     *,
     years: Sequence[int] = (),
-    read: "Callable[[TableReading, Sheet, Header], None] | None" = None,
+    read: Callable[[TableReading, Sheet, Header], None] | None = None,
 ) -> FileTable:
     """Return the rows under the headings of a layout, from every visible sheet that has them.
 
@@ -268,14 +268,14 @@ def read_sheets(
     answers: Answers,
     meanings: Mapping[str, str],
     years: Sequence[int] = (),
-) -> "TableReading":
+) -> TableReading:
     """Return the tables of a file as `TableReading.find` leaves them, with no row read yet."""
     reading = TableReading(Layout(sheets.file, tuple(columns)), sheets.file, answers)
     reading.find(sheets, meanings, years)
     return reading
 
 
-def ask_for_missing(table: "TableReading") -> None:
+def ask_for_missing(table: TableReading) -> None:
     """Ask which columns are those that a table lacks."""
     is_above = any(c.above and table.missing == (c.name,) for c in table.columns)
     needed = set() if is_above else {*table.missing}
@@ -287,7 +287,7 @@ def ask_for_missing(table: "TableReading") -> None:
         table.settle(whole)
 
 
-def _no_table(reading: "TableReading") -> FileTable:
+def _no_table(reading: TableReading) -> FileTable:
     """Return a table without its headings: which ones are missing, or why they were not found."""
     layout, sheets, parts = reading.layout, reading.sheets, reading.parts
     sheet = parts[0].sheet if parts else (*sheets.visible, Sheet("", ()))[0]

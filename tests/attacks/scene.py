@@ -157,7 +157,7 @@ class Scene(Logged):
         self.restate(17, facts=facts)
         self.sign_again()
 
-    def forged(self) -> "Scene":
+    def forged(self) -> Scene:
         """A log of the thief's own over the ledger as it is, under the stolen key of the log."""
         forged = Scene(self.stand, self.data.with_name("forged"), self.urls)
         forged.begin()

@@ -79,7 +79,7 @@ NOTHING_RECORDED = {
     "ledgers add", "ledgers backup", "ledgers list", "ledgers migrate", "ledgers remove", "ledgers restore", "ledgers verify",
     "ledgers restore-all", "ledgers save-keys",
     "meeting-papers", "paper", "regulation check", "regulation copy", "regulation publish", "results", "season compare", "self-score-form",
-    *READING, "assess", "awards", "backup", "calendar", "check", "compare-criteria", "complaint", "consistency",
+    *READING, "assess", "awards", "backup", "calendar", "changes", "check", "compare-criteria", "complaint", "consistency",
     "dispute", "double-effect", "eligibility", "erasure reapply", "feed", "findings",
     "hearing-file", "keys new", "keys prepare", "keys show", "leadership", "lineage", "log rebuild", "log run",
     "log move-here", "log status", "migrate", "outcomes", "person list", "acting-pass list", "reading-pass list", "rebuild", "reopen", "repair", "reprimands", "restore", "season sample", "signals", "signatures", "signer", "standings",

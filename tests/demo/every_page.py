@@ -44,7 +44,7 @@ class Seen(NamedTuple):
     page: Read
 
 
-def every_page(app: FastAPI) -> "Crawl":
+def every_page(app: FastAPI) -> Crawl:
     """Read a few pages of each kind. Nothing is recorded, and no form is left begun."""
     crawl = Crawl(app)
     crawl.follow(None, ["/", "/sign-in", "/seasons/2024"])

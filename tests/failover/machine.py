@@ -101,7 +101,7 @@ def _children(pid):
     try:
         files = list(Path(f"/proc/{pid}/task").glob("*/children"))
         return [int(child) for file in files for child in file.read_text().split()]
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return []
 
 

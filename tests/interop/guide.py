@@ -112,11 +112,6 @@ _WANTED = (
         _judges_have("pypi/bin/python"),
         "thiếu rfc8785, aics-tlog (pip install): chạy scripts/judges",
     ),
-    (
-        {"aics"},
-        _judges_have("pypi/bin/aics-tlog"),
-        "aics-tlog cần Python từ 3.12 trở lên, máy này không có",
-    ),
 )
 """Which kinds of blocks want what, and what is said where it is not here, the first thing first."""
 

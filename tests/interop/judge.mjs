@@ -4,7 +4,7 @@
 //
 //	node judge.mjs LOG_VKEY ENTRY PROOF [ENTRY PROOF]…      run where "npm install @sigstore/verify@3.1.1" was
 //
-// Exit status: 0 accepted, 1 refused. Needs node 20.17 or newer.
+// Exit status: 0 accepted, 1 refused. Needs node 26 or newer.
 import { createPublicKey } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";

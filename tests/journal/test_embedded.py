@@ -519,7 +519,7 @@ def test_a_signal_during_the_start_leaves_no_process(directory, after_seconds, n
 def _works_in(process: Path, directory: Path) -> bool:
     try:
         return (process / "cwd").readlink().is_relative_to(directory)
-    except (FileNotFoundError, ProcessLookupError, PermissionError):
+    except FileNotFoundError, ProcessLookupError, PermissionError:
         return False
 
 

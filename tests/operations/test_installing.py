@@ -179,6 +179,7 @@ def clone(tmp_path):
     """An empty project with our scripts, so that nothing is downloaded."""
     clone = tmp_path / "sổ cái"
     shutil.copytree(CLONE / "scripts", clone / "scripts")
+    shutil.copy(CLONE / ".python-version", clone)
     (clone / "requirements").mkdir()
     (clone / "requirements/dev.txt").touch()
     (clone / "requirements/uv.txt").touch()  # no uv gets installed, so pip does the work

@@ -21,6 +21,7 @@ import shutil
 import socket
 import ssl
 import subprocess
+import sys
 import sysconfig
 import tempfile
 from contextlib import ExitStack, contextmanager
@@ -76,7 +77,7 @@ class Machine:
     def _packages(self):
         """Return where PostgreSQL's programs are among them."""
         venv, ours = self.root / "opt/thidua/venv", sysconfig.get_path("purelib")
-        subprocess.run(["/usr/bin/python3", "-m", "venv", "--without-pip", venv], check=True)
+        subprocess.run([sys.executable, "-m", "venv", "--without-pip", venv], check=True)
         (venv / "bin/pip").write_text(f'#!/bin/sh\nexec {venv}/bin/python -m pip "$@"\n')
         (venv / "bin/pip").chmod(0o755)
         (theirs,) = venv.glob("lib/*/site-packages")
@@ -90,7 +91,7 @@ class Machine:
         origin = self.root / "origin"
         for part in ("ledger", "api", "requirements", "scripts", "docs/deploy"):
             shutil.copytree(CLONE / part, origin / part, ignore=lambda *_: ["__pycache__"])
-        for part in ("pyproject.toml", "setup.py", "README.md"):
+        for part in (".python-version", "pyproject.toml", "setup.py", "README.md"):
             shutil.copy(CLONE / part, origin)
         for file in (origin / "scripts/install-province", *origin.glob("docs/deploy/*")):
             file.write_text(self.here(file.read_text()))
@@ -123,7 +124,7 @@ class Machine:
             case ["apt-get", "update"]:
                 pass
             case ["apt-get", "install", *packages]:
-                assert {"git", "python3-venv", "postgresql", "nginx-light", "cron"} <= {*packages}
+                assert {"git", "postgresql", "nginx-light", "cron"} <= {*packages}
                 self._postgres()
             case ["systemctl", "enable", "--now", unit]:
                 self.stack.enter_context(self._service(unit))

@@ -14,23 +14,23 @@ class Node:
 
     tag: str
     attributes: dict[str, str]
-    children: list["Node | str"] = field(default_factory=list)
+    children: list[Node | str] = field(default_factory=list)
 
     @property
     def text(self) -> str:
         told = (c if isinstance(c, str) else c.text for c in self.children)
         return " ".join(" ".join(told).split())
 
-    def all(self, tag: str = "", **wanted: str) -> "list[Node]":
+    def all(self, tag: str = "", **wanted: str) -> list[Node]:
         """Every element below, by tag and attributes; `class_` asks for one of the classes."""
         return list(self.find(lambda n: (not tag or n.tag == tag) and n.has(wanted)))
 
-    def one(self, tag: str = "", **wanted: str) -> "Node":
+    def one(self, tag: str = "", **wanted: str) -> Node:
         found = self.all(tag, **wanted)
         assert len(found) == 1, f"{len(found)} × {tag} {wanted}"
         return found[0]
 
-    def find(self, wanted: "Callable[[Node], bool]") -> "Iterator[Node]":
+    def find(self, wanted: Callable[[Node], bool]) -> Iterator[Node]:
         for child in self.children:
             if isinstance(child, Node):
                 if wanted(child):

@@ -100,7 +100,7 @@ def taken(ledger: Any, act: Any, body: dict[str, Any]) -> bool:
         put(judging(ledger), act.name, act.path, ACTIONS[act.name].body(**body, on=act.on), by=by)
     except Sound:
         return True
-    except (LedgerError, ValidationError):
+    except LedgerError, ValidationError:
         return False
     raise AssertionError("judging records nothing")
 

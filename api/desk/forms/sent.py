@@ -6,7 +6,7 @@ The names of the desk's own fields begin with `_`, so that no field of an act ca
 import json
 from collections.abc import Mapping
 from pathlib import PurePath
-from typing import Annotated, NamedTuple, TypeVar
+from typing import Annotated, NamedTuple
 
 from fastapi import Depends
 from fastapi.exceptions import RequestValidationError
@@ -32,7 +32,6 @@ NAME_LENGTH = 200
 PLACE = "o."
 """Begins the names of fields that say what the act concerns."""
 _ROW = re.compile(r".*\.\d+(?=\.)")
-M = TypeVar("M", bound=BaseModel)
 
 
 class Sent(NamedTuple):
@@ -75,7 +74,7 @@ def _within_limits(texts: Typed) -> None:
 SentForm = Annotated[Sent, Depends(_sent)]
 
 
-def read_as(model: type[M], filled: Filled) -> tuple[M | None, dict[str, list[str]]]:
+def read_as[M: BaseModel](model: type[M], filled: Filled) -> tuple[M | None, dict[str, list[str]]]:
     """Return the record that a form makes, or else what is wrong, by the name of the field."""
     try:
         return model.model_validate(

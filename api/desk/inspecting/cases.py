@@ -57,7 +57,7 @@ class CaseForm(NamedTuple):
         """Return the code in a field; nothing if it has something else."""
         return self.text(name) if is_code(self.text(name)) else ""
 
-    def refused(self, error: LedgerError) -> "CaseForm":
+    def refused(self, error: LedgerError) -> CaseForm:
         """Return the form with the faults of a refusal."""
         faults = {str(f.path[0]) if f.path else "": f.says for f in error.errors}
         return self._replace(faults=faults)

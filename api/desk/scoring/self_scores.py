@@ -256,7 +256,7 @@ def _counted(
     try:
         points = Decimal(typed_points(typed["points"])) if typed.get("points") else None
         return leaf.settled(criterion, points, Measured(unit, entered, ()))[0]
-    except (InvalidOperation, Refused):
+    except InvalidOperation, Refused:
         return None
 
 

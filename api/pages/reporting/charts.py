@@ -6,7 +6,7 @@ As in `dots`, horizontal places are in per cent of the axis and vertical ones in
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from decimal import Decimal
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from api.pages.scoring.dots import AxisLine, BarScale, brief, free_lane
 from api.pages.short_names import short_names
@@ -21,8 +21,6 @@ from ledger.exports.season_reports.years import rounded
 from ledger.kernel.values import signed, viet
 from ledger.questions.disagreements.ending import ENDINGS
 from ledger.rulebook.total_line import before_name
-
-T = TypeVar("T")
 
 MOST_ROWS = 8
 """A chart shows no more clusters or criteria than this; its table has them all."""
@@ -289,7 +287,7 @@ def mean_days(rows: Sequence[DisagreementCourse]) -> str:
     return brief(rounded(Decimal(sum(row.days for row in rows)) / len(rows)))
 
 
-def _ends(rows: Sequence[T], most: int) -> list[T]:
+def _ends[T](rows: Sequence[T], most: int) -> list[T]:
     """Return all rows, or as many of the first as of the last."""
     return [*rows] if len(rows) <= most else [*rows[: most // 2], *rows[-(most // 2) :]]
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Hashable, Sequence
 from contextlib import suppress
 from datetime import date
 from decimal import Decimal
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 from zlib import crc32
 
 from api.pages.rendering import PageCut
@@ -42,8 +42,6 @@ from ledger.questions.scoring.own_card import OwnDisagreement, own_disagreements
 from ledger.questions.scoring.season_overview import cluster_overview
 from ledger.questions.working_year.cluster_meeting import meeting_kinds
 from ledger.rulebook.steps import layer_names
-
-T = TypeVar("T")
 
 Drawn = Callable[[str, Callable[[], str]], str]
 
@@ -101,7 +99,7 @@ class UnitCourse(NamedTuple):
         return {row.event.position for row in rows if row.voided}
 
 
-def kept_for(ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T]) -> T:
+def kept_for[T](ledger: Ledger, card: Explanation, key: object, ask: Callable[[], T]) -> T:
     """Return a cached answer about a unit, at the position of its card."""
     asked = (key, card.season, card.unit, card.valid_on, ledger.today())
     return ledger.kept.cached(asked, ask, at=card.as_of.position)

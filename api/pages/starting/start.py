@@ -6,7 +6,7 @@ office's own service, and this page says so or names the missing setting.
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Annotated, NamedTuple, TypeVar
+from typing import Annotated, NamedTuple
 
 from fastapi import APIRouter, Depends, Form
 from starlette.requests import Request
@@ -59,8 +59,6 @@ from ledger.questions.scoring.notified import outdated_notice
 from ledger.questions.scoring.own_card import own_disagreements
 from ledger.rulebook.regulation import Regulation
 
-_T = TypeVar("_T")
-
 router = APIRouter(include_in_schema=False, route_class=Route)
 
 
@@ -105,7 +103,7 @@ def start(request: Request, ledger: Asked) -> Response:
     seats = groups(listed, known, names) if demo and known else ()
     damages: list[Damaged] = []
 
-    def unless_damaged(read: Callable[[], _T]) -> _T | None:
+    def unless_damaged[T](read: Callable[[], T]) -> T | None:
         """Return a part of the page. One damaged stream must not close the way to all others."""
         try:
             return read()

@@ -5,7 +5,7 @@ They stand in the address, so that a filtered list is a link.
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import date
-from typing import Annotated, Generic, NamedTuple, TypeVar
+from typing import Annotated, NamedTuple
 
 from fastapi import Depends, Query
 
@@ -14,8 +14,6 @@ from ledger.questions.disagreements.dispute_list import DisputeRow
 from ledger.questions.working_year.calendar import DutyFinding, DutyTold
 from ledger.questions.working_year.harm import by_harm, kind_of
 from ledger.questions.working_year.season_duties import DutyOfMany
-
-T = TypeVar("T")
 
 ROWS = 25
 """So many rows a page shows at most."""
@@ -64,7 +62,7 @@ WHOLE = Narrowed(late=False, month=False, turn="", first=1)
 NarrowedTo = Annotated[Narrowed, Depends(_narrowed)]
 
 
-class PageOfRows(NamedTuple, Generic[T]):
+class PageOfRows[T](NamedTuple):
     """The rows of a page, how many there are in all, and where the next and previous ones begin."""
 
     rows: Sequence[T]
@@ -173,7 +171,7 @@ def findings_shown(
     return page_of(by_harm(rows), asked, turns)
 
 
-def page_of(
+def page_of[T](
     rows: Sequence[T], asked: Narrowed, turns: Mapping[str, str], size: int = ROWS
 ) -> PageOfRows[T]:
     """Return the page of rows that is asked for; the first one, if there are not so many rows."""

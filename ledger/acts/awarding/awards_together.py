@@ -4,7 +4,7 @@ Each does what the act on one award does, for every line that it names.
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import Annotated, Any, TypeVar
+from typing import Annotated, Any
 
 from pydantic import Field
 
@@ -52,9 +52,6 @@ class UnitAward(Value):
 
     unit: UnitCode
     level: AwardLevel
-
-
-L = TypeVar("L", bound=UnitAward)
 
 
 class FileOfUnit(UnitAward):
@@ -336,7 +333,7 @@ def _verdicts(
     return verdicts, relies_on
 
 
-def _each(
+def _each[L: UnitAward](
     desk: Desk,
     season: str,
     lines: Sequence[L],

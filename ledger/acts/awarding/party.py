@@ -121,7 +121,7 @@ class RatedOrganisation(Value):
     @classmethod
     def of(
         cls, organisation: str, level: PartyLevel, covers: tuple[str, ...], seen: PartyLevel | None
-    ) -> "RatedOrganisation":
+    ) -> RatedOrganisation:
         """Build a row from positional arguments."""
         return cls(organisation=organisation, level=level, covers=covers, seen=seen)
 

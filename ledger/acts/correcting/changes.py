@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from datetime import date
 from decimal import Decimal
 from itertools import zip_longest
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from pydantic import BaseModel
 
@@ -20,7 +20,6 @@ from ledger.kernel.events import AnyRecorded, Event, viet_stream
 from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
 from ledger.kernel.values import DocumentRef, viet, viet_day, viet_whole
 
-T = TypeVar("T")
 _FOLLOWING = frozenset(
     {
         "before",
@@ -64,7 +63,7 @@ def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
     return tuple(dict.fromkeys(said))
 
 
-def without_files(value: T) -> T:
+def without_files[T](value: T) -> T:
     """Return an event, or a part of one, in which no document has a stored copy."""
     if isinstance(value, DocumentRef):
         return value.model_copy(update={"file": None})

@@ -311,7 +311,7 @@ def _needs(recorded: AnyRecorded, givers: Mapping[Key, int]) -> Iterator[Need]:
     for part in filter(None, (facts, vars(facts).get("matter"))):
         named += [(_series(part.__class__, n), code) for n, code in part if isinstance(code, str)]
     if len(units := {*facts.concerns()}) == 1:
-        named += [("code", *units)]
+        named += [("code", units.pop())]
     for series, code in named:
         yield (series, code), "nói về điều đã đăng ký tại sự kiện số {}"
         if series == "code":

@@ -12,7 +12,7 @@ after the unit's last day cannot be ended, and a notice names it.
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
-from typing import Annotated, TypeVar
+from typing import Annotated
 
 from pydantic import Field
 
@@ -35,8 +35,6 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import ONE_DAY, Code, DocumentRef, Value
 from ledger.rulebook.binding import Names
 from ledger.rulebook.succession import Share, Transfer, given_by, taken_by
-
-S = TypeVar("S", bound=Unit | Body)
 
 MEMBERS = clause_about("cluster.members")
 UNITS = "Ghi nhận sáp nhập, chia tách đơn vị"
@@ -222,7 +220,7 @@ def _sides(
         )
 
 
-def _acts(
+def _acts[S: Unit | Body](
     desk: Desk,
     kind: type[S],
     noun: str,

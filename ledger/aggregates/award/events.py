@@ -74,7 +74,7 @@ class Verdict(Value):
             award = f", chỉ được xét {said.award(self.award)}"
         return f"{viet(self.points)} điểm, {headline}{award}"
 
-    def differs(self, other: "Verdict") -> bool:
+    def differs(self, other: Verdict) -> bool:
         """Return whether the two verdicts differ in headline, award or total points."""
         return self.conclusion != other.conclusion or self.points != other.points
 
@@ -98,7 +98,7 @@ def only_lowered(level: Level, verdict: Verdict, said: Wording = SHIPPED_WORDING
     return verdict.headline == "DOWNGRADED" and not said.above(level, verdict.merit)
 
 
-def _against(act: "AwardNominated | AwardProposed | AwardDecided") -> str:
+def _against(act: AwardNominated | AwardProposed | AwardDecided) -> str:
     """Return the suffix for an event's description: the verdict, and any conflict with it."""
     verdict = act.verdict
     against = ", TRÁI với kết quả xét theo quy định" if act.against_rules else ""

@@ -28,7 +28,7 @@ class Wording(Value):
     bodies: Annotated[tuple[NamedCode, ...], Called("Cơ quan")] = ()
 
     @staticmethod
-    def of(rules: Regulation | None, *, deciding: bool = False) -> "Wording":
+    def of(rules: Regulation | None, *, deciding: bool = False) -> Wording:
         """Return a regulation's display names, or the built-in names if `rules` is None.
 
         With `deciding`, the district gets the name of whoever signs its award decisions.

@@ -10,7 +10,7 @@ withdrawn or attributed to another unit stays visible, but its `counts` is False
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from ledger.aggregates.conduct.events import (
     ConditionReplacedByDecision,
@@ -149,8 +149,6 @@ class Replacement(Ground):
     level: PartyLevel
     assessed_by: str
 
-
-G = TypeVar("G", bound=Ground)
 
 _CONCLUDED: dict[Outcome, InspectionStatus] = {
     "CLEAN": "CONCLUDED_CLEAN",
@@ -308,12 +306,12 @@ class Grounds(State):
         return replace(self, inspections=moved(self.inspections, code, at, **changes))
 
 
-def counting(grounds: Mapping[str, G]) -> tuple[G, ...]:
+def counting[G: Ground](grounds: Mapping[str, G]) -> tuple[G, ...]:
     """Return the cases not withdrawn or attributed to another unit, in recording order."""
     return tuple(g for g in grounds.values() if g.counts)
 
 
-def known(grounds: Mapping[str, G], code: str, kind: str, under: str) -> G:
+def known[G: Ground](grounds: Mapping[str, G], code: str, kind: str, under: str) -> G:
     """Return the conduct case with this code, or raise Refused citing the clause `under`.
 
     `kind` names the type of case in the Vietnamese error message.
@@ -323,7 +321,7 @@ def known(grounds: Mapping[str, G], code: str, kind: str, under: str) -> G:
     return grounds[code]
 
 
-def moved(
+def moved[G: Ground](
     grounds: Mapping[str, G],
     code: str,
     position: int,

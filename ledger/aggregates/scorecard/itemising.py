@@ -57,7 +57,7 @@ class Itemising(Computing):
         alongside: Collection[str] = (),
         as_given: bool = False,
         is_list: bool = True,
-        since: "Itemising | None" = None,
+        since: Itemising | None = None,
         skips_groups: bool = False,
         replays: bool = False,
     ) -> list[PlannedFigure]:
@@ -124,7 +124,7 @@ class Itemising(Computing):
         faults.refuse()
         return plan
 
-    def require_groups_in_range(self, before: "Itemising") -> None:
+    def require_groups_in_range(self, before: Itemising) -> None:
         """Refuse a rewritten history that has taken a group out of its range."""
         for group, layer in product(self.groups, Layer):
             (low, high), after = self.span_of(group), self.figure(group, layer)

@@ -57,7 +57,7 @@ def live_checksums(connection: Connection[TupleRow]) -> dict[str, int]:
         with connection.transaction():
             tables = [t for t in all_tables(SUMMED) if _has_its_columns(connection, t)]
             return {t.name: _checksum(_live_rows(connection, t)) for t in tables}
-    except (psycopg.ProgrammingError, psycopg.DataError):  # the comparison of rows says why
+    except psycopg.ProgrammingError, psycopg.DataError:  # the comparison of rows says why
         return {}
 
 

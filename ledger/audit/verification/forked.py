@@ -3,20 +3,19 @@
 import multiprocessing
 from collections.abc import Callable
 from multiprocessing.connection import Connection as Pipe
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 
 import psycopg
 
 from ledger.english.phrases import phrase
 
-T = TypeVar("T")
 _OF_CONTENT = (ArithmeticError, AttributeError, LookupError, TypeError)
 """What reading spoilt rows raises, as far as every such error can be sent to another process."""
 _FORK = multiprocessing.get_context("fork")
 _GONE = phrase("một tiến trình kiểm tra dừng giữa chừng (bị giết, hoặc hết bộ nhớ); hãy chạy lại")
 
 
-class Worker(Generic[T]):
+class Worker[T]:
     """A worker process that runs a function on a copy of this process's memory.
 
     The result is pickled. The function must not use a database connection of this process.
@@ -54,7 +53,7 @@ class Worker(Generic[T]):
         self._process.join()
 
 
-def _send(sending: "Pipe[Any, Any]", work: Callable[[], T]) -> None:
+def _send[T](sending: Pipe[Any, Any], work: Callable[[], T]) -> None:
     try:
         answer: tuple[T | None, Exception | None] = work(), None
     except (psycopg.Error, OSError, *_OF_CONTENT) as error:

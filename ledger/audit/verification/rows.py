@@ -42,8 +42,8 @@ def read_sound_rows(
     if UPCASTERS.keys() & topics:
         return None
     try:
-        events = [*map(decode, topics, states)]
-    except (ValueError, LookupError, RecursionError):
+        events = [*map(decode, topics, states, strict=False)]
+    except ValueError, LookupError, RecursionError:
         return None
     return events if [*map(itemgetter(*_NAMES), map(vars, events))] == columns else None
 

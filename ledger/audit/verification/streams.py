@@ -14,7 +14,7 @@ from itertools import chain, groupby
 from multiprocessing.connection import wait
 from multiprocessing.sharedctypes import RawValue
 from operator import itemgetter
-from typing import Any, TypeVar
+from typing import Any
 
 import psycopg
 from psycopg import Connection
@@ -52,7 +52,6 @@ from ledger.proofs.signing.entry import (
     signature_if_made,
 )
 
-T = TypeVar("T")
 FETCH = 400
 WORTH_HELP = 4_000
 """With fewer events, starting worker processes takes longer than they save."""
@@ -125,7 +124,7 @@ class Found:
         self.findings += found[:room]
         self.more += len(found[room:])
 
-    def join(self, other: "Found") -> None:
+    def join(self, other: Found) -> None:
         """Add what another process found."""
         self.add(other.findings)
         self.more += other.more
@@ -160,9 +159,9 @@ class _Entries:
 
     def seen(self, rows: Sequence[TupleRow]) -> list[_Seen]:
         """Return the next rows with what their entries show."""
-        commitments = [*map(committed, map(_salt_of, rows), map(_state_of, rows))]
+        commitments = [*map(committed, map(_salt_of, rows), map(_state_of, rows), strict=False)]
         leaves = [None if entry is None else leaf_hash(entry) for entry in map(_entry_of, rows)]
-        return [*map(self._seen, rows, commitments, leaves)]
+        return [*map(self._seen, rows, commitments, leaves, strict=False)]
 
     def _seen(self, row: TupleRow, commitment: bytes, leaf: bytes | None) -> _Seen:
         stream, _, version, _, _, at, _, _, _, _, entry, stored_leaf = row
@@ -211,7 +210,7 @@ class Pass:
         """Return whether a valid signature is enough to show that an event is canonical JSON."""
         return self.begun and self.verify is not None and not self.every_form
 
-    def run(
+    def run[T](
         self,
         connection: Connection[TupleRow],
         report: Callable[[int], None],
@@ -286,7 +285,7 @@ class Pass:
                 )
                 found.add([Discrepancy(UNREADABLE, WHOLE_LEDGER, says)])
 
-    def _together(
+    def _together[T](
         self,
         snapshot: str,
         spans: Spans,

@@ -81,7 +81,7 @@ class Published:
         """Read a tile of leaves again; None if it is missing or has changed."""
         try:
             hashes = self.view.tile(0, n, width)
-        except (MerkleError, OSError):
+        except MerkleError, OSError:
             return None
         return hashes if self.are(n, hashes) else None
 
@@ -93,7 +93,7 @@ class Published:
         """Return a tile; None, with its path noted, if it is missing or malformed."""
         try:
             hashes = self.view.tile(level, n, width)
-        except (MerkleError, OSError):
+        except MerkleError, OSError:
             self.gone.append(tile_path(level, n, width))
             return None
         if len(hashes) != width * HASH_BYTES:
@@ -104,7 +104,7 @@ class Published:
     def _edge(self, begun: int) -> Frontier | None:
         try:
             return frontier_from_tiles(begun, self.view.tile)
-        except (MerkleError, OSError):
+        except MerkleError, OSError:
             self.gone.append(f"cây {begun}")
             return None
 
@@ -176,7 +176,7 @@ def check_tree(
 
 
 def _roots(
-    marks: Marks, begin: Frontier, sizes: Sequence[int], compared: "_Compared | None"
+    marks: Marks, begin: Frontier, sizes: Sequence[int], compared: _Compared | None
 ) -> Iterator[tuple[int, bytes]]:
     """Yield the roots over the ledger's leaves at ascending sizes."""
     tree = begin
@@ -191,7 +191,7 @@ def _roots(
         yield size, tree.root()
 
 
-def _wrong_entries(marks: Marks, compared: "_Compared", trusted: KeptTree) -> Iterator[Discrepancy]:
+def _wrong_entries(marks: Marks, compared: _Compared, trusted: KeptTree) -> Iterator[Discrepancy]:
     """Find the entries that differ from the trusted tree, whose leaves are in the tiles."""
     if compared.other_history:
         says = phrase(
@@ -224,7 +224,7 @@ def _shown(says: str, one: KeptTree) -> str:
     return joined("\n", [says, str(one.note)]) if one.note else says
 
 
-def _wrong_tiles(published: Published, compared: "_Compared", root: bytes) -> Iterator[Discrepancy]:
+def _wrong_tiles(published: Published, compared: _Compared, root: bytes) -> Iterator[Discrepancy]:
     """Find tiles that differ from the ledger, which has the trusted root."""
     where = phrase("nhật ký")
     if gone := published.gone:

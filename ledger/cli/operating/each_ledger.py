@@ -54,7 +54,7 @@ def noting_failure(work: Work, names: list[str] | None) -> Iterator[None]:
     directory = directory_of(service)
     try:
         yield
-    except (typer.Exit, BrokenPipeError, Hanging):
+    except typer.Exit, BrokenPipeError, Hanging:
         raise
     except Exception as error:
         known, says = names_in(directory), service.without_secrets(trouble_of(error))

@@ -91,7 +91,7 @@ def overdue(ledger: Ledger, form: Form) -> date | None:
     """Return the first due day that has passed of the duties which a form may meet."""
     try:
         (work,) = boards(ledger, form.place["season"], [form.by], before_ledger=True)
-    except (KeyError, Unknown):
+    except KeyError, Unknown:
         return None
     act = "scorecard.submit" if form.act == "cluster.submit-scores" else form.act
     cluster, unit = form.place.get("cluster"), form.place.get("unit")

@@ -35,9 +35,9 @@ class FormField:
     groups: tuple[ChoiceGroup, ...] = ()
     """What can be chosen, by name."""
     faults: tuple[str, ...] = ()
-    parts: tuple["FormField", ...] = ()
+    parts: tuple[FormField, ...] = ()
     """The fields of a record."""
-    rows: tuple["FormRow", ...] = ()
+    rows: tuple[FormRow, ...] = ()
     """The records of a list, each with its fields."""
     seldom: bool = False
     """Whether it is rarely needed, and stands in a fold."""
@@ -64,7 +64,7 @@ class FormField:
         """Tell whether its label says «nếu có». Every act has a day."""
         return not (self.required or self.sometimes) and self.name != "on"
 
-    def within(self, form: str) -> "FormField":
+    def within(self, form: str) -> FormField:
         """Return it and its parts with ids that no other form of the page has."""
         return replace(self, form=form, parts=tuple(part.within(form) for part in self.parts))
 
@@ -79,7 +79,7 @@ class FormField:
         return any(one.faults for one in every([self]))
 
     @property
-    def folds(self) -> Mapping[str, Sequence["FormRow"]]:
+    def folds(self) -> Mapping[str, Sequence[FormRow]]:
         """Return the sound rows of a long list by unit, which then stand in a fold for each unit.
 
         It is empty where all rows are shown one below the other.

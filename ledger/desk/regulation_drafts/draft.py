@@ -275,7 +275,7 @@ class Draft:
         for name in self._fields_on(step, sent):
             self.set(name, *sent.values(name))
 
-    def _fields_on(self, step: Step, sent: "Draft") -> Iterator[str]:
+    def _fields_on(self, step: Step, sent: Draft) -> Iterator[str]:
         if LETTER in step.topics:
             yield PASTED
         for topic in step.topics:

@@ -197,7 +197,7 @@ def value_at(row: Any, path: Path) -> Any:  # noqa: ANN401 — any value of a fi
     for step in path:
         try:
             row = row[step]
-        except (LookupError, TypeError):
+        except LookupError, TypeError:
             return None
     return row
 

@@ -95,7 +95,7 @@ class IssuedPaper(Value):
         return WantedPaper(self.kind, self.about)
 
     @classmethod
-    def of(cls, row: Sequence[Any]) -> "IssuedPaper":
+    def of(cls, row: Sequence[Any]) -> IssuedPaper:
         """Return the paper in a row."""
         given = dict(zip(cls.model_fields, row, strict=True))
         given["typed"] = Particulars.model_validate_json(given["typed"])

@@ -337,7 +337,7 @@ class Drawing:
         return f"Soạn trước khi ghi việc này vào sổ. {line}" if self._coming else line
 
     @property
-    def _moment(self) -> "_Moment":
+    def _moment(self) -> _Moment:
         """Return the point in time, as queries take it."""
         return {"as_of": self.position, "valid_on": self.valid_on}
 

@@ -49,7 +49,7 @@ class PaperKind(StrEnum):
         return bool(needs.get(self, True))
 
     @property
-    def trait(self) -> "Trait":
+    def trait(self) -> Trait:
         """Return what is particular to the kind."""
         return _TRAITS[self]
 

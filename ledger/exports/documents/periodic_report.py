@@ -399,7 +399,7 @@ def _table(
         widths=(12, *(width for width, _ in columns.values())),
         head=head("STT", *columns),
         rows=tuple(
-            PrintedRow((Cell(str(n), "center"), *map(Cell, row, aligned)))
+            PrintedRow((Cell(str(n), "center"), *map(Cell, row, aligned, strict=False)))
             for n, row in enumerate(rows, start=1)
         ),
     )

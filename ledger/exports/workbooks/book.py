@@ -59,7 +59,7 @@ class Wrapped(NamedTuple):
 class Drawn(Protocol):
     """What can be put into a workbook."""
 
-    def draw(self, book: "Book") -> None:
+    def draw(self, book: Book) -> None:
         """Add it to a workbook."""
 
 

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from datetime import date
 from hashlib import sha256
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ledger.acts.act import Desk
 from ledger.acts.lookups import CODED
@@ -57,8 +57,6 @@ from ledger.tables.file_table import FileRow, FileTable
 from ledger.tables.headings import plain
 from ledger.tables.overruling import rulings_said
 from ledger.text.names import Namesakes, near_names, numbers_differ, spelling, unit_named
-
-S = TypeVar("S", bound=State)
 
 _REASON = "Theo danh sách đơn vị mới"
 _RENAMED, _MISSPELT = "ten-moi", "viet-sai"
@@ -230,7 +228,7 @@ class UnitChanges:
 
     # Which units and clusters the rows mean
 
-    def _identified(self, clusters: Sequence[Cluster]) -> list["_Row"]:
+    def _identified(self, clusters: Sequence[Cluster]) -> list[_Row]:
         """Return the rows with their codes; units and clusters that are new get planned."""
         listed = [row for row in self._table.rows if row["unit"] and row["cluster"]]
         abroad = {
@@ -413,7 +411,7 @@ class UnitChanges:
 
     # What changes
 
-    def _memberships(self, rows: Sequence["_Row"]) -> None:
+    def _memberships(self, rows: Sequence[_Row]) -> None:
         day = self._day
         for row, unit, code in rows:
             if self._cluster(code).memberships.clash(unit, day, None):
@@ -454,7 +452,7 @@ class UnitChanges:
         if not self.answers.preview or choose(self, at, asks, anyway):
             self.warnings.append("Quy định không có cụm, khối trưởng, phó, nên không ghi cột đó.")
 
-    def _leaders(self, rows: Sequence["_Row"]) -> None:
+    def _leaders(self, rows: Sequence[_Row]) -> None:
         wanted: dict[tuple[str, Leads], _Row] = {}
         for one in rows:
             if lead := one.cells["lead"]:
@@ -485,7 +483,7 @@ class UnitChanges:
                 self.appoints = True
                 self.units[unit].changes.append(f"Làm {self._title(cluster, lead)}")
 
-    def _without_head(self, rows: Sequence["_Row"]) -> None:
+    def _without_head(self, rows: Sequence[_Row]) -> None:
         """Name the clusters whose scores nobody could review."""
         clusters = map(self._cluster, dict.fromkeys(one.cluster for one in rows))
         self.warnings += [
@@ -513,7 +511,7 @@ class UnitChanges:
             self._put(Cluster, cluster.stream, ended, behalf=self._appointer)
             self.units[unit].changes.append(f"{name} thôi làm {title}")
 
-    def _party_organisations(self, rows: Sequence["_Row"]) -> None:
+    def _party_organisations(self, rows: Sequence[_Row]) -> None:
         day, prefix = self._day, PartyOrganisation.stream_prefix()
         listed = [one for one in rows if one.cells["party"]]
         known = {spelling(o.name): o.stream for o in self._all(PartyOrganisation, prefix)}
@@ -576,7 +574,7 @@ class UnitChanges:
         changes.append(f"Đăng ký {name}, nơi quản lý các tổ chức đảng")
         return code
 
-    def _people(self, rows: Sequence["_Row"]) -> None:
+    def _people(self, rows: Sequence[_Row]) -> None:
         self.warnings += [
             f"Dòng {row.line} có địa chỉ thư mà không có tên người, nên chưa mời ai."
             for row, _, _ in rows
@@ -634,7 +632,7 @@ class UnitChanges:
 
     # The plan
 
-    def _all(self, kind: type[S], prefix: str) -> list[S]:
+    def _all[S: State](self, kind: type[S], prefix: str) -> list[S]:
         streams = (*self._plan.histories, *(planned.stream for planned in self._plan.planned))
         return [self._plan.state(kind, s) for s in dict.fromkeys(streams) if s.startswith(prefix)]
 
@@ -651,7 +649,9 @@ class UnitChanges:
     def _title(self, cluster: Cluster, lead: Leads) -> str:
         return leaders_called(VIET_LEADS[lead], cluster.kind)
 
-    def _put(self, kind: type[S], stream: str, *events: Event, behalf: str | None = None) -> None:
+    def _put[S: State](
+        self, kind: type[S], stream: str, *events: Event, behalf: str | None = None
+    ) -> None:
         on = self.terms.signed_on or self._day
         for event in events:
             self._plan.put(kind, stream, lambda _, e=event: e, on=on, behalf=behalf)  # type: ignore[misc]

@@ -142,7 +142,7 @@ class Row(Fact):
     table: FileTable
     source: FileRow
 
-    def with_withdrawal(self) -> Iterator["Row"]:
+    def with_withdrawal(self) -> Iterator[Row]:
         """Yield the row; that of a withdrawn reprimand states a second fact."""
         yield self
         if self["withdrawn_on"]:
@@ -150,7 +150,7 @@ class Row(Fact):
             cells |= {"reason": self["withdrawal_reason"], "subject": self["withdrawal"]}
             yield replace(self, file=WITHDRAWALS, cells=cells)
 
-    def completed_by(self, former: "RecordedFact | None") -> "Row":
+    def completed_by(self, former: RecordedFact | None) -> Row:
         """Return the row with the details of its voided fact for the cells that it leaves empty."""
         if former is None:
             return self

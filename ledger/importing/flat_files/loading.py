@@ -194,7 +194,7 @@ class FlatLoad:
                 )
             with path.open("rb") as file:
                 signed = SentFile("", path.name, file.read(FILE_BYTES + 1))
-        except (OSError, RuntimeError):  # the latter is a loop of symbolic links
+        except OSError, RuntimeError:  # the latter is a loop of symbolic links
             return both("không đọc được tệp này", "This file cannot be read.")
         if not signed.fault:
             return signed

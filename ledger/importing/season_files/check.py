@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 from datetime import date
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ledger.acts.policy import TABLE
 from ledger.english.faults import in_english
@@ -26,8 +26,6 @@ from ledger.rulebook.notation import is_rule, notation
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.tables.faults import FileFault, remark_on, shown
 from ledger.tables.file_table import FileRow, FileTable
-
-S = TypeVar("S", bound=State)
 
 CODED = {"unit": "đơn vị", "body": "cơ quan", "council": "Hội đồng", "cluster": "cụm, khối"}
 """Kinds of streams that share one series of codes, because an actor is named only by a code."""
@@ -130,7 +128,7 @@ class Check:
 
     # The current state of the ledger
 
-    def held(self, kind: type[S], stream: str) -> S:
+    def held[S: State](self, kind: type[S], stream: str) -> S:
         """Return a stream's current state, without what is planned."""
         return kind.folded(stream, self.plan.histories.get(stream, ()))
 
@@ -207,7 +205,7 @@ class Check:
         if note not in self.unjudged:
             self.unjudged.append(note)
 
-    def put(
+    def put[S: State](
         self,
         at: At,
         kind: type[S],

@@ -533,11 +533,11 @@ class Days(NamedTuple):
     last: date | None
 
     @classmethod
-    def of(cls, row: FileRow) -> "Days":
+    def of(cls, row: FileRow) -> Days:
         """Return the days of a row in which both can be read."""
         return cls(row["from"], row["to"])
 
-    def meet(self, other: "Days") -> bool:
+    def meet(self, other: Days) -> bool:
         """Tell whether two ranges have at least one day in common."""
         return (self.last is None or other.first <= self.last) and (
             other.last is None or self.first <= other.last

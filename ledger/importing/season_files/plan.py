@@ -9,15 +9,13 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime
 from itertools import groupby
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ledger.aggregates import KINDS
 from ledger.journal.journal import Act, Decided
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, Chronicle, Event, State
 from ledger.kernel.refusals import Conflict
-
-S = TypeVar("S", bound=State)
 
 _NOBODY = Actor(person="du-kien", body="du-kien", role=Role.STANDING_BODY)
 _NEVER = datetime(2000, 1, 1, tzinfo=UTC)
@@ -44,7 +42,7 @@ class Plan:
     planned: list[Planned] = field(default_factory=list)
     _states: dict[str, State] = field(default_factory=dict)
 
-    def state(self, kind: type[S], stream: str) -> S:
+    def state[S: State](self, kind: type[S], stream: str) -> S:
         """Return a stream's state with all planned events."""
         state = self._states.get(stream)
         if state is None:
@@ -54,7 +52,7 @@ class Plan:
             raise TypeError(f"{stream} is no {kind.__name__}")
         return state
 
-    def put(
+    def put[S: State](
         self,
         kind: type[S],
         stream: str,
@@ -74,7 +72,9 @@ class Plan:
         self._states[stream] = state.after(recorded)
         self.planned.append(Planned(stream, event, on, behalf))
 
-    def declare_error(self, kind: type[S], recorded: AnyRecorded, *, reason: str, on: date) -> None:
+    def declare_error[S: State](
+        self, kind: type[S], recorded: AnyRecorded, *, reason: str, on: date
+    ) -> None:
         """Plan to declare a recorded event entered in error, so that another can replace it."""
         stream, position = recorded.stream, recorded.position
         history = self.histories[stream]

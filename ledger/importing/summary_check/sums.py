@@ -74,7 +74,7 @@ class Addition(NamedTuple):
         expected, total = self.expected(row), row.figures.get(self.total.at)
         return None if expected is None or total is None else expected == total
 
-    def with_cuts(self, highest: Decimal) -> Iterator["Addition"]:
+    def with_cuts(self, highest: Decimal) -> Iterator[Addition]:
         """Yield it as it is, and cut to the highest total if the headings state that scale."""
         scale = Addition(self.total, tuple(t for t in self.terms if t[-1].kind != "bonus")).most
         yield self

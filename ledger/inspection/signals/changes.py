@@ -191,7 +191,7 @@ class UnitRecord:
         """Return points in per cent of this card's scale, by which units are compared."""
         return points * 100 / (self.card.scale.total or 1)
 
-    def among(self, peers: Iterable["UnitRecord"]) -> Iterator[SignalFigure]:
+    def among(self, peers: Iterable[UnitRecord]) -> Iterator[SignalFigure]:
         """Yield its net, then that of each of the units it is compared with."""
         for unit in (self, *peers):
             yield SignalFigure(

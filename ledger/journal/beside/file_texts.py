@@ -21,7 +21,7 @@ _BREAK = re.compile(r"</(?:w:p|si|c|author|comment|dc:\w+|cp:\w+)>|<w:(?:br|tab)
 _SIGNATURE = re.compile(rb"/Contents\s*<((?:[0-9a-fA-F]{2})+)>")
 
 
-def texts_of(files: Iterable[bytes]) -> Generator[tuple[str, bool], None, None]:
+def texts_of(files: Iterable[bytes]) -> Generator[tuple[str, bool]]:
     """Yield the text of each file, and whether that is all it says.
 
     A file that exceeds a limit has no text, and is the last one.

@@ -7,7 +7,7 @@ all are in use, the caller waits. A process has no limit unless it sets one.
 import time
 from collections.abc import Callable
 from threading import Lock
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 from weakref import WeakSet
 
 import psycopg
@@ -15,8 +15,6 @@ from psycopg import Connection
 
 WAIT_SECONDS = 5.0
 _RETRY_SECONDS = 0.01
-
-C = TypeVar("C", bound=Connection[Any])
 
 
 class KeepsIdle(Protocol):
@@ -45,7 +43,7 @@ class ConnectionBudget:
         with self._lock:
             self._pools.add(pool)
 
-    def within(self, connect: Callable[[], C]) -> C:
+    def within[C: Connection[Any]](self, connect: Callable[[], C]) -> C:
         """Return a new connection once there is room. psycopg.OperationalError: there is none."""
         if (most := self.most) is None:
             return connect()

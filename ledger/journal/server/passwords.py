@@ -80,7 +80,7 @@ def _read(file: Path) -> Login | None:
     """Return the login in a file; None if there is no such file, or no login in it."""
     try:
         line = file.read_text("utf-8")
-    except (OSError, UnicodeDecodeError):
+    except OSError, UnicodeDecodeError:
         return None
     found = _LINE.fullmatch(line)
     return Login(*(re.sub(r"\\(.)", r"\1", field) for field in found.groups())) if found else None

@@ -34,12 +34,12 @@ class Postmaster:
     status: str
 
     @classmethod
-    def of(cls, cluster: Path) -> "Postmaster | None":
+    def of(cls, cluster: Path) -> Postmaster | None:
         """Return the cluster's running server; None if none runs, whatever the pid file says."""
         try:
             lines = (cluster / "postmaster.pid").read_text().splitlines()
             pid = int(lines[0])
-        except (FileNotFoundError, IndexError, ValueError):
+        except FileNotFoundError, IndexError, ValueError:
             return None
         if not _is_server_of(pid, cluster):
             return None
@@ -95,7 +95,7 @@ def _is_server_of(pid: int, cluster: Path) -> bool:
     try:
         stat = (process / "stat").read_text(errors="replace")
         at_home = (process / "cwd").samefile(cluster)
-    except (FileNotFoundError, ProcessLookupError, PermissionError):
+    except FileNotFoundError, ProcessLookupError, PermissionError:
         return False  # gone, a zombie, or another account's; this cluster's processes are readable
     name = stat.partition("(")[2].rpartition(")")[0]
     state = stat.rpartition(")")[2].split()[0]
@@ -108,7 +108,7 @@ def _starts_cluster(pid: int, cluster: Path) -> bool:
     try:
         name = (process / "comm").read_text().strip()
         command_line = (process / "cmdline").read_bytes()
-    except (FileNotFoundError, ProcessLookupError, PermissionError):
+    except FileNotFoundError, ProcessLookupError, PermissionError:
         return False
     return name in {"pg_ctl", "sh", "postgres"} and os.fsencode(cluster) in command_line
 

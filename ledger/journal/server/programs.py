@@ -109,7 +109,7 @@ class Programs:
         *,
         copies: Path,
         major: int | None = None,
-    ) -> "Programs":
+    ) -> Programs:
         """Return the programs in the given folder, or else in the wheel.
 
         `major` is the version of the existing data; without it the newest programs are returned. If

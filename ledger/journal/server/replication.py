@@ -15,7 +15,7 @@ import threading
 from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager, suppress
 from time import monotonic
-from typing import Any, TypeVar
+from typing import Any
 
 import psycopg
 from psycopg import Connection
@@ -24,8 +24,6 @@ from psycopg.pq import TransactionStatus
 from psycopg.rows import TupleRow
 
 from ledger.journal.server.pulse import ASK_SECONDS, Pulse
-
-T = TypeVar("T")
 
 WAIT_SECONDS = 5.0
 """How long a request waits for the standbys."""
@@ -135,7 +133,7 @@ class WatchedConnection(Connection[TupleRow]):
         self.add_notice_handler(noticed)
         self._watching = True
 
-    def wait(self, gen: Generator[Any, Any, T], *args: Any, **kwargs: Any) -> T:  # noqa: ANN401
+    def wait[T](self, gen: Generator[Any, Any, T], *args: Any, **kwargs: Any) -> T:  # noqa: ANN401
         """Wait for the server's answer; the driver calls this for every statement."""
         try:
             answer = super().wait(self._limited(gen), *args, **kwargs)
@@ -156,7 +154,7 @@ class WatchedConnection(Connection[TupleRow]):
         self._cancelled, self.standbys.absent = False, True
         return NotReplicated()
 
-    def _limited(self, steps: Generator[Any, Any, T]) -> Generator[Any, Any, T]:
+    def _limited[T](self, steps: Generator[Any, Any, T]) -> Generator[Any, Any, T]:
         """Pass on the driver's steps. It wakes ten times a second while the server is silent."""
         since, not_before, silent, woke, looked, stuck = None, 0.0, 0.0, 0.0, 0.0, False
         try:

@@ -68,7 +68,7 @@ def make_role(connection: Connection[Any], role: str, password: str | None) -> N
     made = SQL("create role {} login").format(Identifier(role))
     try:
         connection.execute(made + _with(connection, role, password))
-    except (psycopg.errors.DuplicateObject, psycopg.errors.UniqueViolation):
+    except psycopg.errors.DuplicateObject, psycopg.errors.UniqueViolation:
         return  # another process created it first
     except psycopg.errors.InsufficientPrivilege:
         raise RoleMissing(_to_be_run(connection, role, made, password)) from None

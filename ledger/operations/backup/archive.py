@@ -196,7 +196,7 @@ def read_summary(file: BinaryIO, report: Callable[[int], None] = lambda _: None)
             return _summary(texts.get(_SUMMARY, b""))
         digest.update(member.head)
         if member.name in {_README, _SUMMARY}:
-            texts[member.name] = member.text(digest)
+            texts[member.name] = member.text(digest.update)
             _known_version(texts.get(_README, b""))
         else:
             for data in member.data():
@@ -267,12 +267,12 @@ class _Member(NamedTuple):
             left -= len(data)
             yield data
 
-    def text(self, digest: "hashlib._Hash") -> bytes:
+    def text(self, add_to_digest: Callable[[bytes], None]) -> bytes:
         """Return the whole content of a member, and add its blocks to a digest."""
         if self.size > _TEXT_BYTES_MAX:
             raise _spoiled("phần mô tả quá lớn")
         blocks = b"".join(self.data())
-        digest.update(blocks)
+        add_to_digest(blocks)
         return blocks[: self.size]
 
     def rest(self) -> bytes:
@@ -296,7 +296,7 @@ def _members(file: BinaryIO) -> Iterator[_Member]:
         try:
             found = tarfile.TarInfo.frombuf(head, "ascii", "strict")
             ours = _header(found.name, found.size) == head
-        except (tarfile.HeaderError, ValueError):
+        except tarfile.HeaderError, ValueError:
             ours = False
         if not ours:
             raise _no_backup() if at == 0 else _spoiled(f"sai ở byte {at}")

@@ -55,7 +55,7 @@ def unpack(data: Iterable[bytes], into: Path) -> None:
 
     CannotRun: it contains something other than files and directories, or a path that leads outside.
     """
-    # `extractall(filter="data")` came with Python 3.11.4; Debian 12 has 3.11.2.
+    # `extractall(filter="data")` would accept links, overwrite files and take the stored modes.
     with tarfile.open(fileobj=_Joined(data), mode="r|", bufsize=_READ_BYTES) as kept:
         for member in kept:
             path = PurePosixPath(member.name)

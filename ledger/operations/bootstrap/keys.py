@@ -60,7 +60,7 @@ def keys_on_trial(keys: Keyring) -> Iterator[None]:
     before = {*keys.folder.glob("*key")}
     try:
         yield
-    except (LedgerError, CannotRun, KeyUnusable):
+    except LedgerError, CannotRun, KeyUnusable:
         for file in {*keys.folder.glob("*key")} - before:
             file.unlink()
         raise

@@ -114,7 +114,7 @@ def _scan(checked: CheckedReads, owner: str) -> dict[str, Discrepancy]:
     try:
         with connect(owner) as connection:
             damages = all_damage(checked, connection)
-    except (psycopg.ProgrammingError, psycopg.DataError, TypeError, ValueError, LookupError):
+    except psycopg.ProgrammingError, psycopg.DataError, TypeError, ValueError, LookupError:
         return {}  # the tables themselves were changed, which the verifier has reported
     proven = [damage for damage in damages if not isinstance(damage, UnknownSigner)]
     return {one.subject: Discrepancy(SIGNED, one.subject, str(one)) for one in proven}

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from pathlib import Path
-from typing import ParamSpec, TypeVar
 
 from ledger.audit.evidence.checkpoint_checks import trust_of
 from ledger.audit.verification import Request
@@ -11,9 +10,6 @@ from ledger.proofs.merkle.note import Note
 from ledger.proofs.merkle.reading import MerkleError
 from ledger.proofs.signing.signatures import verify
 from ledger.settings import Settings
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 def verification_request(
@@ -43,7 +39,7 @@ def verification_request(
     )
 
 
-def _read(file: Path | None, read: Callable[P, T], *asked: P.args, **named: P.kwargs) -> T:
+def _read[**P, T](file: Path | None, read: Callable[P, T], *asked: P.args, **named: P.kwargs) -> T:
     """Parse a file; an error names the file."""
     try:
         return read(*asked, **named)

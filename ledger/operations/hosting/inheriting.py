@@ -62,7 +62,9 @@ def settings_for(service: Settings, server: str, listing: Listing, data: Path) -
             f"sổ {listing.name}: không đặt riêng được {', '.join(strange)}; đặt riêng được: "
             f"{', '.join(_OWN)}"
         )
-    own = {_OWN[variable]: value for variable, value in listing.own.items() if value}
+    own: dict[str, Any] = {
+        _OWN[variable]: value for variable, value in listing.own.items() if value
+    }
     # The operator's mail account is never shown to a server that a ledger has chosen.
     taken = OF_SERVICE | (INHERITED - _MAIL if own.keys() & {"smtp", "mail_file"} else INHERITED)
     values: dict[str, Any] = _DEFAULTS | {name: getattr(service, name) for name in taken}

@@ -24,7 +24,7 @@ def keys_unsaved(settings: Settings) -> bool:
     try:
         saved = (settings.data / _DIGEST).read_bytes()
         return saved != _digest(settings.data, keyring(settings).folder)
-    except (OSError, CannotRun):
+    except OSError, CannotRun:
         return True
 
 

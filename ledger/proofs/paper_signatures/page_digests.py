@@ -98,16 +98,14 @@ class PdfRevision:
         read = self._reader.resolved_objects.keys() - self._cross_references
         return {number for generation, number in read if not generation}
 
-    def is_ambiguous_since(self, signed: "PdfRevision") -> bool:
+    def is_ambiguous_since(self, signed: PdfRevision) -> bool:
         """Tell whether a viewer may show other pages than were compared; call it after comparing.
 
         pypdf ignores `/Count` and kids of an unknown type, and takes the first of repeated keys.
         """
         return self.tree != signed.tree or bool(self.repeated_keys - signed.repeated_keys)
 
-    def changed_since(
-        self, signed: Mapping[int, "PdfRevision"], *, unread: bool
-    ) -> tuple[int, ...]:
+    def changed_since(self, signed: Mapping[int, PdfRevision], *, unread: bool) -> tuple[int, ...]:
         """Return the pages that differ from a signed revision; `signed` has those by their ends.
 
         All that may be added is the picture of a further signature, as that signature signed it.
@@ -213,7 +211,7 @@ def _tree(node: Any) -> object:  # noqa: ANN401 — any PDF object
     """Return the shape of a page tree, with the number of pages that each node claims."""
     if not isinstance(node := node.get_object(), dict):
         return None
-    kind, count, kids = (node[k] if k in node else None for k in ("/Type", "/Count", "/Kids"))  # noqa: SIM401 — `get` does not resolve references
+    kind, count, kids = (node[k] if k in node else None for k in ("/Type", "/Count", "/Kids"))
     return kind, count, [*map(_tree, kids or ())]
 
 

@@ -162,7 +162,8 @@ class _OverWholeLists(DefaultSignatureValidator):
 
     def validate_signature(self, signature: bytes, **given: Any) -> None:  # type: ignore[override]  # noqa: ANN401
         """Raise InvalidSignature unless the issuer signed that list."""
-        super().validate_signature(signature, **given | {"signed_data": self._signed[signature]})
+        given["signed_data"] = self._signed[signature]
+        super().validate_signature(signature, **given)
 
 
 async def _judged(path: ValidationPath, excerpts: Sequence[_Excerpt]) -> bool | None:

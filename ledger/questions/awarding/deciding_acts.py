@@ -12,7 +12,7 @@ from datetime import date
 from decimal import Decimal
 from functools import partial
 from itertools import chain
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.guidance import Guidance
@@ -50,7 +50,6 @@ from ledger.questions.awarding.outcomes import (
 )
 from ledger.rulebook.regulation import Regulation
 
-P = TypeVar("P")
 Traits = set[tuple[str, str]]
 """Fields of an outcome, each with an award or a grade that it has."""
 _PLACE = "inside", "tied"
@@ -130,7 +129,7 @@ def cause_claim(
     )  # fmt: skip
 
 
-def causes_among(
+def causes_among[P](
     papers: Sequence[P], suffice: Callable[[Sequence[P]], bool], *, only_singly: bool = False
 ) -> list[Sequence[P]]:
     """Return each paper that suffices alone; if none does, one set that can spare no paper.

@@ -303,7 +303,7 @@ def is_unverified(ledger: Ledger, answer: Eligibility) -> bool:
 
 def _known(
     ledger: Ledger, season: str, units: Sequence[str], as_of: Moment, valid_on: date | None
-) -> tuple[Mapping[str, KnownFacts], "_Around"]:
+) -> tuple[Mapping[str, KnownFacts], _Around]:
     """Load each unit's eligibility data, and the season context that the units share.
 
     Units without data are omitted. The present is read from the read model, and the past is folded

@@ -147,9 +147,9 @@ class OutcomeHistory:
     baselines: list[Baseline] = field(default_factory=list)
     steps: list[OutcomeStep] = field(default_factory=list)
     counted: set[int] = field(default_factory=set)
-    moments: dict[int, "KnownYear"] = field(default_factory=dict, compare=False, repr=False)
-    retyped: "KnownYear | None" = field(default=None, compare=False, repr=False)
-    compared: dict[Baseline, "KnownYear"] = field(default_factory=dict, compare=False, repr=False)
+    moments: dict[int, KnownYear] = field(default_factory=dict, compare=False, repr=False)
+    retyped: KnownYear | None = field(default=None, compare=False, repr=False)
+    compared: dict[Baseline, KnownYear] = field(default_factory=dict, compare=False, repr=False)
 
     def baseline(self, kind: BaselineKind) -> Baseline | None:
         """Return the first baseline of a kind."""
@@ -181,9 +181,7 @@ class KnownYear:
     results: Sequence[ClusterResult] = ()
     ceilings: Mapping[str, Mapping[str, int]] | None = field(default_factory=dict)
 
-    def after(
-        self, changed: Histories, cards: Mapping[str, CardDraft] | None = None
-    ) -> "KnownYear":
+    def after(self, changed: Histories, cards: Mapping[str, CardDraft] | None = None) -> KnownYear:
         """Return the same with other histories of some streams; untouched members are reused."""
         season, histories = self.season, {**self.histories, **changed}
         stream, guided = Season.stream_id(season), Guidance.stream_id(season)
@@ -217,7 +215,7 @@ class KnownYear:
         ]
         return replace(self, histories=histories, units=units, results=results)
 
-    def changed_since(self, earlier: "KnownYear") -> Collection[str]:
+    def changed_since(self, earlier: KnownYear) -> Collection[str]:
         """Return the units whose outcome or cluster may be another than in an earlier state."""
         rosters = ([(r.cluster, r.members) for r in side.results] for side in (self, earlier))
         if ne(*rosters):

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import Any
 
 from ledger.aggregates.award import Award, AwardDecided, AwardProposed
 from ledger.aggregates.award.procedure_events import AwardBallotRecorded
@@ -13,8 +13,6 @@ from ledger.aggregates.paper import same_paper
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, Recorded, standing
 from ledger.questions.organising.council_size import ballot_notes, faults_of_count
-
-E = TypeVar("E", bound=Event)
 
 
 def subject(recorded: AnyRecorded) -> str:
@@ -42,7 +40,7 @@ class Proceedings:
         histories = self._read.histories(streams, whole=True).values()
         return sorted((r for one in histories for r in standing(one)), key=lambda r: r.order)
 
-    def of(
+    def of[E: Event](
         self, kind: type[E], chosen: Callable[[E], object] = lambda _: True
     ) -> list[Recorded[E]]:
         """Return the events of a kind, or those of them that are chosen."""

@@ -141,8 +141,8 @@ def procedure_heard(
         on=on,
         reading=READING,
         findings=tuple(
-            FindingHeard(
-                **{name: getattr(f, name) for name in FindingHeard.model_fields}
+            FindingHeard.model_validate(
+                {name: getattr(f, name) for name in FindingHeard.model_fields}
                 | {"rule": f.rule or None}
             )
             for f in findings_to_seal(of)

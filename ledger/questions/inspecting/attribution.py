@@ -13,7 +13,7 @@ objections stand beside it.
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import is_dataclass, replace
 from datetime import date
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ledger.aggregates.objection import EntryObjected, Objections, is_objected_with
 from ledger.aggregates.unit import Unit
@@ -25,7 +25,6 @@ from ledger.projections.versions import carried_from
 from ledger.questions.answer import Answer, CutTold, EventTold, Moment, ObjectionView
 from ledger.questions.inspecting.corrected import copies_from
 
-A = TypeVar("A", bound=Answer)
 CONTESTED = "bị phản đối"
 _CITING = "position", "positions", "_at", "_by", "because_of", "rests_on", "forwarded", "withdrawal"
 """How the names of fields end whose numbers are events."""
@@ -136,7 +135,7 @@ def concerning(
     return tuple(replace(one, events=events) for one, events in met if events)
 
 
-def with_objections(ledger: Ledger, answer: A) -> A:
+def with_objections[A: Answer](ledger: Ledger, answer: A) -> A:
     """Return an answer with the objections to the events that it shows or cites."""
     every = objections_at(ledger, Cut(answer.as_of.position, answer.valid_on))
     own = concerning(every, {*positions_in(answer)}) if every else ()

@@ -168,7 +168,7 @@ def units_in_season(ledger: Ledger, season: str) -> dict[str, tuple[str, ...]]:
     return found
 
 
-def names_now(ledger: Ledger) -> "NamesView":
+def names_now(ledger: Ledger) -> NamesView:
     """Return the current names of units, clusters, bodies and councils, by code."""
     with ledger.reading() as connection:
         return NamesView(names(connection), {}, MeetingNames(ledger, None))

@@ -104,7 +104,7 @@ def body_lineage(
 
 
 def _lineage(
-    ledger: Ledger, kind: type[Unit] | type[Body], code: str, as_of: Moment, valid_on: date | None
+    ledger: Ledger, kind: type[Unit | Body], code: str, as_of: Moment, valid_on: date | None
 ) -> Lineage:
     cut, at = ledger.cut(as_of, valid_on)
     states, arrows = _folded(ledger, kind, cut)
@@ -135,7 +135,7 @@ def _lineage(
 
 
 def _folded(
-    ledger: Ledger, kind: type[Unit] | type[Body], cut: Cut
+    ledger: Ledger, kind: type[Unit | Body], cut: Cut
 ) -> tuple[Mapping[str, Organisation], Arrows]:
     """Return all units and bodies known by then, and all successions between them."""
     states: dict[str, Organisation] = {}

@@ -7,7 +7,7 @@ scorecards. Each takes its own act by someone with the right to it. Until then i
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from operator import attrgetter
-from typing import Literal, TypeVar
+from typing import Literal
 
 from pydantic import SkipValidation
 
@@ -26,9 +26,6 @@ from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.rulebook.binding import Binding
 from ledger.rulebook.leadership import VIET_LEADS
-
-S = TypeVar("S", bound=State)
-W = TypeVar("W", bound=Hashable)
 
 OpenKind = Literal[
     "MEMBERSHIP", "LEADERSHIP", "DELEGATION", "COVERAGE", "ROLE", "COUNCIL", "SCORECARD"
@@ -149,7 +146,7 @@ def _open_in_cluster(
             yield getattr(granted.what, side), _open("DELEGATION", cluster.stream, says, granted)
 
 
-def _beyond(
+def _beyond[W: Hashable](
     bindings: Iterable[Binding[W]], ended: Mapping[str, date], whose: Callable[[W], str]
 ) -> Iterator[Binding[W]]:
     """Return the bindings that continue after the last day of their unit or body."""
@@ -159,13 +156,13 @@ def _beyond(
             yield b
 
 
-def _open(kind: OpenKind, stream: str, says: str, binding: Binding[W]) -> StillOpen:
+def _open[W: Hashable](kind: OpenKind, stream: str, says: str, binding: Binding[W]) -> StillOpen:
     return StillOpen(
         kind=kind, stream=stream, says=says, from_day=binding.from_day, to_day=binding.to_day
     )
 
 
-def _states(ledger: Ledger, kind: type[S], prefix: str, cut: Cut) -> Iterator[S]:
+def _states[S: State](ledger: Ledger, kind: type[S], prefix: str, cut: Cut) -> Iterator[S]:
     streams = ledger.journal.streams(prefix, cut)
     for stream, history in ledger.journal.each(streams, cut):
         yield kind.folded(stream, history)

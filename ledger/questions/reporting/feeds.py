@@ -175,7 +175,7 @@ def whole_feed(
 
 def moved_rows(
     ledger: Ledger, connection: Connection[Any], shape: Feed, after: int, season: str | None = None
-) -> Generator[FeedRow, None, None]:
+) -> Generator[FeedRow]:
     """Stream a feed's rows that changed after a position, on a `ledger.reading()` connection.
 
     This lets several feeds be read from one snapshot. Exhaust or close each generator before
@@ -289,7 +289,7 @@ def _select(
 
 def _each(
     ledger: Ledger, connection: Connection[Any], shape: Feed, among: Stood, after: int
-) -> Generator[FeedRow, None, None]:
+) -> Generator[FeedRow]:
     """Stream a feed's output rows after a position, in batches from a server-side cursor."""
     with connection.cursor(name="whole_feed", row_factory=dict_row) as cursor:
         _select(cursor, shape, among, after)
@@ -361,12 +361,12 @@ def _read(cursor: str, shape: Feed) -> tuple[int, list[str | int], int | None]:
     """Decode a page cursor into its three parts. Raises `Refused` if it is malformed."""
     try:
         parts = json.loads(base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4)))
-    except (ValueError, binascii.Error):
+    except ValueError, binascii.Error:
         parts = None
     sound = (
         isinstance(parts, list)
         and len(parts) == shape.key + 2
-        and all(map(_fits, parts, (POSITION, *shape.declared[: shape.key], POSITION)))
+        and all(map(_fits, parts, (POSITION, *shape.declared[: shape.key], POSITION), strict=False))
     )
     if not sound:
         raise Refused(

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cache, cached_property, lru_cache
-from typing import Any, NamedTuple, Protocol, TypeVar, cast
+from typing import Any, NamedTuple, Protocol, cast
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
@@ -52,8 +52,6 @@ from ledger.questions.answer import no_cluster
 from ledger.questions.organising.council_size import CountFault, count_faults
 from ledger.rulebook.deadlines import Due, due_in_season
 from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regulation
-
-E = TypeVar("E", bound=Event)
 
 _WITHOUT_CARD = (CardStage.MISSING, CardStage.CLOSED)
 _OF_UNITS = ("scorecard", "conduct", "matter", "grade")
@@ -229,7 +227,9 @@ class Dossier:
         """Return the due date in the season; None if the season has no such day."""
         return _due(duty, self.starts_on, self.ends_on, self.season.kind == "SCHOOL", self.rules)
 
-    def of(self, kind: type[E] | tuple[type[E], ...], *streams: str) -> Iterator[Recorded[E]]:
+    def of[E: Event](
+        self, kind: type[E] | tuple[type[E], ...], *streams: str
+    ) -> Iterator[Recorded[E]]:
         """Yield the events of some classes, in streams of these kinds or ids, by default in all."""
         for stream, history in self._chosen(streams):
             by_class = self.by_class.get(stream)

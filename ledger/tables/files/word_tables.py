@@ -231,7 +231,7 @@ def _part(package: zipfile.ZipFile, name: str) -> Element:
     parser.CharacterDataHandler, parser.buffer_text = tree.data, True
     try:
         parser.Parse(markup, True)  # noqa: FBT003 — takes no keywords
-    except (ExpatError, LookupError, ValueError):  # also a code page that the parser does not know
+    except ExpatError, LookupError, ValueError:  # also a code page that the parser does not know
         raise _damaged() from None
     return tree.close()
 

@@ -193,7 +193,7 @@ def _checked_package(raw: bytes, most_rows: int) -> str | None:
                 )
             check_unpacked(sum(part.file_size for part in parts))
             _count_ahead(package, document, most_rows)
-    except (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, OSError):
+    except zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, OSError:
         raise _damaged() from None
     return document
 

@@ -29,7 +29,7 @@ def figure(cell: Cell, decimal: str | None = None) -> Decimal | None:
     given = _OUT_OF.sub("", cell).strip() if isinstance(cell, str) else cell
     try:
         return round(Decimal(measured(given, Answers(decimal or ","))), 2)
-    except (Invalid, ArithmeticError):
+    except Invalid, ArithmeticError:
         return None
 
 

@@ -1,5 +1,6 @@
 """The verifier over a ledger that never was: it accepts what is true and names what is not."""
 
+import ast
 import io
 import json
 import re
@@ -454,6 +455,10 @@ def test_the_single_file_stands_on_the_standard_library_and_cryptography():
     imported = set(re.findall(r"^\s*(?:from|import) ([a-z0-9_]+)", single_file(), re.MULTILINE))
     assert imported - {"cryptography"} <= sys.stdlib_module_names
     assert "ledger" not in imported
+
+
+def test_the_single_file_has_no_syntax_that_python_3_11_lacks():
+    assert ast.parse(single_file(), feature_version=(3, 11)).body
 
 
 def test_the_single_file_defines_no_name_twice():

@@ -124,26 +124,6 @@ def test_people_sign_in_to_a_restored_ledger_as_before(stored, elsewhere, thidua
         assert signed_in(ledger, "noi.vu", password).person == "p-noi-vu"
 
 
-def test_a_ledger_is_restored_as_on_the_python_of_debian_12(
-    stored, elsewhere, thidua, tmp_path, monkeypatch
-):
-    """3.11.2 knows no `filter`, which came to all 3.11 releases with 3.11.4."""
-    whole = tarfile.TarFile.extractall
-
-    def extractall(self, path=".", members=None, *, numeric_owner=False):
-        return whole(self, path, members, numeric_owner=numeric_owner)
-
-    monkeypatch.setattr(tarfile.TarFile, "extractall", extractall)
-    for name in ("data_filter", "tar_filter", "fully_trusted_filter"):
-        monkeypatch.delattr(tarfile, name, raising=False)  # absent on Debian 12 itself
-    file = tmp_path / "so.backup"
-    assert thidua(stored, "backup", file)[0] == 0
-    place = elsewhere(stored)
-    status, _, complained = thidua(place, "restore", file, "--complete")
-    assert status == 0, complained
-    assert thidua(place, "verify")[0] == LAWFULLY_ERASED
-
-
 def test_a_copy_that_may_lack_events_is_read_and_records_nothing(
     stored, elsewhere, thidua, tmp_path, monkeypatch
 ):

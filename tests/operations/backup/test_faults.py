@@ -42,7 +42,7 @@ def test_a_restore_that_was_killed_is_run_again(stored, elsewhere, thidua, tmp_p
 def test_a_restore_that_failed_is_told_by_every_command_and_by_the_service(
     stored, elsewhere, thidua, tmp_path, monkeypatch
 ):
-    """As on Python 3.11.2: the program failed while the database was still empty."""
+    """The program failed while the database was still empty."""
 
     def failed(*_):
         raise TypeError

@@ -72,7 +72,7 @@ class Item:
     name: str
     max: Decimal
     type: str | None
-    parent: "Item | None"
+    parent: Item | None
 
     @property
     def code(self):

@@ -287,7 +287,9 @@ class Deductions:
         if not papers:
             return ""
         cut, room = cell.cut + cell.returned, cell.room + cell.returned
-        amounts = [*map(partial(self._amount, cell), papers, self._likely(cell, papers, cut))]
+        amounts = [
+            *map(partial(self._amount, cell), papers, self._likely(cell, papers, cut), strict=False)
+        ]
         known = [amount for amount in amounts if amount is not None]
         if len(known) < len(papers):
             return f"chưa rõ mỗi văn bản trừ bao nhiêu điểm ở {cell.name}"

@@ -317,7 +317,7 @@ class _Review:
             self._totals.choices = self._choices
         return self._choices
 
-    def _before(self, plan: FilePlan, ledger: Ledger) -> "_Review":
+    def _before(self, plan: FilePlan, ledger: Ledger) -> _Review:
         """Return the reader of the same table in an earlier ledger; it asks in this one's form."""
         earlier = _Review(self._table, Choices(ledger, plan.by, ACTIONS[ACT], plan.place), (), "")
         for shared in ("defaults", "doubts", "unanswered"):

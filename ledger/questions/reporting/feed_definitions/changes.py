@@ -146,7 +146,8 @@ def _add_changes(
     resent = {row["stream"] for row in rows if row["topic"] == _SUBMITTED} - whole
     first = dict.fromkeys(whole, 0)
     for row in (row for row in rows if row["stream"] in resent):
-        first[row["stream"]] = min(row["event"], first.get(row["stream"], row["event"]))
+        event: int = row["event"]
+        first[row["stream"]] = min(event, first.get(row["stream"], event))
     single = {row["event"] for row in rows if row["stream"] not in first}
     asked = [*single], [*first], [*first.values()], among.params["head"]
     stored = connection.execute(_STORED, asked, binary=True, prepare=False).fetchall()
