@@ -1,7 +1,7 @@
 """`python -m bench.sweep`: every reading command, GET route and page, at 20 and at 200 units.
 
 Each runs with empty caches, on a year of one cluster and on a year of clusters of ten. The sweep
-fails if ten times the units cost more than twelve times the calls.
+fails if ten times the units cost more than twelve times the calls, or if a request is refused.
 """
 
 import argparse
@@ -80,6 +80,7 @@ class Cost(NamedTuple):
 
     seconds: float
     calls: int
+    answered: bool
 
 
 class Reader:
@@ -103,11 +104,11 @@ class Reader:
     def cost(self, asked: str) -> Cost:
         """Run a command or request twice: for its CPU time, and to count its calls."""
         began, counts = time.process_time(), Counter[str]()
-        self.answers(asked)
+        answered = self.answers(asked)
         seconds = time.process_time() - began
         with counting(counts):
             self.answers(asked)
-        return Cost(seconds, counts["calls"])
+        return Cost(seconds, counts["calls"], answered)
 
     def listed(self) -> Iterator[tuple[str, list[str]]]:
         """Yield each command and route, with the ways to ask it that `_VALUES` allows."""
@@ -193,6 +194,7 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=randbelow(10**6), help="default: a new one")
     given = parser.parse_args()
     requests, rows = _working_requests(given.seed, given.parts), []
+    failed = []
     gc.freeze()  # as the service does
     for shape, cluster_size in (("one cluster", max(SIZES)), ("of ten", SMALL_CLUSTER)):
         costs = []
@@ -200,12 +202,16 @@ def main() -> int:
             with _reader(units, cluster_size, given.seed) as reader:
                 costs.append([*map(reader.cost, requests)])
         for asked, small, large in zip(requests, *costs, strict=True):
-            rows.append((large, large.calls / small.calls, shape, asked))
+            if small.answered and large.answered:
+                rows.append((large, large.calls / small.calls, shape, asked))
+            else:
+                failed.append(f"{asked} ({shape})")
     print(f"Seed {given.seed}\n  CPU s       calls  growth")
     for cost, growth, shape, asked in sorted(rows, reverse=True):
         mark = "!" if growth > GROWTH else " "
         print(f"{cost.seconds:7.2f} {cost.calls:11,} {growth:7.1f}{mark} {shape:11}  {asked}")
-    return int(any(growth > GROWTH for _, growth, _, _ in rows))
+    print(f"Failed: {', '.join(failed) or 'none'}")
+    return int(bool(failed) or any(growth > GROWTH for _, growth, _, _ in rows))
 
 
 if __name__ == "__main__":

@@ -48,12 +48,13 @@ _MOMENTS = (
 
 
 @contextmanager
-def opened() -> Iterator[Ledger]:
-    """Yield the configured ledger for reading."""
+def opened(*, rehearsing: bool = False) -> Iterator[Ledger]:
+    """Yield the configured ledger for reading, or for rehearsing acts that it will not record."""
     with configured(Settings()) as ledger, _citing(ledger):
         if not ledger.journal.head()[0]:
             say(tr("sổ còn trống: chưa ghi sự kiện nào"), err=True)
-        ledger.kept.look()  # the parts of one answer share what they work out, as on a page
+        if not rehearsing:  # the cache would not know of the rehearsed events
+            ledger.kept.look()
         try:
             yield ledger
         except Unknown as unknown:

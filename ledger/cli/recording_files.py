@@ -80,7 +80,7 @@ def record_command(
         key=lambda p: p[1].glance.turn if isinstance(p[1], WholeFile) and p[1].glance.kind else TURN
     )
     brief = is_brief(whole=whole or dry)
-    with opened() if dry else recording(advice=_RUN_AGAIN) as ledger:
+    with opened(rehearsing=True) if dry else recording(advice=_RUN_AGAIN) as ledger:
         by, is_behind = actor(who, ledger), False
         for path, file in files:
             if not isinstance(file, WholeFile):

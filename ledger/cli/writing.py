@@ -241,7 +241,7 @@ def _say_refused_besides(
     placed: Callable[[LedgerError], LedgerError],
     who: str,
 ) -> None:
-    with opened() as ledger:
+    with opened(rehearsing=True) as ledger:
         by = actor(who, ledger)
         refused = refused_besides(ledger, name, path, partly.value, partly.unread, by=by)
         if refused:

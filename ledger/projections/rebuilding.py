@@ -20,7 +20,6 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from functools import partial
-from typing import NamedTuple
 
 import psycopg
 from psycopg import Connection, Cursor
@@ -65,15 +64,8 @@ _INDEXING = {
 }
 
 
-class Progress(NamedTuple):
-    """A rebuild's progress: `done` events out of an estimated total (`of`)."""
-
-    name: str
-    done: int
-    of: int
-
-
-Report = Callable[[Progress], None]
+Report = Callable[[int, int], None]
+"""Takes how many events are done, and their estimated total."""
 
 
 @dataclass
@@ -87,7 +79,7 @@ class Rebuild:
     without_damaged: bool = False
     """Skip all damaged streams. By default only those whose loss was accepted are skipped."""
 
-    def run(self, report: Report = lambda _: None) -> int:
+    def run(self, report: Report = lambda *_: None) -> int:
         """Rebuild the read models, swap them in, and return the journal position they reflect.
 
         On either of these errors the live tables are unchanged.
@@ -137,7 +129,6 @@ class Rebuild:
     def _fold(self, owner: Connection[TupleRow], upto: int, report: Report) -> None:
         kinds = sorted({kind for p in self.projections for kind in p.drafts})
         of = estimated(owner, upto, kinds)
-        name = ", ".join(p.name for p in self.projections)
         counted = 0
         helpers = self.workers - 1 if of > WORTH_HELP else 0
         many = self.workers * SPANS_EACH if helpers else 1
@@ -153,11 +144,11 @@ class Rebuild:
                 nonlocal counted
                 counted += events
                 seen = counted + sum(other.folded for other in others)
-                report(Progress(name, seen, max(of, seen)))
+                report(seen, max(of, seen))
 
             work(done)
         folded = counted + sum(other.folded for other in others)
-        report(Progress(name, folded, folded))
+        report(folded, folded)
 
     def _index(self, waiting: Iterator[Table]) -> None:
         """Create keys, indexes and statistics for each shadow table from the shared iterator."""

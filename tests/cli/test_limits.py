@@ -1,6 +1,7 @@
 """Input beyond a limit is refused briefly, and long work shows progress only on a terminal."""
 
 import csv
+import json
 import sys
 
 import openpyxl
@@ -81,3 +82,24 @@ def test_changes_are_listed_under_who_made_them(loaded):
     assert "A 480.00 → 430.00" in by_river
     assert "Tax receipts missing" in by_river
     assert [part.count("\n· ") for part in (by_river, by_hill, by_council)] == [5, 2, 1]
+    assert by_council.splitlines()[0].endswith("cuts: 0 (0.00), raises: 1 (+5.00)")
+
+
+def test_changes_of_one_cluster_are_given_as_json(loaded):
+    events = json.loads(loaded.run("changes", "2024", "--cluster", "HILL", "--json"))["events"]
+    assert sorted(event["units"] for event in events) == [["ELDER"], ["GORSE"]]
+
+
+def test_standings_give_each_units_change_and_party_rating_if_all_is_asked(loaded):
+    said = loaded.run("--lang", "en", "standings", "2024", "RIVER", "--all")
+    assert "Cedar Ward: -10.01 since the first score of 860.00; Party rating: excellent" in said
+
+
+@pytest.mark.parametrize("stated", [[], ["BIRCH,G1,,400,2024-12-09,River note 7,Recounted,"]])
+def test_a_group_is_explained_by_its_criteria_also_if_its_figure_was_stated(office, stated):
+    nest_budget(office, 2)
+    office.add("adjustments", *stated)
+    office.load()
+    said = office.run("--lang", "en", "explain", "2024", "BIRCH", "G1")
+    assert "Budget" in said
+    assert ("Recounted" in said) == bool(stated)

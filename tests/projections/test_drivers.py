@@ -177,10 +177,10 @@ def test_several_processes_make_the_same_tables_and_tell_of_the_same_events(ever
     written = rows(everything)
     spoil(everything, *TABLES)
     told = []
-    Rebuild(everything, PROJECTIONS, workers=4).run(told.append)
+    Rebuild(everything, PROJECTIONS, workers=4).run(lambda *counts: told.append(counts))
     assert rows(everything) == written
-    assert [p.done for p in told] == sorted(p.done for p in told)
-    assert told[-1].done == told[-1].of == sum(len(kinds_in(kind)) for kind in FOLDED)
+    assert [done for done, _ in told] == sorted(done for done, _ in told)
+    assert told[-1][0] == told[-1][1] == sum(len(kinds_in(kind)) for kind in FOLDED)
 
 
 def test_a_helper_that_fails_leaves_the_tables_as_they_were(everything, shared, monkeypatch):

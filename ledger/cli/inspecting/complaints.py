@@ -5,13 +5,12 @@ from typing import Annotated
 
 import typer
 
-from ledger.cli.console import end_with_json, tr
+from ledger.cli.console import tr
 from ledger.cli.inspecting.wording import AnswerWords, cited
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
-from ledger.cli.screen import All, say_lines
+from ledger.cli.screen import All
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.disagreements.complaint import ComplaintTold, complaint
-from ledger.questions.inspecting.attribution import with_objections
 
 app = typer.Typer()
 
@@ -28,9 +27,7 @@ def complaint_command(
     """Một khiếu nại về khen thưởng: các việc đã làm và từng thời hạn của Luật Khiếu nại."""
     with opened() as ledger:
         answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
-        answer = with_objections(ledger, answer)
-        end_with_json(answer, wanted=json)
-        say_lines(_complaint_lines(AnswerWords(ledger, answer, season, whole=whole), answer))
+        AnswerWords.say(ledger, answer, _complaint_lines, season, json=json, whole=whole)
 
 
 def _complaint_lines(words: AnswerWords, answer: ComplaintTold) -> Iterator[str]:

@@ -7,10 +7,10 @@ import typer
 
 from ledger.aggregates.dispute import DisputeStage, HearingFile, ProcedureHeard, figures_in_words
 from ledger.aggregates.dispute.terms import OUTCOMES, Kind
-from ledger.cli.console import end_with_json, tr
+from ledger.cli.console import tr
 from ledger.cli.inspecting.wording import AnswerWords, cited, day_named, line_named, listed, named
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, opened
-from ledger.cli.screen import All, say_lines
+from ledger.cli.screen import All
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
 from ledger.questions.disagreements.dispute import (
@@ -20,7 +20,6 @@ from ledger.questions.disagreements.dispute import (
     hearing_file,
 )
 from ledger.questions.disagreements.rulings import RulingView, decided_ruling
-from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.working_year.finding_kinds import TITLES, kind_by_code
 from ledger.rulebook.leadership import VIET_LEADS
 
@@ -36,9 +35,7 @@ def dispute_command(
     """Một ý kiến khác nhau qua từng vòng: các bên, biểu quyết, quyết định, thông báo."""
     with opened() as ledger:
         answer = dispute(ledger, season, dispute_code, as_of=moment(as_of), valid_on=day(valid_on))
-        answer = with_objections(ledger, answer)
-        end_with_json(answer, wanted=json)
-        say_lines(_dispute_lines(AnswerWords(ledger, answer, season, whole=whole), answer))
+        AnswerWords.say(ledger, answer, _dispute_lines, season, json=json, whole=whole)
 
 
 def _dispute_lines(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
@@ -143,9 +140,7 @@ def hearing_file_command(
         answer = hearing_file(
             ledger, season, dispute_code, round_, as_of=moment(as_of), valid_on=day(valid_on)
         )
-        answer = with_objections(ledger, answer)
-        end_with_json(answer, wanted=json)
-        say_lines(_hearing_file_lines(AnswerWords(ledger, answer, season, whole=whole), answer))
+        AnswerWords.say(ledger, answer, _hearing_file_lines, season, json=json, whole=whole)
 
 
 def _hearing_file_lines(words: AnswerWords, answer: HearingFileTold) -> Iterator[str]:

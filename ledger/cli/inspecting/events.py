@@ -7,7 +7,7 @@ from typing import Annotated
 import typer
 
 from ledger.aggregates.meeting import MeetingKind
-from ledger.cli.console import end_with_json, say, tr
+from ledger.cli.console import say, tr
 from ledger.cli.inspecting.wording import (
     AnswerWords,
     called,
@@ -19,10 +19,10 @@ from ledger.cli.inspecting.wording import (
     points,
 )
 from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
-from ledger.cli.screen import All, say_lines
+from ledger.cli.screen import All
+from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
-from ledger.questions.inspecting.attribution import with_objections
-from ledger.questions.inspecting.event_list import Wanted, whole_list
+from ledger.questions.inspecting.event_list import EventList, ListedEvent, score_changes, summed
 from ledger.questions.inspecting.history import (
     PAGE_MAX,
     EventPage,
@@ -51,9 +51,7 @@ def year_command(
     """Năm hoạt động của cụm, khối: đã thông qua, đăng ký, báo cáo, tổ chức những gì."""
     with opened() as ledger:
         answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
-        answer = with_objections(ledger, answer)
-        end_with_json(answer, wanted=json)
-        say_lines([*year_lines(AnswerWords(ledger, answer, season, whole=whole), answer)])
+        AnswerWords.say(ledger, answer, year_lines, season, json=json, whole=whole)
 
 
 def year_lines(words: AnswerWords, answer: YearTold) -> Iterator[str]:
@@ -83,9 +81,7 @@ def history_command(
     """Toàn bộ lịch sử của một đơn vị, từng sự kiện bằng lời."""
     with opened() as ledger:
         answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
-        answer = with_objections(ledger, answer)
-        end_with_json(answer, wanted=json)
-        say_lines([*history_lines(AnswerWords(ledger, answer, season, whole=whole), answer)])
+        AnswerWords.say(ledger, answer, history_lines, season, json=json, whole=whole)
 
 
 def history_lines(words: AnswerWords, answer: History) -> Iterator[str]:
@@ -105,24 +101,34 @@ def history_lines(words: AnswerWords, answer: History) -> Iterator[str]:
 
 @app.command("changes")
 def changes_command(
-    season: Season, as_of: AsOf = None, valid_on: ValidOn = None, whole: All = False
+    season: Season,
+    cluster: Annotated[str | None, typer.Option("--cluster", help="Mã cụm, khối.")] = None,
+    as_of: AsOf = None,
+    valid_on: ValidOn = None,
+    json: Json = False,
+    whole: All = False,
 ) -> None:
     """Mỗi cơ quan đã đổi điểm của đơn vị nào, khi nào và vì sao."""
     with opened() as ledger:
-        at, on = moment(as_of), day(valid_on)
-        answer = whole_list(ledger, season, Wanted(change="ANY"), as_of=at, valid_on=on)
-        answer = with_objections(ledger, answer)
-        words, by_author = AnswerWords(ledger, answer, season, whole=whole), dict[str, list[str]]()
-        for entry in sorted(answer.events, key=lambda entry: (entry.on, entry.position)):
+        answer = score_changes(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
+        AnswerWords.say(ledger, answer, _changes_lines, season, json=json, whole=whole)
+
+
+def _changes_lines(words: AnswerWords, answer: EventList) -> Iterator[str]:
+    by_author: dict[str, list[ListedEvent]] = {}
+    for entry in sorted(answer.events, key=lambda entry: (entry.on, entry.position)):
+        by_author.setdefault(entry.on_behalf_of or entry.by.body, []).append(entry)
+    for author, entries in by_author.items():
+        yield f"{words.name(author)} ({author}): {in_chosen_language(summed(entries))}"
+        for entry in entries:
             moves = (
                 f"{line_named(change.criterion)} {points(change.before)} → {points(change.after)}"
                 for change in entry.changes
             )
             figures = f"{listed(*map(words.name, entry.units))}: {listed(*moves)}"
-            author = entry.on_behalf_of or entry.by.body
-            lines = by_author.setdefault(author, [f"{words.name(author)} ({author})"])
-            lines += words.event(entry, figures)
-        say_lines([*(line for lines in by_author.values() for line in (*lines, "")), *words.foot()])
+            yield from words.event(entry, figures)
+        yield ""
+    yield from words.foot()
 
 
 @app.command("events")
@@ -136,9 +142,8 @@ def events_command(
 ) -> None:
     """Các sự kiện của toàn sổ cái, theo thứ tự."""
     with opened() as ledger:
-        answer = with_objections(ledger, events(ledger, after=after, limit=limit or 100))
-        end_with_json(answer, wanted=json)
-        say_lines([*_page_lines(AnswerWords(ledger, answer, whole=whole), answer)])
+        answer = events(ledger, after=after, limit=limit or 100)
+        AnswerWords.say(ledger, answer, _page_lines, None, json=json, whole=whole)
     if answer.next is not None and limit is None:
         more = tr(
             "sổ có {count} sự kiện; xem tiếp bằng --after {next}",
@@ -168,9 +173,7 @@ def event_command(
 ) -> None:
     """Một sự kiện với mọi dữ kiện của nó."""
     with opened() as ledger:
-        answer = with_objections(ledger, event(ledger, position))
-        end_with_json(answer, wanted=json)
-        say_lines([*_event_lines(AnswerWords(ledger, answer, whole=True), answer)])
+        AnswerWords.say(ledger, event(ledger, position), _event_lines, None, json=json, whole=True)
 
 
 def _event_lines(words: AnswerWords, answer: EventWhole) -> Iterator[str]:

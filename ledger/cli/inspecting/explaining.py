@@ -81,8 +81,9 @@ def explain_command(
         end_with_json(answer, wanted=json)
         words = AnswerWords(ledger, answer, season, whole=whole)
         line = answer.lines[0] if criterion else None
-        whole_card = with_objections(ledger, ask()) if line and line.heading else answer
-        say_lines(explanation_lines(words, whole_card, line))
+        if line and (line.heading or line.rest_of):  # a group is explained by its criteria
+            answer = with_objections(ledger, ask())
+        say_lines(explanation_lines(words, answer, line))
 
 
 def explanation_lines(
@@ -96,6 +97,8 @@ def explanation_lines(
     changes = _Changes(words, card, papers)
     if line:
         yield _criterion(line)
+    parents = {own.criterion: own.parent for own in card.lines}
+    codes = [line.stated_as, *codes_under(parents, line.stated_as)] if line else []
     total = card.figure is not None and tr(
         "tổng {total}", total=words.total(card.figure, card.layer)
     )
@@ -106,12 +109,15 @@ def explanation_lines(
     yield from scale_lines(words, card)
     yield from () if line else result_lines(words, card)
     with suppress(Damaged):
-        yield from _open_disagreements(words, card, line)
+        yield from _open_disagreements(words, card, codes)
     yield ""
+    for leaf in card.lines:
+        if leaf.stated_as in codes[1:] and not leaf.heading:
+            yield from (_criterion(leaf), *changes.of_criterion(leaf))
     yield from changes.of_criterion(line) if line else changes.of_total()
     yield from due_lines(card)
     for paper in papers:
-        if not line or any(cost.criterion == line.stated_as for cost in paper.lines):
+        if not line or any(cost.criterion in codes for cost in paper.lines):
             yield _reprimand(paper)
     yield from (_proof(card.proof), *words.foot())
 
@@ -124,9 +130,7 @@ def _criterion(line: LineExplained) -> str:
     return f"{criterion_named(line.criterion, line.name)}: {has}{limit * (line.max is not None)}"
 
 
-def _open_disagreements(
-    words: AnswerWords, card: Explanation, line: LineExplained | None
-) -> Iterator[str]:
+def _open_disagreements(words: AnswerWords, card: Explanation, codes: list[str]) -> Iterator[str]:
     read = words.ledger.reckoning(words.cut)
     for stream, past in read.histories(read.streams(Dispute.stream_prefix(card.season))).items():
         dispute = Dispute.folded(stream, past)
@@ -134,7 +138,7 @@ def _open_disagreements(
             (matter := dispute.matter) and (dispute.is_with_cluster or dispute.is_with_council)
         ):
             continue
-        is_on_line = not line or matter.criterion == line.stated_as
+        is_on_line = not codes or matter.criterion in codes
         if is_on_line and card.unit == (matter.unit or matter.raised_by):
             yield listed(
                 tr(
@@ -158,11 +162,7 @@ class _Changes:
     papers: Sequence[ReprimandTold]
 
     def of_criterion(self, line: LineExplained) -> Iterator[str]:
-        """Yield every event that set a criterion's points, or those of a group's criteria."""
-        below = codes_under({own.criterion: own.parent for own in self.card.lines}, line.criterion)
-        for leaf in self.card.lines if line.heading else ():
-            if leaf.criterion in below and not leaf.heading:
-                yield from (_criterion(leaf), *self.of_criterion(leaf))
+        """Yield every event that set a criterion's points."""
         for step in line.steps:
             yield from self._step(step, _step_figures(step))
         for posting in self.card.postings:

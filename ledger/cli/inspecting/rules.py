@@ -71,9 +71,9 @@ def clause_command(
     end_with_json(answer, wanted=json)
     if answer.source:
         say(tr("bản dựng của sổ cái, không phải văn bản; nguồn: {source}", source=answer.source))
-    say(f"{answer.id}\n{answer.label} {answer.text}".strip())
-    if is_english() and under in SHIPPED:
-        say("This is the Vietnamese original. docs/rules.md explains the rules in English.")
+    pointer = " (the Vietnamese original; docs/rules.md explains the rules in English)"
+    say(answer.id + pointer * (is_english() and under in SHIPPED))
+    say(f"{answer.label} {answer.text}".strip())
 
 
 @app.command("assess")

@@ -32,9 +32,10 @@ from ledger.cli.inspecting.wording import (
     listed,
     named,
     party_rating_said,
+    signed_points,
 )
 from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
-from ledger.cli.screen import say_lines
+from ledger.cli.screen import All, say_lines
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.refusals import Unknown
 from ledger.projections.card_score import LAYER_FIELDS
@@ -117,12 +118,13 @@ def standings_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
+    whole: All = False,
 ) -> None:
     """Xếp hạng các đơn vị của một cụm, khối."""
     with opened() as ledger:
         answer = standings(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
         end_with_json(answer, wanted=json)
-        say_lines(_standings_lines(AnswerWords(ledger, answer, season), answer))
+        say_lines(_standings_lines(AnswerWords(ledger, answer, season, whole=whole), answer))
 
 
 def _standings_lines(words: AnswerWords, answer: Standings) -> Iterator[str]:
@@ -141,6 +143,15 @@ def _standings_lines(words: AnswerWords, answer: Standings) -> Iterator[str]:
             else "Xếp hạng theo tổng trước khi giới hạn{clause}.",
             clause=cited(answer.scale.clause, rules=words.rules),
         )  # fmt: skip
+    for row, case in ((ranked[case.unit], case) for case in cases if words.whole):
+        yield f"{row.name}: " + listed(
+            row.own is not None and row.figure is not None and tr(
+                "{change} so với điểm ban đầu {points}",
+                change=signed_points(row.figure - row.own), points=row.own,
+            ),
+            (case.party_rating or case.party_basis) and party_rating_said(case.party_rating),
+        )  # fmt: skip
+    yield from () if words.whole else [tr("Điểm ban đầu và xếp loại đảng: thêm --all.")]
     yield from words.foot()
 
 

@@ -1,6 +1,6 @@
 """The words that all answers share, in the chosen language: figures, codes, names and events."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
 from typing import Any
@@ -13,7 +13,8 @@ from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.aggregates.scorecard import Addressee, SelfScoreSubmitted
 from ledger.aggregates.season import Season
-from ledger.cli.console import tr
+from ledger.cli.console import end_with_json, tr
+from ledger.cli.screen import say_lines
 from ledger.english.phrases import phrase
 from ledger.journal.cut import Cut
 from ledger.kernel.actors import Role
@@ -26,6 +27,7 @@ from ledger.kernel.terms import LAYERS
 from ledger.kernel.values import VIETNAM, DocumentRef, Value
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventTold, event_view, reason_of
+from ledger.questions.inspecting.attribution import with_objections
 from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
 from ledger.questions.organising.directory import names_in_season, names_over_time
 from ledger.questions.plain_words import for_officials, is_clusters_choice, with_titles
@@ -156,6 +158,16 @@ class AnswerWords:
         self._day = self._season.within(answer.valid_on or date.max)
         self.rules = ledger.regulations.of(self._season, self._day)
         self.names = names_in_season(ledger, season, self.cut.position, answer.valid_on)
+
+    @classmethod
+    def say[A: Answer](
+        cls, ledger: Ledger, answer: A, layout: Callable[[AnswerWords, A], Iterable[str]],
+        season: str | None, *, json: bool, whole: bool,
+    ) -> None:  # fmt: skip
+        """Print an answer with the objections to its events, as JSON or in its `layout`."""
+        answer = with_objections(ledger, answer)
+        end_with_json(answer, wanted=json)
+        say_lines(layout(cls(ledger, answer, season, whole=whole), answer))
 
     def name(self, code: str) -> str:
         """Return the name of a unit, cluster or body."""

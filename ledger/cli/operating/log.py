@@ -19,6 +19,7 @@ from ledger.acts.submitting import put
 from ledger.audit.verification import verify_ledger
 from ledger.cli.console import complain, say, tr
 from ledger.cli.opening import As, actor, recording
+from ledger.cli.progress_bar import progress_bar
 from ledger.english.phrases import phrase
 from ledger.journal.server.embedded import running_at
 from ledger.kernel.values import DocumentRef, viet_moment
@@ -325,15 +326,14 @@ def rebuild_command() -> None:
     settings = Settings()
     try:
         signer = elsewhere(settings) or own_signer(settings, keyring(settings))
-        with _service(settings) as service:
-            size = rebuild(log_directory(settings), service, signer.last(), _report)
+        with _service(settings) as service, progress_bar("Đang dựng lại") as show:
+            size = rebuild(log_directory(settings), service, signer.last(), show)
     except Alarm as alarm:
         complain(f"không thay gì: {alarm}")
         raise typer.Exit(1) from None
     except (Elsewhere, SignerAway, SignerRefuses, SignerStateLost) as reason:
         complain(f"không thay gì: {reason}")
         raise typer.Exit(2) from None
-    say("", err=True)
     say(f"đã dựng lại các mảnh của {size} sự kiện, đúng gốc đã ký")
 
 
@@ -346,8 +346,3 @@ def _service(settings: Settings) -> Iterator[str]:
     else:
         with addresses(settings, there=True) as where:
             yield where.service
-
-
-def _report(done: int, of: int) -> None:
-    sys.stderr.write(f"\r{done}/{of} sự kiện   ")
-    sys.stderr.flush()

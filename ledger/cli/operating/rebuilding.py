@@ -47,7 +47,7 @@ def rebuild_command(
         progress_bar(both("Đang dựng lại", "Rebuilding")) as show,
     ):
         position = rebuild(
-            where.owner, list(names or []), lambda progress: show(progress.done, progress.of),
+            where.owner, list(names or []), show,
             checked=configured_read_check(settings), without_damaged=without_damaged,
         )  # fmt: skip
     say(both(f"đã dựng lại đến sự kiện số {position}", f"Rebuilt up to event {position}."))

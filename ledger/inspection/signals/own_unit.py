@@ -52,6 +52,10 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
             low=low,
             high=high,
         )
+        if not any(nets):
+            span = both("giữ nguyên điểm", "kept their points")
+        if any(member.total != member.self_score.facts.total + member.net for member in members):
+            span = phrase("{change}, chỉ kể các điều chỉnh do cụm, khối tự quyết", change=span)
         late = [change.late for change in unit.judged]
         when = phrase("khi rà soát")
         if any(late):
@@ -68,7 +72,7 @@ def own_unit(cluster: ClusterRecord) -> Iterator[SignalView]:
                 fared=fared,
                 when=when,
                 count=len(members),
-                span=span if any(nets) else both("giữ nguyên điểm", "kept their points"),
+                span=span,
             ),
             cluster=cluster.code,
             units=[unit.code],

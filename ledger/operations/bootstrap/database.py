@@ -268,7 +268,7 @@ REBUILT = (
 def rebuild(
     owner: str,
     names: list[str],
-    report: Report = lambda _: None,
+    report: Report = lambda *_: None,
     *,
     checked: CheckedReads | None = None,
     without_damaged: bool = False,
