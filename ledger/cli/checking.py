@@ -25,7 +25,7 @@ app = typer.Typer()
 
 @app.command("check")
 def check_command(
-    files: Annotated[list[Path], typer.Argument(metavar="TỆP…", help="Excel, Word hoặc CSV.")],
+    files: Annotated[list[Path], typer.Argument(metavar="TỆP", help="Excel, Word hoặc CSV.")],
     under: Annotated[
         str | None,
         typer.Option("--regulation", metavar="QUY_ĐỊNH", help="Tệp quy định, hoặc mã quy định."),

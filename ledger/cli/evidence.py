@@ -35,7 +35,7 @@ _LIMITS = (
 )
 
 Bundle = Annotated[
-    Path | None, typer.Argument(metavar="[GÓI]", help="Gói chứng cứ; bỏ trống: kiểm tra sổ cái.")
+    Path | None, typer.Argument(metavar="GÓI", help="Gói chứng cứ; bỏ trống: kiểm tra sổ cái.")
 ]
 Policy = Annotated[
     Path | None,
@@ -61,7 +61,7 @@ app = typer.Typer()
 def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
     season: Season,
     unit: Annotated[
-        str | None, typer.Argument(metavar="[ĐƠN_VỊ]", help="Mã đơn vị, khi gói về điểm.")
+        str | None, typer.Argument(metavar="ĐƠN_VỊ", help="Mã đơn vị, khi gói về điểm.")
     ] = None,
     dispute: Annotated[
         str | None, typer.Option("--dispute", help="Mã ý kiến khác nhau, khi gói về ý kiến.")

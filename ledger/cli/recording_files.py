@@ -40,7 +40,7 @@ app = typer.Typer()
 @app.command("record")
 def record_command(
     paths: Annotated[
-        list[Path], typer.Argument(metavar="TỆP…", help="Excel, Word, CSV hoặc acts.toml.")
+        list[Path], typer.Argument(metavar="TỆP", help="Excel, Word, CSV hoặc acts.toml.")
     ],
     who: As,
     choose: Annotated[

@@ -21,7 +21,7 @@ app = typer.Typer()
 
 @app.command("signatures")
 def signatures_command(
-    files: Annotated[list[Path], typer.Argument(metavar="TỆP…", help="Các tệp PDF.")],
+    files: Annotated[list[Path], typer.Argument(metavar="TỆP", help="Các tệp PDF.")],
     certificates: Annotated[
         Path | None,
         typer.Option(metavar="THƯ_MỤC", help="Thư mục chứng thư; mặc định THIDUA_CERTIFICATES."),

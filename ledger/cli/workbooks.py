@@ -20,7 +20,7 @@ app = typer.Typer()
 def results_command(
     season: Season,
     cluster: Annotated[
-        str | None, typer.Argument(metavar="[CỤM]", help="Mã cụm, khối; bỏ trống: cả năm.")
+        str | None, typer.Argument(metavar="CỤM", help="Mã cụm, khối; bỏ trống: cả năm.")
     ] = None,
     out: Out = None,
     as_of: AsOf = None,
@@ -47,7 +47,7 @@ def results_command(
 def form_command(
     season: Season,
     units: Annotated[
-        list[str] | None, typer.Argument(metavar="[ĐƠN_VỊ]…", help="Mã các đơn vị.")
+        list[str] | None, typer.Argument(metavar="ĐƠN_VỊ", help="Mã các đơn vị.")
     ] = None,
     cluster: Annotated[
         str | None, typer.Option("--cluster", help="Mọi đơn vị của cụm, khối này.")

@@ -93,13 +93,11 @@ app.add_typer(role, name="role")
 def act_command(
     context: typer.Context,
     name: Annotated[
-        str | None, typer.Argument(metavar="[VIỆC]", help="Tên việc. Bỏ trống: kê các việc.")
+        str | None, typer.Argument(metavar="VIỆC", help="Tên việc. Bỏ trống: kê các việc.")
     ] = None,
     fields: Annotated[
         list[str] | None,
-        typer.Argument(
-            metavar="[MỤC]", help="Các mục, như --season 2024; hoặc một tệp JSON, hay -."
-        ),
+        typer.Argument(metavar="MỤC", help="Các mục, như --season 2024; hoặc một tệp JSON, hay -."),
     ] = None,
     *,
     who: Annotated[str | None, get_args(As)[1]] = None,

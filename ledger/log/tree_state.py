@@ -6,6 +6,7 @@ the incomplete bundle of entries are stored here.
 """
 
 import sqlite3
+import weakref
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from datetime import UTC, datetime
@@ -69,6 +70,8 @@ class Growing:
         make_directory(file.parent)
         self._file = file
         self._connection = sqlite3.connect(file, isolation_level=None, check_same_thread=False)
+        # For a file that proves corrupt below. At exit, a thread may still be using it.
+        weakref.finalize(self, self._connection.close).atexit = False
         self.size = 0
         self._at = datetime.min.replace(tzinfo=UTC)
         self._tail: list[bytes] = []

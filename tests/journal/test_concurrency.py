@@ -17,7 +17,7 @@ from tests.opening import open_ledger
 
 def at_once(*works):
     """Run works in threads, all begun together; raise what any of them raised."""
-    start = threading.Barrier(len(works))
+    start = threading.Barrier(len(works) or 1)
     errors = []
 
     def run(work):

@@ -223,10 +223,10 @@ def test_a_start_on_a_full_disk_may_be_tried_again(logged, monkeypatch):
     log = logged.log()
 
     def full(_file):
-        memory = sqlite3.connect(":memory:")
-        memory.execute("create table t (a)")
-        memory.execute("pragma max_page_count = 1")
-        memory.execute("insert into t values (zeroblob(100000))")
+        with closing(sqlite3.connect(":memory:")) as memory:
+            memory.execute("create table t (a)")
+            memory.execute("pragma max_page_count = 1")
+            memory.execute("insert into t values (zeroblob(100000))")
 
     monkeypatch.setattr(guard, "Growing", full)
     with pytest.raises(OSError, match="giải phóng đĩa"):
@@ -393,7 +393,7 @@ def test_a_ledger_restored_and_written_on_takes_no_more_events(spoiled):
 def test_a_log_whose_tree_is_not_the_witnesss_takes_no_more_events(spoiled):
     spoiled.record(10)
     spoiled.round()
-    with sqlite3.connect(spoiled.directory / "witness" / "witness.sqlite") as file:
+    with closing(sqlite3.connect(spoiled.directory / "witness" / "witness.sqlite")) as file, file:
         (note,) = file.execute("select note from cosigned").fetchone()
         witness, other = spoiled.witness(), Tree(10).checkpoint(10)
         text = Note.parse(note).text.replace(

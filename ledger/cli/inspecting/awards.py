@@ -23,7 +23,6 @@ def awards_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
-    *,
     whole: All = False,
 ) -> None:
     """Sổ khen thưởng của năm: số lượng, từng đơn vị được đề nghị gì, đến đâu, trái quy định gì."""
@@ -60,7 +59,7 @@ def register_lines(words: AnswerWords, answer: AwardRegister, *, whole: bool) ->
             yield f"· {quota.cluster}, {_quota(words, quota)}"
     for award in awards:
         tasks = dict.fromkeys(end.code for end in ends[award.unit, award.level])
-        if whole or award.faults or award.review_flagged or tasks:
+        if whole or award.status == "REFUSED" or award.faults or award.review_flagged or tasks:
             first, *others = award_lines(words, award)
             yield from (f"· {award.unit}, {first}", *others)
             for code in tasks:

@@ -22,7 +22,7 @@ from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, 
 from ledger.cli.screen import All
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
-from ledger.questions.inspecting.event_list import EventList, ListedEvent, score_changes, summed
+from ledger.questions.inspecting.event_list import EventList
 from ledger.questions.inspecting.history import (
     PAGE_MAX,
     EventPage,
@@ -33,6 +33,7 @@ from ledger.questions.inspecting.history import (
     history,
 )
 from ledger.questions.inspecting.proof import proof_words
+from ledger.questions.scoring.changes import by_author, net_by_criterion, score_changes, summed
 from ledger.questions.working_year.year import LISTS, YearTold, year
 from ledger.rulebook.total_line import TOTAL_LINE
 
@@ -115,10 +116,7 @@ def changes_command(
 
 
 def _changes_lines(words: AnswerWords, answer: EventList) -> Iterator[str]:
-    by_author: dict[str, list[ListedEvent]] = {}
-    for entry in sorted(answer.events, key=lambda entry: (entry.on, entry.position)):
-        by_author.setdefault(entry.on_behalf_of or entry.by.body, []).append(entry)
-    for author, entries in by_author.items():
+    for author, entries in by_author(answer.events).items():
         yield f"{words.name(author)} ({author}): {in_chosen_language(summed(entries))}"
         for entry in entries:
             moves = (
@@ -128,7 +126,7 @@ def _changes_lines(words: AnswerWords, answer: EventList) -> Iterator[str]:
             figures = f"{listed(*map(words.name, entry.units))}: {listed(*moves)}"
             yield from words.event(entry, figures)
         yield ""
-    yield from words.foot()
+    yield from (in_chosen_language(net_by_criterion(answer.events)), *words.foot())
 
 
 @app.command("events")

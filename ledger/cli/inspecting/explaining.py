@@ -61,11 +61,10 @@ app = typer.Typer()
 def explain_command(
     season: Season,
     unit: Unit,
-    criterion: Annotated[str | None, typer.Argument(metavar="[TIÊU_CHÍ]")] = None,
+    criterion: Annotated[str | None, typer.Argument(metavar="TIÊU_CHÍ")] = None,
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
-    *,
     whole: All = False,
 ) -> None:
     """Vì sao điểm này là như vậy: từng bước, ai, vai trò gì, văn bản nào, theo điều khoản nào."""

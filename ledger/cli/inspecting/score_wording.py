@@ -252,6 +252,9 @@ def award_lines(words: AnswerWords, award: AwardTold) -> Iterator[str]:
         ),
         award.review_flagged and tr("cần được xem xét lại"),
     )
+    if award.status in {"REFUSED", "DEFERRED"} and award.decision and award.status_at:
+        reason = vars(words.ledger.journal.at(award.status_at).facts).get("reason")
+        yield f"    {listed(award.decision.printed, reason)}{cited(None, [award.status_at])}"
     for fault in award.faults:
         source = cited(fault.clause, fault.positions, words.rules)
         yield "    " + tr("Chưa đúng quy định: {fault}", fault=fault_name(fault.code) + source)

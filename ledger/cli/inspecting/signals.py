@@ -24,7 +24,6 @@ def signals_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
-    *,
     whole: All = False,
 ) -> None:
     """Những dấu hiệu nên kiểm tra trong năm, quan trọng nhất xếp trước."""

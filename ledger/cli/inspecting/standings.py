@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from decimal import Decimal
+from typing import Annotated
 
 import typer
 
@@ -34,7 +35,7 @@ from ledger.cli.inspecting.wording import (
     party_rating_said,
     signed_points,
 )
-from ledger.cli.opening import AsOf, Cluster, Json, Season, Unit, ValidOn, day, moment, opened
+from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, opened
 from ledger.cli.screen import All, say_lines
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.refusals import Unknown
@@ -54,7 +55,7 @@ from ledger.questions.awarding.place_views import PlacesOfAward
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.reprimands import unapplied_reprimands
 from ledger.questions.scoring.scorecard import LayerPoints, ScorecardTold, scorecard
-from ledger.questions.scoring.standings import Standing, Standings, standings
+from ledger.questions.scoring.standings import Standing, Standings, rankings
 from ledger.rulebook.steps import layers_under, stages_under
 
 app = typer.Typer()
@@ -114,17 +115,20 @@ def _cell(figure: Decimal | None) -> str:
 @app.command("standings")
 def standings_command(
     season: Season,
-    cluster: Cluster,
+    cluster: Annotated[str | None, typer.Argument(metavar="CỤM", help="Mã cụm, khối.")] = None,
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
     whole: All = False,
 ) -> None:
-    """Xếp hạng các đơn vị của một cụm, khối."""
+    """Xếp hạng các đơn vị của một cụm, khối, hoặc của từng cụm, khối."""
+    if json and not cluster:
+        raise typer.BadParameter(tr("--json cần mã cụm, khối"))
     with opened() as ledger:
-        answer = standings(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
-        end_with_json(answer, wanted=json)
-        say_lines(_standings_lines(AnswerWords(ledger, answer, season, whole=whole), answer))
+        for answer in rankings(ledger, season, cluster, moment(as_of), day(valid_on)):
+            end_with_json(answer, wanted=json)
+            lines = _standings_lines(AnswerWords(ledger, answer, season, whole=whole), answer)
+            say_lines(lines if cluster else [*lines, ""])
 
 
 def _standings_lines(words: AnswerWords, answer: Standings) -> Iterator[str]:

@@ -34,7 +34,6 @@ def what_if_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
-    *,
     whole: All = False,
 ) -> None:
     """Nếu quyết định khác đi thì sao: điểm, điều kiện, xếp hạng trước và sau; không ghi gì.

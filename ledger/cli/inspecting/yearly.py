@@ -121,7 +121,6 @@ def findings_command(
     as_of: AsOf = None,
     valid_on: ValidOn = None,
     json: Json = False,
-    *,
     whole: All = False,
 ) -> None:
     """Những việc chưa đúng quy định trong năm, của một cụm, khối, hoặc của một đơn vị."""

@@ -35,9 +35,7 @@ app.add_typer(account, name="account")
 
 @account.command("invite")
 def invite_command(
-    who: Annotated[
-        list[str], typer.Argument(metavar="NGƯỜI…", help="Mã của những người được mời.")
-    ],
+    who: Annotated[list[str], typer.Argument(metavar="NGƯỜI", help="Mã của những người được mời.")],
     by: As,
     phone_lost: Annotated[
         bool, typer.Option("--phone-lost", help="Người đó mất điện thoại: tắt mã xác thực của họ.")
@@ -86,7 +84,7 @@ def unlink_command(
     by: As,
     account: Annotated[
         str | None,
-        typer.Argument(metavar="[TÀI_KHOẢN]", help="Bỏ trống: mọi tài khoản của người này."),
+        typer.Argument(metavar="TÀI_KHOẢN", help="Bỏ trống: mọi tài khoản của người này."),
     ] = None,
     issuer: Annotated[
         str | None, typer.Option("--issuer", help="Chỉ tài khoản của nơi cấp này (iss).")

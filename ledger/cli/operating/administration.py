@@ -311,7 +311,7 @@ def _greeting(ledger: Ledger) -> str:
 def token_command(
     person: Annotated[str, typer.Argument(metavar="NGƯỜI")],
     others: Annotated[
-        list[str] | None, typer.Argument(metavar="[NGƯỜI]…", help="Thêm người: mỗi thẻ một dòng.")
+        list[str] | None, typer.Argument(metavar="NGƯỜI", help="Thêm người: mỗi thẻ một dòng.")
     ] = None,
 ) -> None:
     """In một thẻ truy cập của bản trình diễn cho một người."""

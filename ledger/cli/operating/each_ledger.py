@@ -21,7 +21,7 @@ from ledger.operations.hosting.register import (
 from ledger.operations.troubles import trouble_of
 from ledger.settings import Settings
 
-Names = Annotated[list[str] | None, typer.Argument(metavar="[TÊN]…", help="Bỏ trống: mọi sổ.")]
+Names = Annotated[list[str] | None, typer.Argument(metavar="TÊN", help="Bỏ trống: mọi sổ.")]
 
 
 @contextmanager

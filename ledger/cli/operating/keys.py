@@ -55,7 +55,7 @@ app.add_typer(_keys, name="keys")
 def new_command(
     which: Annotated[
         list[Which] | None,
-        typer.Argument(metavar="[app|log|witness]…", help="Bỏ trống: cả ba."),
+        typer.Argument(metavar="app|log|witness", help="Bỏ trống: cả ba."),
     ] = None,
 ) -> None:
     """Tạo những khóa còn thiếu (THIDUA_KEYS, THIDUA_ORIGIN); không bao giờ ghi đè khóa đã có."""

@@ -20,9 +20,7 @@ app = typer.Typer()
 def rebuild_command(
     names: Annotated[
         list[str] | None,
-        typer.Argument(
-            metavar="[TÊN]…", help=f"Bảng đọc: {', '.join(p.name for p in PROJECTIONS)}."
-        ),
+        typer.Argument(metavar="TÊN", help=f"Bảng đọc: {', '.join(p.name for p in PROJECTIONS)}."),
     ] = None,
     without_damaged: Annotated[
         bool,

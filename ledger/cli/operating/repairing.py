@@ -30,7 +30,7 @@ app = typer.Typer()
 @app.command("repair")
 def repair_command(
     file: Annotated[
-        Path | None, typer.Argument(metavar="[TỆP]", help="Bản sao lưu từ trước khi sổ bị sửa.")
+        Path | None, typer.Argument(metavar="TỆP", help="Bản sao lưu từ trước khi sổ bị sửa.")
     ] = None,
     accept_loss: Annotated[
         list[str] | None,

@@ -60,6 +60,8 @@ def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> Si
     )
     # Another member may have been cut by more, and have got the points back from the council.
     is_deepest = all(unit.net <= other.net for other in others)
+    # Where no quota is recorded, only the grants show that the rank decided an award.
+    decides = stake.is_award or cluster.stakes.got_less(unit, head)
     cut = -unit.net
     most = phrase(", nhiều nhất trong các thành viên") if is_deepest else ""
     return RIVAL.seen(
@@ -73,7 +75,7 @@ def _overtaken(cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord) -> Si
         cluster=cluster.code,
         units=[unit.code, head.code],
         positions=(change.position for change in unit.judged),
-        strong=stake.is_award and cut >= max(unit.scaled(LEAST_CUT), -2 * min(nets)),
+        strong=decides and cut >= max(unit.scaled(LEAST_CUT), -2 * min(nets)),
         points=cut,
         stake=stake,
         figures=(*unit.among([head, *others]), *unit.figures(unit.judged)),

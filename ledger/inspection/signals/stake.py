@@ -64,6 +64,14 @@ class Stakes:
                 names.setdefault(least, []).append(self._name(rung))
         return {least: joined(", ", called) for least, called in names.items()}
 
+    def got_less(self, unit: UnitRecord, other: UnitRecord) -> bool:
+        """Return whether `other` was granted a higher award, for which `unit` qualifies too."""
+        rules, grounds = self._rules, UnitGrounds(unit.facts, self._rules)
+        own, others = (self._result.units[u.code].entrant.facts.holds for u in (unit, other))
+        best = min((rank_of(rules, code) for code in own), default=NO_AWARD)
+        higher = (code for code in others if rank_of(rules, code) < best)
+        return any(map(grounds.admits, higher))
+
     def of_changes(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
         """Return what some changes decide; its figures are the totals around them."""
         stake = self.of_lasting(unit, changes)
@@ -184,11 +192,17 @@ class Stakes:
         losers = frozenset(shift.unit for shift in shifts if shift.loses)
         stake = Stake("AWARD", "", total, mark, figures, scenario, losers=losers)
         moved = {rung for shift in shifts for rung in shift.at_stake}
+        subjects = [code]
         if not moved and mark is None:
-            if has.rank == would.rank:
+            if has.rank == would.rank:  # a tie with this unit still changes another's rank
+                ranks = effect.after.placing.ranks
+                subjects += (
+                    u for u, rank in effect.before.placing.ranks.items() if ranks.get(u) != rank
+                )
+            if has.rank == would.rank and subjects == [code]:
                 return stake._replace(level="NONE", says=phrase("Không đổi mốc điểm hay thứ hạng"))
             stake = stake._replace(level="PLACE")
-        pairs = state_pairs(effect.before, effect.after, [code])
+        pairs = state_pairs(effect.before, effect.after, subjects)
         table = effect_table(pairs, self._rules, effect.after.rules)
         return stake._replace(
             says=joined(": ", (lead, joined(". ", table.lines(self._names)))),

@@ -7,18 +7,15 @@ event without a season of its own, such as a new role, belongs to the season on 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from decimal import Decimal
 from functools import partial
 from typing import Any, Literal, NamedTuple
 
 from psycopg import Connection
 
-from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
 from ledger.aggregates.scorecard.movements import lines_set, with_restatements
-from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
@@ -34,7 +31,6 @@ from ledger.questions.answer import (
     EventTold,
     Moment,
     cut_view,
-    no_cluster,
     season_at,
     version_fields,
 )
@@ -42,7 +38,6 @@ from ledger.questions.awarding.award_grounds import CorrectedTotal
 from ledger.questions.inspecting.corrected import is_reasoned, mended_streams, reasoned_acts
 from ledger.questions.inspecting.history import corrected_step
 from ledger.questions.inspecting.proof import clock_steps, doubted_by
-from ledger.questions.quotations import signed_change
 from ledger.questions.scoring.notified import changed_after_notice
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import stated_name
@@ -257,30 +252,6 @@ def whole_list(
             )
         )
     return found
-
-
-def score_changes(
-    ledger: Ledger, season: str, cluster: str | None, *, as_of: Moment, valid_on: date | None
-) -> EventList:
-    """Return all events that changed points. Unknown: there is no such season or cluster."""
-    if cluster is not None and not ledger.state(Cluster, cluster).version:
-        raise no_cluster(cluster, "cluster")
-    wanted = Wanted(change="ANY", cluster=cluster)
-    return whole_list(ledger, season, wanted, as_of=as_of, valid_on=valid_on)
-
-
-def summed(events: Iterable[ListedEvent]) -> str:
-    """Return in words how often some events cut and raised points, and by how much in all."""
-    changes = (change for event in events if not event.voided_by for change in event.changes)
-    amounts = [change.after - change.before for change in changes if change.before is not None]
-    cuts, raises = [a for a in amounts if a < 0], [a for a in amounts if a > 0]
-    return phrase(
-        "giảm {cuts} lần ({cut}), tăng {raises} lần ({raised})",
-        cuts=len(cuts),
-        cut=signed_change(sum(cuts, Decimal())),
-        raises=len(raises),
-        raised=signed_change(sum(raises, Decimal())),
-    )
 
 
 _STANDS = """not exists (

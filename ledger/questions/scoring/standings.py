@@ -19,13 +19,14 @@ from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
+from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.values import Points
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.card_score import NO_SCORE, Scores, unit_scores
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import MemberPlace, places
-from ledger.questions.answer import Answer, Moment, cut_view, no_cluster, unknown_season
+from ledger.questions.answer import Answer, Moment, cut_view, no_cluster, season_at, unknown_season
 from ledger.questions.awarding.place_views import (
     IN_PER_CENT,
     GradeOfUnit,
@@ -109,6 +110,20 @@ def standings(
     """
     cut, at = ledger.cut(as_of, valid_on)
     return standings_in(ledger, ledger.reckoning(cut), at, season, cluster)
+
+
+def rankings(
+    ledger: Ledger, season: str, cluster: str | None, as_of: Moment, valid_on: date | None
+) -> list[Standings]:
+    """Return the ranking of one cluster, or of each that has units. Unknown: as `standings`."""
+    if cluster:
+        return [standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)]
+    cut, at = ledger.cut(as_of, valid_on)
+    season_at(ledger, season, Cut(cut.position))
+    read = ledger.reckoning(cut)
+    clusters = sorted(Cluster.part(s, "cluster") for s in read.streams(Cluster.stream_prefix()))
+    every = (standings_in(ledger, read, at, season, code) for code in clusters)
+    return [ranking for ranking in every if ranking.rows]
 
 
 def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster: str) -> Standings:

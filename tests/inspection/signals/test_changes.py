@@ -7,6 +7,7 @@ from itertools import pairwise
 
 import pytest
 
+from ledger.aggregates.award import AwardDecided, Verdict
 from ledger.aggregates.guidance import AnnualGuidanceIssued
 from ledger.inspection.signals.backdated import backdated
 from ledger.inspection.signals.catalogue import _without_repeats
@@ -285,6 +286,38 @@ def test_a_rival_is_cut_most_and_falls_behind_the_head(total, cut, next_cut, str
     assert all(
         "nhiều nhất" in signal.says for signal in rival(season.record()) if not Decimal(next_cut)
     )
+
+
+@pytest.mark.parametrize(
+    ("rivals_award", "strength"), [("CITY_MERIT", "STRONG"), ("CITY_FLAG", "WEAK")]
+)
+def test_without_quotas_the_grants_show_what_a_rival_s_cut_decided(rivals_award, strength):
+    season = Played(H="919", A="934", B="700", C="700")
+    season.adjust("A", "-19")
+    assert season.strength(rival) == "WEAK"
+    for unit, level in ("H", "CITY_FLAG"), ("A", rivals_award):
+        verdict = Verdict(headline="ELIGIBLE", requested=level, points="915", award=level)
+        grant = AwardDecided(
+            outcome="GRANTED",
+            level=level,
+            authority="CITY",
+            document=PAPER,
+            verdict=verdict,
+            contradicts=False,
+        )
+        season.add(f"award/2024/{unit}", grant)
+    assert season.strength(rival) == strength
+
+
+def test_a_raise_that_only_breaks_a_tie_changes_the_other_unit_s_rank():
+    season = Played(H="915", A="915", B="700", C="700")
+    season.adjust("H", "6")
+    (signal,) = own_unit(season.record())
+    assert signal.stake == "PLACE"
+    assert [(row.unit, row.cells[1]) for row in signal.table.rows] == [
+        ("H", ("1",)),
+        ("A", ("2", "1")),
+    ]
 
 
 def test_only_the_two_nearest_units_are_rivals():

@@ -1,0 +1,66 @@
+"""A season's changes of points, and their sums by author and by criterion."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from datetime import date
+from decimal import Decimal
+
+from ledger.aggregates.cluster import Cluster
+from ledger.english.phrases import phrase
+from ledger.kernel.bilingual import joined
+from ledger.ledger import Ledger
+from ledger.questions.answer import Moment, no_cluster
+from ledger.questions.inspecting.event_list import EventList, ListedEvent, Wanted, whole_list
+from ledger.questions.quotations import signed_change
+from ledger.rulebook.total_line import TOTAL_LINE
+
+
+def score_changes(
+    ledger: Ledger, season: str, cluster: str | None, *, as_of: Moment, valid_on: date | None
+) -> EventList:
+    """Return all events that changed points. Unknown: there is no such season or cluster."""
+    if cluster is not None and not ledger.state(Cluster, cluster).version:
+        raise no_cluster(cluster, "cluster")
+    wanted = Wanted(change="ANY", cluster=cluster)
+    return whole_list(ledger, season, wanted, as_of=as_of, valid_on=valid_on)
+
+
+def by_author(events: Iterable[ListedEvent]) -> dict[str, list[ListedEvent]]:
+    """Return events in the order of their days, under the organisation that decided them."""
+    authors = defaultdict(list)
+    for event in sorted(events, key=lambda event: (event.on, event.position)):
+        authors[event.on_behalf_of or event.by.body].append(event)
+    return authors
+
+
+def summed(events: Iterable[ListedEvent]) -> str:
+    """Return in words how often some events cut and raised points, and by how much in all."""
+    amounts = [amount for _, amount in _amounts(events)]
+    cuts, raises = [a for a in amounts if a < 0], [a for a in amounts if a > 0]
+    return phrase(
+        "giảm {cuts} lần ({cut}), tăng {raises} lần ({raised})",
+        cuts=len(cuts),
+        cut=signed_change(sum(cuts, Decimal())),
+        raises=len(raises),
+        raised=signed_change(sum(raises, Decimal())),
+    )
+
+
+def net_by_criterion(events: Iterable[ListedEvent]) -> str:
+    """Return in words the net change of each criterion, the greatest loss first."""
+    nets: dict[str, Decimal] = defaultdict(Decimal)
+    for criterion, amount in _amounts(events):
+        nets[phrase("Tổng điểm") if criterion == TOTAL_LINE else criterion] += amount
+    sums = [
+        joined(" ", (code, signed_change(nets[code])))
+        for code in sorted(nets, key=nets.__getitem__)
+    ]
+    return phrase("Cộng theo tiêu chí: {sums}", sums=joined("; ", sums)) if sums else ""
+
+
+def _amounts(events: Iterable[ListedEvent]) -> Iterator[tuple[str, Decimal]]:
+    """Yield the criterion and the amount of each change that is not void and no first score."""
+    for event in events:
+        for change in () if event.voided_by else event.changes:
+            if change.before is not None:
+                yield change.criterion, change.after - change.before
