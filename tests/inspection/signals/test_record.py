@@ -134,7 +134,7 @@ def test_a_unit_that_changed_its_cluster_counts_in_the_last():
     ("total", "gained", "level"),
     [
         ("900", "0.01", "AWARD"), ("900.01", "0.01", "NONE"), ("899.99", "-0.01", "AWARD"), ("899.98", "-0.01", "NONE"),
-        ("880", "10", "NONE"), ("880", "10.01", "PLACE"), ("869", "-1", "PLACE"), ("869", "-0.99", "NONE"),
+        ("880", "9.99", "NONE"), ("880", "10", "PLACE"), ("880", "10.01", "PLACE"), ("869", "-1", "PLACE"), ("869", "-0.99", "NONE"),
     ],
 )  # fmt: skip
 def test_thresholds_are_inclusive_and_equal_totals_share_a_rank(total, gained, level):
