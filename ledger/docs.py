@@ -134,7 +134,7 @@ def limits_page() -> str:
         "a larger one gets its notes apart",
         "A Word file": f"{megabytes(word_tables.MOST_MARKUP)} and {word_tables.MOST_TAGS:,} tags "
         f"and attributes in each part; {word_tables.SECONDS} seconds to read it",
-        "Faults in a table": f"reading stops at {limits.MOST_FAULTS:,}; "
+        "Faults in a table": f"checking stops at {limits.MOST_FAULTS:,}; "
         f"{limits.FAULTS_LISTED} are listed",
         "An uploaded or stored document": megabytes(FILE_BYTES),
         "A form": f"{megabytes(sent.SENT_BYTES)} with its files, {sent.ROWS:,} rows, "

@@ -52,6 +52,18 @@ def test_a_hundred_faults_are_listed_and_the_rest_counted(office, row):
     assert "The first 100 are listed." in count
 
 
+def test_checking_stops_at_a_thousand_unknown_units(office):
+    office.add("self_scores", *(f"U{number},A,5" for number in range(3000)))
+    first, *_, count = office.refused().splitlines()
+    assert "Checking stopped after 1000 faults, with 2000 rows to go." in first
+    assert count.startswith("Faults: 1000+.")
+
+
+def test_a_reason_that_is_too_long_is_refused_with_the_limit(office):
+    office.add("adjustments", f"BIRCH,A,,400,2024-12-09,River note 7,{'x' * 4001},")
+    assert "The text has more than 4000 characters." in office.refused()
+
+
 def test_empty_formatted_rows_change_nothing_and_keep_the_numbers_of_later_rows(office):
     book, table = openpyxl.Workbook(), office.folder / "adjustments.csv"
     *rows, last = csv.reader(table.read_text().splitlines())

@@ -64,7 +64,8 @@ def record(page) -> None:
 def go_on(page, *, without=()) -> None:
     for topic in without:
         page.uncheck(f"[name='{topic}.on']")
-    page.click("text=Lưu và tiếp tục")
+    with page.expect_navigation():  # the form waits for a draft that is being saved
+        page.click("text=Lưu và tiếp tục")
 
 
 def test_a_regulation_of_100_points_with_three_awards_by_place(ledger, open_page):  # noqa: PLR0915

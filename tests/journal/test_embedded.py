@@ -4,7 +4,6 @@ import contextlib
 import errno
 import os
 import pwd
-import select
 import shutil
 import signal
 import stat
@@ -113,11 +112,11 @@ def server_of(directory: Path) -> Postmaster:
 
 def await_end(pid: int) -> None:
     """Wait until the process has ended; it is not our child, so it can only be looked at."""
-    handle = os.pidfd_open(pid)
-    try:
-        assert select.select([handle], [], [], 60)[0]
-    finally:
-        os.close(handle)
+    deadline = time.monotonic() + 60
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        while "State:\tZ" not in Path(f"/proc/{pid}/status").read_text():
+            assert time.monotonic() < deadline
+            time.sleep(0.01)
 
 
 def test_a_new_cluster_is_in_utf8_with_checksums_and_folds_vietnamese_letters(directory):

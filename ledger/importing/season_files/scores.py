@@ -57,8 +57,9 @@ from ledger.rulebook.formulas import SCALE, Lookup, Measured, PassFail
 from ledger.rulebook.leaf import Leaf, compares
 from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.tables.cells import MEASURED
-from ledger.tables.faults import Detail, FileFault
+from ledger.tables.faults import Detail, FileFault, given_up
 from ledger.tables.file_table import FileRow
+from ledger.tables.files.limits import MOST_FAULTS
 from ledger.tables.scores.issued import dropped_zero
 from ledger.tables.scores.printed_sums import LOOK_AGAIN
 from ledger.tables.table import TableReading
@@ -75,7 +76,10 @@ def check_self_scores(check: Check, tables: Mapping[Group, Tabled]) -> None:
     of_unit = {unit: rows for unit, rows in table.rows_by("unit").items() if unit is not None}
     _ask_about_unlisted(check, of_unit.keys())
     void = set[str]()
-    for unit, rows in of_unit.items():
+    for done, (unit, rows) in enumerate(of_unit.items()):
+        if len(check.faults) >= MOST_FAULTS:
+            check.faults.insert(0, given_up(table.file, sum(map(len, [*of_unit.values()][done:]))))
+            return
         at = At(table, rows[0], "unit")
         on = _sent_on(check, rows)
         if not in_file(check, at, units, codes):
