@@ -1,5 +1,6 @@
 """The service's process: its socket, its signals, and the order of startup and shutdown."""
 
+import asyncio
 import contextlib
 import errno
 import gc
@@ -112,6 +113,17 @@ class _Server(uvicorn.Server):
         for accepting in self._accepting:
             accepting.close()
         await super().shutdown(sockets)
+        if cancelled := self.server_state.tasks:
+            await asyncio.wait(cancelled, timeout=1)
+
+    def run(self, sockets: list[socket.socket] | None = None) -> None:
+        """Serve until told to stop, and return even if a request never ends."""
+        runner = asyncio.Runner(loop_factory=self.config.get_loop_factory())
+        try:
+            runner.run(self.serve(sockets))
+        finally:
+            if not self.server_state.tasks:  # closing would wait for their threads
+                runner.close()
 
     async def on_tick(self, counter: int) -> bool:
         """Do what is due ten times a second."""

@@ -417,8 +417,7 @@ def test_verify_and_rebuild_and_migrate(thidua, web):
     assert thidua(web, "verify", "--quick", "--json") == (0, "", "")
     status, printed, told = thidua(web, "rebuild")
     assert (status, printed) == (0, f"đã dựng lại đến sự kiện số {web.head}\n")
-    assert "sự kiện" in told
-    assert "còn 0 giây" in told
+    assert told == ""  # only a terminal gets a progress bar
     assert thidua(web, "rebuild", "scores", "history")[0] == 0
     assert thidua(web, "migrate")[:2] == (0, "cơ sở dữ liệu đã ở cấu trúc mới nhất\n")
 
@@ -542,8 +541,8 @@ def test_an_act_corrects_an_entry_and_it_is_told_as_one_step(thidua, review):
     for words in (adjust, ("explain", 2024, "PX03")):
         status, said, complaint = thidua(review, *words, given=json.dumps(right))
         assert not complaint
-        for part in said.split("\nTóm tắt\n"):
-            assert (status, part.count("đã sửa: 8 thành 8,5"), "vô hiệu" in part) == (0, 1, False)
+        mended = "đã sửa: 8 thành 8,5" if words is adjust else "trước đó ghi 8,00"
+        assert (status, said.count(mended), "vô hiệu" in said.lower()) == (0, 1, False)
         assert (f"bỏ cả lần ghi của sự kiện số {wrong + 1}" in said) == (words is adjust)
     status, printed, complaint = thidua(review, "history", 2024, "PX03")
     (correction,) = (line for line in printed.splitlines() if "Đã sửa ngày" in line)
