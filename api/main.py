@@ -61,6 +61,7 @@ from ledger.settings import Settings
 
 __all__ = ["CannotServe", "believed", "run", "serve", "work"]
 
+_UNFINISHED = "Dịch vụ dừng khi còn việc chưa xong; việc chưa được trả lời cần gửi lại."
 GRACE_SECONDS = 10
 """How long open requests may take to finish after a stop signal."""
 
@@ -122,7 +123,9 @@ class _Server(uvicorn.Server):
         try:
             runner.run(self.serve(sockets))
         finally:
-            if not self.server_state.tasks:  # closing would wait for their threads
+            if self.server_state.tasks:  # closing the runner would wait for their threads
+                _complain(_UNFINISHED)
+            else:
                 runner.close()
 
     async def on_tick(self, counter: int) -> bool:
@@ -233,7 +236,7 @@ def _ending_in_time() -> Iterator[Callable[[], None]]:
 
     def leave(status: int) -> None:
         with contextlib.suppress(OSError):
-            _complain("Dịch vụ dừng khi còn việc chưa xong; việc chưa được trả lời cần gửi lại.")
+            _complain(_UNFINISHED)
             sys.stderr.flush()
         os._exit(status)
 

@@ -87,6 +87,7 @@ def test_a_request_that_never_ends_does_not_keep_the_service_from_ending(setting
         service.process.terminate()
         assert service.process.wait(GRACE_SECONDS + 15) == 0
         assert service.lines("việc chưa xong")
+        assert not service.lines("Traceback")
 
 
 def test_a_worker_that_hangs_is_replaced_and_does_not_keep_the_service_from_ending(
