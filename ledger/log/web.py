@@ -56,13 +56,15 @@ def sent(
     import httpx2  # noqa: PLC0415 — few commands send a request
 
     parts = urlsplit(url)
+    # Messages leave out what may be secret: a password, the query, and what vouches for a log.
+    public = parts._replace(netloc=parts.netloc.rpartition("@")[2], query="", fragment="")
+    place = public.geturl().partition("/logs/")[0]
     if parts.scheme not in {"http", "https"} or not parts.hostname:
-        raise NoAnswer(f"{url} không phải địa chỉ http hay https")
+        raise NoAnswer(f"{place} không phải địa chỉ http hay https")
     try:
         _ = parts.port
     except ValueError:
-        raise NoAnswer(f"{url}: cổng không hợp lệ") from None
-    place = url.partition("/logs/")[0]  # what follows vouches for a log
+        raise NoAnswer(f"{place}: cổng không hợp lệ") from None
     content = bytearray()
     try:
         with httpx2.stream(

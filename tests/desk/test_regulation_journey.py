@@ -64,7 +64,7 @@ def record(page) -> None:
 def go_on(page, *, without=()) -> None:
     for topic in without:
         page.uncheck(f"[name='{topic}.on']")
-    with page.expect_navigation():  # the form waits for a draft that is being saved
+    with page.expect_event("load"):  # the form waits for a draft that is being saved
         page.click("text=Lưu và tiếp tục")
 
 

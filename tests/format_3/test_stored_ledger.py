@@ -1,5 +1,6 @@
 """A ledger of format 3 is whole after an upgrade, and after a restore of its backup or its dump."""
 
+import re
 from decimal import Decimal
 from hashlib import sha256
 
@@ -56,8 +57,8 @@ def test_it_answers_as_it_did_before_and_after_a_rebuild(stored, ledger, thidua)
 
     printed, _ = before = answers()
     assert [status for status, _, _ in printed] == [0] * len(printed)
-    assert [line.split()[1:3] for line in printed[0][1].splitlines()[2:6]] == [
-        ["PX01", "95,00"], ["PX02", "94,00"], ["PX04", "91,00"], ["PX03", "79,50"],
+    assert re.findall(r"\((PX\d+)\): (\S+) điểm", printed[0][1])[:4] == [
+        ("PX01", "95,00"), ("PX02", "94,00"), ("PX04", "91,00"), ("PX03", "79,50"),
     ]  # fmt: skip
     bootstrap.rebuild(stored.owner, [])
     assert answers() == before

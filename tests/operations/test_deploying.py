@@ -78,7 +78,8 @@ def authority(tmp_path):
     key = ("-newkey", "rsa:2048", "-nodes", "-days", "30")
     of_it = ("-CA", "ca.pem", "-CAkey", "ca.key", "-addext", "basicConstraints=critical,CA:FALSE")
     for words in (
-        (*key, "-subj", "/CN=CA nội bộ", "-utf8", "-keyout", "ca.key", "-out", "ca.pem"),
+        (*key, "-subj", "/CN=CA nội bộ", "-utf8", "-addext", "keyUsage=critical,keyCertSign",
+         "-keyout", "ca.key", "-out", "ca.pem"),
         (*key, "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", *of_it,
          "-keyout", "thidua.key", "-out", "thidua.pem"),
     ):  # fmt: skip
