@@ -65,6 +65,7 @@ def _refusal(request: Request, status: int, says: str, headers: dict[str, str]) 
 
 def _drawn(**given: object) -> str:
     return ENVIRONMENT.get_template("overview.html").render(
+        in_address=(),
         page=Page("Vận hành"),
         stages=STAGES,
         zone=VIETNAM,
