@@ -57,7 +57,7 @@ def test_the_command_line_says_the_exact_value_the_cause_and_what_waits(
     told = printed("explain", "2024", C, "I.1")
     assert "400,00 → 342,86" in told  # 200 + 200 · 0.2/0.28
     assert "Giá trị chưa làm tròn: 2400/7" in told
-    assert f"Tiếp theo: sự kiện {moving}" in told
+    assert f"Phát sinh từ: sự kiện {moving}" in told
     assert f"Đơn vị dẫn đầu: Phường {B}, đạt 128" in told
     assert told.count("chưa làm tròn") == 1  # 400 is exact
     assert "Tiêu chí I.1 tính lại là 271,43, chờ Hội đồng quyết định" in printed(
@@ -80,7 +80,7 @@ def test_the_page_of_a_card_shows_the_exact_value_the_leader_and_what_waits(move
 
     assert "<b>Tính lại là 271,43 điểm</b>, chờ Hội đồng quyết định" in page(A)
     moved_card = page(C)
-    assert "Giá trị chưa làm tròn: 2400/7; so với đơn vị dẫn đầu Phường PX04" in moved_card
+    assert "giá trị chưa làm tròn: 2400/7; so với đơn vị dẫn đầu Phường PX04" in moved_card
     assert f'href="/events/{moving}"' in moved_card
     assert "<b>Tính lại là" not in moved_card
     for position in range(moving - 3, office.stand.journal.head()[0] + 1):

@@ -4,7 +4,8 @@ from datetime import date
 
 import pytest
 
-from ledger.cli.inspecting import awards
+from ledger.cli.inspecting.score_wording import award_lines
+from ledger.cli.inspecting.wording import AnswerWords
 from ledger.kernel.values import viet
 from ledger.projections.awards import AWARD, AwardDraft
 from ledger.projections.projection import in_memory
@@ -228,11 +229,13 @@ def test_the_register_says_the_points_of_the_day_beside_those_of_now(office):
         "scorecard.determine", COUNCIL, document=PAPER, reason="thẩm định",
         lines=[{"criterion": "I.1", "points": "350", "seen": "380.00"}], **office.of(A),
     )  # fmt: skip
-    (row,) = award_register(office.stand.ledger, "2024").awards
+    register = award_register(office.stand.ledger, "2024")
+    (row,) = register.awards
     assert (row.points, row.points_then) == (office.total(A, "council"), then)
     assert row.points != then
     assert row.points_then_on == date(2024, 12, 20)
-    assert f"{viet(then)})" in awards._award(row)
+    first, *_ = award_lines(AnswerWords(office.stand.ledger, register, "2024"), row)
+    assert f"khi xét ngày 20/12/2024 có {viet(then)}" in first
     (fed,) = feed(office.stand.ledger, "awards").rows
     assert (fed["points"], fed["points_now"]) == (str(row.points_then), str(row.points))
 

@@ -422,7 +422,12 @@ def test_a_directory_that_the_account_cannot_reach_is_named(directory):
 def test_an_ordinary_user_needs_no_root(directory):
     nobody = pwd.getpwnam("nobody")
     python = next(
-        (p for p in (sys.executable, "/usr/bin/python3") if _may_run(p, nobody.pw_uid)), None
+        (
+            p
+            for p in (sys.executable, os.path.realpath(sys.executable))
+            if _may_run(p, nobody.pw_uid)
+        ),
+        None,
     )
     if python is None:
         pytest.skip("người dùng thường không chạy được Python nào cùng phiên bản")

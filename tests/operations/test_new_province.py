@@ -77,7 +77,8 @@ class Machine:
     def _packages(self):
         """Return where PostgreSQL's programs are among them."""
         venv, ours = self.root / "opt/thidua/venv", sysconfig.get_path("purelib")
-        subprocess.run([sys.executable, "-m", "venv", "--without-pip", venv], check=True)
+        python = Path(sys.executable).resolve()  # a link to it may lie in root's home
+        subprocess.run([python, "-m", "venv", "--without-pip", venv], check=True)
         (venv / "bin/pip").write_text(f'#!/bin/sh\nexec {venv}/bin/python -m pip "$@"\n')
         (venv / "bin/pip").chmod(0o755)
         (theirs,) = venv.glob("lib/*/site-packages")
