@@ -77,8 +77,8 @@ def test_duties_and_findings_say_by_which_regulation_they_are(reformed, path):
         ),
         (f"{OF_UNIT}/eligibility", CONSTRUCTED, "B.III.1.2-4?regulation=sau-2025-07"),
         (f"{CLUSTER}/standings", CONSTRUCTED, ""),
-        (f"{CLUSTER}/calendar?valid_on=2025-06-30", PAPER, 'A.II.2.3.a"'),
-        (f"{OF_UNIT}/eligibility?valid_on=2025-06-30", PAPER, 'B.III.1.2-1"'),
+        (f"{CLUSTER}/calendar?valid_on=2025-06-30", PAPER, "A.II.2.3.a?valid_on=2025-06-30"),
+        (f"{OF_UNIT}/eligibility?valid_on=2025-06-30", PAPER, "B.III.1.2-1?valid_on=2025-06-30"),
     ],
 )
 def test_no_page_leads_from_a_construction_to_the_paper_before_it(reformed, path, says, clause):

@@ -131,7 +131,7 @@ def test_a_head_who_cuts_the_others_is_told_of_its_own_unit_and_says_why_once(of
         "criteria.issue", HEAD, season="2024", cluster="C1", group="CHUNG", criteria=table,
         bonus_inside=True, document=PAPER, reason="giao cụm trưởng chấm",
     )  # fmt: skip
-    for unit, own in ((HEAD_UNIT, "370"), (DEPUTY_UNIT, "370"), (A, "385")):
+    for unit, own in ((HEAD_UNIT, "370"), (DEPUTY_UNIT, "369"), (A, "385")):
         office.reviewing(unit, I_1=own)
     own = {"criterion": "I.1", "points": "380", "reason": "đủ", **office.of(HEAD_UNIT)}
     office.put("scorecard.score", HEAD, **own)

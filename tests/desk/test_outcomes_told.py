@@ -184,12 +184,12 @@ def test_a_place_that_a_rival_s_row_of_the_same_paper_gave_is_told_with_that_row
     page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes").main
     assert page.one("h1").text.startswith("2 đơn vị được hoặc mất")
     assert f"Được: {UNITS[3]}. Mất: {A}." in page.text
-    cards = page.all(class_="outcome")
-    assert {card.one("h2").text.partition(":")[0]: card.all("a")[0].text for card in cards} == {
+    cards = page.all("section", class_="card")
+    assert {card.one("h2").text: card.all("a")[0].text for card in cards} == {
         "Được": f"Phường {UNITS[3]}",
         "Mất": f"Phường {A}",
     }
-    assert [p.text.partition(":")[0] for p in cards[0].all("p")[:2]] == ["Trước", "Nay"]
+    assert all("→ hiện nay" in card.text for card in cards)
 
 
 def test_an_award_that_was_granted_and_cancelled_is_told_in_each_comparison(office):

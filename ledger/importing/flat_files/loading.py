@@ -113,6 +113,10 @@ class FlatLoad:
         except FaultyFiles as faulty:
             self.faults[:0] = (*faulty.faults, *faulty.unjudged)
             self.faults += _unknown_codes(found)
+            units, *_ = found.season_tables
+            if "unit" not in units.columns and any(f.column == "unit" for f in self.faults):
+                # The codes were made of the names; an unread column may have the real ones.
+                self.faults[:0] = (FileFault(units.file, 0, "", says) for says in units.remarks)
             self.unchecked = sum(row.source.sound for row in rows)
             return
         comparison = RowComparison(self._series, self.season, rows, self.by, answers, correct)
