@@ -1,4 +1,4 @@
-"""Counts Python calls and SQL statements, in this thread and in new threads and forks.
+"""Counts Python calls and SQL statements, in all threads and in forks.
 
 `python -m bench.calls MODULE …` runs a module's `main`, and prints its counts on the last line.
 So this file imports nothing of the product.
@@ -47,13 +47,11 @@ def counting(into: Counter[str]) -> Iterator[None]:
             statements[slot] += 1
 
     os.register_at_fork(before=before_fork, after_in_child=in_fork)
-    threading.settrace(called)
-    sys.settrace(called)
+    threading.settrace_all_threads(called)
     try:
         yield
     finally:
-        sys.settrace(None)
-        threading.settrace(None)
+        threading.settrace_all_threads(None)
         into.update(calls=sum(calls), statements=sum(statements))
 
 

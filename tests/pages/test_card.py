@@ -56,7 +56,7 @@ def test_one_click_leads_to_the_card_as_it_was_before_a_change(visit):
 def test_one_click_says_what_follows_if_a_disagreement_is_upheld(visit):
     assert WHAT_IF in visit.read(CARD).links
     told = visit.read(WHAT_IF).main.text
-    assert "từ 926,75 thành 933,00" in told
+    assert "926,75 → 933,00" in told
     assert "không ghi gì vào sổ" in told
 
 

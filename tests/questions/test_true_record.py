@@ -49,8 +49,9 @@ def test_only_the_cut_that_no_tariff_explains_is_a_signal(commune):
     tan_khe.propose(commune)
     tan_khe.decide(commune)
     assert public.findings_of_season(commune.ledger, SEASON).findings == ()
-    (signal,) = signals(commune.ledger, SEASON).signals
+    signal, given_back = signals(commune.ledger, SEASON).signals
     assert (signal.strength, signal.units) == ("WEAK", ("DOAI", "TRUNG"))
+    assert (given_back.signal, given_back.strength) == ("OVERTURNED", "WEAK")
 
 
 def test_the_same_deduction_without_a_reprimand_is_a_signal(commune):
