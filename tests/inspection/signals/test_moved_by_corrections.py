@@ -111,7 +111,8 @@ def test_nominating_anew_is_strong_unless_it_follows_a_place_that_has_moved(year
     year.put("", "scorecard.determine", COUNCIL, day=24, unit=B, lines=[line], document=PAPER, reason="xét")  # fmt: skip
     nominate(year, A, "CITY_MERIT", day=25)
     nominate(year, B, FLAG, day=25)
-    assert [one.strong for one in listed(year)] == [not is_moved] * 2
+    # Giving up a place that was lost is a task on the list, and so no override.
+    assert [one.strong for one in listed(year)] == ([False] if is_moved else [True, True])
 
 
 @pytest.mark.parametrize(
