@@ -49,7 +49,7 @@ def members_of(kind: type) -> set[str]:
 def words_of(found: object) -> set[str]:
     """Return the parameters of a function or class of ours, and the `.attributes` of a class."""
     is_class = inspect.isclass(found)
-    if not is_class and not inspect.isroutine(found):
+    if not is_class and not (inspect.isroutine(found) and callable(found)):
         return set()
     if (getattr(found, "__module__", None) or "").partition(".")[0] not in OURS:
         return set()
