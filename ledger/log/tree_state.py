@@ -70,7 +70,7 @@ class Growing:
         make_directory(file.parent)
         self._file = file
         self._connection = sqlite3.connect(file, isolation_level=None, check_same_thread=False)
-        # For a file that proves corrupt below. At exit, a thread may still be using it.
+        # Nobody calls `close` if this raises. Do not close at exit, when a thread may be using it.
         weakref.finalize(self, self._connection.close).atexit = False
         self.size = 0
         self._at = datetime.min.replace(tzinfo=UTC)

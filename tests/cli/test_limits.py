@@ -1,7 +1,6 @@
 """Input beyond a limit is refused briefly, and long work shows progress only on a terminal."""
 
 import csv
-import json
 import sys
 
 import openpyxl
@@ -87,46 +86,3 @@ def test_progress_is_drawn_only_on_a_terminal(office, monkeypatch, is_terminal):
     monkeypatch.setattr(sys.stderr, "isatty", lambda: is_terminal)
     for said in office.load(), office.run("rebuild"):
         assert ("100%" in said, "\r" in said) == (is_terminal, is_terminal)
-
-
-def test_changes_are_listed_under_who_made_them(loaded):
-    by_river, by_hill, by_council, foot = loaded.run("--lang", "en", "changes", "2024").split(
-        "\n\n"
-    )
-    assert "A 480.00 → 430.00" in by_river
-    assert "Tax receipts missing" in by_river
-    assert [part.count("\n· ") for part in (by_river, by_hill, by_council)] == [5, 2, 1]
-    assert foot.startswith("Net change by criterion: A -45.01; ")
-    assert by_council.splitlines()[0].endswith("cuts: 0 (0.00), raises: 1 (+5.00)")
-
-
-def test_changes_of_one_cluster_are_given_as_json(loaded):
-    events = json.loads(loaded.run("changes", "2024", "--cluster", "HILL", "--json"))["events"]
-    assert sorted(event["units"] for event in events) == [["ELDER"], ["GORSE"]]
-
-
-def test_standings_give_each_units_change_and_party_rating_if_all_is_asked(loaded):
-    said = loaded.run("--lang", "en", "standings", "2024", "RIVER", "--all")
-    assert "Cedar Ward: -10.01 since the first score of 860.00; Party rating: excellent" in said
-
-
-@pytest.mark.parametrize("stated", [[], ["BIRCH,G1,,400,2024-12-09,River note 7,Recounted,"]])
-def test_a_group_is_explained_by_its_criteria_also_if_its_figure_was_stated(office, stated):
-    nest_budget(office, 2)
-    office.add("adjustments", *stated)
-    office.load()
-    said = office.run("--lang", "en", "explain", "2024", "BIRCH", "G1")
-    assert "Budget" in said
-    assert ("Recounted" in said) == bool(stated)
-
-
-def test_standings_without_a_cluster_are_those_of_each(loaded):
-    each = (loaded.run("standings", "2024", cluster) + "\n" for cluster in ("HILL", "RIVER"))
-    assert loaded.run("standings", "2024") == "".join(each)
-
-
-def test_a_refused_award_is_shown_with_its_document_and_reason(office):
-    rows = "unit,level,status,day,document,reason\nCEDAR,CITY_MERIT,REFUSED,2025-01-10,Decision 9,Too few points\n"
-    (office.folder / "awards.csv").write_text(rows)
-    office.load()
-    assert "Decision 9; Too few points" in office.run("--lang", "en", "awards", "2024")

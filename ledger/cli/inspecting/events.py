@@ -126,7 +126,7 @@ def _changes_lines(words: AnswerWords, answer: EventList) -> Iterator[str]:
             figures = f"{listed(*map(words.name, entry.units))}: {listed(*moves)}"
             yield from words.event(entry, figures)
         yield ""
-    yield from (in_chosen_language(net_by_criterion(answer.events)), *words.foot())
+    yield from (*in_chosen_language(net_by_criterion(answer.events)).splitlines(), *words.foot())
 
 
 @app.command("events")

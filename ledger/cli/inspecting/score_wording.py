@@ -10,6 +10,7 @@ from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
+from ledger.questions.answer import reason_of
 from ledger.questions.awarding.award_faults import FAULT_TITLES
 from ledger.questions.awarding.award_register import (
     AWARD_STATUSES,
@@ -253,7 +254,7 @@ def award_lines(words: AnswerWords, award: AwardTold) -> Iterator[str]:
         award.review_flagged and tr("cần được xem xét lại"),
     )
     if award.status in {"REFUSED", "DEFERRED"} and award.decision and award.status_at:
-        reason = vars(words.ledger.journal.at(award.status_at).facts).get("reason")
+        reason = reason_of(words.ledger.journal.at(award.status_at).facts)
         yield f"    {listed(award.decision.printed, reason)}{cited(None, [award.status_at])}"
     for fault in award.faults:
         source = cited(fault.clause, fault.positions, words.rules)

@@ -195,12 +195,12 @@ class Stakes:
         subjects = [code]
         if not moved and mark is None:
             if has.rank == would.rank:  # a tie with this unit still changes another's rank
-                ranks = effect.after.placing.ranks
-                subjects += (
-                    u for u, rank in effect.before.placing.ranks.items() if ranks.get(u) != rank
-                )
-            if has.rank == would.rank and subjects == [code]:
-                return stake._replace(level="NONE", says=phrase("Không đổi mốc điểm hay thứ hạng"))
+                before, after = effect.before.placing.ranks, effect.after.placing.ranks
+                others = [other for other in before if after.get(other) != before[other]]
+                if not others:
+                    says = phrase("Không đổi mốc điểm hay thứ hạng")
+                    return stake._replace(level="NONE", says=says)
+                subjects += others
             stake = stake._replace(level="PLACE")
         pairs = state_pairs(effect.before, effect.after, subjects)
         table = effect_table(pairs, self._rules, effect.after.rules)

@@ -47,20 +47,23 @@ def summed(events: Iterable[ListedEvent]) -> str:
 
 
 def net_by_criterion(events: Iterable[ListedEvent]) -> str:
-    """Return in words the net change of each criterion, the greatest loss first."""
+    """Return in words the net change of each criterion, one on a line, the greatest loss first."""
     nets: dict[str, Decimal] = defaultdict(Decimal)
     for criterion, amount in _amounts(events):
-        nets[phrase("Tổng điểm") if criterion == TOTAL_LINE else criterion] += amount
-    sums = [
-        joined(" ", (code, signed_change(nets[code])))
-        for code in sorted(nets, key=nets.__getitem__)
-    ]
-    return phrase("Cộng theo tiêu chí: {sums}", sums=joined("; ", sums)) if sums else ""
+        nets[criterion] += amount
+    by_loss = sorted(nets, key=nets.__getitem__)
+    rows = [joined("", ("  ", name, ": ", signed_change(nets[name]))) for name in by_loss]
+    return joined("\n", [phrase("Cộng theo tiêu chí:"), *rows]) if rows else ""
 
 
 def _amounts(events: Iterable[ListedEvent]) -> Iterator[tuple[str, Decimal]]:
-    """Yield the criterion and the amount of each change that is not void and no first score."""
+    """Yield the criterion and the amount of each change that is not void and no first score.
+
+    A criterion is given with its name, because clusters use the same codes for different ones.
+    """
     for event in events:
         for change in () if event.voided_by else event.changes:
             if change.before is not None:
-                yield change.criterion, change.after - change.before
+                is_total = change.criterion == TOTAL_LINE
+                name = phrase("Tổng điểm") if is_total else f"{change.criterion} {change.name}"
+                yield name, change.after - change.before
