@@ -31,7 +31,7 @@ ROOT = os.geteuid() == 0
 as_root = pytest.mark.skipif(not ROOT, reason="chỉ root mới phải mượn tài khoản khác")
 
 USE = """
-import signal, sys
+import select, signal, sys
 from pathlib import Path
 from ledger.journal.server.embedded import embedded
 def end(*_):
@@ -42,7 +42,9 @@ try:
     with embedded(Path(sys.argv[1]), fsync="fsync" in sys.argv) as conninfo:
         try:
             print(conninfo, flush=True)
-            sys.stdin.read()
+            # A signal that arrives just before a blocking read is handled only after that read.
+            while not select.select([sys.stdin], [], [], 0.05)[0]:
+                pass
         finally:
             import psycopg
             with psycopg.connect(conninfo) as connection:
