@@ -128,6 +128,15 @@ def test_a_cut_that_a_late_paper_made_smaller_is_no_cause(office):
     assert [cause.telling[0].on for cause in causes] == [first.day, decision.day]
 
 
+def test_a_table_that_also_cut_the_rival_is_not_blamed_alone(office):
+    """Without its own row A would lead, but without the whole table it is 3 points behind."""
+    table = Paper("review", december(2), {(A, "I.1"): "-5", (B, "I.2"): "-4"})
+    later = Paper("review", december(5), {(A, "I.1"): "-3"})
+    ledger = typed(office, [table, later], [table, later])
+    causes = gains_and_losses(ledger)[A].deciding
+    assert [cause.telling[0].on for cause in causes] == [table.day, later.day]
+
+
 @pytest.mark.parametrize("page", [f"units/{A}/scorecard", "outcomes"])
 def test_each_claim_on_a_page_links_to_its_what_if(office, at_desk, page):  # noqa: F811
     typed(office, [LEAD, EARLY], [LEAD, EARLY])

@@ -335,8 +335,12 @@ def _causes(
     def moves_back(*papers: Iterable[AnyRecorded]) -> bool:
         return is_back(without(frozenset(r.position for r in chain(*papers)), ()))
 
+    whole_papers = {event.position: act.changes for act in candidates for event in act.changes}
+
     def suffice_by_size(papers: Sequence[ActEvents]) -> bool:
-        return is_back(without(frozenset(), (*chain(*papers),)))
+        # A table's other rows count too: they may have moved a rival just as far.
+        tables = [whole_papers[paper[0].position] for paper in papers]
+        return all(is_back(without(frozenset(), (*chain(*side),))) for side in (papers, tables))
 
     def suffice(some: Sequence[_Candidate]) -> bool:
         return moves_back(*(act.changes for act in some))
@@ -395,9 +399,8 @@ def _amounts_back(
     return tuple(
         (unit, line.criterion, line.before - line.after)
         for event in events
-        if (unit := Scorecard.part(event.stream, "unit")) in units
         for line in lines_set(event.facts)
-        if line.before is not None
+        if line.before is not None and (unit := Scorecard.part(event.stream, "unit")) in units
     )
 
 
