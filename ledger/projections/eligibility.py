@@ -504,13 +504,17 @@ class Now(NamedTuple):
     is_disputed: bool = True
     """False if no dispute in the season currently concerns any of the units."""
     deletion_mark: str | None = None
+    may_have_left: bool = True
+    """False if none of the units has a membership of a cluster that ends."""
 
 
 _NO_CARD = (None, None, 0, 0, None, False, None, None, 0)
 _NOW = (
     "select h.position, coalesce(e.recorded_at, {beginning}),"  # noqa: S608
     " exists (select from reading.dispute d where d.season = %(season)s and d.unit {of}),"
-    f" (select {DELETION_MARK}), k.* from ledger.head h"
+    f" (select {DELETION_MARK}),"
+    " exists (select from reading.member m where m.unit {of} and m.to_day is not null),"
+    " k.* from ledger.head h"
     " left join ledger.events e on e.notification_id = h.position left join ("
     " select s.unit, s.figure, s.layer, s.rests_on, s.position as moved, null as facts,"
     "  s.scale, s.zero, s.self, s.stage, s.lacking"
@@ -551,7 +555,7 @@ def known_now(
     marks: dict[str, list[tuple[str, str]]] = {}
     said: set[str] = set()
     for row in rows:
-        unit, figure, layer, rests_on, moved, contents, scale, zero, own, stage, lacking = row[4:]
+        unit, figure, layer, rests_on, moved, contents, scale, zero, own, stage, lacking = row[5:]
         if contents and layer:  # A `ground_mark` row has its source stream in `layer`.
             marks.setdefault(unit, []).append((layer, contents))
             continue
@@ -571,4 +575,4 @@ def known_now(
             known[unit] = KnownFacts(
                 points, layer, at, moved, about, scale, zero, own, marked, stage, lacking
             )
-    return Now(known, *rows[0][:4])
+    return Now(known, *rows[0][:5])

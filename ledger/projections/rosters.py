@@ -3,6 +3,7 @@
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from datetime import date
+from itertools import chain
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -62,11 +63,12 @@ def last_clusters(members: Mapping[str, Sequence[MemberPlace]]) -> dict[str, str
     return {unit: cluster for _, unit, cluster in sorted(stays)}
 
 
-def has_left(read: Reckoning, season: str, unit: str) -> bool:
-    """Return whether a unit was in a cluster during the season, and is in none by `valid_on`."""
-    members = rosters(read, season, read.valid_on).values()
-    last_days = [left_on for of in members for code, left_on in of if code == unit]
-    return bool(last_days) and all(last_days)
+@reckoned
+def departures(read: Reckoning, season: str) -> Mapping[str, date]:
+    """Map each unit that left its cluster for none by `valid_on` to its last day as a member."""
+    members = [*chain(*rosters(read, season, read.valid_on).values())]
+    staying = {unit for unit, left_on in members if not left_on}
+    return dict(sorted((unit, day) for unit, day in members if day and unit not in staying))
 
 
 def moved_on(members: Mapping[str, Sequence[MemberPlace]], cluster: str) -> frozenset[str]:

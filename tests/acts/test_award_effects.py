@@ -1,12 +1,13 @@
 """Effects on awards in a real ledger: equal to their what-ifs, and told by every reader."""
 
 import sys
-from datetime import date
+from datetime import date, timedelta
 from random import Random
 
 import pytest
 
 from ledger.questions.awarding.award_state import state_pairs
+from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.supposing.effect import effect
 from ledger.questions.supposing.scenario import Scenario
@@ -73,6 +74,12 @@ def test_a_unit_that_left_its_cluster_is_eligible_nowhere(office, at_desk, thidu
     assert {(r["headline"], r["requested_met"], str(r["left_on"])) for r in rows} == {
         ("LEFT", False, "2024-12-20")
     }
+    for cut, day in (
+        ({}, left_on),
+        ({"valid_on": left_on + timedelta(1)}, left_on),
+        ({"as_of": before}, None),
+    ):
+        assert eligibility(office.stand.ledger, "2024", A, **cut).left_on == day
     visit = at_desk(INSPECTOR.person)
     for page in (f"units/{A}/eligibility", f"units/{A}/scorecard", "clusters/C1/standings"):
         assert not visit.read(f"/seasons/2024/{page}").main.all(class_="eligible"), page

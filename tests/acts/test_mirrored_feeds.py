@@ -10,7 +10,7 @@ import pytest
 from ledger.journal.journal import Receipt
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
-from ledger.projections.rosters import has_left
+from ledger.projections.rosters import departures
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.reporting.feeds import FEEDS, LIMIT_MAX, feed
 from ledger.questions.scoring.standings import standings
@@ -129,7 +129,7 @@ class Consumer:
                 told = eligibility(self.ledger, season, unit)
             except Unknown:
                 continue
-            left = has_left(self.ledger.reckoning(), season, unit)
+            left = unit in departures(self.ledger.reckoning(), season)
             for v in told.verdicts:
                 found[season, unit, v.requested] = (
                     *as_fed(v.headline, v.requested, v.award, left=left),

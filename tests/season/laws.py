@@ -59,7 +59,7 @@ from ledger.kernel.refusals import LedgerError, NotAllowed, WrongStage
 from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
-from ledger.projections.rosters import has_left
+from ledger.projections.rosters import departures
 from ledger.questions.awarding.award_register import AWARD_STATUSES, award_register
 from ledger.questions.awarding.deciding_acts import changed_traits, is_change
 from ledger.questions.awarding.eligibility import eligibilities, eligibility
@@ -497,7 +497,7 @@ def verdicts(season: str, cluster: str, walk: Any) -> None:
         if not Excuse.OTHER_REGULATION.covers(found.regulation != fed_under):
             rules = walk.ledger.regulations.by_id(found.regulation)
             said = [(v.requested, v.headline, v.award) for v in found.verdicts]
-            left = has_left(walk.ledger.reckoning(), season, unit)
+            left = unit in departures(walk.ledger.reckoning(), season)
             numbered = {level for _, level in walk.ledger.state(Guidance, season).quotas}
             for own in (a for a in rules.awards if a.at_discretion and a.code in numbered):
                 _, lowest, _ = said[-1]  # only a bar or a missing fact closes Giấy khen

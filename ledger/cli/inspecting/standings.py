@@ -40,7 +40,6 @@ from ledger.cli.screen import All, say_lines
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.refusals import Unknown
 from ledger.projections.card_score import LAYER_FIELDS
-from ledger.projections.rosters import has_left
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import (
     Eligibility,
@@ -245,7 +244,7 @@ def _eligibility_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
     if case.points is None or case.lacking or case.layer == "REVIEW":
         with suppress(Unknown):  # it has no scorecard
             yield from open_review(words, explanation(ledger, season, unit, as_of=at, valid_on=on))
-    if has_left(ledger.reckoning(words.cut), season, unit):
+    if case.left_on:
         yield tr("Đơn vị đã rời cụm, khối nên không được xếp hạng, bình xét.")
         return
     if settled := is_unverified(ledger, case):

@@ -33,7 +33,7 @@ from ledger.projections.eligibility import (
     own_streams,
     verdicts,
 )
-from ledger.projections.rosters import rosters
+from ledger.projections.rosters import departures, rosters
 from ledger.questions.answer import Answer, Moment, cut_view, nothing_about, season_at
 from ledger.questions.awarding import award_words
 from ledger.questions.awarding.ground_conflicts import (
@@ -207,6 +207,8 @@ class Eligibility(Answer):
     The verdicts consider the unit alone. Under regulations that rank or grade units, `place` is
     what its rank in the cluster earns it, `grade` is its grade, and `grade_findings` explain why
     the grade is no higher.
+    `left_on` is the unit's last day in a cluster, if it left for no other. It then competes for no
+    award, whatever the verdicts say of its points and its rating.
     """
 
     season: str
@@ -233,6 +235,7 @@ class Eligibility(Answer):
     """Council requests to reconsider an entry, not yet answered; meanwhile the entry is valid."""
     conflicts: tuple[GroundConflict, ...] = ()
     """Unresolved conflicts in the underlying data; the verdicts use that data regardless."""
+    left_on: date | None = None
 
 
 def eligibility(
@@ -317,6 +320,8 @@ def _known(
         around = _Around(ledger, season, AsOf(now.position, now.recorded_at), None)
         if not now.is_disputed:
             around.referrals = {}  # avoids reading all of the season's disputes
+        if not now.may_have_left:
+            around.departures = {}
         return now.known, around
     ledger.kept.expect_complete()
     cut, at = ledger.cut(as_of, valid_on)
@@ -357,6 +362,10 @@ class _Around:
     @cached_property
     def referrals(self) -> Mapping[str, tuple[Referral, ...]]:
         return referrals(self.read(), self._season)
+
+    @cached_property
+    def departures(self) -> Mapping[str, date]:
+        return departures(self.read(), self._season)
 
     @cached_property
     def successors(self) -> Mapping[str, Regulation]:
@@ -416,6 +425,7 @@ def _judged(
         conflicts=around.conflicts[unit]
         if around.conflicts
         else ground_conflicts(around.read, season, unit, known),
+        left_on=around.departures.get(unit),
     )
 
 

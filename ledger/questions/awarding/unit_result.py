@@ -23,7 +23,7 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, viet_day, viet_whole
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_around
-from ledger.projections.rosters import MemberPlace, bearing_on, has_left
+from ledger.projections.rosters import MemberPlace, bearing_on, departures
 from ledger.questions.answer import Answer, CutTold, Moment
 from ledger.questions.awarding.award_register import award_remarks
 from ledger.questions.awarding.background import background
@@ -171,7 +171,7 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
         "layer": result.scores[unit].layer,
         "unverified": own.member.entrant.facts.points_provisional and has_grants(own.among.placing),
     }  # fmt: skip
-    if not home and has_left(read, season, unit):
+    if not home and unit in departures(read, season):
         says = "đã rời cụm, khối nên không được xếp hạng, bình xét"
         return fields | {
             "award": own.granted,
