@@ -1,6 +1,7 @@
 """Input beyond a limit is refused briefly, and long work shows progress only on a terminal."""
 
 import csv
+import json
 import sys
 
 import openpyxl
@@ -86,3 +87,9 @@ def test_progress_is_drawn_only_on_a_terminal(office, monkeypatch, is_terminal):
     monkeypatch.setattr(sys.stderr, "isatty", lambda: is_terminal)
     for said in office.load(), office.run("rebuild"):
         assert ("100%" in said, "\r" in said) == (is_terminal, is_terminal)
+
+
+def test_a_document_that_an_adjustment_cites_is_not_given_the_day_of_the_adjustment(loaded):
+    lines = json.loads(loaded.run("explain", "2024", "ALDER", "A", "--json"))["lines"]
+    adjusted = [step for step in lines[0]["steps"] if step["layer"] == "REVIEW"]
+    assert {document["date"] for step in adjusted for document in step["documents"]} == {None}

@@ -31,7 +31,14 @@ from ledger.aggregates.unit import Unit
 from ledger.english.phrases import phrase
 from ledger.importing.flat_files.facts import ROLES, Fact, RecordedFact, Row, name_of
 from ledger.importing.flat_files.other_matters import is_other_matter
-from ledger.importing.flat_files.tables import AWARDS, COUNCIL, RATINGS, REPRIMANDS, WITHDRAWALS
+from ledger.importing.flat_files.tables import (
+    ADJUSTMENTS,
+    AWARDS,
+    COUNCIL,
+    RATINGS,
+    REPRIMANDS,
+    WITHDRAWALS,
+)
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
@@ -436,6 +443,10 @@ class RowActs:
 
 
 def _paper(row: Row) -> dict[str, Any]:
-    """Return a row's document as the acts take it."""
+    """Return a row's document as the acts take it.
+
+    An adjustment may cite an older document as its evidence, so its day is not that document's.
+    """
     stated = {name: row[name] for name in ("subject", "file") if row[name]}
-    return {"printed": row["document"], "date": row.day, **stated}
+    issued_on = None if row.file == ADJUSTMENTS.file else row.day
+    return {"printed": row["document"], "date": issued_on, **stated}

@@ -66,11 +66,30 @@ class Stakes:
 
     def got_less(self, unit: UnitRecord, other: UnitRecord) -> bool:
         """Return whether `other` was granted a higher award, for which `unit` qualifies too."""
-        rules, grounds = self._rules, UnitGrounds(unit.facts, self._rules)
-        own, others = (self._result.units[u.code].entrant.facts.holds for u in (unit, other))
+        return bool(self._higher_grants(unit.facts, unit.code, other.code))
+
+    def _higher_grants(self, facts: Facts, unit: str, other: str) -> list[str]:
+        """Return the awards granted to `other` that are above a unit's, and that `facts` admit."""
+        rules, grounds = self._rules, UnitGrounds(facts, self._rules)
+        own, others = (self._result.units[code].entrant.facts.holds for code in (unit, other))
         best = min((rank_of(rules, code) for code in own), default=NO_AWARD)
-        higher = (code for code in others if rank_of(rules, code) < best)
-        return any(map(grounds.admits, higher))
+        return [code for code in others if rank_of(rules, code) < best and grounds.admits(code)]
+
+    def _grants_by_rank(self, unit: str, effect: ClusterEffect) -> dict[str, list[str]]:
+        """Return by rival the awards that went to whichever of the two the points put ahead.
+
+        Where no quota is recorded, only the grants show that a rank decided an award.
+        """
+        ranks, supposed = effect.before.placing.ranks, effect.after.placing.ranks
+        if effect.before.has_places or unit not in ranks.keys() & supposed.keys():
+            return {}
+        grants = {}
+        for rival in filter(supposed.__contains__, ranks):
+            ahead, behind = sorted((unit, rival), key=ranks.__getitem__)
+            if ranks[ahead] < ranks[behind] and supposed[behind] < supposed[ahead]:
+                facts = effect.after.placing.grounds[behind].facts
+                grants[rival] = self._higher_grants(facts, behind, ahead)
+        return {rival: awards for rival, awards in grants.items() if awards}
 
     def of_changes(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
         """Return what some changes decide; its figures are the totals around them."""
@@ -202,6 +221,9 @@ class Stakes:
                     return stake._replace(level="NONE", says=says)
                 subjects += others
             stake = stake._replace(level="PLACE")
+            for rival, awards in self._grants_by_rank(code, effect).items():
+                subjects.append(rival)
+                moved.update(awards)
         pairs = state_pairs(effect.before, effect.after, subjects)
         table = effect_table(pairs, self._rules, effect.after.rules)
         return stake._replace(

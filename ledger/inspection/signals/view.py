@@ -180,7 +180,9 @@ class SignalKind(NamedTuple):
 
         `about` are the codes that tell it from others of the kind; by default the first unit.
         """
-        part = ONLY_STRONG if strong else UNLISTED
+        part = UNLISTED
+        if strong:
+            part = ONLY_STRONG if stake.rank == NO_AWARD else MOVES_AWARD
         if stake.is_award:
             part = (
                 CROSSES_MARK if stake.mark is not None and stake.rank == NO_AWARD else MOVES_AWARD

@@ -16,7 +16,7 @@ from ledger.inspection.signals.own_unit import own_unit
 from ledger.inspection.signals.postdated import postdated
 from ledger.inspection.signals.rival import rival
 from ledger.inspection.signals.unexplained import unexplained
-from ledger.inspection.signals.view import SignalKind, Stake
+from ledger.inspection.signals.view import MOVES_AWARD, ONLY_STRONG, SignalKind, Stake
 from tests.inspection.signals.seasons import (
     COUNCIL,
     DEPUTY,
@@ -288,16 +288,10 @@ def test_a_rival_is_cut_most_and_falls_behind_the_head(total, cut, next_cut, str
     )
 
 
-@pytest.mark.parametrize(
-    ("rivals_award", "strength"), [("CITY_MERIT", "STRONG"), ("CITY_FLAG", "WEAK")]
-)
-def test_without_quotas_the_grants_show_what_a_rival_s_cut_decided(rivals_award, strength):
-    season = Played(H="919", A="934", B="700", C="700")
-    season.adjust("A", "-19")
-    assert season.strength(rival) == "WEAK"
-    for unit, level in ("H", "CITY_FLAG"), ("A", rivals_award):
+def grant(season, **levels):
+    for unit, level in levels.items():
         verdict = Verdict(headline="ELIGIBLE", requested=level, points="915", award=level)
-        grant = AwardDecided(
+        decided = AwardDecided(
             outcome="GRANTED",
             level=level,
             authority="CITY",
@@ -305,7 +299,31 @@ def test_without_quotas_the_grants_show_what_a_rival_s_cut_decided(rivals_award,
             verdict=verdict,
             contradicts=False,
         )
-        season.add(f"award/2024/{unit}", grant)
+        season.add(f"award/2024/{unit}", decided)
+
+
+@pytest.mark.parametrize(
+    ("rivals_award", "part", "units"),
+    [("CITY_MERIT", MOVES_AWARD, ["H", "A"]), ("CITY_FLAG", ONLY_STRONG, ["H"])],
+)
+def test_without_quotas_a_strong_signal_ranks_by_the_grant_that_followed_the_rank(
+    rivals_award, part, units
+):
+    season = Played(H="910", A="915", B="700", C="700")
+    season.adjust("H", "9")
+    grant(season, H="CITY_FLAG", A=rivals_award)
+    (signal,) = own_unit(season.record())
+    assert (signal.priority[0], [row.unit for row in signal.table.rows]) == (part, units)
+
+
+@pytest.mark.parametrize(
+    ("rivals_award", "strength"), [("CITY_MERIT", "STRONG"), ("CITY_FLAG", "WEAK")]
+)
+def test_without_quotas_the_grants_show_what_a_rival_s_cut_decided(rivals_award, strength):
+    season = Played(H="919", A="934", B="700", C="700")
+    season.adjust("A", "-19")
+    assert season.strength(rival) == "WEAK"
+    grant(season, H="CITY_FLAG", A=rivals_award)
     assert season.strength(rival) == strength
 
 

@@ -36,7 +36,7 @@ VERSIONS = {
     "clusters": 1,
     "criteria": 1,
     "changes": 1,
-    "reprimands": 1,
+    "reprimands": 2,
     "ballots": 1,
     "facts": 1,
     "complaints": 1,
