@@ -56,7 +56,7 @@ def backdated(record: ClusterRecord) -> Iterator[SignalView]:
             cluster=unit.cluster,
             units=[unit.code],
             positions=[notice.position, *(change.position for change in changes)],
-            strong=stake.is_award and not _became_decisive_later(record, unit.code, changes),
+            strong=stake.decides_award and not _became_decisive_later(record, unit.code, changes),
             points=points,
             stake=stake,
             figures=unit.figures(changes),

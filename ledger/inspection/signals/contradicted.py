@@ -122,7 +122,7 @@ def _signal(
     stake = record.stakes.of(unit, deducted=too_many, lead=lead)
     return CONTRADICTED.seen(
         joined(" ", sentences), cluster=unit.cluster, units=[unit.code], positions=positions,
-        strong=stake.is_award, points=points, stake=stake, figures=figures,
+        strong=stake.decides_award, points=points, stake=stake, figures=figures,
     )  # fmt: skip
 
 

@@ -1,14 +1,21 @@
-"""TWICE: two events deduct for one reprimand on one card.
+"""TWICE: two events deduct for one document on one card.
 
-A paper is applied only once, but an adjustment, a decision of the council or a self-score can also
-cite it as a plain document.
+A reprimand is applied only once, but an adjustment, a decision of the council or a self-score can
+also cite it as a plain document. Any other document may name several faults, so it counts only if
+reviewers cite it for the same cut on different days.
 """
 
-from collections.abc import Iterator
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal
+from typing import NamedTuple
 
+from ledger.aggregates.paper import paper_code
 from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import ScoreChange, UnitRecord
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
+from ledger.kernel.values import DocumentRef
 
 TWICE = SignalKind(
     "TWICE",
@@ -18,40 +25,76 @@ TWICE = SignalKind(
 )
 
 
+class _Deductions(NamedTuple):
+    """The points that events took for one document, by position, and the later ones' criteria."""
+
+    document: DocumentRef
+    codes: Sequence[str]
+    points: Mapping[int, Decimal]
+    criteria: Sequence[str]
+    is_reprimand: bool
+
+
 def twice(record: ClusterRecord) -> Iterator[SignalView]:
-    """Yield one strong signal for each such paper and unit, of the points after the first."""
+    """Yield one signal for each such document and unit, of the points after the first.
+
+    It is strong for a reprimand, and for another document if those points decide an award.
+    """
     for unit in record.units.values():
-        for paper in unit.papers:
-            taken = dict.fromkeys((one.position for one in paper.deductions), NO_POINTS)
-            for one in paper.deductions:
-                taken[one.position] += one.points
-            if len(taken) <= 1:
-                continue
-            first, *again = taken.values()
-            points = sum(again, NO_POINTS)
-            lines = sorted(
-                {c for d in paper.deductions if d.position > min(taken) for c in d.criteria}
-            )
+        for repeated in (*_for_reprimands(unit), *_for_other_documents(unit)):
+            first, *later = repeated.points.values()
+            points = sum(later, NO_POINTS)
+            condition = phrase("Nếu chỉ trừ một lần")
+            stake = record.stakes.of_points(unit, -points, repeated.criteria, condition)
+            changes = (change for change in unit.changes if change.position in repeated.points)
             yield TWICE.seen(
                 phrase(
                     "{document} được dẫn ở {count} lần trừ điểm của {unit}: lần đầu {first} "
                     "điểm, sau đó thêm {more} điểm.",
-                    document=paper.document.printed,
-                    count=len(taken),
+                    document=repeated.document.printed,
+                    count=len(repeated.points),
                     unit=unit.name,
                     first=first,
                     more=points,
                 ),
                 cluster=unit.cluster,
                 units=[unit.code],
-                about=[unit.code, paper.batch, paper.code],
-                positions=taken,
-                strong=True,
+                about=[unit.code, *repeated.codes],
+                positions=repeated.points,
+                strong=repeated.is_reprimand or stake.decides_award,
                 points=points,
-                stake=record.stakes.of_points(unit, -points, lines, phrase("Nếu chỉ trừ một lần")),
+                stake=stake,
                 figures=[
                     SignalFigure(name="Điểm trừ lần đầu", value=first, unit=unit.code),
                     SignalFigure(name="Điểm trừ thêm", value=points, unit=unit.code),
-                    *unit.figures(change for change in unit.changes if change.position in taken),
+                    *unit.figures(changes),
                 ],
             )
+
+
+def _for_reprimands(unit: UnitRecord) -> Iterator[_Deductions]:
+    for paper in unit.papers:
+        points = defaultdict[int, Decimal](lambda: NO_POINTS)
+        for deduction in paper.deductions:
+            points[deduction.position] += deduction.points
+        if len(points) > 1:
+            later = (
+                deduction for deduction in paper.deductions if deduction.position > min(points)
+            )
+            criteria = sorted({code for deduction in later for code in deduction.criteria})
+            codes = paper.batch, paper.code
+            yield _Deductions(paper.document, codes, points, criteria, is_reprimand=True)
+
+
+def _for_other_documents(unit: UnitRecord) -> Iterator[_Deductions]:
+    equal_cuts = defaultdict[tuple[DocumentRef, Decimal], list[ScoreChange]](list)
+    for change in unit.judged:
+        for document in vars(change.event.facts).get("documents") or ():
+            if change.points < 0 and not change.prompted:
+                equal_cuts[document, change.points].append(change)
+    for (document, size), cuts in equal_cuts.items():
+        is_repeated = len({cut.on for cut in cuts}) == len(cuts) > 1
+        if is_repeated and unit.lasting(cuts)[1] == size * len(cuts):  # none was taken back
+            points = {cut.position: -size for cut in cuts}
+            codes, criteria = (paper_code(document), str(-size)), [c.criterion for c in cuts[1:]]
+            yield _Deductions(document, codes, points, criteria, is_reprimand=False)

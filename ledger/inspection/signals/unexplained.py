@@ -75,7 +75,7 @@ def _of_units(record: ClusterRecord) -> Iterator[SignalView]:
             cluster=unit.cluster,
             units=[unit.code],
             positions=(change.position for change in changes),
-            strong=stake.is_award and abs(points) >= unit.scaled(LEAST),
+            strong=stake.decides_award and abs(points) >= unit.scaled(LEAST),
             points=points,
             stake=stake,
             figures=unit.figures(changes),

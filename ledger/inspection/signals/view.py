@@ -150,6 +150,11 @@ class Stake(NamedTuple):
         """Whether a threshold or a limited place depends on the points."""
         return self.level == "AWARD"
 
+    @property
+    def decides_award(self) -> bool:
+        """Whether that holds, or, without a quota, a grant followed the rank that they changed."""
+        return self.is_award or self.rank != NO_AWARD
+
 
 NO_STAKE = Stake()
 """For signals whose stake is not computed."""

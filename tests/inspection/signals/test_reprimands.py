@@ -1,6 +1,7 @@
 """UNEVEN and TWICE: what reprimands cost."""
 
 import statistics
+from datetime import timedelta
 from decimal import Decimal
 
 import pytest
@@ -8,6 +9,7 @@ import pytest
 from ledger.inspection.signals.twice import twice
 from ledger.inspection.signals.uneven import priced_papers, uneven
 from ledger.rulebook.regulation import Tariff, regulation
+from tests.inspection.signals.seasons import REVIEW_DAY, Played
 from tests.inspection.signals.whole_years import Year, leaf, paper
 
 
@@ -123,6 +125,28 @@ def test_what_a_unit_deducted_itself_is_not_uneven_but_a_second_deduction_is_twi
     assert (signal.strength, signal.stake, signal.points) == ("STRONG", "AWARD", 5)
     assert signal.positions == (own, again)
     assert signal.says.endswith("của Đơn vị B: lần đầu 2,00 điểm, sau đó thêm 5,00 điểm.")
+
+
+@pytest.mark.parametrize(
+    ("total", "second", "days_later", "given_back", "strength"),
+    [
+        ("912", -9, 1, 0, "STRONG"),
+        ("950", -9, 1, 0, "WEAK"),
+        ("912", -8, 1, 0, None),
+        ("912", -9, 0, 0, None),
+        ("912", -9, 1, 9, None),
+    ],
+)
+def test_another_document_counts_twice_if_it_is_cited_for_the_same_cut_on_another_day(
+    total, second, days_later, given_back, strength
+):
+    year, minutes = Played(A=total, H="700"), [{"printed": "Biên bản số 24/BB-CT"}]
+    year.adjust("A", -9, documents=minutes)
+    later = REVIEW_DAY + timedelta(days_later)
+    year.adjust("A", second, on=later, documents=minutes)
+    if given_back:
+        year.adjust("A", given_back, on=later)
+    assert year.strength(twice) == strength
 
 
 def test_a_deduction_that_was_given_back_is_not_counted_twice():
