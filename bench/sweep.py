@@ -40,6 +40,7 @@ from ledger import cli
 from ledger.accounts import sessions
 from ledger.acts.act import ACTIONS
 from ledger.acts.act_help import SAMPLE_EXAMPLES
+from ledger.aggregates.scorecard import Scorecard
 from ledger.cli.language import INSPECTING, VERIFYING
 from ledger.cli.program import program
 from ledger.exports.documents.kinds import PaperKind
@@ -56,7 +57,8 @@ _SUBJECTS = ("U5", "C1", "D1", SEASON)
 _SCENARIO = {"season": SEASON, "decisions": [{"kind": "UPHOLD_DISAGREEMENT", "disagreement": "D1"}]}
 _VALUES: Mapping[str, list[str]] = {
     "season": [SEASON], "unit": ["U5"], "cluster": ["C1"], "group": ["CHUNG"], "criterion": ["I.1"],
-    "dispute": ["D1"], "dispute_code": ["D1"], "position": ["60"], "code": ["U5"], "body": ["U5"],
+    "dispute": ["D1"], "dispute_code": ["D1"], "position": ["{position}"], "code": ["U5"],
+    "body": ["U5"],
     "office": ["U1"], "person": ["import"], "who": ["import"], "q": ["ward"], "old": ["10"],
     "new": ["60"], "earlier": ["1"], "later": ["1"], "id": ["B.II.2"], "clause": ["B.II.2"],
     "regulation": ["ha-dong-2024"], "file": ["scenario.json"], "hat": ["{hat}"], "feed": [*SERVED],
@@ -91,9 +93,11 @@ class Reader:
         self._ledger, self.app = ledger, create_app(ledger, believed(Settings()))
         self._client = TestClient(self.app, "http://127.0.0.1", client=("127.0.0.1", 1))
         self._client.cookies.set(COOKIE, sessions.begin(ledger, "import"))
+        self._adjustment = ledger.state(Scorecard, SEASON, "U5").figures_at
 
     def answers(self, asked: str) -> bool:
         """Run a command or request with empty caches; return whether it succeeded."""
+        asked = asked.replace("{position}", str(self._adjustment))  # the same kind at every size
         forget_events()
         self._ledger._recorder.history_changed()  # noqa: SLF001 — empties the ledger's own caches
         if not asked.startswith("/"):
@@ -124,7 +128,10 @@ class Reader:
 
     def completed(self, asked: str) -> str | None:
         """Return a request with the first role and subject for which it succeeds, if any."""
-        tries = (asked.format(hat=hat, about=about) for hat, about in product(_HATS, _SUBJECTS))
+        tries = (
+            asked.format(hat=hat, about=about, position="{position}")
+            for hat, about in product(_HATS, _SUBJECTS)
+        )
         return next(filter(self.answers, dict.fromkeys(tries)), None)
 
 

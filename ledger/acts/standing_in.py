@@ -7,6 +7,7 @@ rights, locks and conflicts of interest are that body's. Its envelope names the 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
+from functools import partial
 from typing import Any
 
 from ledger.acts.policy import (
@@ -54,7 +55,7 @@ def rights_of(
     standing = standing_bodies(ledger, on)
     serves = councils_served(ledger, body, on, standing)
     found = {}
-    for role in _roles_at(ledger, body):
+    for role in ledger.remembered(("roles at", body), partial(_roles_at, ledger, body)):
         by = Actor(person=person, body=body, role=role)
         of_body = () if role in {*LEADS, Role.MEMBER, Role.COUNCIL} else serves
         if right := fitting(may, by, on, scope, standing, of_body):

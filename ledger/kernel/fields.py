@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
 from enum import Enum
-from functools import cache
+from functools import cache, lru_cache
 from types import UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin
 
@@ -111,8 +111,13 @@ def marks_of[M](field: FieldInfo, kind: type[M]) -> Iterator[M]:
 
     The field's own metadata comes before the metadata nested in its type.
     """
-    yield from (mark for mark in reversed(field.metadata) if isinstance(mark, kind))
-    yield from marks_in(field.annotation, kind)
+    marks = (*reversed(field.metadata), *_marks_of_type(field))
+    return (mark for mark in marks if isinstance(mark, kind))
+
+
+@lru_cache(maxsize=16_384)
+def _marks_of_type(field: FieldInfo) -> tuple[object, ...]:
+    return tuple(marks_in(field.annotation, object))
 
 
 def blank_counts(model: type[BaseModel]) -> dict[str, None]:

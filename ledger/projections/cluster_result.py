@@ -55,7 +55,7 @@ from ledger.rulebook.placing import (
     places_among,
 )
 from ledger.rulebook.quota import Places
-from ledger.rulebook.regulation import AwardRule, Regulation
+from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
 from ledger.rulebook.scale import Summing
 
 NO_CLUSTER = ""
@@ -177,6 +177,22 @@ class ClusterResult:
     def counted(self) -> Mapping[str, MemberResult]:
         """The members whose awards use this cluster's slots: all that did not move to another."""
         return {unit: one for unit, one in self.units.items() if unit not in self.moved_on}
+
+    @cached_property
+    def ladder(self) -> dict[str, AwardRule | GradeRule]:
+        """What the members compete for, highest first: awards, or else titles, or else grades."""
+        awards = [award for award in self.rules.awards if not award.beside] or self.rules.awards
+        return {rung.code: rung for rung in awards or self.rules.grades}
+
+    @cached_property
+    def highest_decided(self) -> Mapping[str, str | None]:
+        """The highest rung of the ladder that each counted member was granted; None for none."""
+        rungs = {}
+        for unit, member in self.counted.items():
+            facts = member.entrant.facts
+            decisions = facts.holds if self.rules.awards else (facts.grade,)
+            rungs[unit] = next((code for code in self.ladder if code in decisions), None)
+        return rungs
 
     @cached_property
     def scores(self) -> Mapping[str, Score]:
@@ -360,7 +376,7 @@ class ClusterResult:
             self.requests,
         )
         has_room = any(places.unasked for places in placing.awards.values())
-        return placing._replace(may_grow=has_room and not self.is_decided)
+        return replace(placing, may_grow=has_room and not self.is_decided)
 
     def within(self, level: str, number: int | None, without: Container[str] = ()) -> Places:
         """Return which candidates for the award `level` fit into `number` slots.

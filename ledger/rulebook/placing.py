@@ -10,8 +10,10 @@ Without one, it lists only the units that are lowered or capped to it.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from decimal import Decimal
 from fractions import Fraction
+from functools import cached_property
 from itertools import pairwise
 from operator import attrgetter
 from typing import Any, NamedTuple
@@ -73,7 +75,8 @@ class AwardPlaces(NamedTuple):
         return None if self.rounded_away else self.number
 
 
-class Placing(NamedTuple):
+@dataclass(frozen=True)
+class Placing:
     """Ranks, grades and awards of a cluster; a unit without points has no rank.
 
     `grades` are those of the rules, whatever was decided. `grounds` are what the awards went by.
@@ -102,7 +105,41 @@ class Placing(NamedTuple):
 
     def granted(self, code: str) -> list[str]:
         """Return the units that were granted an award, whatever their places."""
-        return [unit for unit, grounds in self.grounds.items() if code in grounds.facts.holds]
+        return [unit for unit in self.holders if code in self.grounds[unit].facts.holds]
+
+    @cached_property
+    def holders(self) -> Sequence[str]:
+        """The units that were granted any award. If there is one, all points count as settled."""
+        return [unit for unit, grounds in self.grounds.items() if grounds.facts.holds]
+
+    @cached_property
+    def ties_are_overtaken(self) -> bool:
+        """Whether there are open ties, and all slots for which they contend are granted."""
+        contested = {code: slots.number for code, slots in self.awards.items() if slots.contending}
+        return bool(contested) and all(
+            len(self.granted(code)) >= (number or 0) for code, number in contested.items()
+        )
+
+    @cached_property
+    def is_provisional(self) -> bool:
+        """Whether unsettled points, a missing fact, a tie or a nomination may change the slots.
+
+        Once an award is granted, the points behind it count as settled. So does a tie for slots
+        that are all granted.
+        """
+        cases = (grounds.facts for grounds in self.grounds.values())
+        if self.may_grow or (not self.holders and any(map(points_may_change, cases))):
+            return True
+        return any(
+            (slots.unnumbered if self.ties_are_overtaken else not slots.settled)
+            or any(self.grounds[unit].verdict(code).headline == "PENDING" for unit in slots.inside)
+            for code, slots in self.awards.items()
+        )
+
+
+def points_may_change(facts: Facts) -> bool:
+    """Return whether a unit's points are still to be settled; one that sent nothing has none."""
+    return facts.points_provisional and not (facts.no_self_score and facts.points is None)
 
 
 def has_places(rules: Regulation, quotas: Collection[str] = ()) -> bool:
@@ -206,11 +243,13 @@ def fill_places(
     on_merit = cluster.fill(ladder, {})
     kept = next((award.code for award in cluster.by_rank if award.at_discretion), None)
     lowered, falls_to = {}, {}
+    reached: dict[str, str] = {}
+    for code, places in reversed(on_merit.items()):
+        reached |= dict.fromkeys((*places.inside, *places.contending), code)
     for unit, grounds in cluster.grounds.items():
-        reached = (code for code, p in on_merit.items() if unit in (*p.inside, *p.contending))
-        if (code := next(reached, None)) and (after := grounds.at_best(code)[1]) != code:
-            lowered[unit], falls_to[unit] = code, after
-        elif code in {None, kept} and grounds.lowers:
+        if (best := reached.get(unit)) and (after := grounds.at_best(best)[1]) != best:
+            lowered[unit], falls_to[unit] = best, after
+        elif best in {None, kept} and grounds.lowers:
             falls_to[unit] = kept  # so it does not move up into a place that another vacates
     for code, places in (cluster.fill(ladder, falls_to) if falls_to else on_merit).items():
         # A tie that is open before lowering may decide how far a unit falls.

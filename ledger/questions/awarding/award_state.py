@@ -11,7 +11,6 @@ from dataclasses import dataclass, field, replace
 from ledger.kernel.values import Points
 from ledger.projections.cluster_result import ClusterResult, MemberResult
 from ledger.questions.awarding.obstacles import Contender, Obstacle
-from ledger.questions.awarding.place_views import is_provisional
 from ledger.questions.supposing.shifts import allotment, shifts
 from ledger.rulebook.placing import open_awards
 
@@ -83,7 +82,7 @@ def award_state(result: ClusterResult, unit: str) -> AwardState:
     return replace(
         recorded,
         is_partly_scored=bool(result.units[unit].score.lacking),
-        provisional=is_provisional(placing),
+        provisional=placing.is_provisional,
         rank=given.rank,
         meets=meets,
         waits=waits,

@@ -1,6 +1,7 @@
 """Facts behind a unit's result that are no obstacle now, but that its reader would ask about."""
 
 from collections.abc import Iterator
+from operator import attrgetter
 from typing import NamedTuple
 
 from ledger.aggregates.award import AwardDecided
@@ -109,8 +110,9 @@ def _raised_rating(read: Reckoning, among: Contender, award: str) -> Iterator[Ba
     if not (result.cluster and grounds.facts.party_positions and grounds.admits(award)):
         return
     prefix = PartyRating.stream_prefix(result.units[unit].season)
+    rating_positions = {*grounds.facts.party_positions}
     for history in read.histories(bearing_on(read, result.cluster, prefix)).values():
-        if all(r.position not in grounds.facts.party_positions for r in history):
+        if rating_positions.isdisjoint(map(attrgetter("position"), history)):
             continue
         for r in reversed(standing(history)):
             e = r.facts

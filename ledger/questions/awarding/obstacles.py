@@ -52,8 +52,7 @@ class Contender:
     def __init__(self, result: ClusterResult, unit: str) -> None:
         """Place the cluster as it is."""
         self.result, self.unit, self.rules = result, unit, result.rules
-        awards = [a for a in self.rules.awards if not a.beside] or self.rules.awards
-        self.ladder = {rung.code: rung for rung in awards or self.rules.grades}
+        self.ladder = result.ladder
         self.unnumbered, self.placing = result.room_for_all, result.open_placing
 
     @property

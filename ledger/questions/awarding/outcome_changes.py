@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date, timedelta
+from functools import lru_cache
 from typing import NamedTuple, get_args
 
 from pydantic import Field, SkipValidation
@@ -473,9 +474,10 @@ def _view(recorded: AnyRecorded, voided_by: int | None) -> EventTold:
     return replace(view, says=f"Sửa sai ({'; '.join(corrects.changes)}): {view.says}")
 
 
+@lru_cache(maxsize=1024)
 def differences(
     before: AwardOutcome, after: AwardOutcome, *rules: Regulation
-) -> list[tuple[bool | None, str]]:
+) -> Sequence[tuple[bool | None, str]]:
     """Return the cells that differ, each with whether it is a gain; None: it is neither."""
     said: list[tuple[bool | None, str]] = []
     for fields in _COLUMNS:

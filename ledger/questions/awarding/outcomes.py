@@ -269,7 +269,8 @@ class KnownYear:
 class ReplayedYear:
     """The histories of a cluster's units, the events and acts behind them, and where those led.
 
-    `start` are the events that count as known before the first of the `acts`.
+    `start` are the events that count as known before the first of the `acts`. `had_slots`: at some
+    moment, a unit's awards could depend on other units.
     """
 
     histories: Mapping[str, OutcomeHistory]
@@ -277,6 +278,7 @@ class ReplayedYear:
     acts: Sequence[ActEvents]
     now: KnownYear = field(compare=False)
     start: ActEvents = ()
+    had_slots: bool = False
 
 
 def cluster_outcomes(
@@ -340,7 +342,7 @@ def replayed_year(
     for act in (tuple(start), *acts):
         replay.take(act)
     histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and h.baselines}
-    return ReplayedYear(histories, stored, acts, replay.known, tuple(start))
+    return ReplayedYear(histories, stored, acts, replay.known, tuple(start), replay.had_slots)
 
 
 @reckoned
@@ -412,10 +414,11 @@ def moves_in_standings(
 ) -> Mapping[str, Sequence[OutcomeStep]]:
     """Return by unit the steps that changed its outcome under the ceilings of their own moment.
 
-    Nothing is returned before an award is asked for: the histories then have every such step.
+    Nothing is returned without slots, or before an award is asked for: the histories then have
+    every such step.
     """
     year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003 — with reviews
-    if not (year.acts and any(past for s, past in year.events.items() if Award.owns(s))):
+    if not (year.had_slots and any(past for s, past in year.events.items() if Award.owns(s))):
         return {}
     replay = _Replay(KnownYear(season, on, read.regulations, year.now.streams, ceilings=None))
     for act in (year.start, *year.acts):
@@ -474,6 +477,7 @@ class _Replay:
             unit: OutcomeHistory(unit, self.applied) for unit in sorted(known.streams)
         }
         self.untouched = {*self.histories}
+        self.had_slots = False
 
     def take(self, act: ActEvents) -> None:
         """Note what an act changed for whom."""
@@ -490,6 +494,7 @@ class _Replay:
             self.known = earlier.after(
                 self.seen if any(map(Season.owns, changed)) else changed, self.cards
             )
+            self.had_slots |= any(result.is_placed for result in self.known.results)
 
         of_cards = [(Scorecard.part(r.stream, "unit"), r) for r in act if Scorecard.owns(r.stream)]
         returned = {u for u, r in of_cards if type(r.facts) is ScorecardReturned and not r.corrects}

@@ -12,7 +12,7 @@ from ledger.kernel.bilingual import both, english_of
 from ledger.kernel.topics import clause_about
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import GradeVerdict, UnitGrounds
-from ledger.rulebook.placing import AwardPlaces, Placing
+from ledger.rulebook.placing import AwardPlaces, Placing, points_may_change
 from ledger.rulebook.quota import TIES
 from ledger.rulebook.regulation import AwardRule, Regulation
 
@@ -91,7 +91,7 @@ def grade_of_unit(
         by_rules = f"; theo quy định là {names[computed.grade]}" if differs else ""
         says = f"{names[decided]} (đã quyết định{by_rules})"
     elif computed.grade:
-        early = _may_move(facts) and not (placing and has_grants(placing))
+        early = points_may_change(facts) and not (placing and placing.holders)
         says = f"{names[computed.grade]} ({'tạm tính' if early else 'chưa quyết định'})"
     elif computed.pending and computed.by_points and computed.highest:
         says = f"Chưa đủ thông tin; cao nhất là {names[computed.highest]}"
@@ -142,7 +142,7 @@ def places_of_units(
     """Return what its place gives each unit; nothing where no award goes by place or number."""
     if not placing.has_places:
         return {}
-    provisional = is_provisional(placing)
+    provisional = placing.is_provisional
     return {
         unit: PlaceOfUnit(
             rank=placing.ranks.get(unit),
@@ -219,45 +219,6 @@ def excess(placing: Placing, code: str) -> str:
     return f"có {quota} suất, đã tặng {granted}"
 
 
-def _may_move(facts: Facts) -> bool:
-    """Tell whether a unit's points are still to be settled; one that sent nothing may have none."""
-    return facts.points_provisional and not (facts.no_self_score and facts.points is None)
-
-
-def has_grants(placing: Placing) -> bool:
-    """Return whether a unit of the cluster holds an award, so that its points count as settled."""
-    return any(grounds.facts.holds for grounds in placing.grounds.values())
-
-
-def _ties_are_overtaken(placing: Placing) -> bool:
-    """Tell whether there are open ties, and all places for which they contend are granted."""
-    numbers = {code: of.number for code, of in placing.awards.items() if of.contending}
-    return bool(numbers) and all(len(placing.granted(c)) >= (n or 0) for c, n in numbers.items())
-
-
-def is_provisional(placing: Placing) -> bool:
-    """Tell whether unsettled points, a missing fact, a tie or a nomination may change places.
-
-    Once an award is granted, the points that it went by count as settled. So does a tie for places
-    that are all granted.
-    """
-    cases = [grounds.facts for grounds in placing.grounds.values()]
-    is_overtaken = _ties_are_overtaken(placing)
-    return (
-        placing.may_grow
-        or (any(map(_may_move, cases)) and not has_grants(placing))
-        or any(
-            (places.unnumbered if is_overtaken else not places.settled)
-            or any(_waits(placing, unit, code) for unit in places.inside)
-            for code, places in placing.awards.items()
-        )
-    )
-
-
-def _waits(placing: Placing, unit: str, code: str) -> bool:
-    return placing.grounds[unit].verdict(code).headline == "PENDING"
-
-
 def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
     places = placing.awards[award.code]
     if places.unnumbered:
@@ -332,7 +293,7 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
 ) -> Iterator[str]:
     """Yield what a unit gets or may get; if that is no award, for which it only lacks a place."""
     may = [a.name for a in rules.awards if unit in placing.awards[a.code].contending]
-    if is_overtaken := may and _ties_are_overtaken(placing):
+    if is_overtaken := may and placing.ties_are_overtaken:
         yield "ngang nhau ở suất cuối; đã tặng hết suất mà sổ chưa ghi thứ tự phân định"
     elif brief and may:
         yield f"có thể được xét {', '.join(may)}; ngang nhau, chờ phân định"
@@ -349,7 +310,8 @@ def _chances(  # noqa: C901, PLR0912 — one branch for each wording
             else f"{award.name} (có {places.number + places.unasked} suất)"
         )
         if unit in places.inside:
-            yield f"được xét {name}{', còn thiếu thông tin' if _waits(placing, unit, code) else ''}"
+            is_pending = placing.grounds[unit].verdict(code).headline == "PENDING"
+            yield f"được xét {name}{', còn thiếu thông tin' if is_pending else ''}"
             yield from _moved_up(placing, code, [unit])
             has_award |= not award.beside
         elif unit in places.contending:

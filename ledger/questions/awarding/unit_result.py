@@ -34,8 +34,6 @@ from ledger.questions.awarding.obstacles import Contender, Obstacle
 from ledger.questions.awarding.place_views import (
     excess,
     grades_of_units,
-    has_grants,
-    is_provisional,
     unasked_places,
 )
 from ledger.questions.awarding.recorded_steps import steps_in
@@ -169,7 +167,7 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
         "total": result.scores[unit].figure, "granted": bool(own.granted),
         "conflicts": conflicts_in(read, season, [unit])[unit],
         "layer": result.scores[unit].layer,
-        "unverified": own.member.entrant.facts.points_provisional and has_grants(own.among.placing),
+        "unverified": own.member.facts.points_provisional and bool(own.among.placing.holders),
     }  # fmt: skip
     if not home and unit in departures(read, season):
         says = "đã rời cụm, khối nên không được xếp hạng, bình xét"
@@ -218,15 +216,14 @@ class _Standing:
         self.overruled = {one.level: one.says for one in upheld if one.is_grant}
         self.among, self.rules, self.unit = among, among.rules, among.unit
         self.member, self.places = among.result.units[self.unit], among.placing.awards
-        self.grants = {unit: self._decided(unit) for unit in among.result.counted}
+        self.grants = among.result.highest_decided
         self.proposed = self._proposed()
         self.granted, self.by_rules = self.grants[self.unit], among.sure
-        self.steps = steps_in(r for one in among.result.staying for r in one.award.past)
         self.denial = "" if self.granted or not self.by_rules else self._denial(self.by_rules)
         self.award = self.granted or (None if self.denial else self.by_rules)
         self.ties = [c for c, places in self.places.items() if self.unit in places.contending]
-        self.provisional = not (any(self.grants.values()) or self.denial) and is_provisional(
-            among.placing
+        self.provisional = (
+            not (any(self.grants.values()) or self.denial) and among.placing.is_provisional
         )
         self.is_scored = self.unit in among.placing.ranks
 
@@ -266,11 +263,6 @@ class _Standing:
             return said
         is_by_grantor = held and self._number(code) and rules.grantor(held) == rules.grantor(code)
         return "quyết định tặng mức thấp hơn" if is_by_grantor else ""
-
-    def _decided(self, unit: str) -> str | None:
-        facts = self.among.result.units[unit].entrant.facts
-        decided = facts.holds if self.rules.awards else (facts.grade,)
-        return next((code for code in self.among.ladder if code in decided), None)
 
     def _proposed(self) -> str | None:
         """Return the last proposal on the ladder; one for the office's own award replaces none."""
@@ -342,7 +334,8 @@ class _Standing:
             only = "mới" if asked and asked.may_precede(rule) and not is_decided else "chỉ"
             lower = self.proposed and f"{only} được đề nghị {self._name(self.proposed)}"
             says = lower or f"{never} được đề nghị khen thưởng"
-            return "PROPOSAL", says if "NOT_PROPOSED" in self.steps else ""
+            events = (event for member in self.among.result.staying for event in member.award.past)
+            return "PROPOSAL", says if "NOT_PROPOSED" in steps_in(events) else ""
         return "DECISION" if is_up or is_decided else None, ""
 
     def _denial(self, code: str) -> str:
@@ -554,7 +547,7 @@ class _Standing:
     def rivals(self) -> Iterator[Rival]:
         """Yield by rank the units that were granted those awards, or have a place for them."""
         among, contested = self.among, self._contested
-        for unit in dict.fromkeys([*among.placing.ranks, *self.grants]):
+        for unit in dict.fromkeys([*among.placing.ranks, *self.grants]) if contested else ():
             granted, placed = self.grants[unit], among.gets(among.placing, unit)
             tied = [code for code in contested if unit in self.places[code].contending]
             rival = among.result.units[unit]

@@ -64,13 +64,22 @@ class ClusterEvents:
         return unneeded(self.in_order)
 
     @cached_property
-    def _units_by_stream(self) -> Mapping[str, set[str]]:
-        return {s: {u for r in past for u in units_of(r)} for s, past in self.histories.items()}
+    def _by_position(self) -> Mapping[int, AnyRecorded]:
+        return {event.position: event for event in self.in_order}
+
+    @cached_property
+    def _streams_by_unit(self) -> Mapping[str, set[str]]:
+        streams = defaultdict(set)
+        for event in self.in_order:
+            for unit in units_of(event):
+                streams[unit].add(event.stream)
+        return {**streams}
 
     def _streams_about(self, units: set[str]) -> list[str]:
         """Return the streams of the whole season, and those that name one of some units."""
-        shared = (self.season.stream, Guidance.stream_id(self.season.code(1)))
-        return [s for s, named in self._units_by_stream.items() if s in shared or named & units]
+        streams = {self.season.stream, Guidance.stream_id(self.season.code(1))}
+        streams.update(*(self._streams_by_unit.get(unit, ()) for unit in units))
+        return [*filter(streams.__contains__, self.histories)]
 
     def effect(
         self,
@@ -82,13 +91,13 @@ class ClusterEvents:
     ) -> ClusterEffect:
         """Return `effect`, given the cluster's result. With `exact`, refuse what `what_if` does."""
         before, season, histories = result.as_asked, self.season.code(1), self.histories
-        named = [self.present.get(r.position, r) for r in self.in_order if r.position in without]
+        events = self._by_position
+        named = [self.present.get(at, events[at]) for at in sorted({*without}) if at in events]
         first = read_from(named) if named else LAST_POSITION
-        later = [r for r in self.in_order if r.position > first]
         gone = {r.position for r in named}
         if not all(position in self.unneeded for position in gone):
-            gone.update(dependants(later, gone).left)
-        dropped = [r for r in later if r.position in gone]
+            gone.update(dependants([r for r in self.in_order if r.position > first], gone).left)
+        dropped = [events[at] for at in sorted(gone) if at > first and at in events]
 
         added = defaultdict[str, dict[str, Decimal]](lambda: defaultdict(Decimal))
         for unit, criterion, amount in amounts:
