@@ -451,12 +451,12 @@ def _lagging(people: Identity) -> dict[str, str]:
 
 
 def _reports(
-    settings: Settings, where: Addresses, ledger: Ledger, health: ServiceHealth
+    settings: Settings, addresses: Addresses, ledger: Ledger, health: ServiceHealth
 ) -> ReportKeeper | None:
     """Return what keeps schema `reports` here, if anything does; `health` tells of its trouble."""
     keeper, says = None, None
     try:
-        keeper = report_keeper(settings, where, ledger) if settings.reports else None
+        keeper = report_keeper(settings, addresses, ledger) if settings.reports else None
     except CannotRun as reason:
         says = f"{reason}; sửa xong thì khởi động lại dịch vụ"
     health.watch_reports(keeper.trouble if keeper else lambda: says)

@@ -97,29 +97,29 @@ class ServedLedger:
         )
         self.health.checks[ServicePart.ISSUER] = _issuers(people, settings)
 
-    def check(self, where: Addresses, fill: Fill) -> RunningLog | None:
+    def check(self, addresses: Addresses, fill: Fill) -> RunningLog | None:
         """Refuse a ledger that must not be served; return its log, unless that runs elsewhere.
 
         `fill` is called once the ledger may record, and before its last events are verified.
         Tampering does not stop the service: it goes into the verdict, and reads refuse it.
         """
         settings, ledger, keys = self.settings, self.ledger, self._keys
-        refuse_lost(where.owner, keys, settings)
+        refuse_lost(addresses.owner, keys, settings)
         ledger.journal.hold_key()  # should its file be lost, it can still announce the next one
-        refuse_owner(where.service)
-        if (log := open_log(settings, where.service, keys)) is None:
+        refuse_owner(addresses.service)
+        if (log := open_log(settings, addresses.service, keys)) is None:
             warn(_NO_LOG)
         else:
             try:
-                log.refuse_behind(where.service)  # a ledger that is behind records nothing
+                log.refuse_behind(addresses.service)  # a ledger that is behind records nothing
             except LastEntryDiffers:
-                if not self._verify_last_events(where).tampering:
+                if not self._verify_last_events(addresses).tampering:
                     raise
         if settings.database_url is None and (begun := begin_by_itself(ledger)):
             warn(begun.events[0].facts.words())
         with suppress(Damaged):  # it is in the verdict now, and all else is served
-            fill(where, ledger)
-        findings = self._verify_last_events(where).result.findings
+            fill(addresses, ledger)
+        findings = self._verify_last_events(addresses).result.findings
         says = joined("\n", (marked(finding.line) for finding in findings[:_FINDINGS_SHOWN]))
         if ledger.journal.wants_entries() or any(f.stops and f.code != TAMPERED for f in findings):
             raise CannotServe(says)
@@ -135,9 +135,11 @@ class ServedLedger:
             self.health.log_starts_now()
         return log
 
-    def _verify_last_events(self, where: Addresses) -> Verification:
+    def _verify_last_events(self, addresses: Addresses) -> Verification:
         apps = self._keys.known_apps()
-        quick = Request(conninfo=where.owner, apps=apps, quick=True, every_form=True, processes=0)
+        quick = Request(
+            conninfo=addresses.owner, apps=apps, quick=True, every_form=True, processes=0
+        )
         return verify_and_note(self.settings, quick)
 
     def checked(self, *, has_log: bool) -> None:

@@ -101,13 +101,13 @@ class Hat(NamedTuple):
 
     @classmethod
     def at_work(
-        cls, ledger: Ledger, by: Actor, title: str, seasons: tuple[str, ...], season: str | None
+        cls, ledger: Ledger, actor: Actor, title: str, seasons: tuple[str, ...], season: str | None
     ) -> Hat:
         """Return the hat of a role that works in some seasons, on a page about one or none."""
-        scopes = scopes_of(ledger, by, [season]) if season else present_scopes(ledger, by)
+        scopes = scopes_of(ledger, actor, [season]) if season else present_scopes(ledger, actor)
         shown = [scope.season for scope in scopes if scope.season and scope.season_state]
-        is_former = bool(shown) and all(is_former_standing_body(ledger, by, s) for s in shown)
-        return cls(by, title, seasons, scopes=scopes, is_former=is_former).about(season)
+        is_former = bool(shown) and all(is_former_standing_body(ledger, actor, s) for s in shown)
+        return cls(actor, title, seasons, scopes=scopes, is_former=is_former).about(season)
 
     @property
     def written(self) -> str:

@@ -206,14 +206,14 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
     return response
 
 
-def _check_parameters(query: QueryParams, asked: FeedRequest) -> None:
+def _check_parameters(query: QueryParams, feed_request: FeedRequest) -> None:
     """Raise NotServed (422) for parameters of the route that this request has no use for."""
-    accepted = (*asked.accepted, "format", "decimal")
+    accepted = (*feed_request.accepted, "format", "decimal")
     unused = [name for name in query if name not in accepted]
-    if asked.after is None and "after" in unused:  # generated clients send 0 to every feed
+    if feed_request.after is None and "after" in unused:  # generated clients send 0 to every feed
         unused.remove("after")
     if unused:
-        raise not_taken(f"luồng {asked.name}", unused, (), accepted)
+        raise not_taken(f"luồng {feed_request.name}", unused, (), accepted)
 
 
 def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:
@@ -236,22 +236,22 @@ def expect_csv(named: str | None) -> None:
         )
 
 
-def _whole(ledger: Ledger, asked: FeedRequest, form: FeedFormat, media: str) -> Response:
+def _whole(ledger: Ledger, feed_request: FeedRequest, form: FeedFormat, media: str) -> Response:
     """Return a whole feed as a file download.
 
     The file is written to disk before anything is sent. So a failure gives an error status instead
     of a truncated file, the length is known, and a slow client holds no database connection.
     """
-    with read_whole(ledger, asked) as whole:
-        file = kept_file(text_of(form, whole.columns, whole.rows, decimals_of(asked.name)))
+    with read_whole(ledger, feed_request) as whole:
+        file = kept_file(text_of(form, whole.columns, whole.rows, decimals_of(feed_request.name)))
     position = whole.at.position
     try:
-        token = resume_after(ledger, asked, position)
+        token = resume_after(ledger, feed_request, position)
     except BaseException:
         file.file.close()
         raise
     suffix = Format.CSV if form.media_type == CSV else Format.JSONL
-    name = dated_name(f"{asked.name}-{position}.{suffix}", None, asked.valid_on)
+    name = dated_name(f"{feed_request.name}-{position}.{suffix}", None, feed_request.valid_on)
     return StreamingResponse(
         file.chunks(),
         media_type=media,

@@ -165,12 +165,12 @@ def draft_for_act(
 
 
 def _coming(
-    ledger: Ledger, season: str, wanted: WantedPaper, order: PaperOrder, by: Actor
+    ledger: Ledger, season: str, paper_request: WantedPaper, order: PaperOrder, actor: Actor
 ) -> Sequence[AnyRecorded]:
     """Return the events of the act that an order names; its errors are those of `act`."""
     if order.act is None:
         return ()
-    model = paper_drafts.citing(wanted.kind)
+    model = paper_drafts.citing(paper_request.kind)
     text = json.dumps(order.act, default=lambda _: 0.5)  # no field takes a number with a fraction
     try:
         body = model.model_validate(strict_json(model, text.encode()))
@@ -178,7 +178,7 @@ def _coming(
         wrong = [{**one, "loc": ("body", "act", *one["loc"][1:])} for one in error.errors()]
         raise RequestValidationError(wrong) from None
     try:
-        return paper_drafts.drafted_as(ledger, season, wanted, body, by)
+        return paper_drafts.drafted_as(ledger, season, paper_request, body, actor)
     except LedgerError as answer:
         answer.errors = tuple(
             fault._replace(path=("act", *fault.path))
@@ -311,14 +311,16 @@ def save_letterhead(
     return LetterheadView(office=office, version=stored.version, settings=stored.settings)
 
 
-def paper_file(drawing: Drawing, wanted: WantedPaper, paper: PrintedPaper, as_: Format) -> Response:
+def paper_file(
+    drawing: Drawing, paper_request: WantedPaper, paper: PrintedPaper, as_: Format
+) -> Response:
     """Return a paper as a download. Refused: it has no Word file."""
-    if as_ == "docx" and not wanted.kind.trait.word:
-        raise Refused(f"{wanted.kind.trait.viet} chỉ có bản PDF", field="format")
+    if as_ == "docx" and not paper_request.kind.trait.word:
+        raise Refused(f"{paper_request.kind.trait.viet} chỉ có bản PDF", field="format")
     body, kind = (
         (written(paper), DOCX) if as_ == "docx" else (printed(paper, drawing.at), PDF)
     )  # fmt: skip
-    name = plain_name(f"{wanted.kind.trait.viet} {drawing.named(wanted)}")
+    name = plain_name(f"{paper_request.kind.trait.viet} {drawing.named(paper_request)}")
     return download(
         body,
         kind,

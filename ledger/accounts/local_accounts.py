@@ -464,9 +464,9 @@ def _proven(ledger: Ledger, person: str, password: str) -> tuple[LocalAccount, F
     return account, faults
 
 
-def _put(ledger: Ledger, act: str, person: str, by: Actor, **fields: str) -> None:
+def _put(ledger: Ledger, act: str, person: str, actor: Actor, **fields: str) -> None:
     body = ACTIONS[act].body(identity_issuer=LOCAL, **fields)
-    put(ledger, act, {"person": person}, body, by=by)
+    put(ledger, act, {"person": person}, body, by=actor)
 
 
 def _accounts(ledger: Ledger, ids: list[str]) -> list[LocalAccount]:

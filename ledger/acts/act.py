@@ -521,7 +521,7 @@ def scope_named(
     ledger: Ledger,
     where: Mapping[str, Any],
     fields: Mapping[str, Any],
-    under: Mandate,
+    mandate: Mandate,
 ) -> Scope:
     """Resolve a command's target (season, cluster, unit and so on) from its path and body.
 
@@ -529,8 +529,8 @@ def scope_named(
     Raises `Unknown` if the path names something that does not exist, and `Refused` if the body
     does.
     """
-    on, by = under.on, under.by
-    body = under.on_behalf_of or by.body
+    on, by = mandate.on, mandate.by
+    body = mandate.on_behalf_of or by.body
     if "position" in where:
         return scope_of(ledger, ledger.journal.at(where["position"]), on)
     named = {name: fields[name] for name in action.names if fields[name] is not None}
@@ -542,7 +542,7 @@ def scope_named(
                 unknown.says, under=action.clause, field=unknown.field, code=unknown.code
             ) from None
         raise
-    is_head = by.role is Role.HEAD or (by.role is Role.STANDING_BODY and under.on_behalf_of)
+    is_head = by.role is Role.HEAD or (by.role is Role.STANDING_BODY and mandate.on_behalf_of)
     unnamed = "season" in action.names and scope.season is None and is_head
     cluster = scope.cluster_state
     if unnamed and cluster and (season := cluster.outgoing_season("HEAD", body, on)):

@@ -93,8 +93,8 @@ def _near_bodies(denied: Actor, day: date, scope: Scope) -> Iterator[str]:
     return filter(None, (denied.body, scope.unit, head, scope.council))
 
 
-def _as_typed(by: Actor) -> str:
-    return f"{by.person}:{by.body}:{by.role.value}"
+def _as_typed(actor: Actor) -> str:
+    return f"{actor.person}:{actor.body}:{actor.role.value}"
 
 
 def _actors_today(ledger: Ledger) -> Iterator[Actor]:

@@ -163,7 +163,7 @@ def not_behind[S: State](
 
 
 def overruling_nothing[S: State](
-    decision: Callable[[S], Decided | Sequence[Decided]], under: Mandate, void: set[int]
+    decision: Callable[[S], Decided | Sequence[Decided]], mandate: Mandate, void: set[int]
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Return a decision that refuses to replace what an event of a later day has set.
 
@@ -175,7 +175,11 @@ def overruling_nothing[S: State](
             decided = decision(state)
         except Refused as refused:
             is_card = Scorecard.owns(state.stream)  # it takes a late paper at its own day
-            if under.dated and not is_card and (later := _in_the_way(decision, state, under.on)):
+            if (
+                mandate.dated
+                and not is_card
+                and (later := _in_the_way(decision, state, mandate.on))
+            ):
                 *others, last = refused.errors
                 way = both(
                     f". {_way_round(later)}",
@@ -186,10 +190,10 @@ def overruling_nothing[S: State](
         for event in events_of(decided):
             if type(event) is EnteredInError:
                 void.add(event.position)
-            elif any(not how.is_line for how in event.sets) and (under.dated or event.happened):
+            elif any(not how.is_line for how in event.sets) and (mandate.dated or event.happened):
                 new = AnyRecorded(
                     stream=state.stream, position=LAST_POSITION, topic=event.topic, facts=event,
-                    on=under.on, dated=under.dated, by=under.by, version=0, recorded_at=_NEVER,
+                    on=mandate.on, dated=mandate.dated, by=mandate.by, version=0, recorded_at=_NEVER,
                 )  # fmt: skip
                 for one in inversions([*(r for r in state.past if r.position not in void), new]):
                     if one.older is new and one.is_impossible:

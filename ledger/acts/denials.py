@@ -16,50 +16,50 @@ from ledger.rulebook.leadership import VIET_LEADS, Leads
 def why_not(
     ledger: Ledger,
     may: tuple[Right, ...],
-    by: Actor,
+    actor: Actor,
     on: date,
     scope: Scope,
     roles: RoleBinding,
     standing: Mapping[str, str],
 ) -> str:
     """Return why the person has none of these rights on that day."""
-    granted = granted_role(by.role)
-    if not roles.holds(by.body, granted, on):
-        return _not_held(by, granted, roles)
-    lead = LEADS.get(by.role)
-    if lead and (missing := _leads_elsewhere(ledger, lead, by.body, on, scope)) is not None:
+    granted = granted_role(actor.role)
+    if not roles.holds(actor.body, granted, on):
+        return _not_held(actor, granted, roles)
+    lead = LEADS.get(actor.role)
+    if lead and (missing := _leads_elsewhere(ledger, lead, actor.body, on, scope)) is not None:
         return missing
-    own = [right for right in may if right.role in {by.role, None}]
+    own = [right for right in may if right.role in {actor.role, None}]
     if not own:
         return both(
-            f"vai trò {by.role.called(scope.rules.names)} không làm việc này",
+            f"vai trò {actor.role.called(scope.rules.names)} không làm việc này",
             "This is not a task of that role.",
         )
-    return _of_another(own[0], by, scope, standing)
+    return _of_another(own[0], actor, scope, standing)
 
 
-def giving_act(by: Actor, on: date, scope: Scope, roles: RoleBinding) -> str | None:
+def giving_act(actor: Actor, on: date, scope: Scope, roles: RoleBinding) -> str | None:
     """Return the act that would give a person the role they act in, if it is still to come."""
-    if not roles.holds(by.body, granted_role(by.role), on):
+    if not roles.holds(actor.body, granted_role(actor.role), on):
         return "role.grant"
-    lead, cluster = LEADS.get(by.role), scope.cluster_state
+    lead, cluster = LEADS.get(actor.role), scope.cluster_state
     if lead and cluster:
         return None if cluster.holder(lead, on, scope.season) else "cluster.assign-leadership"
     return "cluster.admit" if scope.unit and not cluster else None
 
 
-def _not_held(by: Actor, role: Role, roles: RoleBinding) -> str:
+def _not_held(actor: Actor, role: Role, roles: RoleBinding) -> str:
     """Return that a person does not hold a role that day, and when they did."""
-    days = [b.days() for b in roles.bindings if b.what == Held(by.body, role)]
-    held = f"vai trò {role.viet} của {by.body}"
+    days = [b.days() for b in roles.bindings if b.what == Held(actor.body, role)]
+    held = f"vai trò {role.viet} của {actor.body}"
     if days:
         return both(
             f"người này giữ {held} {', '.join(days)}",
-            f"This person holds the role {role.value} of {by.body} only on other days.",
+            f"This person holds the role {role.value} of {actor.body} only on other days.",
         )
     return both(
         f"người này không được giao {held}",
-        f"This person was never granted the role {role.value} of {by.body}.",
+        f"This person was never granted the role {role.value} of {actor.body}.",
     )
 
 
@@ -91,7 +91,7 @@ def _leads_elsewhere(ledger: Ledger, lead: Leads, unit: str, on: date, scope: Sc
 
 
 def _of_another(  # noqa: PLR0911 — one return for each thing a role may be of
-    right: Right, by: Actor, scope: Scope, standing: Mapping[str, str]
+    right: Right, actor: Actor, scope: Scope, standing: Mapping[str, str]
 ) -> str:
     """Return what the act concerns, when the role does not cover it."""
     if right.of == "recorder":
@@ -100,8 +100,8 @@ def _of_another(  # noqa: PLR0911 — one return for each thing a role may be of
         return both(f"sự kiện này do {whom} ghi", "Somebody else recorded the event.")
     if right.of == "unit":
         return both(
-            f"việc này về đơn vị {scope.unit}, không phải {by.body}",
-            f"It concerns the unit {scope.unit}, not {by.body}.",
+            f"việc này về đơn vị {scope.unit}, không phải {actor.body}",
+            f"It concerns the unit {scope.unit}, not {actor.body}.",
         )
     if right.of == "cluster":
         here = scope.cluster_state.names.last if scope.cluster_state else "cụm, khối nào"
@@ -111,19 +111,19 @@ def _of_another(  # noqa: PLR0911 — one return for each thing a role may be of
                 "The head has not delegated it for that day.",
             )
         return both(
-            f"{by.body} không phải là thành viên của {here} ngày đó",
-            f"{by.body} is not a member of the cluster on that day.",
+            f"{actor.body} không phải là thành viên của {here} ngày đó",
+            f"{actor.body} is not a member of the cluster on that day.",
         )
     if right.of == "roles":
         return both("sự kiện này không phải là việc phân quyền", "The event is not about roles.")
     if right.role is Role.COUNCIL:
         return both(
-            f"việc này thuộc Hội đồng {scope.council}, không phải {by.body}",
+            f"việc này thuộc Hội đồng {scope.council}, không phải {actor.body}",
             f"It belongs to the council {scope.council}.",
         )
     if scope.council is None:
         return both("việc này không thuộc Hội đồng nào", "It belongs to no council.")
-    if (body := standing.get(scope.council)) != by.body:
+    if (body := standing.get(scope.council)) != actor.body:
         return both(
             f"Thường trực Hội đồng {scope.council} ngày đó là {body or 'chưa có cơ quan nào'}",
             f"The council's secretariat on that day is {body or 'nobody'}.",

@@ -61,27 +61,27 @@ MATTERS: Mapping[str, MatterKind] = {
 }
 
 
-def allows(ledger: Ledger, by: Actor, act: str, place: GuardedPlace) -> bool:
+def allows(ledger: Ledger, actor: Actor, act: str, place: GuardedPlace) -> bool:
     """Tell whether somebody can put an act today, or enter it for the place's `on_behalf_of`."""
     action, today = ACTIONS[act], ledger.today()
     if (scope := _scope(ledger, action, place)) is None:
         return False
     stead, _, role = str(place.get("on_behalf_of") or "").partition(":")
-    if scope.unit is None and by.role is Role.MEMBER and "unit" in _naming(action, place):
-        scope = replace(scope, unit=by.body)  # a member will choose its own unit
+    if scope.unit is None and actor.role is Role.MEMBER and "unit" in _naming(action, place):
+        scope = replace(scope, unit=actor.body)  # a member will choose its own unit
     if not (
-        _has_right(ledger, by, stead, today, replace(scope, act=act))
+        _has_right(ledger, actor, stead, today, replace(scope, act=act))
         and is_open(ledger, act, place)
     ):
         return False
-    if by.role in action.offer.as_debtors and not place.get("complaint"):
+    if actor.role in action.offer.as_debtors and not place.get("complaint"):
         return False
     if not (left_to := action.offer.left_to):
         return True
     matter = matter_at(ledger, action, place)
     if action.offer.follows_award and scope.season and scope.unit:
         matter = ledger.state(Award, scope.season, scope.unit)
-    who = (stead, role) if stead else (by.body, by.role)
+    who = (stead, role) if stead else (actor.body, actor.role)
     return not matter or bool(left_to(matter, *who, scope.rules))
 
 
@@ -172,17 +172,17 @@ def _scope(ledger: Ledger, action: Action, place: GuardedPlace) -> Scope | None:
     return ledger.kept.cached(("scope", ledger.today(), *named.items()), ask)
 
 
-def _has_right(ledger: Ledger, by: Actor, stead: str, on: date, scope: Scope) -> bool:
+def _has_right(ledger: Ledger, actor: Actor, stead: str, on: date, scope: Scope) -> bool:
     act = str(scope.act)
     may = holders(scope, act)
-    own = ledger.kept.cached(("holds", by, on), lambda: Credentials.of(ledger, by, on))
+    own = ledger.kept.cached(("holds", actor, on), lambda: Credentials.of(ledger, actor, on))
     if scope.council is None and "council" in ACTIONS[act].names:  # a clerk will choose its own
-        scope = replace(scope, council={b: c for c, b in own.standing.items()}.get(by.body))
+        scope = replace(scope, council={b: c for c, b in own.standing.items()}.get(actor.body))
     if (right := own.right(may, scope)) and (right.behalf or not stead):
         return True
     entered = entered_rights(TABLE[act], may) if stead and own.right((REGISTRY,), scope) else ()
     # Its form proposes a day of the season, on which the body must have had the right.
-    return bool(entered and rights_of(ledger, entered, by.person, stead, scope.day(on), scope))
+    return bool(entered and rights_of(ledger, entered, actor.person, stead, scope.day(on), scope))
 
 
 def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterator[Scorecard]:
@@ -195,10 +195,11 @@ def _cards(ledger: Ledger, action: Action, scope: Scope, season: str) -> Iterato
         units = units_handled(ledger, scope, ledger.today())
 
         def ask() -> list[Scorecard]:
-            read = ledger.reckoning()
-            known = cluster_result(read, season, cluster).units
+            reckoning = ledger.reckoning()
+            known = cluster_result(reckoning, season, cluster).units
             return [
-                known[u].card if u in known else read.state(Scorecard, season, u) for u in units
+                known[u].card if u in known else reckoning.state(Scorecard, season, u)
+                for u in units
             ]
 
         streams = [Scorecard.stream_id(season, unit) for unit in units]

@@ -90,9 +90,9 @@ class DryRun(NamedTuple):
     histories: Histories
 
 
-def would_record(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> list[AnyRecorded]:
+def would_record(journal: Journal, acts: Sequence[Act[Any]], mandate: Mandate) -> list[AnyRecorded]:
     """Return the events that acts would record now, with the positions that they would get."""
-    return dry_run(journal, acts, under).events
+    return dry_run(journal, acts, mandate).events
 
 
 def dry_run(journal: Journal, acts: Sequence[Act[Any]], under: Mandate) -> DryRun:

@@ -115,15 +115,15 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     return [*notices, *on_assumed_values(events), *_noted(events)]
 
 
-def _against_rules(read: Reckoning, grant: AnyRecorded) -> str:
+def _against_rules(reckoning: Reckoning, grant: AnyRecorded) -> str:
     """Return which rules a grant breaks. Its event stores the verdict, but not the reasons."""
     season, unit = (Award.part(grant.stream, part) for part in ("season", "unit"))
     level, verdict = grant.facts.level, grant.facts.verdict
-    ratings = read.streams(PartyRating.stream_prefix(season))
-    histories = read.histories([*own_streams(season, unit), *ratings])
+    ratings = reckoning.streams(PartyRating.stream_prefix(season))
+    histories = reckoning.histories([*own_streams(season, unit), *ratings])
     later = facts_after(histories, unit, grant.on) if grant.dated else []
     case = case_without(histories, Award(stream=grant.stream), grant.on, later)
-    rules = read.regulations.by_id(case.regulation)
+    rules = reckoning.regulations.by_id(case.regulation)
     _, judged = verdict_for(case, level, verdict.requested, rules)
     vietnamese, english = [verdict.words(grant.facts.said)], []
     for finding in (finding for finding in judged.findings if finding.effect in _EFFECTS):
@@ -166,12 +166,12 @@ def on_assumed_values(events: Sequence[AnyRecorded]) -> Iterator[str]:
         )
 
 
-def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:
+def _lowered(get_reckoning: Callable[[], Reckoning], event: AnyRecorded) -> Iterator[str]:
     """Yield to what a nominee will be lowered, and from which higher award it is or could be."""
-    if type(e := r.facts) is not AwardNominated or e.verdict.headline != "DOWNGRADED":
+    if type(e := event.facts) is not AwardNominated or e.verdict.headline != "DOWNGRADED":
         return
-    season, unit = (Award.part(r.stream, part) for part in ("season", "unit"))
-    rules, lower = read().regulations.by_id(r.regulation), e.said.award(e.level)
+    season, unit = (Award.part(event.stream, part) for part in ("season", "unit"))
+    rules, lower = get_reckoning().regulations.by_id(event.regulation), e.said.award(e.level)
     if e.verdict.requested != e.level:
         higher = rules.award_name(e.verdict.requested)
         yield f"{unit} bị hạ mức từ {higher}; {lower} là mức đã hạ, không hạ thêm"
@@ -180,21 +180,23 @@ def _lowered(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[str]:
         f"chỉ được xét {rules.award_name(to)}" if (to := e.verdict.award) else "không còn mức nào"
     )
     yield f"{unit} bị hạ mức: được suy tôn {lower} thì {left}"
-    if result := result_around(read(), season, unit, rules):
+    if result := result_around(get_reckoning(), season, unit, rules):
         first = result.open_placing.lowered.get(unit)
         if first and rules.rank[first] < rules.rank[e.level]:
             higher = rules.award_name(first)
             yield f"{unit} bị hạ mức. Nếu cụm, khối đã hạ từ {higher}, hãy ghi suy tôn {higher}"
 
 
-def _against_council(read: Callable[[], Reckoning], events: Sequence[AnyRecorded]) -> Iterator[str]:
+def _against_council(
+    get_reckoning: Callable[[], Reckoning], events: Sequence[AnyRecorded]
+) -> Iterator[str]:
     """Yield the lines that some events change although the council has decided or kept them."""
     changes = defaultdict[str, list[AnyRecorded]](list)
     for r in events:
         is_resent = type(r.facts) is SelfScoreSubmitted and r.facts.submission > 1
         if is_resent or type(r.facts) in _OF_CLUSTER:
             changes[r.stream].append(r)
-    for stream, history in read().histories([*changes]).items() if changes else ():
+    for stream, history in get_reckoning().histories([*changes]).items() if changes else ():
         season, unit = Scorecard.part(stream, "season"), Scorecard.part(stream, "unit")
         for r in changes[stream] if any(is_early(r.facts) for r in history) else ():
             early = Scorecard.folded(
@@ -212,9 +214,9 @@ def _against_council(read: Callable[[], Reckoning], events: Sequence[AnyRecorded
                             "points are recorded, but do not count.",
                         )
                     )
-        for dispute in keeping_decisions(read(), season):
+        for dispute in keeping_decisions(get_reckoning(), season):
             is_its = dispute.matter and dispute.matter.unit == unit
-            line = adjusted_after_keeping(read(), dispute) if is_its else None
+            line = adjusted_after_keeping(get_reckoning(), dispute) if is_its else None
             if line and any(r.position in line.positions for r in changes[stream]):
                 yield (
                     both(
@@ -244,39 +246,43 @@ def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:
 
 
 def _units_by_season(
-    read: Callable[[], Reckoning], bearing: Sequence[AnyRecorded]
+    get_reckoning: Callable[[], Reckoning], bearing: Sequence[AnyRecorded]
 ) -> dict[str, set[str]]:
     """Return the units whose grounds some events bear on."""
     asked = defaultdict[str, set[str]](set)
     for r in bearing:
         kind, own, *codes = r.stream.split("/")
         if kind in MARKING or kind in _OF_ANY_SEASON or type(r.facts) is SeasonOpened:
-            for season in read().states(Season) if kind in _OF_ANY_SEASON else [own]:
+            for season in get_reckoning().states(Season) if kind in _OF_ANY_SEASON else [own]:
                 asked[season].update(units_of(r))
                 if PartyRating.owns(r.stream):
-                    asked[season].update(read().state(PartyRating, own, *codes).dropped)
+                    asked[season].update(get_reckoning().state(PartyRating, own, *codes).dropped)
                 if kind in {"paper", "season", "guidance"}:
                     asked[season].update(
-                        u for of in rosters(read(), season).values() for u, _ in of
+                        u for of in rosters(get_reckoning(), season).values() for u, _ in of
                     )
     return asked
 
 
-def _of_criteria(read: Callable[[], Reckoning], r: AnyRecorded) -> Iterator[GroundConflict]:
-    if type(r.facts) is SelfScoreSubmitted and r.facts.criteria_version > 1:
-        yield from on_other_criteria(read(), [r])
-    elif type(r.facts) is CriteriaSetIssued and r.facts.version > 1:
-        cards = read().below(Scorecard.stream_prefix(CriteriaSet.part(r.stream, "season")))
+def _of_criteria(
+    get_reckoning: Callable[[], Reckoning], event: AnyRecorded
+) -> Iterator[GroundConflict]:
+    if type(event.facts) is SelfScoreSubmitted and event.facts.criteria_version > 1:
+        yield from on_other_criteria(get_reckoning(), [event])
+    elif type(event.facts) is CriteriaSetIssued and event.facts.version > 1:
+        cards = get_reckoning().below(
+            Scorecard.stream_prefix(CriteriaSet.part(event.stream, "season"))
+        )
         for card in cards.values():
-            yield from on_other_criteria(read(), standing(card))
+            yield from on_other_criteria(get_reckoning(), standing(card))
 
 
-def _may_conflict(r: AnyRecorded) -> bool:
-    if type(r.facts) in {EnteredInError, SeasonOpened}:
+def _may_conflict(event: AnyRecorded) -> bool:
+    if type(event.facts) in {EnteredInError, SeasonOpened}:
         return True
-    if Scorecard.owns(r.stream):
-        return bool(r.facts.sets and (r.dated or r.source or documents_of(r.facts)))
-    return bool(r.facts.sets) or kind_of(r.stream) in {*MARKING, *_OF_ANY_SEASON}
+    if Scorecard.owns(event.stream):
+        return bool(event.facts.sets and (event.dated or event.source or documents_of(event.facts)))
+    return bool(event.facts.sets) or kind_of(event.stream) in {*MARKING, *_OF_ANY_SEASON}
 
 
 def _in_stream(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:

@@ -12,7 +12,7 @@ from ledger.kernel.values import TEXT_LENGTH
 from ledger.ledger import Ledger
 
 
-def noting_rulings(by: Actor, rulings: Sequence[str]) -> list[Act[Overrulings]]:
+def noting_rulings(actor: Actor, rulings: Sequence[str]) -> list[Act[Overrulings]]:
     """Return the decision to put after those of an act; none without rulings.
 
     Names of files and sheets can be anything, and must not get the act refused.
@@ -22,7 +22,7 @@ def noting_rulings(by: Actor, rulings: Sequence[str]) -> list[Act[Overrulings]]:
     if not lines:
         return []
     noted = ReadingOverruled(rulings=lines)
-    return [Act(Overrulings, Overrulings.stream_id(by.body), lambda _: noted, caused_by=0)]
+    return [Act(Overrulings, Overrulings.stream_id(actor.body), lambda _: noted, caused_by=0)]
 
 
 def overruled_with(ledger: Ledger, position: int) -> AnyRecorded | None:

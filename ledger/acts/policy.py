@@ -115,7 +115,7 @@ TABLE: dict[str, PolicyRow] = {
 
 def held(
     may: tuple[Right, ...],
-    by: Actor,
+    actor: Actor,
     on: date,
     scope: Scope,
     roles: RoleBinding,
@@ -127,25 +127,25 @@ def held(
     `roles` are the person's roles, `standing` the standing bodies of the councils on that day, and
     `serves` the councils that the body serves on that day, which may be none.
     """
-    if not roles.holds(by.body, granted_role(by.role), on):
+    if not roles.holds(actor.body, granted_role(actor.role), on):
         return None
-    return fitting(may, by, on, scope, standing, serves)
+    return fitting(may, actor, on, scope, standing, serves)
 
 
 def fitting(
     may: tuple[Right, ...],
-    by: Actor,
+    actor: Actor,
     on: date,
     scope: Scope,
     standing: Mapping[str, str],
     serves: Collection[str],
 ) -> Right | None:
     """Return the right that a role of a body has, whether or not the person was given the role."""
-    if not _leads_if_so(by, on, scope):
+    if not _leads_if_so(actor, on, scope):
         return None
     if _elsewhere(scope, serves) and not _on_council(scope):
         return None
-    return next((r for r in may if _fits(r, by, on, scope, standing)), None)
+    return next((r for r in may if _fits(r, actor, on, scope, standing)), None)
 
 
 def _elsewhere(scope: Scope, serves: Collection[str]) -> bool:
@@ -158,36 +158,36 @@ def _on_council(scope: Scope) -> bool:
     return scope.recorded is not None and Council.owns(scope.recorded.stream)
 
 
-def _leads_if_so(by: Actor, on: date, scope: Scope) -> bool:
+def _leads_if_so(actor: Actor, on: date, scope: Scope) -> bool:
     """Tell whether the body leads the act's cluster, if the role is one of leading it."""
-    if (lead := LEADS.get(by.role)) is None:
+    if (lead := LEADS.get(actor.role)) is None:
         return True
     cluster = scope.cluster_state
-    return cluster is not None and cluster.holder(lead, on, scope.season) == by.body
+    return cluster is not None and cluster.holder(lead, on, scope.season) == actor.body
 
 
-def _fits(right: Right, by: Actor, on: date, scope: Scope, standing: Mapping[str, str]) -> bool:
+def _fits(right: Right, actor: Actor, on: date, scope: Scope, standing: Mapping[str, str]) -> bool:
     """Tell whether a right is for the author's role and covers what the act concerns."""
     if right.of == "recorder":
         recorded = scope.recorded
         typist = recorded and (recorded.by.body, recorded.by.role)
-        return typist == (by.body, by.role) or is_author(by.body, by.role, scope.voided)
-    if right.role is not by.role:
+        return typist == (actor.body, actor.role) or is_author(actor.body, actor.role, scope.voided)
+    if right.role is not actor.role:
         return False
-    of_council = scope.council is not None and standing.get(scope.council) == by.body
+    of_council = scope.council is not None and standing.get(scope.council) == actor.body
     match right.of:
         case "unit":
-            fits = scope.unit == by.body
+            fits = scope.unit == actor.body
         case "cluster":
-            fits = _in_cluster(right, by, on, scope)
+            fits = _in_cluster(right, actor, on, scope)
         case "council" if right.role is Role.COUNCIL:
-            fits = scope.council == by.body
+            fits = scope.council == actor.body
         case "council":
             fits = of_council
         case "registry" if _of_roles(scope):
             fits = False
         case "registry":
-            fits = of_council or (scope.council is None and by.body in standing.values())
+            fits = of_council or (scope.council is None and actor.body in standing.values())
         case "roles":
             fits = _of_roles(scope)
         case _:
@@ -200,7 +200,7 @@ def _of_roles(scope: Scope) -> bool:
     return scope.recorded is not None and RoleBinding.owns(scope.recorded.stream)
 
 
-def _in_cluster(right: Right, by: Actor, on: date, scope: Scope) -> bool:
+def _in_cluster(right: Right, actor: Actor, on: date, scope: Scope) -> bool:
     """Tell whether the body belongs to the act's cluster as the right requires.
 
     Whether a Head or Deputy leads the cluster has been checked before.
@@ -209,9 +209,9 @@ def _in_cluster(right: Right, by: Actor, on: date, scope: Scope) -> bool:
     if cluster is None:
         return False
     if right.role is Role.MEMBER:
-        return by.body in cluster.roster(scope.day(on))
+        return actor.body in cluster.roster(scope.day(on))
     return not right.delegated or any(
-        d.deputy == by.body for d in cluster.delegated(on, scope.season, scope.act)
+        d.deputy == actor.body for d in cluster.delegated(on, scope.season, scope.act)
     )
 
 
@@ -227,12 +227,14 @@ class Credentials(NamedTuple):
     """Whether their body was only registered in error."""
 
     @classmethod
-    def of(cls, ledger: Ledger, by: Actor, on: date) -> Credentials:
+    def of(cls, ledger: Ledger, actor: Actor, on: date) -> Credentials:
         """Read the facts."""
-        standing = {} if by.role in NO_BODIES else standing_bodies(ledger, on)
-        serves = () if by.role in NO_BODIES else councils_served(ledger, by.body, on, standing)
-        is_void = by.body not in standing.values() and _was_an_error(ledger, by.body)
-        return cls(by, on, ledger.state(RoleBinding, by.person), standing, serves, is_void)
+        standing = {} if actor.role in NO_BODIES else standing_bodies(ledger, on)
+        serves = (
+            () if actor.role in NO_BODIES else councils_served(ledger, actor.body, on, standing)
+        )
+        is_void = actor.body not in standing.values() and _was_an_error(ledger, actor.body)
+        return cls(actor, on, ledger.state(RoleBinding, actor.person), standing, serves, is_void)
 
     def right(self, may: tuple[Right, ...], scope: Scope) -> Right | None:
         """Return the right by which they may submit an act; None if there is none."""
@@ -245,20 +247,20 @@ def require(
     says: str,
     clause: str | None,
     may: tuple[Right, ...],
-    by: Actor,
+    actor: Actor,
     on: date,
     scope: Scope,
 ) -> Right:
     """Return the right by which the person submits the act. NotAllowed says who may submit it."""
-    _, _, roles, standing, serves, is_void = credentials = Credentials.of(ledger, by, on)
+    _, _, roles, standing, serves, is_void = credentials = Credentials.of(ledger, actor, on)
     if right := credentials.right(may, scope):
         return right
     if is_void:
         raise NotAllowed(
             both(
-                f"không có cơ quan {by.body}: việc đăng ký mã này đã được tuyên bố ghi nhầm và "
+                f"không có cơ quan {actor.body}: việc đăng ký mã này đã được tuyên bố ghi nhầm và "
                 "chưa đăng ký lại",
-                f"There is no body {by.body}: its registration was voided.",
+                f"There is no body {actor.body}: its registration was voided.",
             ),
             under=clause,
         )
@@ -267,30 +269,30 @@ def require(
         ", ".join(dict.fromkeys(r.called(scope.rules.names) for r in asked))
         or "không ai qua giao diện này"
     )
-    if _elsewhere(scope, serves) and held(may, by, on, scope, roles, standing):
+    if _elsewhere(scope, serves) and held(may, actor, on, scope, roles, standing):
         raise NotAllowed(
             both(
-                f"ngày {viet_day(on)} {by.body} phục vụ Hội đồng "
+                f"ngày {viet_day(on)} {actor.body} phục vụ Hội đồng "
                 f"{', '.join(serves)}, không phải Hội "
                 f"đồng {scope.council}; «{says}» ở Hội đồng {scope.council} là "
                 f"việc của {who}, thuộc "
                 "Hội đồng đó hoặc không gắn với Hội đồng nào",
-                f"{by.body} does not serve the council {scope.council} on {on}.",
+                f"{actor.body} does not serve the council {scope.council} on {on}.",
             ),
             under=clause,
         )
     expected = tuple(dict.fromkeys(right.role.value for right in asked if right.role))
-    why = why_not(ledger, may, by, on, scope, roles, standing)
+    why = why_not(ledger, may, actor, on, scope, roles, standing)
     denied = both(
         f"«{says}» là việc của {who}; ngày {viet_day(on)} người này không có quyền đó với tư cách "
-        f"{by.role.called(scope.rules.names)} của {by.body}: ",
-        f"{by.body}:{by.role.value} may not do this on {on}.",
+        f"{actor.role.called(scope.rules.names)} của {actor.body}: ",
+        f"{actor.body}:{actor.role.value} may not do this on {on}.",
     )
     raise NotAllowed(
-        extended(denied, after=extended(why, after=_own_delegations(may, by, scope))),
+        extended(denied, after=extended(why, after=_own_delegations(may, actor, scope))),
         under=clause,
         expected=expected,
-        first_act=giving_act(by, on, scope, roles) if by.role in expected else None,
+        first_act=giving_act(actor, on, scope, roles) if actor.role in expected else None,
     )
 
 
@@ -304,12 +306,12 @@ def _was_an_error(ledger: Ledger, body: str) -> bool:
     return bool(begun) and not any(stands(stream, history) for stream, history in begun.items())
 
 
-def _own_delegations(may: tuple[Right, ...], by: Actor, scope: Scope) -> str:
+def _own_delegations(may: tuple[Right, ...], actor: Actor, scope: Scope) -> str:
     """Return in Vietnamese which delegations a Deputy has, if the act requires another one."""
     cluster = scope.cluster_state
-    if by.role is not Role.DEPUTY or cluster is None or not any(r.delegated for r in may):
+    if actor.role is not Role.DEPUTY or cluster is None or not any(r.delegated for r in may):
         return ""
-    own = [b for b in cluster.delegations.rows if b.what.deputy == by.body]
+    own = [b for b in cluster.delegations.rows if b.what.deputy == actor.body]
     if not own:
         return "; đơn vị này chưa được ủy quyền việc nào"
     listed = "; ".join(
@@ -325,7 +327,7 @@ def _said(act: str) -> str:
 
 
 def in_whose_stead(
-    ledger: Ledger, right: Right, by: Actor, on: date, scope: Scope, named: str | None
+    ledger: Ledger, right: Right, actor: Actor, on: date, scope: Scope, named: str | None
 ) -> str | None:
     """Return on whose behalf an act is submitted under a right.
 
@@ -337,7 +339,7 @@ def in_whose_stead(
         return next(
             d.head
             for d in scope.cluster_state.delegated(on, scope.season, scope.act)
-            if d.deputy == by.body
+            if d.deputy == actor.body
         )
     if right.behalf is None:
         if named is not None:
@@ -410,27 +412,30 @@ def _to_name(ledger: Ledger, behalf: Behalf) -> str:
     return "; sổ chưa có cơ quan nào như vậy, hãy làm việc «Đăng ký cơ quan» trước"
 
 
-def must_work_there(ledger: Ledger, by: Actor) -> None:
+def must_work_there(ledger: Ledger, actor: Actor) -> None:
     """Refuse an author who has no role of their body any more, whatever day the act is dated.
 
     Otherwise a former official could still record acts of the days on which they had one.
     A role that was ended at once is lost for all days, even if its holder keeps another one there.
     """
-    roles, role = ledger.state(RoleBinding, by.person), Held(by.body, granted_role(by.role))
+    roles, role = (
+        ledger.state(RoleBinding, actor.person),
+        Held(actor.body, granted_role(actor.role)),
+    )
     if role in roles.ended_at_once and role not in roles.held(ledger.today()):
         raise NotAllowed(
             both(
-                f"vai trò {role.role.viet} của {by.body} đã kết thúc, nên không ghi thêm được",
-                f"The role {role.role.value} of {by.body} was ended, also for acts of other days.",
+                f"vai trò {role.role.viet} của {actor.body} đã kết thúc, nên không ghi thêm được",
+                f"The role {role.role.value} of {actor.body} was ended, also for acts of other days.",
             )
         )
-    if not any(held.body == by.body for held in roles.held(ledger.today())):
+    if not any(held.body == actor.body for held in roles.held(ledger.today())):
         raise NotAllowed(
             both(
-                f"hôm nay người này không giữ vai trò nào của {by.body}, nên "
+                f"hôm nay người này không giữ vai trò nào của {actor.body}, nên "
                 "không ghi thay ngày trước "
                 "được; việc còn thiếu do người đang giữ vai trò ghi, với ngày của việc",
-                f"This person holds no role of {by.body} today, so cannot enter acts of earlier "
+                f"This person holds no role of {actor.body} today, so cannot enter acts of earlier "
                 "days.",
             )
         )
@@ -441,18 +446,18 @@ def may_read(ledger: Ledger, person: str, on: date) -> bool:
     return bool(roles_of(ledger, person).held(on))
 
 
-def acts_as(ledger: Ledger, by: Actor, on: date) -> bool:
+def acts_as(ledger: Ledger, actor: Actor, on: date) -> bool:
     """Tell whether a person holds a role on a day in which acts can be submitted for a body.
 
     This is for what concerns no season and no cluster, such as storing a document. A HEAD or DEPUTY
     then only needs to be a member of the unit.
     """
-    return by.role not in {Role.INSPECTOR, Role.FEED_CONSUMER} and holds_role(ledger, by, on)
+    return actor.role not in {Role.INSPECTOR, Role.FEED_CONSUMER} and holds_role(ledger, actor, on)
 
 
-def holds_role(ledger: Ledger, by: Actor, on: date) -> bool:
+def holds_role(ledger: Ledger, actor: Actor, on: date) -> bool:
     """Tell whether a person holds a role for a body on a day, also one that almost only reads.
 
     A HEAD or DEPUTY then only needs to be a member of the unit.
     """
-    return roles_of(ledger, by.person).holds(by.body, granted_role(by.role), on)
+    return roles_of(ledger, actor.person).holds(actor.body, granted_role(actor.role), on)

@@ -131,13 +131,13 @@ def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded wi
 
 
 def _as_seen(
-    act: Act[Any], under: Mandate, seen: str
+    act: Act[Any], mandate: Mandate, seen: str
 ) -> Callable[[State], Decided | Sequence[Decided]]:
     """Return the act's decision, which is refused if it decides something else than was seen."""
 
     def decision(state: State) -> Decided | Sequence[Decided]:
         decided = act.decision(state)
-        if mark(act, under, decided) != seen:
+        if mark(act, mandate, decided) != seen:
             raise _moved()
         return decided
 

@@ -29,14 +29,14 @@ from ledger.ledger import Ledger
 class ActSeries(Gathering):
     """The acts so far; `ledger` is as they would leave it, but for its read models."""
 
-    def __init__(self, ledger: Ledger, by: Actor, correlation: str | None = None) -> None:
+    def __init__(self, ledger: Ledger, actor: Actor, correlation: str | None = None) -> None:
         """Begin a series of one author, which sees nothing that others record from now on.
 
         All its events get the `correlation`, if given.
         """
         super().__init__(ledger.journal, snapshot=True)
         self._correlation = correlation or pass_correlation()
-        self._under = Mandate(by=by, on=ledger.today())
+        self._under = Mandate(by=actor, on=ledger.today())
         self._desk = Desk(ledger, self._under, Scope())
         self.ledger = ledger.over(self)
         self.ledger.regulations, self.ledger.kept = Regulations(self), Kept(self.recorder)

@@ -86,26 +86,28 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
     return may
 
 
-def scopes_of(ledger: Ledger, by: Actor, seasons: Iterable[str]) -> tuple[Scope, ...]:
+def scopes_of(ledger: Ledger, actor: Actor, seasons: Iterable[str]) -> tuple[Scope, ...]:
     """Return under what a role works today in some seasons, or outside seasons if there is none."""
     today, asked = ledger.today(), tuple(seasons)
 
     def ask() -> tuple[Scope, ...]:
         if asked:
             return tuple(resolve(ledger, {"season": one}, today, strict=False) for one in asked)
-        served = councils_served(ledger, by.body, today, standing_bodies(ledger, today))
-        councils = (by.body,) if by.role is Role.COUNCIL else served
+        served = councils_served(ledger, actor.body, today, standing_bodies(ledger, today))
+        councils = (actor.body,) if actor.role is Role.COUNCIL else served
         named = [{"council": council} for council in councils] or [{}]
         return tuple(resolve(ledger, one, today, strict=False) for one in named)
 
-    key = ("scopes", today, asked or (by.body, by.role))
+    key = ("scopes", today, asked or (actor.body, actor.role))
     return ledger.kept.cached(key, ask)
 
 
-def present_scopes(ledger: Ledger, by: Actor) -> tuple[Scope, ...]:
+def present_scopes(ledger: Ledger, actor: Actor) -> tuple[Scope, ...]:
     """Return under what a role works today: in each of its seasons, and outside them."""
-    seasons = seasons_of(at_work(ledger, by.person, ledger.today()).roles, by.body, by.role)
-    return (*(scopes_of(ledger, by, seasons) if seasons else ()), *scopes_of(ledger, by, ()))
+    seasons = seasons_of(
+        at_work(ledger, actor.person, ledger.today()).roles, actor.body, actor.role
+    )
+    return (*(scopes_of(ledger, actor, seasons) if seasons else ()), *scopes_of(ledger, actor, ()))
 
 
 def rights_among(scopes: Iterable[Scope], act: str) -> tuple[Right, ...]:

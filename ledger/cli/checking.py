@@ -134,7 +134,7 @@ def _say(results: Sequence[CheckedSummary], written: Sequence[str], *, brief: bo
         say("\n".join([head, *rows, *foot, *written]))
 
 
-def _as_json(checked: CheckedSummary) -> dict[str, object]:
+def _as_json(summary: CheckedSummary) -> dict[str, object]:
     findings = [
         {
             "kind": kind,
@@ -145,23 +145,23 @@ def _as_json(checked: CheckedSummary) -> dict[str, object]:
             "place": at.place,
             "says": at.finding,
         }
-        for kind, unit, at in checked.findings
+        for kind, unit, at in summary.findings
     ]
     units = [
         {
             "unit": row.unit, "cluster": row.cluster, "sheet": row.table.sheet.name,
-            "row": row.number, "total": str(checked.totals[row]) if row in checked.totals else None,
-            "rank": checked.places.get(row), "allowed": checked.allowed.get(row),
+            "row": row.number, "total": str(summary.totals[row]) if row in summary.totals else None,
+            "rank": summary.places.get(row), "allowed": summary.allowed.get(row),
         }
-        for row in checked.summary.rows
+        for row in summary.summary.rows
     ]  # fmt: skip
     return {
-        "file": checked.file,
-        "earlier": checked.earlier or None,
+        "file": summary.file,
+        "earlier": summary.earlier or None,
         "findings": [one for one in findings if one["kind"] not in REMARKS],
         "remarks": [one for one in findings if one["kind"] in REMARKS],
-        "questions": [*map(str, checked.questions)],
-        "understood": checked.understood,
-        "unchecked": checked.unchecked,
+        "questions": [*map(str, summary.questions)],
+        "understood": summary.understood,
+        "unchecked": summary.unchecked,
         "units": units,
     }

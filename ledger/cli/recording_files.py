@@ -116,7 +116,7 @@ def record_command(
 
 
 def _record_entry(
-    ledger: Ledger, by: Actor, entry: ActEntry, *, dry: bool, brief: bool, is_behind: bool
+    ledger: Ledger, actor: Actor, entry: ActEntry, *, dry: bool, brief: bool, is_behind: bool
 ) -> bool:
     """Record and print an entry of a file of acts; tell whether a dry run left it unrecorded.
 
@@ -124,9 +124,9 @@ def _record_entry(
     """
     title = f"{ACTIONS[entry.act].says} ({entry.key})"
     try:
-        receipt = entry.record(ledger, by, dry=dry)
+        receipt = entry.record(ledger, actor, dry=dry)
     except LedgerError as refusal:
-        if is_behind and not ledger.journal.of_command(by.person, entry.key):
+        if is_behind and not ledger.journal.of_command(actor.person, entry.key):
             waits = "chưa xét được khi các việc trước chưa ghi"
             say(f"· {title}: {waits}. Với sổ hiện nay: {refusal.says}")
             return True

@@ -161,7 +161,7 @@ def _advising(
     action: Action,
     path: Mapping[str, str],
     body: BaseModel,
-    by: Actor,
+    actor: Actor,
     placed: Callable[[LedgerError], LedgerError],
 ) -> Iterator[None]:
     """Make a refusal name its lines or options, and add to a denial what would work instead."""
@@ -169,7 +169,7 @@ def _advising(
         yield
     except NotAllowed as denial:
         command = partial(pasteable, *("--lang", "en") * is_english())
-        for line in remedies(ledger, action, path, body, by, command):
+        for line in remedies(ledger, action, path, body, actor, command):
             denial.add_note(line)
         raise placed(denial) from None
     except LedgerError as answer:
@@ -296,13 +296,13 @@ def record_act(
     ledger: Ledger,
     name: str,
     path: Mapping[str, str],
-    by: Actor,
+    actor: Actor,
     **fields: Any,  # noqa: ANN401 — the fields of any act
 ) -> None:
     """Execute an act whose body has these fields, without those that are None, and print it."""
     body = ACTIONS[name].body(**{k: v for k, v in fields.items() if v is not None})
-    with _advising(ledger, ACTIONS[name], path, body, by, lambda answer: answer):
-        say_receipt(ledger, put(ledger, name, path, body, by=by))
+    with _advising(ledger, ACTIONS[name], path, body, actor, lambda answer: answer):
+        say_receipt(ledger, put(ledger, name, path, body, by=actor))
 
 
 @season.command("load")

@@ -107,8 +107,8 @@ def appraisal(t: DemoSeeder) -> None:
         )
 
 
-def _receive(t: DemoSeeder, unit: str, level: str) -> None:
-    t.put(
+def _receive(seeder: DemoSeeder, unit: str, level: str) -> None:
+    seeder.put(
         "award.receive-file",
         f"{SEASON}/{unit}",
         CLERK.actor(),

@@ -136,7 +136,7 @@ def proposed(unit: str, level: str) -> str:
 
 
 def _determine(
-    t: DemoSeeder,
+    seeder: DemoSeeder,
     unit: str,
     criterion: str,
     less: str,
@@ -147,7 +147,7 @@ def _determine(
     """Let the council change a line by so many points."""
     member = next(m for m in CLUSTERS[0].members if m.code == unit)
     before = Decimal(seen) if seen else self_scored(CLUSTERS[0], member)[criterion]
-    t.put(
+    seeder.put(
         "scorecard.determine",
         f"{SEASON}/{unit}",
         SECRETARY.actor(),

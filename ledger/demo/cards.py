@@ -20,12 +20,14 @@ _CODES = {
 }
 
 
-def hold(t: DemoSeeder, cluster: DemoCluster, kind: MeetingKind, away: str | None = None) -> str:
+def hold(
+    seeder: DemoSeeder, cluster: DemoCluster, kind: MeetingKind, away: str | None = None
+) -> str:
     """Record a meeting of a cluster by its Head, all members but one present; return its code."""
     code = f"{cluster.code}-{_CODES[kind]}"
-    t.put(
+    seeder.put(
         "meeting.hold",
-        f"{t.season}/{code}",
+        f"{seeder.season}/{code}",
         lead(cluster.head),
         kind=kind,
         cluster=cluster.code,
@@ -49,16 +51,16 @@ def card_of(unit: str, season: str = SEASON) -> str:
 
 
 def on_cards(
-    t: DemoSeeder,
+    seeder: DemoSeeder,
     name: str,
     cluster: DemoCluster,
-    by: Actor,
+    actor: Actor,
     decisions: Callable[[DemoCluster, Member], Iterator[Callable[[Scorecard], Any]]],
 ) -> None:
     """Apply decisions to every scorecard of a cluster in one transaction."""
     steps: list[Decision] = [
-        (Scorecard, card_of(member.code, t.season), decision)
+        (Scorecard, card_of(member.code, seeder.season), decision)
         for member in cluster.members
         for decision in decisions(cluster, member)
     ]
-    t.together(name, by, steps, season=t.season, cluster=cluster.code)
+    seeder.together(name, actor, steps, season=seeder.season, cluster=cluster.code)

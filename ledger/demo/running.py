@@ -61,9 +61,9 @@ def only(cluster: DemoCluster, *units: str) -> DemoCluster:
     return replace(cluster, members=tuple(m for m in cluster.members if m.code in units))
 
 
-def of_today(t: DemoSeeder, printed: str) -> DocumentRef:
+def of_today(seeder: DemoSeeder, printed: str) -> DocumentRef:
     """Return a document that bears the current day."""
-    return paper(f"{printed} ngày {viet_day(t.on)}")
+    return paper(f"{printed} ngày {viet_day(seeder.on)}")
 
 
 @ago(FIRST_DAY_AGO)
@@ -87,19 +87,19 @@ def opening(t: DemoSeeder) -> None:
         _issue_criteria(t, cluster)
 
 
-def _issue_criteria(t: DemoSeeder, cluster: DemoCluster) -> None:
+def _issue_criteria(seeder: DemoSeeder, cluster: DemoCluster) -> None:
     """Issue a cluster's table of the first season, in which offices now score some lines."""
-    (stream,) = t.ledger.journal.streams(CriteriaSet.stream_prefix(SEASON, cluster.code))
+    (stream,) = seeder.ledger.journal.streams(CriteriaSet.stream_prefix(SEASON, cluster.code))
     scorers = SCORERS if cluster in SCHOOLS else {}
-    t.put(
+    seeder.put(
         "criteria.issue",
         f"{RUNNING}/{cluster.code}/{stream.rpartition('/')[2]}",
         lead(cluster.head),
         criteria=[
             row.model_copy(update={"scored_by": scorers.get(row.code, row.scored_by)})
-            for row in t.ledger.journal.history(stream)[0].facts.criteria
+            for row in seeder.ledger.journal.history(stream)[0].facts.criteria
         ],
-        document=of_today(t, f"Bộ tiêu chí mẫu của {cluster.name}"),
+        document=of_today(seeder, f"Bộ tiêu chí mẫu của {cluster.name}"),
     )
 
 
@@ -157,14 +157,14 @@ def self_scores_of_schools(t: DemoSeeder) -> None:
     on_cards(t, "scorecard.open-review", first, lead(first.head), opened)
 
 
-def _enter(t: DemoSeeder, cluster: DemoCluster, units: Sequence[Member]) -> None:
+def _enter(seeder: DemoSeeder, cluster: DemoCluster, units: Sequence[Member]) -> None:
     """Enter, as the standing body, what units sent on paper."""
-    t.put(
+    seeder.put(
         "cluster.submit-scores",
         f"{RUNNING}/{cluster.code}",
         CLERK.actor(),
         lines=[line for unit in units for line in _lines(cluster, unit)],
-        document=of_today(t, f"Bảng tự chấm mẫu của {cluster.name}"),
+        document=of_today(seeder, f"Bảng tự chấm mẫu của {cluster.name}"),
     )
 
 

@@ -230,12 +230,12 @@ def is_told(ledger: Ledger) -> bool:
     return bool(ledger.journal.history(Meeting.stream_id(RUNNING, SESSION)))
 
 
-def _claim(t: DemoSeeder, unit: str, code: str, reason: str) -> None:
+def _claim(seeder: DemoSeeder, unit: str, code: str, reason: str) -> None:
     criterion = LOWERED[unit][0]
-    t.put(
+    seeder.put(
         "dispute.raise", f"{RUNNING}/{DISPUTING.code}", member(unit), code=code, kind="SCORE",
         unit=unit, criterion=criterion, claimed=_own(unit, criterion), reason=reason,
-        documents=(of_today(t, "Báo cáo giải trình mẫu"),),
+        documents=(of_today(seeder, "Báo cáo giải trình mẫu"),),
     )  # fmt: skip
 
 

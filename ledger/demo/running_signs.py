@@ -20,19 +20,19 @@ CHARGED, CHARGED_TWICE, SPARED = ("PB-02", "PB-05", "PB-07"), "PB-07", OFFICES.d
 _NUMBER, _ISSUED_AGO, _PRICE = "518", 45, 5
 
 
-def _month(t: DemoSeeder) -> str:
+def _month(seeder: DemoSeeder) -> str:
     """Return the month of the reprimand, which is also the code of its batch."""
-    return f"{t.loaded_on - timedelta(_ISSUED_AGO):%Y-%m}"
+    return f"{seeder.loaded_on - timedelta(_ISSUED_AGO):%Y-%m}"
 
 
-def _reprimand(t: DemoSeeder) -> DocumentRef:
-    day = t.loaded_on - timedelta(_ISSUED_AGO)
+def _reprimand(seeder: DemoSeeder) -> DocumentRef:
+    day = seeder.loaded_on - timedelta(_ISSUED_AGO)
     named = paper(
         f"Văn bản mẫu số {_NUMBER}/UBND-VP ngày {viet_day(day)} về việc chậm báo cáo",
         number=_NUMBER, symbol="UBND-VP", issuer="UBND quận Mẫu", date=day,
     )  # fmt: skip
     says = "Phê bình bốn phòng, ban chậm gửi báo cáo."
-    return with_signed_file(t, named, OFFICER.actor(), "UBND quận Mẫu", says)
+    return with_signed_file(seeder, named, OFFICER.actor(), "UBND quận Mẫu", says)
 
 
 @ago(_ISSUED_AGO)
@@ -78,11 +78,17 @@ def backdated(t: DemoSeeder) -> None:
 
 
 def _move(
-    t: DemoSeeder, unit: str, line: str, by: int, reason: str, cited: DocumentRef, **more: object
+    seeder: DemoSeeder,
+    unit: str,
+    line: str,
+    by: int,
+    reason: str,
+    cited: DocumentRef,
+    **more: object,
 ) -> None:
     (member,) = only(OFFICES, unit).members
     before = self_scored(OFFICES, member)[line].quantize(Decimal("0.01"))
-    t.put(
+    seeder.put(
         "scorecard.adjust", f"{RUNNING}/{unit}", HEAD, criterion=line, seen=before,
         points=before + by, reason=reason, documents=(cited,), with_deputy=True, **more,
     )  # fmt: skip

@@ -22,15 +22,15 @@ _SENT = "select file from ledger.commands where person = %s and id = %s"
 
 
 def with_signed_file(
-    t: DemoSeeder, paper: DocumentRef, by: Actor, office: str, says: str, altered: str = ""
+    seeder: DemoSeeder, paper: DocumentRef, actor: Actor, office: str, says: str, altered: str = ""
 ) -> DocumentRef:
     """Return a paper with a file that is signed today; `altered` replaces its text afterwards."""
     warnings.filterwarnings("ignore", "DSA is deprecated")  # pyHanko imports it
     from ledger.demo import authority  # noqa: PLC0415 — a service that only serves needs no pyHanko
 
-    number, day = printed_number(paper.printed), printed_day(paper.printed) or t.on
+    number, day = printed_number(paper.printed), printed_day(paper.printed) or seeder.on
     command = f"{PREFIX}.file.{number['number']}"
-    for file in t.ledger.column(_SENT, (by.person, command)):  # before an interruption
+    for file in seeder.ledger.column(_SENT, (actor.person, command)):  # before an interruption
         return paper.model_copy(update={"file": file})
     kind, _, symbol = number["symbol"].partition("-")
     settings = OfficeSettings(name=office, symbol=symbol, place="Mẫu", signer="Nguyễn Văn Mẫu")
@@ -39,13 +39,13 @@ def with_signed_file(
     def pdf(text: str) -> bytes:
         parts = Paragraph(text), letter.closing(_INVENTED.rstrip("."), ("Lưu: VT",))
         title = paper.printed.partition(" số ")[0]
-        return printed(letter.paper(title=title, about="", parts=parts), t.time())
+        return printed(letter.paper(title=title, about="", parts=parts), seeder.time())
 
     root, clock, signer = _holders()
-    t.ledger.certificates.add([TrustItem("ROOT", root.der, confirmed=True)], ADMIN.id)
-    body = authority.signed_pdf(pdf(says), signer, (clock, office_time(t.on, 0)))
+    seeder.ledger.certificates.add([TrustItem("ROOT", root.der, confirmed=True)], ADMIN.id)
+    body = authority.signed_pdf(pdf(says), signer, (clock, office_time(seeder.on, 0)))
     body = authority.painted_over(body, pdf(altered)) if altered else body
-    stored = t.ledger.keep_file(body, PDF, by=by, command=command)
+    stored = seeder.ledger.keep_file(body, PDF, by=actor, command=command)
     return paper.model_copy(update={"file": stored.sha256})
 
 

@@ -83,14 +83,16 @@ class DemoSeeder:
         self._acts += 1
         return f"{PREFIX}.{self.on.isoformat()}.{self._acts:03d}"
 
-    def put(self, name: str, where: str, by: Actor, /, **body: object) -> Receipt:
+    def put(self, name: str, where: str, actor: Actor, /, **body: object) -> Receipt:
         """Execute an act; `where` fills its path: `2024/PA` for season and unit."""
         action = ACTIONS[name]
         path = dict(zip(action.parameters, filter(None, where.split("/")), strict=True))
         request = action.body(**{"on": self.on, **body})
-        return put(self.ledger, name, path, request, by=by, command=self.command())
+        return put(self.ledger, name, path, request, by=actor, command=self.command())
 
-    def together(self, name: str, by: Actor, decisions: Sequence[Decision], **of: str) -> Receipt:
+    def together(
+        self, name: str, actor: Actor, decisions: Sequence[Decision], **of: str
+    ) -> Receipt:
         """Make many decisions of one kind of act in one transaction, with that act's rights.
 
         `of` are the season and the cluster concerned. Decisions on one stream are applied in order.
@@ -98,7 +100,7 @@ class DemoSeeder:
         action, journal = ACTIONS[name], self.ledger.journal
         scope = resolve(self.ledger, of, self.on)
         mandate = Mandate(
-            by=by,
+            by=actor,
             on=self.on,
             command=self.command(),
             regulation=scope.regulation,
@@ -107,7 +109,7 @@ class DemoSeeder:
         content = canonical({"act": f"{PREFIX}.{name}", "streams": [d[1] for d in decisions]})
         if first := journal.first_answer(mandate, content):
             return first
-        require(self.ledger, action.says, action.clause, action.may, by, self.on, scope)
+        require(self.ledger, action.says, action.clause, action.may, actor, self.on, scope)
         plan = Plan(journal.histories(list(dict.fromkeys(stream for _, stream, _ in decisions))))
         for kind, stream, decision in decisions:
             plan.put(kind, stream, decision, on=self.on)

@@ -95,9 +95,9 @@ def official_rating(t: DemoSeeder) -> None:
 
 
 def _rate(
-    t: DemoSeeder, unit: str, level: str, status: str | None, seen: str | None = None
+    seeder: DemoSeeder, unit: str, level: str, status: str | None, seen: str | None = None
 ) -> None:
-    t.put(
+    seeder.put(
         "party-rating.record",
         f"{SEASON}/{organisation(unit)}",
         PARTY.actor(),
@@ -107,7 +107,7 @@ def _rate(
         rated_by_body="QU",
         as_of="2024-11-30",
         seen=seen,
-        document=paper(f"Thông báo mẫu về xếp loại tổ chức đảng, ngày {t.on:%d/%m/%Y}"),
+        document=paper(f"Thông báo mẫu về xếp loại tổ chức đảng, ngày {seeder.on:%d/%m/%Y}"),
     )
 
 
@@ -170,12 +170,12 @@ def standing_body_scores(t: DemoSeeder) -> None:
         _score(t, unit, "STANDING_BODY")
 
 
-def _score(t: DemoSeeder, unit: str, body: str) -> None:
+def _score(seeder: DemoSeeder, unit: str, body: str) -> None:
     given = {**own(unit), **(GRADED.get(unit, {}) if body == "HEAD" else {})}
     for leaf in STORY.leaves:
         if leaf.scored_by == body:
             lowered = given[leaf.code] != own(unit)[leaf.code]
-            t.put(
+            seeder.put(
                 "scorecard.score",
                 card(unit),
                 HEAD if body == "HEAD" else CLERK.actor(),

@@ -319,8 +319,8 @@ def results_reported(t: DemoSeeder) -> None:
     )
 
 
-def _propose(t: DemoSeeder, day: str) -> None:
-    t.put(
+def _propose(seeder: DemoSeeder, day: str) -> None:
+    seeder.put(
         "meeting.propose",
         f"{SEASON}/{MIDYEAR}",
         HEAD,
@@ -332,10 +332,10 @@ def _propose(t: DemoSeeder, day: str) -> None:
 
 
 def _came(
-    t: DemoSeeder, meeting: str, came: dict[str, tuple[Part, ...]], wrong: tuple[str, ...] = ()
+    seeder: DemoSeeder, meeting: str, came: dict[str, tuple[Part, ...]], wrong: tuple[str, ...] = ()
 ) -> None:
     """Record who attended: units without delegates were absent, `wrong` sent the wrong ones."""
-    t.put(
+    seeder.put(
         "meeting.detail-attendance",
         f"{SEASON}/{meeting}",
         HEAD,
@@ -347,15 +347,15 @@ def _came(
     )
 
 
-def _treated(t: DemoSeeder, meeting: str, items: Iterable[AgendaItem], content: str) -> None:
-    t.put(
+def _treated(seeder: DemoSeeder, meeting: str, items: Iterable[AgendaItem], content: str) -> None:
+    seeder.put(
         "meeting.record-content", f"{SEASON}/{meeting}", HEAD, items=tuple(items), content=content
     )
 
 
-def _registered(t: DemoSeeder, unit: str) -> int:
+def _registered(seeder: DemoSeeder, unit: str) -> int:
     """Return the stream in which a unit's model was registered."""
-    history = t.ledger.journal.history(ClusterYear.stream_id(SEASON, STORY.code))
+    history = seeder.ledger.journal.history(ClusterYear.stream_id(SEASON, STORY.code))
     return next(
         r.position
         for r in history
@@ -363,12 +363,12 @@ def _registered(t: DemoSeeder, unit: str) -> int:
     )
 
 
-def _report(t: DemoSeeder, period: str) -> None:
+def _report(seeder: DemoSeeder, period: str) -> None:
     for cluster in ALL:
-        t.put(
+        seeder.put(
             "year.report",
             f"{SEASON}/{cluster.code}",
             led_by(cluster.head),
             period=period,
-            document=paper(f"Báo cáo mẫu của {cluster.name} ngày {t.on:%d/%m/%Y}"),
+            document=paper(f"Báo cáo mẫu của {cluster.name} ngày {seeder.on:%d/%m/%Y}"),
         )

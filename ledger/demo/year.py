@@ -68,33 +68,33 @@ def organisation(unit: str) -> str:
     return f"TCD-{unit}"
 
 
-def _registered(t: DemoSeeder, member: Member) -> Callable[[PartyOrganisation], Any]:
-    return lambda o: o.register(f"Tổ chức đảng {member.name}", managed_by="QU", from_day=t.on)
+def _registered(seeder: DemoSeeder, member: Member) -> Callable[[PartyOrganisation], Any]:
+    return lambda o: o.register(f"Tổ chức đảng {member.name}", managed_by="QU", from_day=seeder.on)
 
 
-def _covering(t: DemoSeeder, member: Member) -> Callable[[PartyOrganisation], Any]:
-    return lambda o: o.cover(member.code, from_day=t.on)
+def _covering(seeder: DemoSeeder, member: Member) -> Callable[[PartyOrganisation], Any]:
+    return lambda o: o.cover(member.code, from_day=seeder.on)
 
 
-def _grant(t: DemoSeeder, admin: Actor, person: str, acting_as: tuple[str, ...]) -> None:
+def _grant(seeder: DemoSeeder, admin: Actor, person: str, acting_as: tuple[str, ...]) -> None:
     for acting in acting_as:
         body, role = acting.split(":")
-        t.put("role.grant", person, admin, body=body, role=role, from_day=t.on)
+        seeder.put("role.grant", person, admin, body=body, role=role, from_day=seeder.on)
 
 
-def _load(t: DemoSeeder, *, self_scores: bool) -> None:
+def _load(seeder: DemoSeeder, *, self_scores: bool) -> None:
     with TemporaryDirectory() as directory:
         files = write(Path(directory), self_scores=self_scores)
-        season_load(t.ledger, files, by=CLERK.actor(), on=t.on, command=t.command())
+        season_load(seeder.ledger, files, by=CLERK.actor(), on=seeder.on, command=seeder.command())
 
 
 # The months: reprimands and reminders; September's batch is missing
 
 
 def _batch(month: int) -> Callable[[DemoSeeder], None]:
-    def forward(t: DemoSeeder) -> None:
+    def forward(seeder: DemoSeeder) -> None:
         papers = PAPERS.get(month, ())
-        t.put(
+        seeder.put(
             "reprimand.forward",
             f"{SEASON}/{SEASON}-{month:02d}",
             OFFICER.actor(),

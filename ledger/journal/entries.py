@@ -183,16 +183,16 @@ class SignedEntries:
         self,
         cursor: Cursor[Row],
         before: Mapping[str, Sequence[AnyRecorded]],
-        checked: CheckedReads,
+        checked_reads: CheckedReads,
     ) -> None:
         """Check what `look` has read, before new entries link to it. Raises Damaged."""
         if cursor.pgresult is None:
             return
         for stream, key, leaf, entry, begun, _ in cursor.fetchall():
             if begun and (history := before[stream]):
-                checked.expect_link(cursor.connection, history[-1], entry, leaf, key)
+                checked_reads.expect_link(cursor.connection, history[-1], entry, leaf, key)
             elif key and not cursor.connection.execute(_HAS_EVENTS, (stream,)).fetchone():
-                checked.refuse_deleted(stream)  # only a stream that had events has a key
+                checked_reads.refuse_deleted(stream)  # only a stream that had events has a key
         cursor.scroll(0, "absolute")
 
     def made(self, cursor: Cursor[Row], rows: Sequence[Stored]) -> Made:

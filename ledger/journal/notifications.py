@@ -65,7 +65,7 @@ def stored_topics(topics: Sequence[str]) -> list[str] | None:
 
 def page_after(
     datastore: PostgresDatastore,
-    checked: CheckedReads,
+    checked_reads: CheckedReads,
     start: Bookmark,
     topics: Sequence[str] = (),
     size: int = PAGE,
@@ -83,7 +83,7 @@ def page_after(
             start.mark and not same_history(connection, start.position, start.mark)
         ):
             expect_primary(connection)
-            checked.expect_genuine_at(connection, start.position)
+            checked_reads.expect_genuine_at(connection, start.position)
             raise HistoryChanged(
                 f"sự kiện số {start.position} đã đọc trước đây không còn trong sổ này (sổ đã được "
                 "khôi phục hoặc là một sổ khác); hãy đọc lại từ đầu"
@@ -93,9 +93,9 @@ def page_after(
         upto = min(head, start.position + size)
         end = Bookmark(upto, mark_at(connection, upto))
         rows = cursor.execute(_PAGE, (start.position, upto, stored)).fetchall()
-        events = checked.events(connection, rows)
+        events = checked_reads.events(connection, rows)
         if len(rows) < upto - start.position:
-            checked.expect_no_gaps(connection, start.position + 1, upto)
+            checked_reads.expect_no_gaps(connection, start.position + 1, upto)
     found = [
         Notification(event.stream, event.version, topic, state, event.position)
         for (topic, state, _, _), event in zip(rows, events, strict=True)
@@ -106,7 +106,7 @@ def page_after(
 
 def notifications_after(
     datastore: PostgresDatastore,
-    checked: CheckedReads,
+    checked_reads: CheckedReads,
     after: int,
     stop: int,
     topics: Sequence[str],
@@ -115,7 +115,9 @@ def notifications_after(
     """Yield the events after one position and up to another that the journal has."""
     at = Bookmark(after)
     while at.position < stop:
-        found, at, _ = page_after(datastore, checked, at, topics, min(size, stop - at.position))
+        found, at, _ = page_after(
+            datastore, checked_reads, at, topics, min(size, stop - at.position)
+        )
         yield from found
 
 
@@ -128,14 +130,14 @@ class JournalSubscription(Subscription[PostgresApplicationRecorder]):
     def __init__(
         self,
         recorder: PostgresApplicationRecorder,
-        checked: CheckedReads,
+        checked_reads: CheckedReads,
         gt: int | None,
         topics: Sequence[str],
     ) -> None:
         """Take the recorder, the last position that was read, and the topics; none means all."""
         super().__init__(recorder, gt, topics)
         stored_topics(topics)
-        self._checked, self._at = checked, Bookmark(gt or 0)
+        self._checked, self._at = checked_reads, Bookmark(gt or 0)
         self._unread: deque[Notification] = deque()
         self._stopping = Event()
 

@@ -307,7 +307,7 @@ def reckoned[**P, T](
     """
 
     @wraps(function)
-    def cached(read: Reckoning, *arguments: Hashable) -> T:
-        return cast("T", read.value_of((function, arguments)))
+    def cached(reckoning: Reckoning, *arguments: Hashable) -> T:
+        return cast("T", reckoning.value_of((function, arguments)))
 
     return cast("Callable[Concatenate[Reckoning, P], T]", cached)

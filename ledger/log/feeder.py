@@ -104,24 +104,27 @@ class Feeder:
         if policy.skipped and not policy.satisfied_by(policy.witnesses):
             self.troubles[NONE] = Trouble("POLICY_UNUSABLE", policy.warnings()[-1])
 
-    def cosigned(self, note: Note, read: TileReader) -> tuple[SignatureLine, ...]:
+    def cosigned(self, note: Note, read_tile: TileReader) -> tuple[SignatureLine, ...]:
         """Return the cosignatures of a signed checkpoint that are available now.
 
         Alarm: a witness has cosigned another tree, or a larger one.
         """
         now = self._clock()
         due = [door for door in self._doors if door.is_due(now)]
-        lines = _at_once(partial(self._asked, note=note, read=read), due)
+        lines = _at_once(partial(self._asked, note=note, read_tile=read_tile), due)
         return tuple(line for line in lines if line)
 
-    def ask_again(self, note: Note, read: TileReader, *, for_time: bool = False) -> None:
+    def ask_again(self, note: Note, read_tile: TileReader, *, for_time: bool = False) -> None:
         """Show a published checkpoint to the witnesses that were away, to see if they are back.
 
         `for_time`: to all remote ones too, to learn their time.
         """
         now = self._clock()
         doors = (door for door in self._doors if door.failures or (for_time and door.elsewhere))
-        _at_once(partial(self._asked, note=note, read=read), [d for d in doors if d.is_due(now)])
+        _at_once(
+            partial(self._asked, note=note, read_tile=read_tile),
+            [d for d in doors if d.is_due(now)],
+        )
 
     def other_time(self) -> str | None:
         """Return how the remote witnesses' time differs: empty if one has ours, None if unknown."""
@@ -153,9 +156,9 @@ class Feeder:
             self._away(door, str(reason))
             return None
 
-    def _asked(self, door: _Door, note: Note, read: TileReader) -> SignatureLine | None:
+    def _asked(self, door: _Door, note: Note, read_tile: TileReader) -> SignatureLine | None:
         try:
-            line = _cosignature(door, note, read)
+            line = _cosignature(door, note, read_tile)
             self._compare_time(door, line)
         except _Unusable as reason:
             self._away(door, str(reason))
@@ -213,13 +216,13 @@ def _nowhere(_: object) -> WebResponse:
     raise NoAnswer("chính sách không ghi địa chỉ, và khóa của nhân chứng này không có tại đây")
 
 
-def _cosignature(door: _Door, note: Note, read: TileReader) -> SignatureLine:
+def _cosignature(door: _Door, note: Note, read_tile: TileReader) -> SignatureLine:
     """Return a witness's cosignature. _Unusable, or Alarm."""
     checkpoint = Checkpoint.parse(note.text)
     who = printable(door.name)
     for _ in range(_TRIES):
         door.size = min(door.size, checkpoint.size)
-        proof = consistency_proof(door.size, checkpoint.size, read)
+        proof = consistency_proof(door.size, checkpoint.size, read_tile)
         answer = _answer(door.add, AddCheckpoint(door.size, proof, note).text().encode())
         if answer.status == OK:
             door.size = checkpoint.size

@@ -163,7 +163,11 @@ def _judging(conninfo: str) -> Iterator[Connection[TupleRow]]:
 
 
 def _compare(
-    conninfo: str, origin: str, known: Mapping[str, KnownTree], integrated: int, read: TileReader
+    conninfo: str,
+    origin: str,
+    known: Mapping[str, KnownTree],
+    integrated: int,
+    read_tile: TileReader,
 ) -> None:
     with _judging(conninfo) as connection:
         _expect_recorded(connection, origin)
@@ -174,8 +178,8 @@ def _compare(
         if integrated > head:
             raise _behind(f"nhật ký đã tích hợp {integrated} sự kiện, sổ chỉ có {head}")
         try:
-            _refuse_others(known, integrated, read)
-            is_same = not integrated or _has_last_leaf(connection, integrated, read)
+            _refuse_others(known, integrated, read_tile)
+            is_same = not integrated or _has_last_leaf(connection, integrated, read_tile)
         except ProofError:
             return  # tiles are missing: the log reports that, and cannot publish
         if not is_same:
@@ -183,21 +187,21 @@ def _compare(
             raise LastEntryDiffers(f"{finding}. Nếu «thidua verify» báo sổ bị sửa: {WHAT_TO_DO}")
 
 
-def _refuse_others(known: Mapping[str, KnownTree], integrated: int, read: TileReader) -> None:
+def _refuse_others(known: Mapping[str, KnownTree], integrated: int, read_tile: TileReader) -> None:
     for who, said in known.items():
         comparable = said.root != UNTOLD and said.size <= integrated
-        if comparable and root_from_tiles(said.size, read) != said.root:
+        if comparable and root_from_tiles(said.size, read_tile) != said.root:
             raise _behind(f"{who} giữ gốc khác của cây {said.size} sự kiện")
 
 
-def _has_last_leaf(connection: Connection[TupleRow], size: int, read: TileReader) -> bool:
+def _has_last_leaf(connection: Connection[TupleRow], size: int, read_tile: TileReader) -> bool:
     """Return whether the database has the tree's last leaf, and so the same history.
 
     An earlier entry that differs then is a forgery, which reads refuse and `thidua repair` mends.
     """
     n, within = divmod(size - 1, WIDTH)
     row = connection.execute("select leaf from ledger.entries where position = %s", (size,))
-    return row.fetchone() == (read(0, n, within + 1)[-HASH_BYTES:],)
+    return row.fetchone() == (read_tile(0, n, within + 1)[-HASH_BYTES:],)
 
 
 def _behind(finding: str) -> LedgerBehind:

@@ -168,7 +168,7 @@ def behind_of(
     origin: str,
     kept: Sequence[Keeps],
     integrated: int,
-    read: TileReader,
+    read_tile: TileReader,
     copied_at: str | None = None,
     *,
     keyless: bool = False,
@@ -176,7 +176,7 @@ def behind_of(
     """Return what a ledger lacks compared with its stored log; None if it lacks nothing.
 
     OtherLedger: the events that both have differ. Then the ledger was changed, or recorded other
-    events since, and a new log does not solve that. `read` reads the tiles of the log's tree, which
+    events since, and a new log does not solve that. `read_tile` reads the tiles of the log's tree, which
     has `integrated` entries. `copied_at` is the time of the backup from which the ledger was
     restored. Events may have been recorded after it, so such a copy counts as behind even if nobody
     is known to have seen any. So does a `keyless` one, which cannot sign its log any more.
@@ -193,7 +193,7 @@ def behind_of(
         return None
     if integrated >= head:
         try:
-            same = root_from_tiles(head, read) == roots[head]
+            same = root_from_tiles(head, read_tile) == roots[head]
         except ProofError:
             same = True  # tiles are missing: `thidua verify` reports that
         if not same:

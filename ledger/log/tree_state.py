@@ -108,14 +108,14 @@ class Growing:
         bundle = Bundle(self.size // WIDTH, len(self._tail))
         return tiles, {bundle: self._tail} if self._tail else {}
 
-    def over(self, published: TileReader) -> TileReader:
-        """Return a reader of all tiles: incomplete ones from here, the others from `published`."""
+    def over(self, read_tile: TileReader) -> TileReader:
+        """Return a reader of all tiles: incomplete ones from here, the others from `read_tile`."""
 
         def read(level: int, n: int, width: int) -> bytes:
             kept = self._edge.get(level)
             if kept is not None and n == self._index(level) and len(kept) >= width * HASH_BYTES:
                 return kept[: width * HASH_BYTES]
-            return published(level, n, width)
+            return read_tile(level, n, width)
 
         return read
 

@@ -153,10 +153,10 @@ def _changed(
 
 def _overridden(ledger: Ledger, address: str, since: int, upto: int) -> dict[str, str]:
     """Return by body the paragraph on the overrides between two positions that concern it."""
-    read, names = ledger.reckoning(Cut(upto)), names_now(ledger)
-    seasons = read.states(Season) if since < upto else ()
+    reckoning, names = ledger.reckoning(Cut(upto)), names_now(ledger)
+    seasons = reckoning.states(Season) if since < upto else ()
     lines: dict[str, dict[object, str]] = defaultdict(dict)
-    for one in (one for season in seasons for one in changes_in(read, season)):
+    for one in (one for season in seasons for one in changes_in(reckoning, season)):
         is_news = one.event.position > since and not (one.is_plain and one.is_clerical)
         for body in bodies_concerned(one) if is_news else ():
             says = override_deed(one)

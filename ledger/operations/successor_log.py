@@ -87,7 +87,7 @@ LOST_KEY = phrase(
 
 def behind(
     settings: Settings,
-    where: Addresses,
+    addresses: Addresses,
     keys: Keyring,
     seen: Sequence[Path] = (),
     *,
@@ -102,7 +102,7 @@ def behind(
     copied_at = (
         datetime.fromisoformat(copy.made_at).astimezone(VIETNAM).isoformat() if copy else None
     )
-    with opened(where.service) as connection:
+    with opened(addresses.service) as connection:
         if not is_there(policy_file(known.view.directory)):
             known = known._replace(origin=log_state(connection).origin or known.origin)
         kept = [*_kept(known), *_seen(known, keys, seen), *_promised(settings, connection)]
@@ -254,10 +254,10 @@ def _draft_on_trial(first: Path) -> Iterator[None]:
         raise
 
 
-def _opened(settings: Settings, where: Addresses, keys: Keyring, *, lost_key: bool) -> Ledger:
+def _opened(settings: Settings, addresses: Addresses, keys: Keyring, *, lost_key: bool) -> Ledger:
     """Return the ledger for recording, with promises written to the new log's journal."""
     return open_ledger(
-        where.owner if lost_key else where.service,
+        addresses.owner if lost_key else addresses.service,
         keys,
         pool=1,
         promises=Promises(prepared_directory(first_log(settings)) / "promises"),
@@ -267,13 +267,13 @@ def _opened(settings: Settings, where: Addresses, keys: Keyring, *, lost_key: bo
 
 
 def adopt(
-    settings: Settings, where: Addresses, keys: Keyring, log: str | None = None
+    settings: Settings, addresses: Addresses, keys: Keyring, log: str | None = None
 ) -> str | None:
     """Begin here the newest log that the ledger recorded, and return its name; None if it exists.
 
     This is for a machine that runs the log if the act was recorded on another machine.
     """
-    with opened(where.service) as connection:
+    with opened(addresses.service) as connection:
         origin = log_state(connection).origin
     if origin is None or name_of(log_directory(settings)) == origin:
         return None

@@ -56,9 +56,11 @@ NO_SCORE = Score("EMPTY", None, None, None, None, None, None, 0, None, None)
 
 
 @reckoned
-def unit_scores(read: Reckoning, season: str, units: tuple[str, ...]) -> Scores:
+def unit_scores(reckoning: Reckoning, season: str, units: tuple[str, ...]) -> Scores:
     """Return the season's scorecard totals by unit, omitting units that have no scorecard."""
-    return scores_of(read.histories([Scorecard.stream_id(season, unit) for unit in units]).items())
+    return scores_of(
+        reckoning.histories([Scorecard.stream_id(season, unit) for unit in units]).items()
+    )
 
 
 def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[str, Score]:

@@ -426,66 +426,78 @@ def result_of(
 
 
 def cluster_result(
-    read: Reckoning, season: str, cluster: str, rules: Regulation | None = None
+    reckoning: Reckoning, season: str, cluster: str, rules: Regulation | None = None
 ) -> ClusterResult:
-    """Load a cluster's ranks and awards for a season, at the point in time of `read`.
+    """Load a cluster's ranks and awards for a season, at the point in time of `reckoning`.
 
-    `rules` defaults to the regulation in force on `read.valid_on`, or without that date to the
+    `rules` defaults to the regulation in force on `reckoning.valid_on`, or without that date to the
     season's last regulation.
     """
     if rules is None:
-        year = read.state(Season, season, undated=True)
-        rules = read.regulations.of(year, read.valid_on or date.max)
-    return _result(read, season, cluster, rules.id)
+        year = reckoning.state(Season, season, undated=True)
+        rules = reckoning.regulations.of(year, reckoning.valid_on or date.max)
+    return _result(reckoning, season, cluster, rules.id)
 
 
 def result_around(
-    read: Reckoning, season: str, unit: str, rules: Regulation
+    reckoning: Reckoning, season: str, unit: str, rules: Regulation
 ) -> ClusterResult | None:
     """Return the result of the cluster that a unit currently belongs to; None if there is none."""
-    homes = (c for c, of in rosters(read, season, read.valid_on).items() if (unit, None) in of)
-    return next((cluster_result(read, season, cluster, rules) for cluster in homes), None)
+    homes = (
+        c for c, of in rosters(reckoning, season, reckoning.valid_on).items() if (unit, None) in of
+    )
+    return next((cluster_result(reckoning, season, cluster, rules) for cluster in homes), None)
 
 
 @reckoned
-def _result(read: Reckoning, season: str, cluster: str, regulation: str) -> ClusterResult:
-    year = read.state(Season, season, undated=True)
-    members = places(read.state(Cluster, cluster, undated=True), year, read.valid_on)
-    result = result_among(read, season, cluster, members, read.regulations.by_id(regulation))
+def _result(reckoning: Reckoning, season: str, cluster: str, regulation: str) -> ClusterResult:
+    year = reckoning.state(Season, season, undated=True)
+    members = places(reckoning.state(Cluster, cluster, undated=True), year, reckoning.valid_on)
+    result = result_among(
+        reckoning, season, cluster, members, reckoning.regulations.by_id(regulation)
+    )
     if not any(member.left_on for member in members):
         return result  # so that it does not depend on the other clusters
-    return replace(result, moved_on=moved_on(rosters(read, season, read.valid_on), cluster))
+    return replace(
+        result, moved_on=moved_on(rosters(reckoning, season, reckoning.valid_on), cluster)
+    )
 
 
 def own_results(
-    read: Reckoning, season: str, units: Iterable[str], rules: Regulation
+    reckoning: Reckoning, season: str, units: Iterable[str], rules: Regulation
 ) -> Mapping[str, MemberResult]:
     """Return each unit's own score, eligibility facts and award state, regardless of cluster."""
     members = [MemberPlace(unit, None) for unit in units]
-    return result_among(read, season, NO_CLUSTER, members, rules).units if members else {}
+    return result_among(reckoning, season, NO_CLUSTER, members, rules).units if members else {}
 
 
 def result_among(
-    read: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace], rules: Regulation
+    reckoning: Reckoning,
+    season: str,
+    cluster: str,
+    members: Sequence[MemberPlace],
+    rules: Regulation,
 ) -> ClusterResult:
     """Compute ranks and awards as if only `members` competed in the cluster.
 
     Pass `NO_CLUSTER` to compare arbitrary units.
     """
-    return result_of(season, cluster, members, rules, histories_of(read, season, cluster, members))
+    return result_of(
+        season, cluster, members, rules, histories_of(reckoning, season, cluster, members)
+    )
 
 
 def histories_of(
-    read: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace]
+    reckoning: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace]
 ) -> Histories:
     """Load the events needed to compute the result of these cluster members, by stream id."""
-    read.expect_complete()
+    reckoning.expect_complete()
     ratings = PartyRating.stream_prefix(season)
-    return read.histories(
+    return reckoning.histories(
         [
             Season.stream_id(season),
             Guidance.stream_id(season),
             *(kind.stream_id(season, unit) for unit, _ in members for kind in OF_A_UNIT),
-            *(bearing_on(read, cluster, ratings) if cluster else read.streams(ratings)),
+            *(bearing_on(reckoning, cluster, ratings) if cluster else reckoning.streams(ratings)),
         ]
     )

@@ -102,11 +102,11 @@ CRITERIA = Projection(
 )
 
 
-def with_group(read: Reckoning, card: Scorecard, code: str | None) -> Scorecard:
+def with_group(reckoning: Reckoning, card: Scorecard, code: str | None) -> Scorecard:
     """Return a scorecard that knows the criteria below `code`, if that is a group or the total."""
     if not (code and card.leaves) or code in card.leaves or code in card.groups:
         return card
-    [history] = read.histories([card.criteria], undated=True).values()
+    [history] = reckoning.histories([card.criteria], undated=True).values()
     table = CriteriaSet.folded(card.criteria, history)
     below = table.below(code, card.criteria_version) if card.criteria_version in table.sets else ()
     return card.knowing(code, tuple(c for c in card.leaves if c in below or code == TOTAL_LINE))

@@ -410,24 +410,28 @@ def _day_of_season(days: tuple[date, date] | None, on: date | None) -> date | No
     return last if on is None else min(max(on, first), last)
 
 
-def verdicts(of: UnitCase, under: Regulation | None = None) -> Iterator[tuple[str, CaseVerdict]]:
+def verdicts(
+    unit_case: UnitCase, under: Regulation | None = None
+) -> Iterator[tuple[str, CaseVerdict]]:
     """Return the unit's eligibility verdict for each award that can be requested.
 
     `under` may be omitted only if the case's regulation is a built-in one.
     """
-    rules = under or regulation(of.regulation)
-    return assess_each(of.facts, rules, rules.requestable)
+    rules = under or regulation(unit_case.regulation)
+    return assess_each(unit_case.facts, rules, rules.requestable)
 
 
 def verdict_for(
-    of: UnitCase, level: str, nominated: str | None, under: Regulation | None = None
+    unit_case: UnitCase, level: str, nominated: str | None, under: Regulation | None = None
 ) -> tuple[str, CaseVerdict]:
     """Return the award to assess and its eligibility verdict, for a command on the award `level`.
 
     The assessed award can be higher than `level`. `nominated` is the award that the unit was
     nominated for before any downgrade; a unit is downgraded only once, from there (B.III.1.2-3).
     """
-    return assess_level(of.facts, under or regulation(of.regulation), level, nominated)
+    return assess_level(
+        unit_case.facts, under or regulation(unit_case.regulation), level, nominated
+    )
 
 
 def streams_about(journal: Journal, season: str, unit: str, cut: Cut | None = None) -> list[str]:

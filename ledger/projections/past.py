@@ -78,7 +78,7 @@ def stood(
     tables: Collection[str],
     upto: int,
     valid_on: date | None = None,
-    checked: CheckedReads | None = None,
+    checked_reads: CheckedReads | None = None,
 ) -> Stood:
     """Return a `with` clause that reconstructs `tables` as of the position `upto`.
 
@@ -98,7 +98,7 @@ def stood(
     ]
     rows: dict[str, list[Sequence[Any]]] = {name: [] for name in shapes}
     kinds = {kind for kind, _ in drafts}
-    for stream, known in _moved(connection, checked or CheckedReads(), kinds, params):
+    for stream, known in _moved(connection, checked_reads or CheckedReads(), kinds, params):
         history = known if kind_of(stream) in DIRECTORY.drafts else [*filter(keeps, known)]
         for kind, draft in drafts:
             if kind == kind_of(stream):
@@ -128,7 +128,7 @@ def _end_on(day: date, season: Season, rows: Rows) -> None:
 
 def _moved(
     connection: Connection[Any],
-    checked: CheckedReads,
+    checked_reads: CheckedReads,
     kinds: Collection[str],
     params: Mapping[str, Any],
 ) -> Histories:
@@ -137,7 +137,9 @@ def _moved(
     Only streams of the given `kinds` are read, and only up to the position `params["upto"]`.
     """
     # A stream whose later events were deleted would wrongly look unchanged.
-    checked.expect_no_gaps(connection, params["upto"] + 1, on_damage=checked.raise_unless_lost)
+    checked_reads.expect_no_gaps(
+        connection, params["upto"] + 1, on_damage=checked_reads.raise_unless_lost
+    )
     with connection.cursor(name="moved", binary=True) as cursor:
         cursor.itersize = _FETCH
         cursor.execute(
@@ -147,7 +149,7 @@ def _moved(
             " order by originator_id, originator_version",
             {**params, "kinds": list(kinds)},
         )
-        yield from checked.histories(connection, cursor)
+        yield from checked_reads.histories(connection, cursor)
 
 
 def _clause(table: Table, rows: Sequence[Sequence[Any]]) -> tuple[str, dict[str, Any]]:

@@ -43,16 +43,16 @@ def places(cluster: Cluster, season: Season, on: date | None = None) -> list[Mem
 
 @reckoned
 def rosters(
-    read: Reckoning, season: str, on: date | None = None
+    reckoning: Reckoning, season: str, on: date | None = None
 ) -> Mapping[str, list[MemberPlace]]:
     """Return the season's members of each cluster under its council, keyed by cluster code.
 
     Clusters without members are omitted. If `on` is given, later membership changes are ignored.
     """
-    year = read.state(Season, season, undated=True)
+    year = reckoning.state(Season, season, undated=True)
     return {
         code: members
-        for code, cluster in sorted(read.states(Cluster, undated=True).items())
+        for code, cluster in sorted(reckoning.states(Cluster, undated=True).items())
         if cluster.council == year.council and (members := places(cluster, year, on))
     }
 
@@ -64,9 +64,9 @@ def last_clusters(members: Mapping[str, Sequence[MemberPlace]]) -> dict[str, str
 
 
 @reckoned
-def departures(read: Reckoning, season: str) -> Mapping[str, date]:
+def departures(reckoning: Reckoning, season: str) -> Mapping[str, date]:
     """Map each unit that left its cluster for none by `valid_on` to its last day as a member."""
-    members = [*chain(*rosters(read, season, read.valid_on).values())]
+    members = [*chain(*rosters(reckoning, season, reckoning.valid_on).values())]
     staying = {unit for unit, left_on in members if not left_on}
     return dict(sorted((unit, day) for unit, day in members if day and unit not in staying))
 
@@ -78,32 +78,34 @@ def moved_on(members: Mapping[str, Sequence[MemberPlace]], cluster: str) -> froz
 
 
 @reckoned
-def clusters_by_unit(read: Reckoning, season: str) -> Mapping[str, str]:
-    """Map each unit to its latest cluster in the season, as of the date `read.valid_on`."""
-    return last_clusters(rosters(read, season, read.valid_on))
+def clusters_by_unit(reckoning: Reckoning, season: str) -> Mapping[str, str]:
+    """Map each unit to its latest cluster in the season, as of the date `reckoning.valid_on`."""
+    return last_clusters(rosters(reckoning, season, reckoning.valid_on))
 
 
 @reckoned
-def bearing_on(read: Reckoning, cluster: str, prefix: str) -> tuple[str, ...]:
+def bearing_on(reckoning: Reckoning, cluster: str, prefix: str) -> tuple[str, ...]:
     """Return the ids of the streams under `prefix` that may be relevant to a cluster.
 
     `prefix` selects a season's meetings, disputes or ratings. Streams that concern only other
     clusters are omitted. A unit counts as the cluster's if it was ever named as a member.
     """
-    stream, naming = Cluster.stream_id(cluster), _naming(read, prefix)
-    units = {u for r in read.histories([stream], undated=True)[stream] for u in r.facts.concerns()}
+    stream, naming = Cluster.stream_id(cluster), _naming(reckoning, prefix)
+    units = {
+        u for r in reckoning.histories([stream], undated=True)[stream] for u in r.facts.concerns()
+    }
     return tuple(sorted({s for code in (None, cluster, *units) for s in naming.get(code, ())}))
 
 
 @reckoned
-def _naming(read: Reckoning, prefix: str) -> Mapping[str | None, list[str]]:
+def _naming(reckoning: Reckoning, prefix: str) -> Mapping[str | None, list[str]]:
     """Index the ids of the streams under `prefix` by the unit and cluster codes that they mention.
 
     The key None holds streams that mention neither, and streams with voided events, which any
     cluster may have to report.
     """
     naming: dict[str | None, list[str]] = defaultdict(list)
-    for stream, history in read.below(prefix).items():
+    for stream, history in reckoning.below(prefix).items():
         named: set[str | None] = {*filter(None, map(cluster_of, history))}
         if not Meeting.owns(stream):
             named.update(*map(units_of, history))

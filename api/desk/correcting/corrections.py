@@ -309,15 +309,17 @@ def _page(
 
 
 def _preview(
-    ledger: Ledger, of: Falling, events: Sequence[AnyRecorded], names: dict[str, str]
+    ledger: Ledger, fallout: Falling, events: Sequence[AnyRecorded], names: dict[str, str]
 ) -> _Preview:
     """Return what the declarations among some events take back; without any, what would fall."""
-    going = _effects(ledger, events)[0] if events else of.declared
-    staying = [of.events[position] for position in sorted(of.staying)]
-    whys = [of.staying[r.position].why.replace("theo giả định", "sau khi sửa") for r in staying]
+    going = _effects(ledger, events)[0] if events else fallout.declared
+    staying = [fallout.events[position] for position in sorted(fallout.staying)]
+    whys = [
+        fallout.staying[r.position].why.replace("theo giả định", "sau khi sửa") for r in staying
+    ]
     return _Preview(
         described(ledger, [r for r in going if not isinstance(r.facts, EnteredInError)], names),
-        described(ledger, of.restored, names),
+        described(ledger, fallout.restored, names),
         [*zip(described(ledger, staying, names), whys, strict=True)],
     )
 

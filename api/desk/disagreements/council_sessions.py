@@ -141,10 +141,10 @@ def _session(
     )
 
 
-def _sits(ledger: Ledger, by: Actor, council: str) -> bool:
+def _sits(ledger: Ledger, actor: Actor, council: str) -> bool:
     """Tell whether a role is that of a council, or of its standing body today."""
     standing = standing_bodies(ledger, ledger.today()).get(council)
-    return (by.role, by.body) in {(Role.COUNCIL, council), (Role.STANDING_BODY, standing)}
+    return (actor.role, actor.body) in {(Role.COUNCIL, council), (Role.STANDING_BODY, standing)}
 
 
 def _hats(ledger: Ledger, person: str, season: str, council: str, worn: Hat | None) -> list[Hat]:

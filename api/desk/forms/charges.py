@@ -67,10 +67,12 @@ def reprimands_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[Repr
     ]
     if not cards:
         return []
-    read, season = ledger.reckoning(), Scorecard.part(cards[0], "season")
+    reckoning, season = ledger.reckoning(), Scorecard.part(cards[0], "season")
     units = {Scorecard.part(stream, "unit") for stream in cards}
-    before = {(p.unit, p.forwarded, p.code): p.standing for p in reprimands_in(read, season, units)}
-    after = reprimands_in(read.supposing(events), season, units) if before else ()
+    before = {
+        (p.unit, p.forwarded, p.code): p.standing for p in reprimands_in(reckoning, season, units)
+    }
+    after = reprimands_in(reckoning.supposing(events), season, units) if before else ()
     return [p for p in after if before.get((p.unit, p.forwarded, p.code)) != p.standing]
 
 

@@ -13,7 +13,9 @@ from ledger.ledger import Ledger
 _DETAILS = ("printed", "number", "symbol", "issuer", "date", "subject", "sha256")
 
 
-def with_details(ledger: Ledger, by: Actor, typed: Typed, uploads: Mapping[str, Upload]) -> Typed:
+def with_details(
+    ledger: Ledger, actor: Actor, typed: Typed, uploads: Mapping[str, Upload]
+) -> Typed:
     """Return what was typed, with the details that the chosen documents had where they were sent.
 
     Only where nothing was typed about the document: what somebody typed always counts.
@@ -27,7 +29,7 @@ def with_details(ledger: Ledger, by: Actor, typed: Typed, uploads: Mapping[str, 
     }
     if not chosen:
         return typed
-    known = known_documents(ledger, by)
+    known = known_documents(ledger, actor)
     here = {file.sha256: name.removesuffix("upload") for name, file in uploads.items()}
     added: dict[str, str] = {}
     for begins, address in chosen.items():

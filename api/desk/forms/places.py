@@ -108,7 +108,7 @@ def lacking(action: Action, absent: Container[str]) -> str:
 
 def chosen(
     ledger: Ledger,
-    by: Actor,
+    actor: Actor,
     action: Action,
     given: Mapping[str, str],
     *,
@@ -123,7 +123,7 @@ def chosen(
     for name in (*action.parameters, *(() if whole else _besides(action))):
         if name not in _FIRST and place.asked:
             break  # it depends on what is still asked
-        choices = Choices(ledger, by, action, place.codes)
+        choices = Choices(ledger, actor, action, place.codes)
         part = _Part(name, action, choices, ledger.today())
         names, code = part.names, given.get(name) or given.get(f"{NEW}{name}", "")
         if (
@@ -132,8 +132,8 @@ def chosen(
             and (unit := given.get("unit"))
             and "season" in place.codes
         ):
-            read, season = ledger.reckoning(), place.codes["season"]
-            code = next((one for one in names if unit in stages_in(read, season, one)), "")
+            reckoning, season = ledger.reckoning(), place.codes["season"]
+            code = next((one for one in names if unit in stages_in(reckoning, season, one)), "")
         if part.is_batch and code:
             code = choices.free_batch(code)
         if not names and not part.is_new:
@@ -216,14 +216,14 @@ def concerned(
 
 
 def about(
-    ledger: Ledger, by: Actor, form: Form, names: Mapping[str, str], season: str | None = None
+    ledger: Ledger, actor: Actor, form: Form, names: Mapping[str, str], season: str | None = None
 ) -> str:
     """Return what tells a form from others of its act, such as the month or the unit.
 
     `season` is that of the page; a form of another season says so.
     """
     action = ACTIONS[form.act]
-    choices = Choices(ledger, by, action, form.place)
+    choices = Choices(ledger, actor, action, form.place)
     place = {name: code for name, code in form.place.items() if name != "season" and code}
     parts = [_named(n, place[n], names, choices) for n in action.parameters if n in place]
     if season and form.place.get("season", season) != season:

@@ -53,12 +53,12 @@ def action_for(hat: Hat, act: str) -> Action:
     return action
 
 
-def new_form(ledger: Ledger, by: Actor, action: Action, place: Mapping[str, str]) -> Typed:
+def new_form(ledger: Ledger, actor: Actor, action: Action, place: Mapping[str, str]) -> Typed:
     """Return what a new form of an act has filled in."""
     sheet = SHEETS.get(action.name)
     if sheet is not None and sheet.begin is not None:
-        return sheet.begin(ledger, by, place)
-    return proposed(action, Choices(ledger, by, action, place), place)
+        return sheet.begin(ledger, actor, place)
+    return proposed(action, Choices(ledger, actor, action, place), place)
 
 
 def as_stored(ledger: Ledger, form: Form) -> Filled:

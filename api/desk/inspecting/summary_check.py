@@ -183,11 +183,11 @@ class CheckedFile(FileFlow):
         return RedirectResponse(f"{self.address}/keep", 303)
 
 
-def _chart(checked: CheckedSummary, rules: Regulation) -> tuple[DotChart | None, dict[str, str]]:
+def _chart(summary: CheckedSummary, rules: Regulation) -> tuple[DotChart | None, dict[str, str]]:
     """Return the chart of the totals as they are printed, and the names for its codes."""
-    printed, names, clusters = checked.printed, {}, {}
+    printed, names, clusters = summary.printed, {}, {}
     scale = (
-        checked.scale or Decimal(10) ** (max(printed.values(), default=Decimal(0)) * 5).adjusted()
+        summary.scale or Decimal(10) ** (max(printed.values(), default=Decimal(0)) * 5).adjusted()
     )
     for n, rows in enumerate(grouped(printed, by_cluster)):
         ranks = ranked(rows, printed)

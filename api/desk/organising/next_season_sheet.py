@@ -150,7 +150,7 @@ def _rows(
 
 def _tables(
     ledger: Ledger,
-    by: Actor,
+    actor: Actor,
     season: str,
     coming: ComingSeason,
     clusters: Iterable[CarriedRow],
@@ -172,7 +172,7 @@ def _tables(
                 is_new = all(field.endswith(f".{GIVEN}") for field in begun)
                 held = _as_issued(name, one.sets[one.latest].criteria) if is_new else filled
                 place = {"season": season, "cluster": one.code(2), "group": one.code(3)}
-                choices = Choices(ledger, by, ACTIONS["criteria.issue"], place)
+                choices = Choices(ledger, actor, ACTIONS["criteria.issue"], place)
                 rows = drawn(NextTable, held, name, choices, only=("criteria",))
             yield CarriedTable(*key, name, rows)
 

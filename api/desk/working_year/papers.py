@@ -284,50 +284,55 @@ def _with_issued(ledger: Ledger, hat: Hat, do: str, sent: Sent, added: Particula
 
 
 def _steps(
-    request: Request, ledger: Ledger, hat: Hat, season: str, wanted: WantedPaper, filled: Filled
+    request: Request,
+    ledger: Ledger,
+    hat: Hat,
+    season: str,
+    paper_request: WantedPaper,
+    filled: Filled,
 ) -> Response:
-    form, trait = _drafted_for(request, ledger, hat), wanted.kind.trait
-    draft = draft_of(ledger, form) if form else Drafted(wanted, ())
-    if form and (isinstance(draft, Filled) or draft.wanted != wanted):
+    form, trait = _drafted_for(request, ledger, hat), paper_request.kind.trait
+    draft = draft_of(ledger, form) if form else Drafted(paper_request, ())
+    if form and (isinstance(draft, Filled) or draft.wanted != paper_request):
         return to_draft(request, ledger, hat, form)
     coming = draft.coming if isinstance(draft, Drafted) else ()
     drawing = papers.drawing(ledger, season, coming=coming)
-    office = drawing.office(wanted)
+    office = drawing.office(paper_request)
     issues = form is None or office in letterheads.offices(ledger, hat.actor)
     if issues:
         letterheads.expect_own(ledger, office, hat.actor)
-    names, fields = names_in_season(ledger, season, None, None), _fields(wanted, filled)
+    names, fields = names_in_season(ledger, season, None, None), _fields(paper_request, filled)
     shown = {field.name for field in fields}
     return render(
         request,
         "desk/paper.html",
-        Page(f"{trait.viet}: {drawing.named(wanted)}"),
+        Page(f"{trait.viet}: {drawing.named(paper_request)}"),
         status=422 if filled.faults else 200,
         hat=hat,
         names=names,
         season=season,
-        wanted=wanted,
+        wanted=paper_request,
         trait=trait,
-        about=drawing.named(wanted),
+        about=drawing.named(paper_request),
         office=office,
         issues=issues,
         from_form=form,
         departing=list(against_the_vote(ledger, coming)),
         caused=findings_caused(ledger, coming),
-        unnamed=_unnamed_above(wanted.kind, rules_at_hand(ledger, season).name_of("CITY")),
-        sheet=_form(hat, season, wanted),
-        typed=drawing.letter(wanted, Particulars()).office,
+        unnamed=_unnamed_above(paper_request.kind, rules_at_hand(ledger, season).name_of("CITY")),
+        sheet=_form(hat, season, paper_request),
+        typed=drawing.letter(paper_request, Particulars()).office,
         fields=fields,
         general=[says for name, of in filled.faults.items() if name not in shown for says in of],
-        unclear=_unclear(ledger, season) if wanted.kind is PaperKind.AWARD_PROPOSAL else [],
+        unclear=_unclear(ledger, season) if paper_request.kind is PaperKind.AWARD_PROPOSAL else [],
         new_id=new_id(),
         steps=[
             PaperProgress(
                 paper,
                 not paper.signed and _is_outdated(ledger, paper, form),
-                paper.signed and _form(hat, season, wanted, paper.signed),
+                paper.signed and _form(hat, season, paper_request, paper.signed),
             )
-            for paper in papers.issued_papers(ledger, season, wanted)
+            for paper in papers.issued_papers(ledger, season, paper_request)
         ],
     )
 
@@ -340,9 +345,9 @@ def _is_outdated(ledger: Ledger, paper: IssuedPaper, form: Form | None) -> bool:
     return papers.is_outdated(ledger, paper)
 
 
-def _fields(wanted: WantedPaper, filled: Filled) -> tuple[FormField, ...]:
+def _fields(paper_request: WantedPaper, filled: Filled) -> tuple[FormField, ...]:
     """Return the fields that a kind of paper needs."""
-    trait = wanted.kind.trait
+    trait = paper_request.kind.trait
     left_out = (frozenset() if trait.symbol else {"number"}) | (
         frozenset() if trait.meeting else _MEETING
     )
@@ -426,5 +431,5 @@ def _hats(ledger: Ledger, person: str) -> dict[str, Hat]:
     return {office: hat for hat in hats for office in letterheads.offices(ledger, hat.actor)}
 
 
-def _issuing(hat: Hat, season: str, wanted: WantedPaper) -> str:
-    return hat.link(f"/seasons/{season}/papers/{wanted.kind.value}/{wanted.about}")
+def _issuing(hat: Hat, season: str, paper_request: WantedPaper) -> str:
+    return hat.link(f"/seasons/{season}/papers/{paper_request.kind.value}/{paper_request.about}")

@@ -110,8 +110,8 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
     rules = ledger.regulations.by_id(answer.regulation)
     steps = summary.steps_of(rules)
     register = award_register(ledger, season, as_of=at, valid_on=on)
-    read, day = ledger.reckoning(Cut(at, on)), ledger.day_asked(*cut)
-    years = dossiers_in(ledger, read, season, day)
+    reckoning, day = ledger.reckoning(Cut(at, on)), ledger.day_asked(*cut)
+    years = dossiers_in(ledger, reckoning, season, day)
     matters = season_matters(ledger, season, *cut).listed()
     disputed = disputes(ledger, season, as_of=at, valid_on=on).disputes
     waiting = () if answer.closed else summary.waiting(answer.clusters, steps, disputed, names)
@@ -119,7 +119,7 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
     urgent = [*summary.lapsed(register.awards, names), *waiting][:room]
     if len(urgent) < room and answer.clusters and not answer.closed:
         clusters = tuple(of.cluster.code(1) for of in years)
-        due = summary.due(*duties_to_watch(read, season, clusters, day, answer.ends_on))
+        due = summary.due(*duties_to_watch(reckoning, season, clusters, day, answer.ends_on))
         urgent = [*urgent, *due][:room]
     return _Glance(
         answer,
@@ -131,7 +131,7 @@ def _glance(ledger: Ledger, season: str, cut: PageCut) -> _Glance:
         urgent,
         register.awards,
         pipeline_of(register, rules),
-        changes_after_notice(read, season),
+        changes_after_notice(reckoning, season),
     )
 
 

@@ -69,8 +69,10 @@ class StandingsTable:
         stage, count = stages[0] if stages else (None, 0)
         if layer := _LAYER_ENDED.get(stage or ""):
             answer = self.answer
-            read = self._ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
-            return stage, *cluster_overview(read, answer.season, answer.cluster).progress[layer]
+            reckoning = self._ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
+            return stage, *cluster_overview(reckoning, answer.season, answer.cluster).progress[
+                layer
+            ]
         return stage, count, len(awaited)
 
     def outcome(self, row: Standing) -> str:

@@ -253,7 +253,9 @@ def highest(ledger: Ledger, verdicts: Eligibility | None) -> VerdictTold | None:
 def _rank(ledger: Ledger, card: Explanation) -> Rank | None:
     if card.cluster is None:
         return None
-    read = ledger.reckoning(Cut(card.as_of.position, card.valid_on))
-    ranks = {row.unit: row.rank for row in cluster_overview(read, card.season, card.cluster).rows}
+    reckoning = ledger.reckoning(Cut(card.as_of.position, card.valid_on))
+    ranks = {
+        row.unit: row.rank for row in cluster_overview(reckoning, card.season, card.cluster).rows
+    }
     given, own = [rank for rank in ranks.values() if rank], ranks.get(card.unit)
     return Rank(own, len(given), given.count(own) > 1) if own else None

@@ -215,7 +215,7 @@ def _all_overrides(
 ) -> tuple[Reckoning, Answer, Sequence[SeasonMatter]]:
     """Return the overrides of all seasons as matters."""
     (until, at), on = ledger.cut(*cut), ledger.day_asked(*cut)
-    read = ledger.reckoning(until)
-    every = (one for some in ranked_overrides(ledger, read, OverrideFilter()) for one in some)
-    matters = [SeasonMatter(one.season, "", [override_remark(read, one, on)]) for one in every]
-    return read, Answer(as_of=cut_view(at), valid_on=cut.valid_on), matters
+    reckoning = ledger.reckoning(until)
+    every = (one for some in ranked_overrides(ledger, reckoning, OverrideFilter()) for one in some)
+    matters = [SeasonMatter(one.season, "", [override_remark(reckoning, one, on)]) for one in every]
+    return reckoning, Answer(as_of=cut_view(at), valid_on=cut.valid_on), matters

@@ -69,21 +69,21 @@ def unit_matters(
 def matter_rows(
     ledger: Ledger,
     person: str | None,
-    read: Reckoning,
+    reckoning: Reckoning,
     cut: PageCut,
     matters: Sequence[SeasonMatter],
     season: str | None,
 ) -> list[MatterRow]:
     """Return the rows of some matters; those of several seasons have no `season`."""
     overrides = [one for matter in matters for one in matter.of("override")]
-    views = iter(override_views(ledger, read, overrides) if overrides else ())
+    views = iter(override_views(ledger, reckoning, overrides) if overrides else ())
     desks = objecting_desks(ledger, person) if person and overrides and cut.as_of is None else {}
     pinnable = {matter: signals_of(matter) for matter in matters}
     pinned, concluded = set[str](), {}
     if person and season and cut == (None, None):
         pinned = pinned_subjects(ledger, person, season)
         concluded = concluded_signals(ledger, person, season, chain(*pinnable.values()))
-    rows, entered = [], entered_late(read, matters)
+    rows, entered = [], entered_late(reckoning, matters)
     for matter in matters:
         keys = [signal.key for signal in pinnable[matter]]
         acts = (r.events[0] for r in matter.remarks if r.source in {"override", "cancellation"})

@@ -125,9 +125,9 @@ def _self_scores(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the units of each cluster that have criteria and have sent no self-score."""
     if not is_open(ledger, "scorecard.submit", {"season": season}):  # spares asking for each unit
         return
-    read, offer = ledger.reckoning(), partial(hat.offer, ledger, season=season)
-    for cluster in clusters_with_criteria(read, season):
-        stages = stages_in(read, season, cluster)
+    reckoning, offer = ledger.reckoning(), partial(hat.offer, ledger, season=season)
+    for cluster in clusters_with_criteria(reckoning, season):
+        stages = stages_in(reckoning, season, cluster)
         units = tuple(unit for unit, stage in stages.items() if stage in _UNSENT)
         if form := next(filter(None, (offer("scorecard.submit", unit=u) for u in units)), None):
             load = _from_file(hat, "cluster.submit-scores", season=season, cluster=cluster)
@@ -142,8 +142,10 @@ def _ratings(ledger: Ledger, hat: Hat, season: str) -> Iterator[Awaiting]:
     """Yield the party ratings of a small office, from the first score until the first rating."""
     if not (started_by_page(ledger) and rules_at_hand(ledger, season).party_levels):
         return
-    read = ledger.reckoning()
-    stages = (s for c in clusters_of(ledger, season) for s in stages_in(read, season, c).values())
+    reckoning = ledger.reckoning()
+    stages = (
+        s for c in clusters_of(ledger, season) for s in stages_in(reckoning, season, c).values()
+    )
     if {*stages} <= _UNSENT or has_party_ratings(ledger, season):
         return
     if form := hat.offer(ledger, _RATE, season=season):
@@ -156,12 +158,12 @@ def _from_file(hat: Hat, act: str, **place: str) -> tuple[tuple[str, str]]:
 
 
 def _steps_of_dispute(
-    ledger: Ledger, hat: Hat, by: Actor, season: str, dispute: str
+    ledger: Ledger, hat: Hat, actor: Actor, season: str, dispute: str
 ) -> tuple[tuple[str, str], ...]:
     """Return the forms for a head's two answers to a disagreement, and for going on without."""
     if not dispute_progress(ledger, season, dispute).is_with_cluster:
         return ()
-    form = partial(hat.offer, ledger, season=season, dispute=dispute, on_behalf_of=by.body)
+    form = partial(hat.offer, ledger, season=season, dispute=dispute, on_behalf_of=actor.body)
     ways = {"đã thống nhất": form("dispute.settle"), "đã báo cáo": form("dispute.escalate")}
     if decide := hat.offer(ledger, _DECIDE, season=season, dispute=dispute):
         ways["Hội đồng đã quyết định"] = decide

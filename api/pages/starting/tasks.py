@@ -165,7 +165,7 @@ def of_inquiries(ledger: Ledger, person: str, unit: str) -> list[Task]:
     ]  # fmt: skip
 
 
-def of_objections(ledger: Ledger, by: Actor, season: str) -> list[Task]:
+def of_objections(ledger: Ledger, actor: Actor, season: str) -> list[Task]:
     """Return for a standing body its entries that stand though their body has objected."""
     return [
         Task(
@@ -173,8 +173,8 @@ def of_objections(ledger: Ledger, by: Actor, season: str) -> list[Task]:
             address(f"/events/{one.position}"), season,
             units=(one.on_behalf_of,) if one.on_behalf_of else (), lasting=True,
         )
-        for one in (contested(ledger) if by.role is Role.STANDING_BODY else ())
-        if one.by.body == by.body and named_by_stream(one.stream).get("season", season) == season
+        for one in (contested(ledger) if actor.role is Role.STANDING_BODY else ())
+        if one.by.body == actor.body and named_by_stream(one.stream).get("season", season) == season
     ]  # fmt: skip
 
 

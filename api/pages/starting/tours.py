@@ -83,35 +83,37 @@ def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
     return None
 
 
-def _waiting_matter(ledger: Ledger, by: Actor, role: PresentRole) -> Cast | None:
+def _waiting_matter(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | None:
     """Return a disagreement that waits for the vote, first one on which an award hangs."""
     for season in role.seasons:
         rows = [row for row in disputes(ledger, season).disputes if row.claimed is not None]
-        read, waiting = ledger.reckoning(), {r.dispute for r in rows if r.stage == "ESCALATED"}
-        hang = {code for code, stake in stakes_of(read, season, waiting).items() if stake.awards}
+        reckoning, waiting = ledger.reckoning(), {r.dispute for r in rows if r.stage == "ESCALATED"}
+        hang = {
+            code for code, stake in stakes_of(reckoning, season, waiting).items() if stake.awards
+        }
         rows.sort(key=lambda row: (row.dispute not in waiting, row.voted, row.dispute not in hang))
         if rows:
             held = [one.meeting for one in roll_calls(ledger, season, NOBODY)]
             at = f"?{urlencode({'meeting': held[-1]})}" if held else ""
-            return {"season": season, "body": by.body, "dispute": rows[0].dispute, "at": at}
+            return {"season": season, "body": actor.body, "dispute": rows[0].dispute, "at": at}
     return None
 
 
-def _lowered_line(ledger: Ledger, by: Actor, role: PresentRole) -> Cast | None:
+def _lowered_line(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | None:
     """Return a unit's last loss of points, while it can still disagree; an undisputed one first."""
     for season in role.seasons:
-        if not any(turn.own_card for turn in turns(ledger, season, by)):
+        if not any(turn.own_card for turn in turns(ledger, season, actor)):
             continue
-        card = explanation(ledger, season, by.body)
-        disputed = {r.criterion for r in disputes(ledger, season).disputes if r.unit == by.body}
+        card = explanation(ledger, season, actor.body)
+        disputed = {r.criterion for r in disputes(ledger, season).disputes if r.unit == actor.body}
         losses = (step for step in reversed(card.way[1:]) if step.delta < 0)
         loss = min(losses, key=lambda step: step.criterion in disputed, default=None)
         for line in (one for one in card.lines if loss and one.criterion == loss.criterion):
             asked = {
-                "season": season, "cluster": card.cluster, "kind": "SCORE", "unit": by.body,
+                "season": season, "cluster": card.cluster, "kind": "SCORE", "unit": actor.body,
                 "criterion": line.criterion, "claimed": viet(line.own) if line.own else "",
             }  # fmt: skip
-            told = {"season": season, "unit": by.body, "criterion": line.criterion}
+            told = {"season": season, "unit": actor.body, "criterion": line.criterion}
             return {**told, "asked": urlencode(asked)}
     return None
 

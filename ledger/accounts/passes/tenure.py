@@ -32,26 +32,28 @@ def has_lapsed(ledger: Ledger, issued: Recorded[PassIssued]) -> bool:
     )
 
 
-def held_since(ledger: Ledger, by: Actor, first_day: date, position: int) -> bool:
+def held_since(ledger: Ledger, actor: Actor, first_day: date, position: int) -> bool:
     """Tell whether a role was held without a break from a day until today.
 
     Every version of the person's roles since `position` must say so. Thus neither a backdated grant
     nor an ending that is taken back revives a pass.
     """
-    today, held = ledger.today(), Held(by.body, granted_role(by.role))
-    stream = RoleBinding.stream_id(by.person)
+    today, held = ledger.today(), Held(actor.body, granted_role(actor.role))
+    stream = RoleBinding.stream_id(actor.person)
     history = ledger.journal.history(stream)
     for version in range(sum(r.position <= position for r in history), len(history) + 1):
         bindings = RoleBinding.folded(stream, history[:version]).bindings
         if not any(b.what == held and b.covers(first_day) and b.covers(today) for b in bindings):
             return False
-    if by.role not in LEADS:
+    if actor.role not in LEADS:
         return True
     days = [first_day + timedelta(n) for n in range((today - first_day).days + 1)]
-    for role in at_work(ledger, by.person, today).roles:
-        if (role.body, role.role) == (by.body, by.role) and role.cluster:
+    for role in at_work(ledger, actor.person, today).roles:
+        if (role.body, role.role) == (actor.body, actor.role) and role.cluster:
             cluster = ledger.state(Cluster, role.cluster)
             for season in role.seasons:
-                if all(cluster.holder(LEADS[by.role], day, season) == by.body for day in days):
+                if all(
+                    cluster.holder(LEADS[actor.role], day, season) == actor.body for day in days
+                ):
                     return True
     return False

@@ -120,14 +120,14 @@ def confirm_clock(
     return receipt._replace(notices=tuple(notices))
 
 
-def recover(ledger: Ledger, by: Actor, reason: str, document: DocumentRef) -> Receipt:
+def recover(ledger: Ledger, actor: Actor, reason: str, document: DocumentRef) -> Receipt:
     """Record the current key as the new one, because the key that signed last is lost.
 
     The ledger must be opened with the address of the database's owner. NotAllowed: the person is no
     administrator. Refused: no key is lost.
     """
     on = ledger.today()
-    require(ledger, KEY_RECOVER.says, None, KEY_RECOVER.may, by, on, Scope())
+    require(ledger, KEY_RECOVER.says, None, KEY_RECOVER.may, actor, on, Scope())
     app, lost = ledger.journal.app_key(), ledger.journal.key_due()
     has_signed = ledger.journal.has_signed(app)
     return ledger.journal.decide(
@@ -136,7 +136,7 @@ def recover(ledger: Ledger, by: Actor, reason: str, document: DocumentRef) -> Re
         lambda log: log.recover_key(
             app, lost=lost, document=document, reason=reason, has_signed=has_signed
         ),
-        under=Mandate(by=by, on=on),
+        under=Mandate(by=actor, on=on),
     )
 
 

@@ -187,9 +187,9 @@ def _is_made_after(desk: Desk, meeting: Meeting, season: str, level: Level) -> b
         return False
     if desk.mandate.dated:
         return True
-    read = desk.ledger.reckoning()
+    reckoning = desk.ledger.reckoning()
     streams = [Award.stream_id(season, unit) for unit in meeting.members]
-    awards = (Award.folded(stream, past) for stream, past in read.histories(streams).items())
+    awards = (Award.folded(stream, past) for stream, past in reckoning.histories(streams).items())
     nominees = {
         award.code(2): award
         for award in awards
@@ -201,7 +201,7 @@ def _is_made_after(desk: Desk, meeting: Meeting, season: str, level: Level) -> b
         for award in nominees.values()
     ):
         return True
-    lost = lost_places(read, season, meeting.cluster or "") if nominees else ()
+    lost = lost_places(reckoning, season, meeting.cluster or "") if nominees else ()
     return any(one.level == level and one.unit in nominees for one in lost)
 
 

@@ -66,18 +66,24 @@ def _related(
         yield r, [*{o.position: o for o in others if not NameRegister.owns(o.stream)}.values()]
 
 
-def _typed_in(r: AnyRecorded) -> object:
+def _typed_in(event: AnyRecorded) -> object:
     """Return what keeps texts of one act apart: a unit's sheet, or the act that is replayed."""
-    if type(r.facts) is SelfScoreSubmitted:
-        return r.stream
-    return r.corrects.act_from if r.corrects and type(r.facts) is not EnteredInError else None
+    if type(event.facts) is SelfScoreSubmitted:
+        return event.stream
+    return (
+        event.corrects.act_from
+        if event.corrects and type(event.facts) is not EnteredInError
+        else None
+    )
 
 
-def _repeated(r: AnyRecorded) -> object:
+def _repeated(event: AnyRecorded) -> object:
     """Return what stays when an exemption goes into new criteria, or a case to another unit."""
-    if type(r.facts) is CriterionMarkedNotApplicable:
-        return r.facts.unit, r.facts.document
-    return r.topic, {name: value for name, value in r.facts if name not in r.facts.erasable}
+    if type(event.facts) is CriterionMarkedNotApplicable:
+        return event.facts.unit, event.facts.document
+    return event.topic, {
+        name: value for name, value in event.facts if name not in event.facts.erasable
+    }
 
 
 def _texts(recorded: AnyRecorded) -> set[object]:

@@ -119,15 +119,17 @@ def declare_error(
     return receipt._replace(notices=(says,))
 
 
-def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Receipt:
+def _declare(desk: Desk, fallout: Falling, reason: str | None, *, alone: bool) -> Receipt:
     """Check each event, then record all declarations with the lines and flags that follow."""
-    named, *others = declared = of.declared
+    named, *others = declared = fallout.declared
     _must_be_declarable(desk, named)
-    authors, read = ({}, {}) if alone else (_authors(desk, of, others), _versions_read(of))
+    authors, read = (
+        ({}, {}) if alone else (_authors(desk, fallout, others), _versions_read(fallout))
+    )
     positions: dict[str, list[int]] = {}
     for recorded in declared:
         positions.setdefault(recorded.stream, []).append(recorded.position)
-    relies_on, again = dict[str, int](), _with_shared_cases(desk, of, positions, reason)
+    relies_on, again = dict[str, int](), _with_shared_cases(desk, fallout, positions, reason)
     acts = [
         Act(Chronicle, s, _declaring(at, reason), caused_by=0 if n else None, by=authors.get(s))
         for n, (s, at) in enumerate(positions.items())
@@ -144,7 +146,7 @@ def _declare(desk: Desk, of: Falling, reason: str | None, *, alone: bool) -> Rec
         if (card := Scorecard.folded(stream, history, positions[stream])).groups:
             card.require_groups_in_range(Scorecard.folded(stream, history))
     undone = {r.stream for r in declared if isinstance(r.facts, AwardDecided)}
-    relies_on |= again.relies_on | read | ({} if alone else _restorable(desk, of, positions))
+    relies_on |= again.relies_on | read | ({} if alone else _restorable(desk, fallout, positions))
     acts += again.acts
     return desk.record(acts, relies_on=in_one_cluster(desk, acts) | relies_on, unflagged=undone)
 
@@ -179,12 +181,12 @@ def _restorable(desk: Desk, of: Falling, positions: Mapping[str, Sequence[int]])
     return versions(present.read) | past.relied_on(near)
 
 
-def _versions_read(of: Falling) -> dict[str, int]:
+def _versions_read(fallout: Falling) -> dict[str, int]:
     """Return the versions of the streams about what falls; a falling unit's new card is one."""
-    codes = {recorded.stream.rpartition("/")[2] for recorded in of.declared}
-    read = {recorded.stream: recorded.version for recorded in of.events.values()}
+    codes = {recorded.stream.rpartition("/")[2] for recorded in fallout.declared}
+    read = {recorded.stream: recorded.version for recorded in fallout.events.values()}
     seasons = [stream.partition("/")[2] for stream in read if kind_of(stream) == "season"]
-    units = [r.stream.partition("/")[2] for r in of.declared if kind_of(r.stream) == "unit"]
+    units = [r.stream.partition("/")[2] for r in fallout.declared if kind_of(r.stream) == "unit"]
     cards = {Scorecard.stream_id(season, unit): 0 for season, unit in product(seasons, units)}
     return cards | {s: version for s, version in read.items() if codes & {*s.split("/")}}
 
@@ -224,32 +226,34 @@ def _must_be_declarable(desk: Desk, meant: AnyRecorded) -> None:
         )
 
 
-def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str, Actor]:
+def _authors(desk: Desk, fallout: Falling, others: Sequence[AnyRecorded]) -> dict[str, Actor]:
     """Return by stream in which role the author declares the other events errors.
 
     Roles are taken back as administrator, as a list of units gives them. NotAllowed: the author may
     not declare one. Refused: a decision would fall, or what is restored cannot stand.
     """
     ledger, by, on = desk.ledger, desk.mandate.by, desk.mandate.on
-    entry_of = entry_keys(of.events.values())
+    entry_of = entry_keys(fallout.events.values())
     for recorded in others:
-        is_own = recorded.position not in of.along or entry_of(recorded) == entry_of(of.meant[0])
+        is_own = recorded.position not in fallout.along or entry_of(recorded) == entry_of(
+            fallout.meant[0]
+        )
         desk.faults.check(
             is_own or recorded.facts.nature != "DECISION",
             f"đã có quyết định dựa vào việc này: {_said(recorded)}; nếu quyết định đó cũng ghi "
             "nhầm thì sửa quyết định đó trước",
             field="position",
         )
-    for position, cause in obstacles(of).items():
-        says = f"chưa khôi phục được «{of.events[position].facts.words()}»: {cause.why}"
+    for position, cause in obstacles(fallout).items():
+        says = f"chưa khôi phục được «{fallout.events[position].facts.words()}»: {cause.why}"
         desk.faults.check(False, says, field="position")  # noqa: FBT003
     desk.faults.refuse()
     held = usable_roles(ledger, by.person, on)
     place = next((one.body for one in held if one.role is Role.ADMIN), None)
     admin = Actor(person=by.person, body=place, role=Role.ADMIN) if place else by
-    authors, fell_along = {}, _fell_with_own(ledger, by, of)
+    authors, fell_along = {}, _fell_with_own(ledger, by, fallout)
     others = [r for r in others if r.position not in fell_along]
-    for recorded in {(r.stream, r.by, _voided_author(of, r)): r for r in others}.values():
+    for recorded in {(r.stream, r.by, _voided_author(fallout, r)): r for r in others}.values():
         author = admin if RoleBinding.owns(recorded.stream) else by
         try:
             require(ledger, SAYS, None, MAY, author, on, scope_of(ledger, recorded, on))
@@ -261,22 +265,24 @@ def _authors(desk: Desk, of: Falling, others: Sequence[AnyRecorded]) -> dict[str
     return authors
 
 
-def _voided_author(of: Falling, recorded: AnyRecorded) -> object:
-    meant = of.events[recorded.facts.position] if type(recorded.facts) is EnteredInError else None
+def _voided_author(fallout: Falling, recorded: AnyRecorded) -> object:
+    meant = (
+        fallout.events[recorded.facts.position] if type(recorded.facts) is EnteredInError else None
+    )
     return meant and (meant.author, meant.entered_for)
 
 
-def _fell_with_own(ledger: Ledger, by: Actor, of: Falling) -> set[int]:
+def _fell_with_own(ledger: Ledger, actor: Actor, fallout: Falling) -> set[int]:
     """Return the declarations on what only fell along when the author's own event was voided."""
-    first = min(of.meant, key=lambda r: r.position)
+    first = min(fallout.meant, key=lambda r: r.position)
     if first.causation or not (own := taken_away(ledger, first)):
         return set()
-    declared = (r for r in of.meant if type(r.facts) is EnteredInError)
-    fallen = {r.position: of.events[r.facts.position] for r in declared}
+    declared = (r for r in fallout.meant if type(r.facts) is EnteredInError)
+    fallen = {r.position: fallout.events[r.facts.position] for r in declared}
     return {
         position
         for position, r in fallen.items()
-        if is_author(by.body, by.role, own) and not RoleBinding.owns(r.stream)
+        if is_author(actor.body, actor.role, own) and not RoleBinding.owns(r.stream)
         if r.act != own.act or r.entered_for in {None, own.entered_for}
     }
 
@@ -293,12 +299,12 @@ class _Cases(NamedTuple):
 
 
 def _with_shared_cases(
-    desk: Desk, of: Falling, positions: dict[str, list[int]], reason: str | None
+    desk: Desk, fallout: Falling, positions: dict[str, list[int]], reason: str | None
 ) -> _Cases:
     """Add to `positions` the copies of the meant events on other units' records."""
     cases = _Cases([], {})
     done: set[tuple[str, str]] = set()
-    for meant in (r for r in of.meant if Conduct.owns(r.stream)):
+    for meant in (r for r in fallout.meant if Conduct.owns(r.stream)):
         _, season, unit = meant.stream.split("/")
         if (code := case_meant(desk, meant)) is None or (meant.stream, code) in done:
             continue

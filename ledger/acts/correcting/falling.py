@@ -159,13 +159,15 @@ def _counts(recorded: AnyRecorded, void: Collection[int]) -> bool:
     return recorded.position not in void and not isinstance(recorded.facts, EnteredInError)
 
 
-def obstacles(of: Falling) -> dict[int, ExclusionCause]:
+def obstacles(fallout: Falling) -> dict[int, ExclusionCause]:
     """Return the events that cannot count again: recorded anew, or resting on a void one."""
-    if not (restored := {r.position: r for r in of.restored}):
+    if not (restored := {r.position: r for r in fallout.restored}):
         return {}
-    events = [r for r in of.events.values() if not isinstance(r.facts, (EnteredInError, *DERIVED))]
-    void = voided([*of.events.values()], [r.position for r in of.meant])
-    declared = (r for r in of.events.values() if isinstance(r.facts, EnteredInError))
+    events = [
+        r for r in fallout.events.values() if not isinstance(r.facts, (EnteredInError, *DERIVED))
+    ]
+    void = voided([*fallout.events.values()], [r.position for r in fallout.meant])
+    declared = (r for r in fallout.events.values() if isinstance(r.facts, EnteredInError))
     since = {r.facts.position: r.position for r in declared}
     # An event does not depend on one that was already void when it was recorded.
     counted = [
@@ -177,10 +179,10 @@ def obstacles(of: Falling) -> dict[int, ExclusionCause]:
     undone = {r.position for r in later if r.corrects and {*r.corrects.replaced} - void}
     # Nor on a late paper that is undone, or on a step that a late paper took itself.
     undone |= void & {r.position for r in counted if r.inserted_at or r.makes_room}
-    makers = (r for r in of.events.values() if r.makes_room and r.position not in void)
+    makers = (r for r in fallout.events.values() if r.makes_room and r.position not in void)
     undone |= {r.facts.position for r in makers if isinstance(r.facts, EnteredInError)}
     counted = [r for r in counted if r.position not in replaced and r.position not in undone]
-    fallen, _ = _fallen(counted, void, _joined([*of.events.values()], void))
+    fallen, _ = _fallen(counted, void, _joined([*fallout.events.values()], void))
     blocked = {
         position: cause._replace(why=f"{cause.why}, mà sự kiện đó đang là ghi nhầm")
         for position, cause in fallen.items()

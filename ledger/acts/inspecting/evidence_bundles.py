@@ -61,14 +61,14 @@ def make(
         raise Refused(
             f"chưa có phiếu chấm điểm của đơn vị {about} trong năm {season}", field="unit"
         )
-    read, today = ledger.reckoning(), ledger.today()
+    reckoning, today = ledger.reckoning(), ledger.today()
     story = story_of(
-        read,
+        reckoning,
         season,
         about,
         [head.stream for head in shown],
         maker=desk.mandate.by.body,
-        moves=lambda override: any(e.unit == about for e in effects_of(read, override, today)),
+        moves=lambda override: any(e.unit == about for e in effects_of(reckoning, override, today)),
     )
     making = Act(
         EvidenceBundles,

@@ -337,10 +337,10 @@ def _issue(
     marks = [r.facts for r in standing(history)] if keep_exemptions else []
     marked = [m for m in marks if isinstance(m, CriterionMarkedNotApplicable)]
 
-    def decision(s: CriteriaSet) -> Sequence[Event]:
+    def decision(criteria_set: CriteriaSet) -> Sequence[Event]:
         faults = Faults(clause_about("criteria.scale"))
         with faults.at():
-            issued = s.issue(
+            issued = criteria_set.issue(
                 draft,
                 regulation=rules(desk),
                 document=document,
@@ -355,7 +355,7 @@ def _issue(
             field="units",
         )
         faults.refuse()
-        return issued, *s.carried(issued, marked)
+        return issued, *criteria_set.carried(issued, marked)
 
     receipt = desk.decide(
         CriteriaSet,

@@ -68,6 +68,6 @@ def revoke_address(
     )
 
 
-def may_revoke(by: Actor, issued_to: str) -> bool:
+def may_revoke(actor: Actor, issued_to: str) -> bool:
     """Tell whether somebody may revoke an address that was issued to a body."""
-    return issued_to == by.body or by.role in {Role.HEAD, Role.STANDING_BODY}
+    return issued_to == actor.body or actor.role in {Role.HEAD, Role.STANDING_BODY}

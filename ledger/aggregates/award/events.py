@@ -62,16 +62,16 @@ class Verdict(Value):
     positions: Annotated[tuple[Position, ...], Called("Sự kiện")] = ()
     regulation: Annotated[Text | None, Called("Quy định")] = None
 
-    def words(self, said: Wording = SHIPPED_WORDING, may: str = "được xét") -> str:
+    def words(self, wording: Wording = SHIPPED_WORDING, may: str = "được xét") -> str:
         """Describe the verdict in plain Vietnamese.
 
-        `said` supplies the names of the awards. `may` is the phrase that introduces the award.
+        `wording` supplies the names of the awards. `may` is the phrase that introduces the award.
         """
-        award = f", {may} {said.award(self.award)}" if self.award else ""
-        headline = (HEADLINES if said is SHIPPED_WORDING else ANY_HEADLINES)[self.headline]
-        if self.headline == "ELIGIBLE" and self.award and said.above(self.requested, self.award):
-            headline = f"chưa đủ điều kiện xét {said.award(self.requested)}"
-            award = f", chỉ được xét {said.award(self.award)}"
+        award = f", {may} {wording.award(self.award)}" if self.award else ""
+        headline = (HEADLINES if wording is SHIPPED_WORDING else ANY_HEADLINES)[self.headline]
+        if self.headline == "ELIGIBLE" and self.award and wording.above(self.requested, self.award):
+            headline = f"chưa đủ điều kiện xét {wording.award(self.requested)}"
+            award = f", chỉ được xét {wording.award(self.award)}"
         return f"{viet(self.points)} điểm, {headline}{award}"
 
     def differs(self, other: Verdict) -> bool:
@@ -89,13 +89,13 @@ class Verdict(Value):
         return self.requested, self.award, self.merit
 
 
-def only_lowered(level: Level, verdict: Verdict, said: Wording = SHIPPED_WORDING) -> bool:
+def only_lowered(level: Level, verdict: Verdict, wording: Wording = SHIPPED_WORDING) -> bool:
     """Return whether a unit merits the award `level` but was downgraded for a shortcoming.
 
     Such a unit may still be nominated: «Hạ một mức khen thưởng» (B.III.1.2-3) only lowers the
     award.
     """
-    return verdict.headline == "DOWNGRADED" and not said.above(level, verdict.merit)
+    return verdict.headline == "DOWNGRADED" and not wording.above(level, verdict.merit)
 
 
 def _against(act: AwardNominated | AwardProposed | AwardDecided) -> str:

@@ -131,24 +131,24 @@ SCORERS = {
 }
 
 
-def scorer_of(by: Actor) -> str:
+def scorer_of(actor: Actor) -> str:
     """Return the code that identifies this actor in a criterion's `scored_by` field.
 
     It is HEAD for a cluster's head or deputy, STANDING_BODY for the council's secretariat, and the
     code of the actor's organisation otherwise.
     """
-    leads = by.role in {Role.HEAD, Role.DEPUTY}
-    return "HEAD" if leads else by.role.value if by.role is Role.STANDING_BODY else by.body
+    leads = actor.role in {Role.HEAD, Role.DEPUTY}
+    return "HEAD" if leads else actor.role.value if actor.role is Role.STANDING_BODY else actor.body
 
 
-def scores_as(by: Actor, rules: Regulation) -> frozenset[str]:
+def scores_as(actor: Actor, rules: Regulation) -> frozenset[str]:
     """Return the `scored_by` codes of the criteria that this actor is assigned to score.
 
     If the regulation has no review by a cluster's head, the council's secretariat also scores the
     head's criteria.
     """
-    stands_in = by.role is Role.STANDING_BODY and not rules.scoring.review
-    return frozenset({scorer_of(by), by.body, *(("HEAD",) if stands_in else ())})
+    stands_in = actor.role is Role.STANDING_BODY and not rules.scoring.review
+    return frozenset({scorer_of(actor), actor.body, *(("HEAD",) if stands_in else ())})
 
 
 def scorer_named(scored_by: str) -> str:

@@ -71,40 +71,47 @@ class Materials:
     extra: Mapping[str, bytes] = field(default_factory=dict)
 
 
-def assembled(of: Materials) -> bytes:
+def assembled(materials: Materials) -> bytes:
     """Return the bundle."""
-    if (note := of.note_at(of.size)) is None:
-        raise LookupError(of.size)
+    if (note := materials.note_at(materials.size)) is None:
+        raise LookupError(materials.size)
     checkpoint = Checkpoint.parse(note.text)
     parts: dict[str, bytes] = {
-        **of.extra,
+        **materials.extra,
         CHECKPOINT: note.bytes(),
         "INTEROP.md": interop(ledger_of(checkpoint.origin)),
-        "README.vi.md": readme(of.about, of.made, checkpoint, len(of.rows), of.withheld, of.erased),
-        RESULT: canonical_json(of.result),
-        "policy.txt": of.policy,
+        "README.vi.md": readme(
+            materials.about,
+            materials.made,
+            checkpoint,
+            len(materials.rows),
+            materials.withheld,
+            materials.erased,
+        ),
+        RESULT: canonical_json(materials.result),
+        "policy.txt": materials.policy,
         "verify.py": single_file().encode(),
-        **_keys(of),
-        **_history(of, note),
+        **_keys(materials),
+        **_history(materials, note),
     }
-    for row in of.rows:
-        parts |= _event(row, of, note)
+    for row in materials.rows:
+        parts |= _event(row, materials, note)
     manifest = Manifest(
-        dict(of.about),
+        dict(materials.about),
         checkpoint.origin,
         checkpoint.size,
-        of.made,
-        {row.stream: WHOLE if row.stream in of.whole else PART for row in of.rows},
+        materials.made,
+        {row.stream: WHOLE if row.stream in materials.whole else PART for row in materials.rows},
         digests(parts),
-        of.withheld,
-        dict(of.erased),
+        materials.withheld,
+        dict(materials.erased),
     )
     return packed({**parts, MANIFEST: manifest.written()})
 
 
-def _event(row: StoredRow, of: Materials, note: Note) -> dict[str, bytes]:
-    name, key = stem(row.position), of.keys[row.stream]
-    proof = inclusion_proof(row.position - 1, of.size, of.read)
+def _event(row: StoredRow, materials: Materials, note: Note) -> dict[str, bytes]:
+    name, key = stem(row.position), materials.keys[row.stream]
+    proof = inclusion_proof(row.position - 1, materials.size, materials.read)
     parts = {
         f"{name}.entry": row.entry,
         f"{name}.state": row.state,
@@ -118,27 +125,27 @@ def _event(row: StoredRow, of: Materials, note: Note) -> dict[str, bytes]:
     return parts
 
 
-def _history(of: Materials, last: Note) -> dict[str, bytes]:
+def _history(materials: Materials, last: Note) -> dict[str, bytes]:
     """Return two checkpoints before each event and the one after it, with proofs between them.
 
     The last entry of each tree is included, unless it belongs to an event of the bundle.
     """
-    sizes = [size for size in of.sizes if size < of.size]
+    sizes = [size for size in materials.sizes if size < materials.size]
     wanted: set[int] = set()
-    for row in of.rows:
+    for row in materials.rows:
         before = bisect_right(sizes, row.position - 1)
         after = bisect_left(sizes, row.position)
         wanted |= {*sizes[max(before - 2, 0) : before], *sizes[after : after + 1]}
-    notes = {size: note for size in sorted(wanted) if (note := of.note_at(size)) is not None}
+    notes = {size: note for size in sorted(wanted) if (note := materials.note_at(size)) is not None}
     parts = {history_name(size): note.bytes() for size, note in notes.items()}
     for old, new in pairwise([*notes, Checkpoint.parse(last.text).size]):
-        hashes = consistency_proof(old, new, of.read)
+        hashes = consistency_proof(old, new, materials.read)
         parts[growth_name(old, new)] = _lines(hashes)
-    for size in notes.keys() - {row.position for row in of.rows}:
-        if (entry := of.entry_at(size)) is not None:
+    for size in notes.keys() - {row.position for row in materials.rows}:
+        if (entry := materials.entry_at(size)) is not None:
             name, proof = end_names(size)
             parts[name] = entry
-            parts[proof] = _lines(inclusion_proof(size - 1, of.size, of.read))
+            parts[proof] = _lines(inclusion_proof(size - 1, materials.size, materials.read))
     return parts
 
 
@@ -146,9 +153,9 @@ def _lines(hashes: Iterable[bytes]) -> bytes:
     return "".join(f"{base64_of(h)}\n" for h in hashes).encode()
 
 
-def _keys(of: Materials) -> dict[str, bytes]:
+def _keys(materials: Materials) -> dict[str, bytes]:
     """Return the policy's public keys, each as a file, for information and not to be trusted."""
-    policy = Policy.parse(of.policy)
+    policy = Policy.parse(materials.policy)
     keys = (*policy.logs, *policy.witnesses.values())
     return {
         f"keys/{sha256(key.text().encode()).hexdigest()[:16]}.vkey": f"{key.text()}\n".encode()

@@ -71,7 +71,7 @@ def streams_shown(
 
 
 def story_of(
-    read: Reckoning,
+    reckoning: Reckoning,
     season: str,
     unit: str,
     whole: Sequence[str],
@@ -87,7 +87,7 @@ def story_of(
     """
 
     def events_of(streams: Iterable[str]) -> list[AnyRecorded]:
-        return [r for history in read.histories(sorted({*streams})).values() for r in history]
+        return [r for history in reckoning.histories(sorted({*streams})).values() for r in history]
 
     def show(events: Sequence[AnyRecorded]) -> None:
         shown.update((r.position, r) for r in events)
@@ -99,13 +99,13 @@ def story_of(
 
     own = events_of(whole)
     shown = {r.position: r for r in own}
-    common = Guidance.stream_id(season), Council.stream_id(read.state(Season, season).council)
+    common = Guidance.stream_id(season), Council.stream_id(reckoning.state(Season, season).council)
     show([r for r in events_of(common) if unit in (units_of(r) or [unit])])
     meetings = events_of(filter(None, (vars(r.facts).get("meeting") for r in own)))
     show([r for r in meetings if type(r.facts) is MeetingHeld])
 
     links: list[OverrideLink] = []
-    for override in overrides_in(read, season, [Scorecard.stream_id(season, unit)]):
+    for override in overrides_in(reckoning, season, [Scorecard.stream_id(season, unit)]):
         near = [
             n
             for n in override.links
@@ -117,11 +117,11 @@ def story_of(
         links += near or (override.links if moves(override) else ())
     show([r for n in links for r in (n.event, n.earlier) if r])
     stored = [r.model_dump(mode="json", exclude_none=True) for r in shown.values()]
-    show(read.chosen({at for event in stored for at in _references(event)}))
+    show(reckoning.chosen({at for event in stored for at in _references(event)}))
 
-    objections = events_of(read.streams(Objections.stream_prefix()))
+    objections = events_of(reckoning.streams(Objections.stream_prefix()))
     raised = [r for r in objections if type(r.facts) is EntryObjected]
-    entries = {r.position: r for r in read.chosen({r.facts.entry for r in raised})}
+    entries = {r.position: r for r in reckoning.chosen({r.facts.entry for r in raised})}
     count = 0
     while count < (count := len(shown)):  # an objector needs a name, and a name can be contested
         objected = [
@@ -147,9 +147,14 @@ def story_of(
     )
 
 
-def _bodies(r: AnyRecorded) -> Iterator[str | None]:
-    yield from (r.by.body, r.on_behalf_of, (r.corrects or r).by.body, cluster_of(r))
-    yield from units if len(units := units_of(r)) <= _FEW else ()
+def _bodies(event: AnyRecorded) -> Iterator[str | None]:
+    yield from (
+        event.by.body,
+        event.on_behalf_of,
+        (event.corrects or event).by.body,
+        cluster_of(event),
+    )
+    yield from units if len(units := units_of(event)) <= _FEW else ()
 
 
 def is_of_season(stream: str, season: str) -> bool:

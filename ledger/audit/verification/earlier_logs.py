@@ -60,7 +60,7 @@ def recovered_keys(connection: Connection[TupleRow]) -> list[str]:
 
 
 def add_earlier_logs(
-    kept: KeptCheckpoints,
+    checkpoints: KeptCheckpoints,
     begun: Sequence[SuccessorBegun],
     view: LogView,
     policy: Policy | None,
@@ -71,8 +71,8 @@ def add_earlier_logs(
     Remarks say what was lost, and who has seen it.
     """
     if not begun:
-        return kept
-    everything, findings, missing = [*kept.kept], [*kept.findings], list[KeptTree]()
+        return checkpoints
+    everything, findings, missing = [*checkpoints.kept], [*checkpoints.findings], list[KeptTree]()
     for directory in earlier(view.directory):
         old = LogView(directory, verify)
         found = read_earlier_log(old, policy, verify)
@@ -85,15 +85,19 @@ def add_earlier_logs(
     for event in begun:
         with suppress(MerkleError):
             shared.append(KeptTree(BEGAN, event.position, bytes_of(event.root, BEGAN, HASH_BYTES)))
-    accepted = [one for one in kept.accepted if one in shared]
+    accepted = [one for one in checkpoints.accepted if one in shared]
     return replace(
-        kept,
+        checkpoints,
         kept=shared,
         accepted=accepted,
         trusted=max(accepted, key=lambda one: one.size, default=None),
-        bounds=[b for b in kept.bounds if b.size <= _shared(kept.bound_by[b], begun, b.size)],
+        bounds=[
+            b
+            for b in checkpoints.bounds
+            if b.size <= _shared(checkpoints.bound_by[b], begun, b.size)
+        ],
         findings=findings,
-        remarks=[*kept.remarks, *(_said(event, missing) for event in begun)],
+        remarks=[*checkpoints.remarks, *(_said(event, missing) for event in begun)],
     )
 
 

@@ -119,12 +119,12 @@ def read_earlier_log(view: LogView, policy: Policy | None, verify: Verify) -> Ke
     return known
 
 
-def _nothing_published(known: KeptCheckpoints, view: LogView) -> None:
+def _nothing_published(checkpoints: KeptCheckpoints, view: LogView) -> None:
     if view.integrated():
         says = phrase("chưa có điểm kiểm nào được công bố với đủ nhân chứng theo chính sách")
-        known.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))
+        checkpoints.findings.append(Discrepancy(TRUST, phrase("nhật ký"), says))
     else:
-        known.remarks.append(
+        checkpoints.remarks.append(
             both(
                 "nhật ký chưa công bố điểm kiểm nào",
                 "The transparency log has published no checkpoint yet.",
@@ -132,19 +132,19 @@ def _nothing_published(known: KeptCheckpoints, view: LogView) -> None:
         )
 
 
-def _note(known: KeptCheckpoints, file: Path, who: str, check: str = TRUST) -> Note | None:
+def _note(checkpoints: KeptCheckpoints, file: Path, who: str, check: str = TRUST) -> Note | None:
     try:
         return Note.parse(file.read_bytes())
     except FileNotFoundError:
         return None
     except MalformedText as malformed:
-        known.findings.append(Discrepancy(check, who, str(malformed)))
+        checkpoints.findings.append(Discrepancy(check, who, str(malformed)))
         return None
 
 
-def _earlier(known: KeptCheckpoints, view: LogView, policy: Policy, verify: Verify) -> None:
+def _earlier(checkpoints: KeptCheckpoints, view: LogView, policy: Policy, verify: Verify) -> None:
     """Add every earlier checkpoint; those of replaced witnesses give no bound."""
-    newest = known.trusted.size if known.trusted else 0
+    newest = checkpoints.trusted.size if checkpoints.trusted else 0
     for size in view.sizes():
         text = view.checkpoint_text(size)
         if size == newest or text is None:
@@ -153,19 +153,19 @@ def _earlier(known: KeptCheckpoints, view: LogView, policy: Policy, verify: Veri
         try:
             note = Note.parse(text)
             checkpoint = Checkpoint.parse(note.text)
-            known.kept.append(
+            checkpoints.kept.append(
                 KeptTree(who, checkpoint.size, checkpoint.root, note.written(), checkpoint.origin)
             )
             with suppress(MerkleError):
                 opened = policy.open(note, verify)
                 if opened.witnessed:
-                    known.bound(checkpoint, opened)
+                    checkpoints.bound(checkpoint, opened)
         except MalformedText as malformed:
-            known.findings.append(Discrepancy(TRUST, who, str(malformed)))
+            checkpoints.findings.append(Discrepancy(TRUST, who, str(malformed)))
 
 
 def _witnesses(
-    known: KeptCheckpoints, directory: Path, policy: Policy, published: Note | None
+    checkpoints: KeptCheckpoints, directory: Path, policy: Policy, published: Note | None
 ) -> None:
     """Ask every reachable witness for the last checkpoint that it cosigned."""
     feeder = Feeder(policy, None, lambda: 0)
@@ -177,16 +177,16 @@ def _witnesses(
                 checkpoint.root,
                 log=log.name,
             )
-            known.kept.append(kept)
+            checkpoints.kept.append(kept)
         file = witness_file(directory)
         if is_there(file):
-            _witness_here(known, file, log.name)
+            _witness_here(checkpoints, file, log.name)
     for name, trouble in feeder.troubles.items():
         if name in policy.urls:
-            known.remarks.append(f"nhân chứng {name}: {trouble.words}")
+            checkpoints.remarks.append(f"nhân chứng {name}: {trouble.words}")
 
 
-def _witness_here(known: KeptCheckpoints, file: Path, origin: str) -> None:
+def _witness_here(checkpoints: KeptCheckpoints, file: Path, origin: str) -> None:
     who = phrase("nhân chứng tại chỗ")
     try:
         with closing(sqlite3.connect(f"file:{file}?mode=ro", uri=True)) as connection:
@@ -194,24 +194,24 @@ def _witness_here(known: KeptCheckpoints, file: Path, origin: str) -> None:
                 "select cast(note as blob) from cosigned where origin = ?", (origin,)
             ):
                 last = Checkpoint.parse(Note.parse(note or b"").text)
-                known.kept.append(KeptTree(who, last.size, last.root, note.decode(), origin))
+                checkpoints.kept.append(KeptTree(who, last.size, last.root, note.decode(), origin))
     except (sqlite3.Error, MerkleError) as error:
-        known.findings.append(
+        checkpoints.findings.append(
             Discrepancy(
                 TRUST, who, phrase("không đọc được {file}: {error}", file=file, error=error)
             )
         )
 
 
-def _signer(known: KeptCheckpoints, file: Path) -> None:
+def _signer(checkpoints: KeptCheckpoints, file: Path) -> None:
     with suppress(FileNotFoundError):
         try:
             state = json.loads(file.read_bytes())
             root = bytes_of(state["root"], str(file), HASH_BYTES)
             log = str(state["origin"])
-            known.kept.append(KeptTree(phrase("người ký"), int(state["size"]), root, log=log))
+            checkpoints.kept.append(KeptTree(phrase("người ký"), int(state["size"]), root, log=log))
         except (ArithmeticError, LookupError, RecursionError, TypeError, ValueError) as error:
-            known.findings.append(
+            checkpoints.findings.append(
                 Discrepancy(
                     TRUST,
                     phrase("người ký"),
@@ -221,13 +221,13 @@ def _signer(known: KeptCheckpoints, file: Path) -> None:
 
 
 def check_times(
-    marks: Marks, kept: KeptCheckpoints, begun: int, steps: ClockSteps = _NO_STEPS
+    marks: Marks, checkpoints: KeptCheckpoints, begun: int, steps: ClockSteps = _NO_STEPS
 ) -> Iterator[Discrepancy]:
     """Find events recorded at a time that the checkpoints around them rule out.
 
     The events up to `begun` were given entries later, which prove nothing about their times.
     """
-    for window in steps.windows(kept.bounds, marks.recorded, WRONG):
+    for window in steps.windows(checkpoints.bounds, marks.recorded, WRONG):
         first = max(window.after, begun, marks.after)
         last = marks.upto if window.upto is None else min(window.upto, marks.upto)
         if first >= last:

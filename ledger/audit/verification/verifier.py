@@ -271,7 +271,7 @@ class _Snapshot:
         self,
         request: Request,
         connection: Connection[TupleRow],
-        kept: KeptCheckpoints,
+        checkpoints: KeptCheckpoints,
         promised: int,
         begin: Frontier,
     ) -> None:
@@ -283,9 +283,11 @@ class _Snapshot:
         self.begin = begin
         """The tree of the events that were verified before."""
         self.followers = successor_logs(connection)
-        self.kept = kept
+        self.kept = checkpoints
         if request.view:
-            self.kept = add_earlier_logs(kept, self.followers, request.view, request.policy, verify)
+            self.kept = add_earlier_logs(
+                checkpoints, self.followers, request.view, request.policy, verify
+            )
         self.head = last_position(connection)
         last = self._last_position()
         after = max(min(self.head, last) - QUICK_TAIL, 0) if request.quick else begin.size

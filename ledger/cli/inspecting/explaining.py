@@ -130,8 +130,10 @@ def _criterion(line: LineExplained) -> str:
 
 
 def _open_disagreements(words: AnswerWords, card: Explanation, codes: list[str]) -> Iterator[str]:
-    read = words.ledger.reckoning(words.cut)
-    for stream, past in read.histories(read.streams(Dispute.stream_prefix(card.season))).items():
+    reckoning = words.ledger.reckoning(words.cut)
+    for stream, past in reckoning.histories(
+        reckoning.streams(Dispute.stream_prefix(card.season))
+    ).items():
         dispute = Dispute.folded(stream, past)
         if not (
             (matter := dispute.matter) and (dispute.is_with_cluster or dispute.is_with_council)

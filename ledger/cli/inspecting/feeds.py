@@ -93,13 +93,13 @@ def feed_command(  # noqa: PLR0913 — each is an option
             say(f"lần sau đọc tiếp bằng --resume {token}", err=True)
 
 
-def _say_rows(asked: FeedRequest, rows: Iterable[FeedRow], form: FeedFormat | None) -> None:
+def _say_rows(feed_request: FeedRequest, rows: Iterable[FeedRow], form: FeedFormat | None) -> None:
     """Print rows as a CSV, or else between tabs, with column names only for a terminal."""
     if form:
-        for part in text_of(form, asked.shape.columns, rows, decimals_of(asked.name)):
+        for part in text_of(form, feed_request.shape.columns, rows, decimals_of(feed_request.name)):
             say_file(part)
         return
     if sys.stdout.isatty():
-        say("\t".join(asked.shape.columns))
+        say("\t".join(feed_request.shape.columns))
     for line in csv_lines((row.values() for row in rows), "\t", line_end=""):
         say(line)

@@ -242,7 +242,7 @@ def serve_command() -> None:
 
     settings = Settings()
 
-    def fill(where: Addresses, ledger: Ledger) -> None:
+    def fill(addresses: Addresses, ledger: Ledger) -> None:
         forget_used(ledger, settings.data)
         if settings.database_url is not None and not settings.demo:
             return
@@ -264,7 +264,7 @@ def serve_command() -> None:
                 err=True,
             )
             return
-        owner = open_ledger(where.owner, keyring(settings), pool=2, promises=promises(settings))
+        owner = open_ledger(addresses.owner, keyring(settings), pool=2, promises=promises(settings))
         label = both("Đang nạp dữ liệu mẫu", "Loading the demo")
         if not sys.stderr.isatty():
             say(label, err=True)  # the service's log explains the wait

@@ -64,16 +64,16 @@ def noting_failure(work: Work, names: list[str] | None) -> Iterator[None]:
         raise
 
 
-def chosen_names(opened: Register, names: list[str] | None) -> list[str]:
+def chosen_names(register: Register, names: list[str] | None) -> list[str]:
     """Return the names given, or all. CannotRun: one is not in the register."""
-    known = opened.names()
+    known = register.names()
     if strange := [name for name in names or [] if name not in known]:
         raise CannotRun(f"không có sổ {', '.join(strange)}; xem «thidua ledgers list»")
     return list(dict.fromkeys(names or known))
 
 
 def for_each(
-    opened: Register,
+    register: Register,
     names: list[str],
     job: Callable[[Settings], tuple[bool, str]],
     work: Work | None = None,
@@ -81,14 +81,14 @@ def for_each(
     """Do a job for each ledger, also after one has failed; note an error as `work`'s outcome."""
     failed = []
     for number, name in enumerate(names, 1):
-        settings = opened.service
+        settings = register.service
         try:
-            settings = opened.settings_of(name)
+            settings = register.settings_of(name)
             good, says = job(settings)
         except Exception as error:  # noqa: BLE001 — one damaged ledger must not stop the others
             good, says = False, settings.without_secrets(trouble_of(error))
             if work:
-                note_outcome(opened.directory / name, work, says, good=False)
+                note_outcome(register.directory / name, work, says, good=False)
         say(f"[{number}/{len(names)}] {name}: {'' if good else 'LỖI: '}{says}")
         if not good:
             failed.append(name)

@@ -27,7 +27,7 @@ from ledger.settings import Settings
 
 
 def restore_ledger(
-    opened: Register,
+    register: Register,
     name: str,
     file: Path,
     *,
@@ -43,36 +43,36 @@ def restore_ledger(
     """
 
     def restore(settings: Settings) -> None:
-        with _with_keys(opened, keys, settings) if keys else nullcontext():
+        with _with_keys(register, keys, settings) if keys else nullcontext():
             restore_from(settings, file, complete=complete, without_keys=without_keys)
 
-    if name not in opened.names():
+    if name not in register.names():
         if keys is None:
             raise CannotRun(f"chưa có sổ «{name}»: sổ chuyển đến cần --keys, thư mục khóa ký")
-        add_ledger(opened, name, host=host, own=own or {}, fill=restore)
+        add_ledger(register, name, host=host, own=own or {}, fill=restore)
     elif keys is not None:
         raise CannotRun(
             f"đã có sổ «{name}», với khóa của nó: bỏ --keys để phục hồi chính sổ đó; muốn nhận "
             f"sổ khác dưới tên này thì chạy «thidua ledgers remove {name}» trước"
         )
     else:
-        expect_as_listed(opened, name, host, own or {})
-        with database_again(opened, name) as settings:
+        expect_as_listed(register, name, host, own or {})
+        with database_again(register, name) as settings:
             if recorded(str(settings.database_url)):
                 raise CannotRun(
                     f"sổ «{name}» còn cơ sở dữ liệu, và không bao giờ bị phục hồi đè lên. Chưa ghi "
                     "gì; nếu nó đã hỏng, hãy đổi tên nó rồi chạy lại: ALTER DATABASE "
-                    f"{opened.listing(name).database} RENAME TO TÊN_KHÁC"
+                    f"{register.listing(name).database} RENAME TO TÊN_KHÁC"
                 )
             restore(settings)
-    settings = opened.settings_of(name)
+    settings = register.settings_of(name)
     way_on = (
         f"Sổ «{name}» chỉ mở lại sau lệnh «thidua --ledger {name} log succeed --as "
         "NGƯỜI:CƠ_QUAN:ADMIN --reason LÝ_DO --document VĂN_BẢN»"
     )
     if missing := missing_events(settings, str(settings.database_url)):
-        admit_new(opened, name)
-        state_of(opened, name)  # so that a running service watches it
+        admit_new(register, name)
+        state_of(register, name)  # so that a running service watches it
         raise LedgerBehind(f"đã phục hồi, nhưng thiếu {missing}. {way_on}")
     if restored(first_log(settings)):
         say(way_on)
@@ -81,9 +81,9 @@ def restore_ledger(
 
 
 @contextmanager
-def _with_keys(opened: Register, keys: Path, settings: Settings) -> Iterator[None]:
+def _with_keys(register: Register, keys: Path, settings: Settings) -> Iterator[None]:
     """Copy a ledger's keys in. An error about them names the source, since the copy is deleted."""
-    bring_keys(opened, keys, settings)
+    bring_keys(register, keys, settings)
     try:
         yield
     except KeyUnusable as error:
@@ -92,22 +92,22 @@ def _with_keys(opened: Register, keys: Path, settings: Settings) -> Iterator[Non
         raise KeyUnusable(f"{says}. Sổ đã thay khóa thì --keys phải là bản cất sau đó") from None
 
 
-def expect_as_listed(opened: Register, name: str, host: str | None, own: dict[str, str]) -> None:
+def expect_as_listed(register: Register, name: str, host: str | None, own: dict[str, str]) -> None:
     """Raise CannotRun if a host or a setting is not the one in the ledger's listing."""
-    listing = opened.listing(name)
+    listing = register.listing(name)
     if (host and host.lower() != listing.host) or not own.items() <= listing.own.items():
         raise CannotRun(
             f"đã có sổ «{name}» tại {listing.host}; muốn đổi tên miền hay thiết lập của nó thì sửa "
-            f"tệp {opened.directory / name / LISTING}"
+            f"tệp {register.directory / name / LISTING}"
         )
 
 
-def admit_new(opened: Register, name: str) -> None:
+def admit_new(register: Register, name: str) -> None:
     """Admit a ledger to the shared reporting database, if there is one; it stays if that fails."""
-    admitted = [each.name for each in opened.listings() if each.own.get(VARIABLES["reports_url"])]
-    if opened.service.reports_owner_url is not None or (admitted and name not in admitted):
+    admitted = [each.name for each in register.listings() if each.own.get(VARIABLES["reports_url"])]
+    if register.service.reports_owner_url is not None or (admitted and name not in admitted):
         try:
-            say(f"Sổ «{name}» {admit(opened, name)}.")
+            say(f"Sổ «{name}» {admit(register, name)}.")
         except (CannotRun, ServerUnavailable, *DATABASE_AWAY) as error:
-            why = opened.service.without_secrets(trouble_of(error))
+            why = register.service.without_secrets(trouble_of(error))
             complain(f"chưa vào được kho báo cáo ({why}): hãy chạy «thidua ledgers reports {name}»")

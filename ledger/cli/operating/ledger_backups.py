@@ -151,15 +151,15 @@ def restore_all_command(
 
 
 def _restore_if_lost(
-    opened: Register, name: str, file: Path, keys: Path | None, *, complete: bool
+    register: Register, name: str, file: Path, keys: Path | None, *, complete: bool
 ) -> None:
     """Restore a ledger unless it is here or was removed. CannotRun: it is not sound afterwards."""
-    is_listed = name in opened.names()
-    if not is_listed and (opened.directory / name / REMOVED).exists():
+    is_listed = name in register.names()
+    if not is_listed and (register.directory / name / REMOVED).exists():
         say("đã ra khỏi danh sách, nên không phục hồi")
         return
-    is_here = is_listed and has_database(opened.server, opened.listing(name).database)
-    if is_here and (not file.exists() or recorded(str(opened.settings_of(name).database_url))):
+    is_here = is_listed and has_database(register.server, register.listing(name).database)
+    if is_here and (not file.exists() or recorded(str(register.settings_of(name).database_url))):
         say("cơ sở dữ liệu còn đó, nên giữ nguyên")
     elif not file.exists():
         first = f"«thidua ledgers remove {name} --anyway» rồi " if is_listed else ""
@@ -168,16 +168,16 @@ def _restore_if_lost(
             f"{first}«thidua ledgers add {name}»"
         )
     elif is_listed:
-        restore_ledger(opened, name, file, complete=complete)
+        restore_ledger(register, name, file, complete=complete)
     elif keys is None or not (copy := keys / name).is_dir():
         raise CannotRun("thiếu khóa ký: --keys phải là nơi «save-keys» đã cất khóa của sổ này")
     else:
         saved = read_listing(copy)
         restore_ledger(
-            opened, name, file, keys=copy / "keys", host=saved.host, own={**saved.own},
+            register, name, file, keys=copy / "keys", host=saved.host, own={**saved.own},
             complete=complete,
         )  # fmt: skip
-        note_saved(opened.settings_of(name), copy)
-        admit_new(opened, name)
-    if faults := state_of(opened, name).faults:
+        note_saved(register.settings_of(name), copy)
+        admit_new(register, name)
+    if faults := state_of(register, name).faults:
         raise CannotRun("; ".join(faults))

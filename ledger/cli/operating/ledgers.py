@@ -87,13 +87,13 @@ def _own(given: list[str] | None) -> dict[str, str]:
     return {variable: value for variable, _, value in parts}
 
 
-def _say_what_to_keep(opened: Register, name: str) -> None:
-    settings = opened.settings_of(name)
+def _say_what_to_keep(register: Register, name: str) -> None:
+    settings = register.settings_of(name)
     say(
         f"Hãy cất khóa ({keyring(settings).folder}) bằng «thidua ledgers save-keys THƯ_MỤC». "
         f"Lệnh khác cho sổ này bắt đầu bằng «thidua --ledger {name}»."
     )
-    if shared := shared_secrets(opened.service, settings):
+    if shared := shared_secrets(register.service, settings):
         say(f"Sổ này dùng chung với các sổ khác: {', '.join(shared)}.")
 
 

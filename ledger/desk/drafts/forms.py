@@ -279,6 +279,6 @@ def new_id() -> str:
     return secrets.token_hex(8)
 
 
-def already_recorded(ledger: Ledger, by: Actor, command: str) -> tuple[AnyRecorded, ...]:
+def already_recorded(ledger: Ledger, actor: Actor, command: str) -> tuple[AnyRecorded, ...]:
     """Return what a person has recorded by sending a form; nothing if it was not sent yet."""
-    return ledger.journal.of_command(by.person, command)
+    return ledger.journal.of_command(actor.person, command)

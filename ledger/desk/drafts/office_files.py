@@ -92,9 +92,9 @@ class OfficeFile:
         return Form(self.id, self.by, act, {BESIDE_TABLE: self.id}, (), 0, self.sent, None)
 
 
-def known_meanings(ledger: Ledger, by: Actor, act: str) -> dict[str, str]:
+def known_meanings(ledger: Ledger, actor: Actor, act: str) -> dict[str, str]:
     """Return what an office has said that the headings in its files for an act mean."""
-    return dict(ledger.rows(_KNOWN, (by.body, act)))
+    return dict(ledger.rows(_KNOWN, (actor.body, act)))
 
 
 def keep_file(
@@ -117,12 +117,12 @@ def keep_file(
     return id_
 
 
-def office_file(ledger: Ledger, id: str, by: Actor) -> OfficeFile | None:  # noqa: A002
+def office_file(ledger: Ledger, id: str, actor: Actor) -> OfficeFile | None:  # noqa: A002
     """Return a file that somebody sent in a role; None: there is none, or its days are over."""
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
-        row = connection.execute(_FOUND, (id, by.person)).fetchone()
-    return file if row and (file := _file_of(row)).by == by else None
+        row = connection.execute(_FOUND, (id, actor.person)).fetchone()
+    return file if row and (file := _file_of(row)).by == actor else None
 
 
 def _file_of(row: Sequence[Any]) -> OfficeFile:
@@ -134,26 +134,30 @@ def _file_of(row: Sequence[Any]) -> OfficeFile:
     )  # fmt: skip
 
 
-def files_with(ledger: Ledger, by: Actor, key: str) -> list[tuple[str, str, str, bool]]:
+def files_with(ledger: Ledger, actor: Actor, key: str) -> list[tuple[str, str, str, bool]]:
     """Return somebody's files with a key: id, name, `answers[key]`, and whether it is recorded."""
-    return ledger.rows(_WITH_KEY, by.model_dump(mode="json") | {"key": key})
+    return ledger.rows(_WITH_KEY, actor.model_dump(mode="json") | {"key": key})
 
 
-def forms_recorded_since(ledger: Ledger, by: Actor, acts: Sequence[str], file: str) -> list[Form]:
+def forms_recorded_since(
+    ledger: Ledger, actor: Actor, acts: Sequence[str], file: str
+) -> list[Form]:
     """Return the forms of some acts that somebody has recorded since a file was sent."""
-    return [Form.of(row) for row in ledger.rows(_RECORDED_SINCE, (by.person, acts, file))]
+    return [Form.of(row) for row in ledger.rows(_RECORDED_SINCE, (actor.person, acts, file))]
 
 
-def file_at_hand(ledger: Ledger, by: Actor) -> OfficeFile | None:
+def file_at_hand(ledger: Ledger, actor: Actor) -> OfficeFile | None:
     """Return the last file that somebody sent within the hour, unless a form has taken it."""
-    row = ledger.row(_LAST, (by.person,))
-    file = office_file(ledger, row[0], by) if row else None
+    row = ledger.row(_LAST, (actor.person,))
+    file = office_file(ledger, row[0], actor) if row else None
     return file if file and not file.answers.get(TAKEN_BY) else None
 
 
-def unfinished_file(ledger: Ledger, by: Actor) -> OfficeFile | None:
+def unfinished_file(ledger: Ledger, actor: Actor) -> OfficeFile | None:
     """Return somebody's last file that has more to record after a correction or a revision."""
-    files = (office_file(ledger, id_, by) for id_, *_ in reversed(files_with(ledger, by, PLANNED)))
+    files = (
+        office_file(ledger, id_, actor) for id_, *_ in reversed(files_with(ledger, actor, PLANNED))
+    )
     return next((file for file in files if file and not file.answers.get(TAKEN_BY)), None)
 
 

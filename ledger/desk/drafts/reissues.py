@@ -58,7 +58,7 @@ def _names_criteria(act: str) -> bool:
 
 def followed(
     ledger: Ledger,
-    by: Actor,
+    actor: Actor,
     act: str,
     place: Mapping[str, str],
     typed: Typed,
@@ -72,10 +72,10 @@ def followed(
     Rows keep their numbers.
     """
 
-    def was_known(r: AnyRecorded) -> bool:
-        return r.position <= opened or bool(saved and r.recorded_at <= saved)
+    def was_known(event: AnyRecorded) -> bool:
+        return event.position <= opened or bool(saved and event.recorded_at <= saved)
 
-    known, values = KnownPlace(ledger, by, ACTIONS[act], place), dict(typed)
+    known, values = KnownPlace(ledger, actor, ACTIONS[act], place), dict(typed)
     units = {
         row: values.get(f"{row}unit") or values.get("unit") or known.unit_meant
         for row in dict.fromkeys(map(row_of, values))

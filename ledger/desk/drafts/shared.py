@@ -112,11 +112,11 @@ class Presented(NamedTuple):
     at: datetime
 
 
-def present(ledger: Ledger, form: Form, by: Actor) -> None:
+def present(ledger: Ledger, form: Form, actor: Actor) -> None:
     """Mark a shared form as ready: another person in the role checks and sends it."""
     with ledger.glancing() as connection, connection.transaction():
         connection.execute("select from desk.forms where id = %s for update", (form.id,))
-        connection.execute(_PRESENT, (form.id, _MARK, by.person, form.id))
+        connection.execute(_PRESENT, (form.id, _MARK, actor.person, form.id))
 
 
 def presented(ledger: Ledger, found: Sequence[Form]) -> dict[str, Presented]:
@@ -125,7 +125,7 @@ def presented(ledger: Ledger, found: Sequence[Form]) -> dict[str, Presented]:
     return {form: Presented(person, at) for form, person, at in rows}
 
 
-def owner(ledger: Ledger, by: Actor, act: str, place: Mapping[str, str]) -> str | None:
+def owner(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -> str | None:
     """Return who shares the form of an act at a place; None: it is its author's own.
 
     Those who lead a cluster in a season share what is about it in that season, and the people of
@@ -133,46 +133,48 @@ def owner(ledger: Ledger, by: Actor, act: str, place: Mapping[str, str]) -> str 
     """
     if act not in ACTS:
         return None
-    if by.role in _LEADERS:
+    if actor.role in _LEADERS:
         cluster = place.get("cluster")
-        return cluster if cluster in owners(ledger, by, place.get("season")) else None
-    return f"{by.body}:{by.role.value}"
+        return cluster if cluster in owners(ledger, actor, place.get("season")) else None
+    return f"{actor.body}:{actor.role.value}"
 
 
-def owners(ledger: Ledger, by: Actor, season: str | None = None) -> tuple[str, ...]:
+def owners(ledger: Ledger, actor: Actor, season: str | None = None) -> tuple[str, ...]:
     """Return whose shared forms somebody may open in a role today, by default in any season."""
-    if by.role not in _LEADERS:
-        return (f"{by.body}:{by.role.value}",)
-    held = at_work(ledger, by.person, ledger.today(), season).roles
-    return tuple(r.cluster for r in held if r.cluster and (r.body, r.role) == (by.body, by.role))
+    if actor.role not in _LEADERS:
+        return (f"{actor.body}:{actor.role.value}",)
+    held = at_work(ledger, actor.person, ledger.today(), season).roles
+    return tuple(
+        r.cluster for r in held if r.cluster and (r.body, r.role) == (actor.body, actor.role)
+    )
 
 
-def drafts(ledger: Ledger, by: Actor) -> list[Form]:
+def drafts(ledger: Ledger, actor: Actor) -> list[Form]:
     """Return the unrecorded forms of somebody in a role: their own, and those shared with them."""
-    found = forms.waiting(ledger, by.person, owners(ledger, by))
-    return [form for form in found if is_open_to(ledger, form, by)]
+    found = forms.waiting(ledger, actor.person, owners(ledger, actor))
+    return [form for form in found if is_open_to(ledger, form, actor)]
 
 
-def begun(ledger: Ledger, by: Actor) -> list[Form]:
+def begun(ledger: Ledger, actor: Actor) -> list[Form]:
     """Return the drafts that are still work to do, since their subject has not moved past them."""
-    return [form for form in drafts(ledger, by) if not is_overtaken(ledger, form)]
+    return [form for form in drafts(ledger, actor) if not is_overtaken(ledger, form)]
 
 
-def is_open_to(ledger: Ledger, form: Form, by: Actor) -> bool:
+def is_open_to(ledger: Ledger, form: Form, actor: Actor) -> bool:
     """Tell whether a role may open a form; next year's leaders have no part in this year's."""
     if form.owner is None:
-        return form.by == by
-    return form.owner in owners(ledger, by, form.place.get("season"))
+        return form.by == actor
+    return form.owner in owners(ledger, actor, form.place.get("season"))
 
 
-def opened_by(ledger: Ledger, by: Actor, id: str) -> Form | None:  # noqa: A002 — the word that fits
+def opened_by(ledger: Ledger, actor: Actor, id: str) -> Form | None:  # noqa: A002 — the word that fits
     """Return a form for somebody to go on with in a role; None: they have none of this id."""
-    form = forms.form(ledger, id, by.person, owners(ledger, by))
+    form = forms.form(ledger, id, actor.person, owners(ledger, actor))
     if form is None or (form.owner and form.recorded is not None):
         return form
-    if not is_open_to(ledger, form, by):
+    if not is_open_to(ledger, form, actor):
         return None
-    return _up_to_date(ledger, form)._replace(by=by) if form.recorded is None else form
+    return _up_to_date(ledger, form)._replace(by=actor) if form.recorded is None else form
 
 
 def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> Form | None:
@@ -280,7 +282,7 @@ def stored_name(ledger: Ledger, form: Form, typed: Typed, opened: int, name: str
 
 
 def _stored(
-    connection: Connection[Any], form: Form, changes: _Changes, by: Actor, page: str
+    connection: Connection[Any], form: Form, changes: _Changes, actor: Actor, page: str
 ) -> Form:
     """Return a locked form after one more save; the files of a row go with it."""
     if not changes:
@@ -291,7 +293,7 @@ def _stored(
         _SAVE,
         [
             (
-                form.id, number, field, now, page, by.person,
+                form.id, number, field, now, page, actor.person,
                 *((over, last.get(field, "")) if over is not None else (None, None)),
             )
             for field, (now, over) in changes.items()
@@ -302,7 +304,7 @@ def _stored(
     if gone := [row for row, about in subjects(form.typed).items() if about and row not in left]:
         connection.execute(_FILES_GONE, (form.id, gone))
     merged = json.dumps(typed)
-    given = (merged, by.person, by.body, by.role.value, merged, form.id)
+    given = (merged, actor.person, actor.body, actor.role.value, merged, form.id)
     return Form.of(connection.execute(_CHANGED, given).fetchone() or ())
 
 
@@ -329,7 +331,7 @@ def _number(connection: Connection[Any], form: str) -> int:
 
 def _begun(
     connection: Connection[Any],
-    by: Actor,
+    actor: Actor,
     owner: str,
     act: str,
     place: Mapping[str, str],
@@ -344,7 +346,7 @@ def _begun(
         made = connection.execute(
             _BEGIN,
             (
-                new_id(), by.person, by.body, by.role.value, act, key[2], json.dumps(filled),
+                new_id(), actor.person, actor.body, actor.role.value, act, key[2], json.dumps(filled),
                 opened, owner,
             ),
         ).fetchone()  # fmt: skip

@@ -112,9 +112,9 @@ class Choices(KnownPlace):
     has = "đang có"
     """What precedes a line's points; a correction shows those before the wrong entry."""
 
-    def __init__(self, ledger: Ledger, by: Actor, action: Action, place: Names) -> None:
+    def __init__(self, ledger: Ledger, actor: Actor, action: Action, place: Names) -> None:
         """Take the place as far as it is known: season, cluster, unit and so on, by code."""
-        super().__init__(ledger, by, action, place)
+        super().__init__(ledger, actor, action, place)
         self._found: dict[tuple[str, ...], tuple[ChoiceGroup, ...]] = {}
         """What was asked for: each row of a long form offers the same."""
         self._stated: dict[str, Scorecard | None] = {}
@@ -347,12 +347,12 @@ class Choices(KnownPlace):
 
     def facts_against(self) -> tuple[ChoiceGroup, ...]:
         """Return by unit what a disagreement on eligibility can be about; the own unit's first."""
-        read, units = self._ledger.reckoning(), self.names("unit")
+        reckoning, units = self._ledger.reckoning(), self.names("unit")
         own = self._place.get("on_behalf_of", self._by.body).partition(":")[0]
         said: dict[str, dict[str, str]] = {unit: {} for unit in (own, *units) if unit in units}
         for fact in (
-            *adverse_facts(read, self.season, units),
-            *ratings_of(read, self.season, units),
+            *adverse_facts(reckoning, self.season, units),
+            *ratings_of(reckoning, self.season, units),
         ):
             for unit in said.keys() & units_of(fact):
                 said[unit][str(fact.position)] = f"{units[unit]}: {self._said(fact)}"
@@ -577,10 +577,10 @@ class Choices(KnownPlace):
         """Return the acts that were entered for the body or override it, unless it has objected."""
         acts = entered_for(self._ledger, self._by.body)
         open_ = self._ledger.journal.chosen([a.event.position for a in acts if not a.objected])
-        read, by = self._ledger.reckoning(), self._by
+        reckoning, by = self._ledger.reckoning(), self._by
         return {
             str(one.event.position): f"Ghi đè: {override_said(one)} (số {one.event.position})"
-            for one in overrides_of_body(read, read.states(Season), by.body, [by.role])
+            for one in overrides_of_body(reckoning, reckoning.states(Season), by.body, [by.role])
             if all(r.by.body != by.body for r in one.objections)
         } | {str(r.position): self._numbered(r) for r in reversed(open_)}
 

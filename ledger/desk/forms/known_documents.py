@@ -20,20 +20,20 @@ _NAMING_FILES = (
 )
 
 
-def known_documents(ledger: Ledger, by: Actor) -> Mapping[str, DocumentRef]:
+def known_documents(ledger: Ledger, actor: Actor) -> Mapping[str, DocumentRef]:
     """Return the documents that somebody can cite again, by the SHA-256 of the kept file.
 
     They are the signed papers of the office, and the documents that its people cited last.
     """
     papers = {
         paper.signed: paper.document
-        for paper in signed_papers(ledger, offices(ledger, by))[:LATEST]
+        for paper in signed_papers(ledger, offices(ledger, actor))[:LATEST]
         if paper.signed
     }
     positions = ledger.column(_NAMING_FILES, (_LOOKED_BACK,))
     found: dict[str, DocumentRef] = {}
     for recorded in reversed(ledger.journal.chosen(positions) if positions else ()):
-        if recorded.by.body != by.body:
+        if recorded.by.body != actor.body:
             continue
         for document in _within(recorded.facts):
             if document.file and len(found) < LATEST:

@@ -105,10 +105,10 @@ class CriteriaGroup(NamedTuple):
 class KnownPlace:
     """What is known of the place of an act, for the role that submits it."""
 
-    def __init__(self, ledger: Ledger, by: Actor, action: Action, place: Names) -> None:
+    def __init__(self, ledger: Ledger, actor: Actor, action: Action, place: Names) -> None:
         """Take the place as far as it is known: season, cluster, unit and so on, by code."""
         self._ledger = ledger
-        self._by = by
+        self._by = actor
         self._action = action
         self._place = {name: code for name, code in place.items() if code}
         self._read: dict[str, Sequence[AnyRecorded]] = {}

@@ -28,16 +28,16 @@ _CHANGES = frozenset({"scorecard.criterion-adjusted", "scorecard.reprimand-appli
 _LAST = "select max(at_position) from reading.event where behalf = %s and person = %s"
 
 
-def represented(ledger: Ledger, by: Actor, act: str, place: Mapping[str, str]) -> dict[str, str]:
+def represented(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -> dict[str, str]:
     """Return the names of those for whom a role can enter an act, the likeliest first."""
-    if by.role is not Role.STANDING_BODY:
+    if actor.role is not Role.STANDING_BODY:
         return {}
     today = ledger.today()
     scope = replace(resolve(ledger, place, today, strict=False), act=act)
     may, on = entered_rights(TABLE[act], rights_in(scope, act)), scope.day(today)
     names, found = names_now(ledger) if may else {}, {}
     for body in dict.fromkeys(body for right in may for body in _bodies(ledger, right, scope)):
-        roles = rights_of(ledger, may, by.person, body, on, scope)
+        roles = rights_of(ledger, may, actor.person, body, on, scope)
         for role in roles:
             title = role.called(scope.rules.names)
             if role in LEADS and scope.cluster_state:
@@ -63,13 +63,13 @@ def _bodies(ledger: Ledger, right: Right, scope: Scope) -> Iterator[str]:
         yield from bodies_of_kinds(ledger, named or [BodyKind.OTHER])
 
 
-def last_source(ledger: Ledger, by: Actor, body: str, act: Action) -> DocumentRef | None:
+def last_source(ledger: Ledger, actor: Actor, body: str, act: Action) -> DocumentRef | None:
     """Return the paper from which somebody has just entered a step that has no paper of its own.
 
     One set of minutes usually stands for several steps of a review. Points that change after the
     review was completed are on another paper. A member's letter on a disagreement is only that.
     """
-    [(position,)] = ledger.rows(_LAST, (body, by.person))
+    [(position,)] = ledger.rows(_LAST, (body, actor.person))
     if position is None:
         return None
     events = ledger.journal.with_its_act(last := ledger.journal.at(position))

@@ -55,28 +55,28 @@ def save(ledger: Ledger, office: str, settings: OfficeSettings, by: Actor) -> St
     return last
 
 
-def offices(ledger: Ledger, by: Actor) -> tuple[str, ...]:
+def offices(ledger: Ledger, actor: Actor) -> tuple[str, ...]:
     """Return in whose names somebody may issue papers today.
 
     The standing body also prepares those of the body that its council works for.
     """
-    if by.role in {Role.MEMBER, Role.COUNCIL, Role.DISTRICT}:
-        return (by.body,)
-    if by.role in {Role.HEAD, Role.DEPUTY}:
-        return shared.owners(ledger, by)
-    if by.role is Role.STANDING_BODY:
+    if actor.role in {Role.MEMBER, Role.COUNCIL, Role.DISTRICT}:
+        return (actor.body,)
+    if actor.role in {Role.HEAD, Role.DEPUTY}:
+        return shared.owners(ledger, actor)
+    if actor.role is Role.STANDING_BODY:
         serves = standing_bodies(ledger, ledger.today()).items()
-        seasons = [s.season for s in present_scopes(ledger, by) if not s.rules.scoring.review]
+        seasons = [s.season for s in present_scopes(ledger, actor) if not s.rules.scoring.review]
         headless = [cluster for s in seasons if s for cluster in clusters_of(ledger, s)]
-        councils = [council for council, body in serves if body == by.body]
+        councils = [council for council, body in serves if body == actor.body]
         above = [code for one in councils for code in districts(ledger, one, ledger.today())]
         return (*councils, *headless, *above)
     return ()
 
 
-def expect_own(ledger: Ledger, office: str, by: Actor) -> None:
+def expect_own(ledger: Ledger, office: str, actor: Actor) -> None:
     """Check that an office's papers are somebody's to issue today. NotAllowed: they are not."""
-    if not acts_as(ledger, by, ledger.today()):
-        raise NotAllowed(f"người này không giữ vai trò {by.role.viet} của {by.body}")
-    if office not in offices(ledger, by):
-        raise NotAllowed(f"{by.role.viet} của {by.body} không lập văn bản của {office}")
+    if not acts_as(ledger, actor, ledger.today()):
+        raise NotAllowed(f"người này không giữ vai trò {actor.role.viet} của {actor.body}")
+    if office not in offices(ledger, actor):
+        raise NotAllowed(f"{actor.role.viet} của {actor.body} không lập văn bản của {office}")

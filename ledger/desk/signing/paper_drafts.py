@@ -79,22 +79,22 @@ def citing(kind: PaperKind) -> type[BaseModel]:
 
 
 def drafted(
-    ledger: Ledger, act: str, place: Mapping[str, str], body: BaseModel, by: Actor
+    ledger: Ledger, act: str, place: Mapping[str, str], body: BaseModel, actor: Actor
 ) -> Drafted:
     """Rehearse an act without its paper. It is refused as it would be with the signed one."""
     unsigned = body.model_copy(update={str(paper_field(act)): STAND_IN})
-    events = rehearse(ledger.expecting([_NO_FILE]), act, place, unsigned, by=by).events
+    events = rehearse(ledger.expecting([_NO_FILE]), act, place, unsigned, by=actor).events
     return _cited_by(ledger, act, place, body, events)
 
 
 def drafted_as(
-    ledger: Ledger, season: str, wanted: WantedPaper, body: BaseModel, by: Actor
+    ledger: Ledger, season: str, paper_request: WantedPaper, body: BaseModel, actor: Actor
 ) -> Sequence[AnyRecorded]:
     """Return the events to draw a paper with. Refused: the act's body gives another paper."""
-    trait = wanted.kind.trait
-    action, known = ACTIONS[str(trait.act)], {"season": season, trait.about: wanted.about}
-    draft = drafted(ledger, action.name, {n: known[n] for n in action.parameters}, body, by)
-    if draft.wanted != wanted:
+    trait = paper_request.kind.trait
+    action, known = ACTIONS[str(trait.act)], {"season": season, trait.about: paper_request.about}
+    draft = drafted(ledger, action.name, {n: known[n] for n in action.parameters}, body, actor)
+    if draft.wanted != paper_request:
         other = f"{draft.wanted.kind.trait.viet} ({draft.wanted.about})"
         raise Refused(f"nội dung này là của văn bản khác: {other}", field="act")
     return draft.coming

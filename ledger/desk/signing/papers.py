@@ -190,7 +190,7 @@ def issued_before(
     ledger: Ledger,
     id: str | None,  # noqa: A002 — the word that fits
     season: str,
-    wanted: WantedPaper,
+    paper_request: WantedPaper,
     typed: Particulars,
 ) -> IssuedPaper | None:
     """Return the paper that has an id already. Refused: it is another one."""
@@ -200,17 +200,17 @@ def issued_before(
         known = issued_paper(ledger, id)
     except Unknown:
         return None
-    if (known.season, known.wanted, known.typed) != (season, wanted, typed):
+    if (known.season, known.wanted, known.typed) != (season, paper_request, typed):
         raise _used_for_another()
     ledger.journal.wait_replicated()
     return known
 
 
 def issued_papers(
-    ledger: Ledger, season: str, wanted: WantedPaper | None = None
+    ledger: Ledger, season: str, paper_request: WantedPaper | None = None
 ) -> tuple[IssuedPaper, ...]:
     """Return the issued papers of a season, or those of one kind on one thing, the last first."""
-    kind, about = (wanted.kind.value, wanted.about) if wanted else (None, None)
+    kind, about = (paper_request.kind.value, paper_request.about) if paper_request else (None, None)
     rows = ledger.rows(_LISTED, (season, kind, kind, about, about))
     return tuple(IssuedPaper.of(row) for row in rows)
 
@@ -229,7 +229,7 @@ def issued_paper(ledger: Ledger, id: str) -> IssuedPaper:  # noqa: A002 — the 
 
 
 def keep_signed(
-    ledger: Ledger, paper: IssuedPaper, file: str, by: Actor, added: Particulars = NOTHING_TYPED
+    ledger: Ledger, paper: IssuedPaper, file: str, actor: Actor, added: Particulars = NOTHING_TYPED
 ) -> IssuedPaper:
     """Remember the signed file of a paper, which must be kept already.
 
@@ -237,7 +237,7 @@ def keep_signed(
     read from the file. NotAllowed: another office issued the paper. Refused: there is no such file,
     it is not signed, it belongs to another paper, or the number is taken.
     """
-    expect_own(ledger, paper.office, by)
+    expect_own(ledger, paper.office, actor)
     if file == paper.sha256:
         raise Refused("đây là bản chưa ký; hãy gửi tệp đã ký số hoặc bản quét", field="file")
     others = (other for other in signed_papers(ledger, [paper.office]) if other.id != paper.id)
@@ -345,7 +345,7 @@ def departures(ledger: Ledger, body: BaseModel, events: Sequence[AnyRecorded]) -
 def digest_of(
     ledger: Ledger,
     season: str,
-    wanted: WantedPaper,
+    paper_request: WantedPaper,
     coming: Sequence[AnyRecorded],
     *,
     on: date | None = None,
@@ -356,7 +356,9 @@ def digest_of(
     """
     drawn = Drawing(ledger, season, lambda _: OfficeSettings(), coming=coming)
     try:
-        paper = drawn.content(wanted, Particulars(date=on if wanted.kind.trait.period else None))
+        paper = drawn.content(
+            paper_request, Particulars(date=on if paper_request.kind.trait.period else None)
+        )
     except LedgerError:
         return ""
     return sha256(repr((paper.about, paper.parts)).encode()).hexdigest()

@@ -17,36 +17,36 @@ from ledger.rulebook.total_line import TOTAL_LINE
 
 
 def disagreement_report(
-    sheet: HearingSheet, known: ClusterNames, letter: Letterhead
+    sheet: HearingSheet, names: ClusterNames, letter: Letterhead
 ) -> PrintedPaper:
     """Return the report on a disagreement (A.I.3)."""
     row = sheet.matter
     course = [
-        f"Ngày {viet_day(said.event.on)}: {shortened(said.event.says, sheet, known)}"
-        f"{known.attributed(said.event)}"
+        f"Ngày {viet_day(said.event.on)}: {shortened(said.event.says, sheet, names)}"
+        f"{names.attributed(said.event)}"
         for side in sheet.sides
         for said in side.statements
         if not said.event.topic.startswith("scorecard.")
     ]
-    unit = known.names.get(row.raised_by, row.raised_by)
+    unit = names.names.get(row.raised_by, row.raised_by)
     return letter.paper(
         title="Báo cáo",
-        about=f"Ý kiến khác nhau chưa được thống nhất trong {known.kind}, {letter.year}",
-        to=(f"{known.council} (qua {known.standing_body})",),
+        about=f"Ý kiến khác nhau chưa được thống nhất trong {names.kind}, {letter.year}",
+        to=(f"{names.council} (qua {names.standing_body})",),
         parts=(
             Paragraph(
-                f"{row.head} báo cáo {known.council} quyết định nội dung mà các đơn vị thành viên "
+                f"{row.head} báo cáo {names.council} quyết định nội dung mà các đơn vị thành viên "
                 "chưa thống nhất được:"
             ),
             Heading("1. Nội dung có ý kiến khác nhau"),
-            Paragraph(matter(sheet, known)),
+            Paragraph(matter(sheet, names)),
             Heading("2. Quan điểm của các bên"),
-            sides(sheet, known),
-            Heading(f"3. Việc xem xét trong {known.kind}"),
+            sides(sheet, names),
+            Heading(f"3. Việc xem xét trong {names.kind}"),
             *map(Paragraph, course),
             Heading("4. Đề nghị"),
             letter.closing(
-                f"Đề nghị {known.council} xem xét, quyết định. {row.head} sẽ thông báo quyết định "
+                f"Đề nghị {names.council} xem xét, quyết định. {row.head} sẽ thông báo quyết định "
                 "tới các đơn vị thành viên",
                 ("Như trên", unit),
             ),
@@ -54,33 +54,33 @@ def disagreement_report(
     )
 
 
-def matter(sheet: HearingSheet, known: ClusterNames, *, introduced: bool = False) -> str:
+def matter(sheet: HearingSheet, names: ClusterNames, *, introduced: bool = False) -> str:
     """Return what the disagreement is about, in a sentence or two.
 
     `introduced`: the paper has just named who raised it. A claim on that unit's own points is then
     given by its figures alone; any other matter with its fact and the unit's own words.
     """
     row, line = sheet.matter, sheet.line
-    said = sentence(known.within(sheet.matter.led(row.says)))
+    said = sentence(names.within(sheet.matter.led(row.says)))
     if introduced and row.kind == "RANKING":
-        said = _ranking(sheet, known)
+        said = _ranking(sheet, names)
     if row.level:
-        said += f" Mức được suy tôn: {known.rules.award_name(row.level)}."
+        said += f" Mức được suy tôn: {names.rules.award_name(row.level)}."
     if introduced and sheet.fact:
         how = "đề nghị xem xét lại" if row.unit == row.raised_by else "nêu"
-        said += f" Việc được {how}: {sentence(known.within(sheet.fact.says))}"
+        said += f" Việc được {how}: {sentence(names.within(sheet.fact.says))}"
     if introduced and row.kind != "SCORE" and sheet.request:
         said += f" Đơn vị nêu: «{sheet.request.rstrip('. ')}»."
     if line is None:
         return said
-    who = "đơn vị" if row.unit == row.raised_by else known.within(row.raised_by)
+    who = "đơn vị" if row.unit == row.raised_by else names.within(row.raised_by)
     claimed = f"; {who} đề nghị {viet(row.claimed)}" if row.claimed is not None else ""
-    reviewed = "" if row.figure is None else f"; {known.kind} chấm {viet(row.figure)}"
+    reviewed = "" if row.figure is None else f"; {names.kind} chấm {viet(row.figure)}"
     is_total = line.criterion == TOTAL_LINE
     title = "Tổng điểm" if is_total else f"Tiêu chí {line.criterion} «{line.name}»"
     figures = (
         f"{title}: tối đa {most(line)} điểm; "
-        f"{known.first_scored} {viet(line.own)}{reviewed}{claimed}."
+        f"{names.first_scored} {viet(line.own)}{reviewed}{claimed}."
     )
     if row.changed_to is not None:
         when = "nay" if row.is_unresolved else "đến khi giải quyết"
@@ -99,11 +99,11 @@ def _ranking(sheet: HearingSheet, known: ClusterNames) -> str:
     return f"Thứ tự giữa các đơn vị {alike}: {names}."
 
 
-def orders(sheet: HearingSheet, known: ClusterNames) -> list[str]:
+def orders(sheet: HearingSheet, names: ClusterNames) -> list[str]:
     """Return a sentence for each tie that the decision broke."""
     return [
-        f"Thứ tự xét {known.rules.award_name(level)}: "
-        f"{', '.join(known.names.get(unit, unit) for unit in units)}."
+        f"Thứ tự xét {names.rules.award_name(level)}: "
+        f"{', '.join(names.names.get(unit, unit) for unit in units)}."
         for level, units in sheet.orders.items()
     ]
 
@@ -137,11 +137,11 @@ def sides(sheet: HearingSheet, known: ClusterNames, size: float = 12) -> Printed
     )
 
 
-def side_named(side: SideView, known: ClusterNames) -> str:
+def side_named(side: SideView, names: ClusterNames) -> str:
     """Return what a side is called: the unit by its name, others by what they do here."""
-    return known.names.get(side.body, side.body) if side.role == "MEMBER" else side.role_name
+    return names.names.get(side.body, side.body) if side.role == "MEMBER" else side.role_name
 
 
-def shortened(says: str, sheet: HearingSheet, known: ClusterNames) -> str:
+def shortened(says: str, sheet: HearingSheet, names: ClusterNames) -> str:
     """Return the sentence of an event on the disagreement, without saying again what that is."""
-    return sentence(known.within(says.replace(sheet.matter.says, "ý kiến này")))
+    return sentence(names.within(says.replace(sheet.matter.says, "ý kiến này")))

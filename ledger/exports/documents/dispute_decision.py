@@ -72,7 +72,7 @@ def dispute_decision(
 
 
 def dispute_notice(
-    sheet: HearingSheet, known: ClusterNames, year: CouncilYear, letter: Letterhead
+    sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> PrintedPaper:
     """Return the notice, with the decision's articles. Refused: nothing is decided yet."""
     if not (decided := _decided(sheet, year)) or not sheet.decision:
@@ -84,7 +84,7 @@ def dispute_notice(
     unit = year.name(sheet.matter.raised_by)
     articles = [
         part
-        for n, (begin, *rest) in enumerate(_articles(sheet, known, year, letter), 1)
+        for n, (begin, *rest) in enumerate(_articles(sheet, names, year, letter), 1)
         for part in (replace(begin, lead=f"Điều {n}."), *rest)
     ]
     return letter.paper(
@@ -111,7 +111,7 @@ def _decisions(sheet: HearingSheet, year: CouncilYear) -> list[CouncilDecisionIs
 
 
 def _articles(
-    sheet: HearingSheet, known: ClusterNames, year: CouncilYear, letter: Letterhead
+    sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> list[list[Paragraph]]:
     """Return what is decided, what changes by it, who is asked to act, and what it replaces."""
     row, voted, ruling = sheet.matter, sheet.ballot, sheet.ruling or RulingView()
@@ -129,7 +129,7 @@ def _articles(
             f"{year.council} chưa thông qua phương án nào về ý kiến này; hãy biểu quyết trước, "
             "hoặc lập dự thảo từ phiếu ghi quyết định"
         )
-    does = (sentence(known.within(sheet.matter.led(says))) for says in ruling.does)
+    does = (sentence(names.within(sheet.matter.led(says))) for says in ruling.does)
     is_named = decided and (decided.effects or decided.chosen or sheet.orders)
     is_open = row.outcome != "STANDS" if sheet.is_in_words else row.outcome == "OTHERWISE"
     reasons = decided and decided.reasons
@@ -138,19 +138,19 @@ def _articles(
     articles = [
         [
             Paragraph(f"Giải quyết ý kiến của {unit} về {about} thi đua {letter.year} như sau:"),
-            Paragraph(f"1. Nội dung: {matter(sheet, known, introduced=True)}"),
-            Paragraph(" ".join(filter(None, ("2. Kết luận:", said, *does, *orders(sheet, known))))),
+            Paragraph(f"1. Nội dung: {matter(sheet, names, introduced=True)}"),
+            Paragraph(" ".join(filter(None, ("2. Kết luận:", said, *does, *orders(sheet, names))))),
             *([Paragraph(f"3. {why}: {sentence(reasons)}")] if reasons else []),
         ]
     ]
     if ruling.changes:
-        changes = listed([known.within(says) for says in ruling.changes])
+        changes = listed([names.within(says) for says in ruling.changes])
         articles.append(
             [Paragraph("Theo Điều 1, kết quả của các đơn vị thay đổi như sau:"), *changes]
         )
     requests = [
-        f"Đề nghị {year.name(one.body)}{f' ({row.head})' if one.body == known.head_unit else ''} "
-        f"{known.within(one.asks)}."
+        f"Đề nghị {year.name(one.body)}{f' ({row.head})' if one.body == names.head_unit else ''} "
+        f"{names.within(one.asks)}."
         for one in _requests(ruling, year)
     ]
     if requests[1:]:

@@ -131,18 +131,22 @@ class Drawing:
         day = typed.date or self.valid_on or self.at.astimezone(VIETNAM).date()
         return with_laws_dated(self.content(wanted, typed), day)
 
-    def content(self, wanted: WantedPaper, typed: Particulars) -> PrintedPaper:
+    def content(self, paper_request: WantedPaper, typed: Particulars) -> PrintedPaper:
         """Return what a paper says, with corrections and objections last, or above its ballot.
 
         Its laws have no dates yet, so that a paper can be compared with one of another day.
         """
-        paper, every = self._paper(wanted, typed), objections_at(self._ledger, self._read.cut)
-        cited = {*positions_in(self._sources(wanted))} if every or self._corrected else set()
+        paper, every = (
+            self._paper(paper_request, typed),
+            objections_at(self._ledger, self._read.cut),
+        )
+        cited = {*positions_in(self._sources(paper_request))} if every or self._corrected else set()
         own = [
             note
             for step, note in self._corrected
             if step.position in cited
-            if wanted.kind is not PaperKind.SELF_SCORE or type(step.facts) is SelfScoreSubmitted
+            if paper_request.kind is not PaperKind.SELF_SCORE
+            or type(step.facts) is SelfScoreSubmitted
         ]
         own += (one.words(self._names) for one in concerning(every, cited))
         notes = Notes(tuple(own))
@@ -154,9 +158,9 @@ class Drawing:
     def _corrected(self) -> list[tuple[AnyRecorded, str]]:
         return [*corrected_figures(self._ledger, self._code, self._read.cut, self._names)]
 
-    def _sources(self, wanted: WantedPaper) -> object:
+    def _sources(self, paper_request: WantedPaper) -> object:
         """Return the answers or events from which a paper is drawn."""
-        about, known = wanted.about, self._proceedings
+        about, known = paper_request.about, self._proceedings
         sources: dict[str, Callable[[], object]] = {
             "unit": lambda: self._card(about),
             "cluster": lambda: (self.scores(about).cards, self._meeting(about)),
@@ -170,7 +174,7 @@ class Drawing:
             PaperKind.AWARD_DECISION: known.last_decisions,
             PaperKind.GRADE_DECISION: lambda: last_grades(self._council_year, about),
         }
-        return sources.get(wanted.kind, sources[wanted.kind.trait.about])()
+        return sources.get(paper_request.kind, sources[paper_request.kind.trait.about])()
 
     def _paper(self, wanted: WantedPaper, typed: Particulars) -> PrintedPaper:
         letter = self.letter(wanted, typed)
@@ -196,32 +200,32 @@ class Drawing:
             case _:
                 return award_proposal(register_in(*self._asked), self._council(), letter)
 
-    def _of_cluster(self, wanted: WantedPaper, letter: Letterhead) -> PrintedPaper:
-        if period := wanted.kind.trait.period:
+    def _of_cluster(self, paper_request: WantedPaper, letter: Letterhead) -> PrintedPaper:
+        if period := paper_request.kind.trait.period:
             # By its own day, so that an issued report can be made again with the same bytes.
             on = self.valid_on or letter.typed.date or self._ledger.today()
             facts = report_facts(
-                self._ledger, self._season, wanted.about, period, as_of=self.position, on=on
+                self._ledger, self._season, paper_request.about, period, as_of=self.position, on=on
             )
             return periodic_report(facts, letter)
-        scores = self.scores(wanted.about)
-        if wanted.kind is PaperKind.MINUTES:
-            return minutes(scores, self._meeting(wanted.about), letter)
-        return _OF_CLUSTER[wanted.kind](scores, letter)
+        scores = self.scores(paper_request.about)
+        if paper_request.kind is PaperKind.MINUTES:
+            return minutes(scores, self._meeting(paper_request.about), letter)
+        return _OF_CLUSTER[paper_request.kind](scores, letter)
 
-    def _of_dispute(self, wanted: WantedPaper, letter: Letterhead) -> PrintedPaper:
-        sheet = self._sheet(wanted.about)
+    def _of_dispute(self, paper_request: WantedPaper, letter: Letterhead) -> PrintedPaper:
+        sheet = self._sheet(paper_request.about)
         known = self._known(sheet.matter.cluster)
-        if wanted.kind is PaperKind.DISAGREEMENT_REPORT:
+        if paper_request.kind is PaperKind.DISAGREEMENT_REPORT:
             return disagreement_report(sheet, known, letter)
-        if wanted.kind is PaperKind.DISPUTE_NOTICE:
+        if paper_request.kind is PaperKind.DISPUTE_NOTICE:
             return dispute_notice(sheet, known, self._council_year, letter)
-        file = hearing_file(self._ledger, self._code, wanted.about, **self._moment)
+        file = hearing_file(self._ledger, self._code, paper_request.about, **self._moment)
         return hearing_paper(sheet, file, known, letter)
 
-    def _of_proceedings(self, wanted: WantedPaper, letter: Letterhead) -> PrintedPaper:
-        year, about = self._council_year, wanted.about
-        match wanted.kind:
+    def _of_proceedings(self, paper_request: WantedPaper, letter: Letterhead) -> PrintedPaper:
+        year, about = self._council_year, paper_request.about
+        match paper_request.kind:
             case PaperKind.COUNCIL_MINUTES:
                 return council_minutes(
                     self._roll(about), year, self._matter, letter, self._outcomes()
@@ -236,7 +240,7 @@ class Drawing:
                 sheet = self._sheet(about)
                 return dispute_decision(sheet, self._known(sheet.matter.cluster), year, letter)
             case PaperKind.GRADE_DECISION:
-                own = self.office(wanted) == self._season.council
+                own = self.office(paper_request) == self._season.council
                 return grade_decision(year, about, letter, of_council=own)
             case PaperKind.AWARD_DECISION:
                 return award_decision(year, letter)
@@ -280,28 +284,32 @@ class Drawing:
             case _:
                 return wanted.about
 
-    def _is_councils(self, wanted: WantedPaper) -> bool:
+    def _is_councils(self, paper_request: WantedPaper) -> bool:
         """Tell whether the council issues a paper of proceedings. Unknown: no such subject."""
-        if wanted.kind is PaperKind.GRADE_DECISION:
-            self._known(wanted.about)
-            return by_council(last_grades(self._council_year, wanted.about), self._season.council)
-        self.named(wanted)
-        return wanted.kind.trait.about != "council"
+        if paper_request.kind is PaperKind.GRADE_DECISION:
+            self._known(paper_request.about)
+            return by_council(
+                last_grades(self._council_year, paper_request.about), self._season.council
+            )
+        self.named(paper_request)
+        return paper_request.kind.trait.about != "council"
 
-    def named(self, wanted: WantedPaper) -> str:
+    def named(self, paper_request: WantedPaper) -> str:
         """Return the name of what a paper is about; of a disagreement the unit, and its code."""
-        if wanted.kind.trait.about == "meeting":
-            return f"phiên họp ngày {viet_day(self._roll(wanted.about).held_on)}"
-        if wanted.kind.trait.about == "level":
-            if wanted.about not in self._rules.rank:
-                raise Unknown(f"quy định đang áp dụng không có mức khen thưởng {wanted.about}")
-            return self._rules.award_label(wanted.about)
-        if wanted.kind.trait.about == "council" and wanted.kind in OF_PROCEEDINGS:
+        if paper_request.kind.trait.about == "meeting":
+            return f"phiên họp ngày {viet_day(self._roll(paper_request.about).held_on)}"
+        if paper_request.kind.trait.about == "level":
+            if paper_request.about not in self._rules.rank:
+                raise Unknown(
+                    f"quy định đang áp dụng không có mức khen thưởng {paper_request.about}"
+                )
+            return self._rules.award_label(paper_request.about)
+        if paper_request.kind.trait.about == "council" and paper_request.kind in OF_PROCEEDINGS:
             return self._district or self._rules.name_of("DISTRICT")
-        if wanted.kind.trait.about != "dispute":
-            return self._names.get(wanted.about, wanted.about)
-        unit = self._sheet(wanted.about).matter.raised_by
-        return f"{self._names.get(unit, unit)}, {wanted.about}"
+        if paper_request.kind.trait.about != "dispute":
+            return self._names.get(paper_request.about, paper_request.about)
+        unit = self._sheet(paper_request.about).matter.raised_by
+        return f"{self._names.get(unit, unit)}, {paper_request.about}"
 
     def scores(self, cluster: str) -> ClusterScores:
         """Return the scores of a cluster. Unknown: there was no such cluster."""
@@ -359,7 +367,7 @@ class Drawing:
             self._year,
         )
 
-    def _by_default(self, wanted: WantedPaper, office: str) -> OfficeSettings:
+    def _by_default(self, paper_request: WantedPaper, office: str) -> OfficeSettings:
         """Return what follows from the ledger, for an office that typed nothing."""
         name, filed = self._names.get(office, office), ("Lưu: VT",)
         if not name:
@@ -371,7 +379,7 @@ class Drawing:
                 signs_as=("TM. Hội đồng", "Chủ tịch"),
                 receivers=filed,
             )
-        if wanted.kind in OF_PROCEEDINGS:
+        if paper_request.kind in OF_PROCEEDINGS:
             name = self._district or name
             title = head_title(name, self._rules)
             if is_committee(name):
@@ -380,7 +388,7 @@ class Drawing:
                     name=in_full(name), symbol="UBND", signs_as=signs_as, receivers=filed
                 )
             return OfficeSettings(name=name, signs_as=(title,), receivers=filed)
-        if wanted.kind.trait.about == "unit":
+        if paper_request.kind.trait.about == "unit":
             return OfficeSettings(name=name, signs_as=("Thủ trưởng đơn vị",), receivers=filed)
         known = self._known(office)
         if not known.rules.scoring.review:

@@ -29,24 +29,24 @@ from ledger.questions.plain_words import plainly, sentence
 
 
 def hearing_paper(
-    sheet: HearingSheet, file: HearingFileTold, known: ClusterNames, letter: Letterhead
+    sheet: HearingSheet, file: HearingFileTold, names: ClusterNames, letter: Letterhead
 ) -> PrintedPaper:
     """Return the page on which a member of the council decides a disagreement (A.I.3).
 
     Once the disagreement has ended, it says how, and has no ballot.
     """
     options = [option for option in sheet.consequences.options if option.refused is None]
-    awards: dict[str, str] = {award.code: award.name for award in known.rules.awards}
+    awards: dict[str, str] = {award.code: award.name for award in names.rules.awards}
     parts: list[Part] = [
         Heading("Nội dung"),
-        Notes((matter(sheet, known), *_fact(sheet, known))),
-        *_stake(sheet, known),
-        *_if_upheld(sheet, known),
-        *_earlier(sheet, known),
+        Notes((matter(sheet, names), *_fact(sheet, names))),
+        *_stake(sheet, names),
+        *_if_upheld(sheet, names),
+        *_earlier(sheet, names),
         Heading("Quan điểm của các bên"),
-        sides(sheet, known, size=11),
+        sides(sheet, names, size=11),
     ]
-    if (steps := _steps(sheet, known)).rows:
+    if (steps := _steps(sheet, names)).rows:
         parts += [Heading("Điểm đi qua các bước"), steps]
     if voted := sheet.ballot:
         result = f"; {voted.result}" if voted.result else ""
@@ -56,17 +56,17 @@ def hearing_paper(
             Notes((count, *(f"{note}." for note in voted.notes))),
         ]
     if sheet.decision:
-        decided = f"{_decided(sheet, sheet.decision, known)}{known.attributed(sheet.decision)}"
+        decided = f"{_decided(sheet, sheet.decision, names)}{names.attributed(sheet.decision)}"
         lines = (
-            f"{plainly(f'Tiêu chí {e.criterion}')} của {known.names.get(e.unit, e.unit)}: "
+            f"{plainly(f'Tiêu chí {e.criterion}')} của {names.names.get(e.unit, e.unit)}: "
             f"{viet(e.after)} điểm."
             for e in sheet.other_effects
         )
         does = sheet.ruling.does if sheet.ruling else ()
-        done = (sentence(known.within(sheet.matter.led(says))) for says in does)
+        done = (sentence(names.within(sheet.matter.led(says))) for says in does)
         parts += [
             Heading("Hội đồng đã quyết định"),
-            Notes((decided, *lines, *orders(sheet, known), *done)),
+            Notes((decided, *lines, *orders(sheet, names), *done)),
         ]
     elif options and sheet.matter.is_unresolved:
         parts += [
@@ -81,7 +81,7 @@ def hearing_paper(
                             Cell(viet(option.points), "right", bold=True),
                             Cell(viet(option.total), "right"),
                             Cell(str(option.rank or "—"), "center"),
-                            Cell(awards.get(option.award or "", known.within(option.says))),
+                            Cell(awards.get(option.award or "", names.within(option.says))),
                         )
                     )
                     for option in options
@@ -91,13 +91,13 @@ def hearing_paper(
         ]
         if sheet.consequences.counted:
             parts.append(Notes(("Đã tính cả điểm Hội đồng vừa biểu quyết ở các ý kiến khác.",)))
-    if owed := [sentence(known.within(f"{debt.says}: {debt.waits}")) for debt in sheet.owed]:
+    if owed := [sentence(names.within(f"{debt.says}: {debt.waits}")) for debt in sheet.owed]:
         parts += [Heading("Việc chưa xong"), Notes((*owed,))]
     procedure = file.file.procedure if file.file else None
     found = procedure.findings if procedure else ()
     if found:
-        remarks = tuple(f"- {sentence(known.within(one.says))}" for one in found)
-        parts += [Heading(f"Trình tự tại {known.kind}: điều cần lưu ý"), Notes(remarks)]
+        remarks = tuple(f"- {sentence(names.within(one.says))}" for one in found)
+        parts += [Heading(f"Trình tự tại {names.kind}: điều cần lưu ý"), Notes(remarks)]
     choices = [f"Tính {viet(option.points)} điểm" for option in options] or [
         "Đồng ý với đơn vị",
         "Không đồng ý với đơn vị",
@@ -121,7 +121,7 @@ def hearing_paper(
     )
 
 
-def _fact(sheet: HearingSheet, known: ClusterNames) -> list[str]:
+def _fact(sheet: HearingSheet, names: ClusterNames) -> list[str]:
     """Return the disputed fact or standings, the unit's award, and what keeps it from a higher."""
     hindering = () if sheet.consequences.options else sheet.consequences.hindrances
     said = [sheet.fact.says] if sheet.fact else []
@@ -130,14 +130,14 @@ def _fact(sheet: HearingSheet, known: ClusterNames) -> list[str]:
     if sheet.partly_scored:
         said.append(sheet.provisional_note)
     for unit, step in sheet.under_way.items():
-        said.append(f"{unit} đã được {step.done} {known.rules.award_name(step.level)}")
+        said.append(f"{unit} đã được {step.done} {names.rules.award_name(step.level)}")
     for found in hindering:
-        clause = known.rules.cite(found.clause) if found.clause else None
+        clause = names.rules.cite(found.clause) if found.clause else None
         said.append(f"{found.says} ({clause})" if clause else found.says)
-    return [sentence(known.within(says)) for says in said]
+    return [sentence(names.within(says)) for says in said]
 
 
-def _stake(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
+def _stake(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
     """Return who gets which award at each figure, and the other claims that this depends on."""
     stake, question = sheet.stake, question_of(sheet)
     said = [answer_of(sheet)]
@@ -150,23 +150,23 @@ def _stake(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
         for one in stake.claims
     )
     said += [f"Ý kiến khác đang chờ: {'; '.join(claims)}."] if stake.claims else []
-    notes = Notes(tuple(known.within(says) for says in said if says))
-    return [Heading(known.within(question or "Kết quả xét")), notes] if any(said) else []
+    notes = Notes(tuple(names.within(says) for says in said if says))
+    return [Heading(names.within(question or "Kết quả xét")), notes] if any(said) else []
 
 
-def _if_upheld(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
+def _if_upheld(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
     """Return what upholding an open matter would record, and ask of others."""
     ruling = sheet.ruling if sheet.matter.is_unresolved else None
     said = tuple(
-        sentence(known.within(sheet.matter.led(says))) for says in (ruling.orders if ruling else ())
+        sentence(names.within(sheet.matter.led(says))) for says in (ruling.orders if ruling else ())
     )
     return [Heading(sheet.ruling_supposes), Notes(said)] if said else []
 
 
-def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
+def _earlier(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
     """Return how it was reported, ended and reopened or sent back, before any present decision."""
     said = tuple(
-        f"Ngày {viet_day(e.on)}: {shortened(e.says, sheet, known)}{known.attributed(e)}"
+        f"Ngày {viet_day(e.on)}: {shortened(e.says, sheet, names)}{names.attributed(e)}"
         + (f" {sentence(e.reason)}" if e.reason else "")
         + "".join(f" Kèm: {d.printed}." for d in e.documents if d.printed not in e.says)
         for e in sheet.earlier
@@ -174,17 +174,17 @@ def _earlier(sheet: HearingSheet, known: ClusterNames) -> list[Part]:
     return [Heading("Các lần xét"), Notes(said)] if said else []
 
 
-def _decided(sheet: HearingSheet, decision: EventTold, known: ClusterNames) -> str:
+def _decided(sheet: HearingSheet, decision: EventTold, names: ClusterNames) -> str:
     """Return what the council decided, when, on which document and why."""
     points = sheet.matter.decided
     result = f"tính {viet(points)} điểm" if points is not None else sheet.matter.outcome_says or ""
     papers = "; ".join(document.printed for document in decision.documents)
     result += f", theo {papers}" if papers else ""
-    says = f"Ngày {viet_day(decision.on)}: {result}{known.within(sheet.matter.but_declined)}."
+    says = f"Ngày {viet_day(decision.on)}: {result}{names.within(sheet.matter.but_declined)}."
     return f"{says} {sentence(decision.reason)}" if decision.reason else says
 
 
-def _steps(sheet: HearingSheet, known: ClusterNames) -> PrintedTable:
+def _steps(sheet: HearingSheet, names: ClusterNames) -> PrintedTable:
     """Return each event by which a side set the figure or asked for another, in order."""
     said = sorted(
         ((side, one) for side in sheet.sides for one in side.statements if one.points is not None),
@@ -197,9 +197,9 @@ def _steps(sheet: HearingSheet, known: ClusterNames) -> PrintedTable:
             PrintedRow(
                 (
                     Cell(viet_day(one.event.on), "center"),
-                    Cell(f"{side_named(side, known)}{known.attributed(one.event)}"),
+                    Cell(f"{side_named(side, names)}{names.attributed(one.event)}"),
                     Cell(viet(one.points), "right"),
-                    Cell(shortened(one.event.says, sheet, known)),
+                    Cell(shortened(one.event.says, sheet, names)),
                 )
             )
             for side, one in said

@@ -207,7 +207,7 @@ def _duties(facts: ReportFacts) -> Iterator[Part]:
         )
 
 
-def _met(duties: Sequence[DutyTold], known: ClusterNames) -> str:
+def _met(duties: Sequence[DutyTold], names: ClusterNames) -> str:
     """Return how a duty was met; of one for each unit, who was late and who is overdue."""
     if not all(duty.unit for duty in duties):
         states = (
@@ -218,8 +218,8 @@ def _met(duties: Sequence[DutyTold], known: ClusterNames) -> str:
         )
         return sentence("; ".join(dict.fromkeys(states)))
     done = sum(duty.done_on is not None for duty in duties)
-    late = _sorted(known, (duty.unit or "" for duty in duties if duty.state in _LATE))
-    missing = _sorted(known, (duty.unit or "" for duty in duties if duty.state == "MISSING"))
+    late = _sorted(names, (duty.unit or "" for duty in duties if duty.state in _LATE))
+    missing = _sorted(names, (duty.unit or "" for duty in duties if duty.state == "MISSING"))
     share = f"{done}/{len(duties)} đơn vị"
     own = duties[0].owed_by.role == Role.MEMBER
     said = [f"{share} hoàn thành." if own else f"Đã làm đối với {share}."]
@@ -405,12 +405,12 @@ def _table(
     )
 
 
-def _name(known: ClusterNames, unit: str) -> str:
-    return known.names.get(unit, unit)
+def _name(names: ClusterNames, unit: str) -> str:
+    return names.names.get(unit, unit)
 
 
-def _sorted(known: ClusterNames, units: Iterable[str]) -> list[str]:
-    return sorted((_name(known, unit) for unit in units), key=fold_marks)
+def _sorted(names: ClusterNames, units: Iterable[str]) -> list[str]:
+    return sorted((_name(names, unit) for unit in units), key=fold_marks)
 
 
 def _capital(text: str) -> str:

@@ -38,7 +38,7 @@ LAYERS: Mapping[str, str] = {
 """What the columns of the layers are called; `{}` is «Cụm», «Khối» or «Thường trực»."""
 
 
-def self_score(card: Explanation, known: ClusterNames, letter: Letterhead) -> PrintedPaper:
+def self_score(card: Explanation, names: ClusterNames, letter: Letterhead) -> PrintedPaper:
     """Return the sheet by which a unit answers for its own figures (B.II.1)."""
     common = named_for_most(card.lines)
     rows = []
@@ -57,7 +57,7 @@ def self_score(card: Explanation, known: ClusterNames, letter: Letterhead) -> Pr
         size=11,
     )
     notes = (f"Tài liệu chung: {papers(common)}.",) if common else ()
-    return _sheet("Phiếu tự chấm điểm thi đua", card, known, letter, table, notes)
+    return _sheet("Phiếu tự chấm điểm thi đua", card, names, letter, table, notes)
 
 
 def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> PrintedPaper:
@@ -94,14 +94,14 @@ def score_sheet(card: Explanation, known: ClusterNames, letter: Letterhead) -> P
     return _sheet("Phiếu chấm điểm thi đua", card, known, letter, table, notes, signs=signs)
 
 
-def layer_headings(cards: Collection[Explanation], known: ClusterNames) -> dict[str, str]:
+def layer_headings(cards: Collection[Explanation], names: ClusterNames) -> dict[str, str]:
     """Return the headings of the layers that the regulation has and some cards have reached."""
-    scoring = known.rules.scoring
+    scoring = names.rules.scoring
     reviewed = any(changes(line, ["REVIEW"]) for card in cards for line in card.lines)
     exist = layers_under(scoring, reviewed=reviewed)
-    who = known.kind if scoring.review else "Thường trực"
+    who = names.kind if scoring.review else "Thường trực"
     layers = [layer for layer in reached(cards) if layer in exist]
-    return with_last_layer({layer: LAYERS[layer].format(who) for layer in layers}, known.rules)
+    return with_last_layer({layer: LAYERS[layer].format(who) for layer in layers}, names.rules)
 
 
 def in_bold_where_changed(figures: Sequence[Decimal | None]) -> list[Cell]:
@@ -153,7 +153,7 @@ def _totals(card: Explanation, layers: Sequence[str], also: int = 0) -> list[Pri
 def _sheet(
     title: str,
     card: Explanation,
-    known: ClusterNames,
+    names: ClusterNames,
     letter: Letterhead,
     table: PrintedTable,
     notes: Sequence[str],
@@ -169,9 +169,9 @@ def _sheet(
     answers = letter.table_signatures()
     return letter.paper(
         layout="form",
-        over=short_name(known.cluster),
+        over=short_name(names.cluster),
         title=f"{title} {letter.year}",
-        under=(f"Đơn vị: {known.names.get(card.unit, card.unit)}",),
+        under=(f"Đơn vị: {names.names.get(card.unit, card.unit)}",),
         parts=(
             Notes(("Đơn vị tính: điểm",), italic=True, align="right"),
             table,

@@ -113,16 +113,16 @@ class ClusterScores:
 
 
 def scores_in(
-    ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster: str
+    ledger: Ledger, reckoning: Reckoning, at: AsOf, season: str, cluster: str
 ) -> ClusterScores:
     """Return the same from a reckoning, which may suppose events after `at`."""
-    ranked, cards = standings_in(ledger, read, at, season, cluster), {}
+    ranked, cards = standings_in(ledger, reckoning, at, season, cluster), {}
     units = [row.unit for row in ranked.rows if row.has_points]
-    prefetch_cards(read, season, units)
+    prefetch_cards(reckoning, season, units)
     for unit in units:
-        card = card_in(ledger, read, at, season, unit)
-        cards[unit] = explained(ledger, card, season, unit, valid_on=read.valid_on)
-    known = places(ledger, season, cluster, as_of=at.position, valid_on=read.valid_on)
+        card = card_in(ledger, reckoning, at, season, unit)
+        cards[unit] = explained(ledger, card, season, unit, valid_on=reckoning.valid_on)
+    known = places(ledger, season, cluster, as_of=at.position, valid_on=reckoning.valid_on)
     return ClusterScores(season, known, ranked, cards)
 
 
@@ -193,10 +193,10 @@ def papers(documents: Sequence[DocumentRef]) -> str:
     return "; ".join(dict.fromkeys(one.printed for one in distinct_papers(documents)))
 
 
-def reasons(line: LineExplained, known: ClusterNames) -> tuple[str, ...]:
+def reasons(line: LineExplained, names: ClusterNames) -> tuple[str, ...]:
     """Return each change of a figure: the day, who changed it, and why."""
     return tuple(
-        f"{viet_day(step.on)}, {known.author(step)}: {why(step)}" for step in changes(line)
+        f"{viet_day(step.on)}, {names.author(step)}: {why(step)}" for step in changes(line)
     )
 
 

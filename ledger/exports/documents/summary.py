@@ -119,9 +119,9 @@ def summary(scores: ClusterScores, letter: Letterhead) -> PrintedPaper:
     )
 
 
-def without_score(row: Standing, known: ClusterNames | None = None) -> str:
+def without_score(row: Standing, names: ClusterNames | None = None) -> str:
     """Return why a unit has no figures."""
-    if known and not known.rules.scoring.self:
+    if names and not names.rules.scoring.self:
         return "chưa chấm điểm"
     if row.stage == CardStage.MISSING:
         return "không gửi điểm tự chấm"

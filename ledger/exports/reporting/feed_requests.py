@@ -90,121 +90,138 @@ def decimals_of(name: str) -> set[str]:
     return {column.name for column in SERVED[name].declared if column.type == "decimal"}
 
 
-def read_page(ledger: Ledger, asked: FeedRequest) -> FeedPage:
+def read_page(ledger: Ledger, feed_request: FeedRequest) -> FeedPage:
     """Return a page with its resume token; a snapshot is one page.
 
     Unknown: no such feed, season or cluster. Refused: a parameter does not fit. Conflict: what the
     reader has read is not, or no longer, this ledger's history, or was read under another
     definition of the feed. Damaged: as by `feed`.
     """
-    if asked.is_snapshot:
-        with read_whole(ledger, asked) as whole:
-            rows, day = tuple(whole.rows), ledger.day_asked(asked.as_of, asked.valid_on)
-        return FeedPage(as_of=cut_view(whole.at), valid_on=day, feed=asked.name, rows=rows)
-    after, cursor = _start(ledger, asked)
+    if feed_request.is_snapshot:
+        with read_whole(ledger, feed_request) as whole:
+            rows, day = (
+                tuple(whole.rows),
+                ledger.day_asked(feed_request.as_of, feed_request.valid_on),
+            )
+        return FeedPage(as_of=cut_view(whole.at), valid_on=day, feed=feed_request.name, rows=rows)
+    after, cursor = _start(ledger, feed_request)
     page = feed(
-        ledger, asked.name, after=after, limit=asked.limit or LIMIT, cursor=cursor,
-        as_of=asked.as_of, season=asked.season, cluster=asked.cluster, unverified=True,
+        ledger, feed_request.name, after=after, limit=feed_request.limit or LIMIT, cursor=cursor,
+        as_of=feed_request.as_of, season=feed_request.season, cluster=feed_request.cluster, unverified=True,
     )  # fmt: skip
-    token = _token(ledger, asked, page.as_of.position)
+    token = _token(ledger, feed_request, page.as_of.position)
     if page.next is not None:
         # More rows may have the last row's position, so all is read only up to the one before.
         last = int(page.rows[-1]["position"] or 1) if page.rows else after + 1
         token = token._replace(after=last - 1, cursor=page.next)
-    rows = tuple(row for row in page.rows if not (asked.live and row["deleted"]))
+    rows = tuple(row for row in page.rows if not (feed_request.live and row["deleted"]))
     return page.model_copy(update={"rows": rows, "resume": str(token)})
 
 
 @contextmanager
-def read_whole(ledger: Ledger, asked: FeedRequest) -> Iterator[WholeFeed]:
+def read_whole(ledger: Ledger, feed_request: FeedRequest) -> Iterator[WholeFeed]:
     """Yield all rows from where the reader stands. Raises what `read_page` does.
 
     After the token of a page that was not the last, the rows of its last position come again.
     """
-    after, _ = _start(ledger, asked)
-    if asked.name in _SNAPSHOTS:
-        _, at = ledger.cut(asked.as_of)
-        is_past = ledger.day_asked(asked.as_of, None) < ledger.today()
-        as_of = asked.as_of if is_past else at.position
-        rows = _snapshot(ledger, asked._replace(as_of=as_of))
-        yield WholeFeed(at, asked.shape.columns, iter(rows))
+    after, _ = _start(ledger, feed_request)
+    if feed_request.name in _SNAPSHOTS:
+        _, at = ledger.cut(feed_request.as_of)
+        is_past = ledger.day_asked(feed_request.as_of, None) < ledger.today()
+        as_of = feed_request.as_of if is_past else at.position
+        rows = _snapshot(ledger, feed_request._replace(as_of=as_of))
+        yield WholeFeed(at, feed_request.shape.columns, iter(rows))
         return
     with whole_feed(
-        ledger, asked.name, after=after, as_of=asked.as_of,
-        season=asked.season, cluster=asked.cluster, valid_on=asked.valid_on,
+        ledger, feed_request.name, after=after, as_of=feed_request.as_of,
+        season=feed_request.season, cluster=feed_request.cluster, valid_on=feed_request.valid_on,
     ) as whole:  # fmt: skip
         yield whole
 
 
-def _snapshot(ledger: Ledger, asked: FeedRequest) -> list[FeedRow]:
+def _snapshot(ledger: Ledger, feed_request: FeedRequest) -> list[FeedRow]:
     """Return a snapshot's rows, without the seasons or clusters that need a lost stream."""
-    rows_of = _SNAPSHOTS[asked.name]
+    rows_of = _SNAPSHOTS[feed_request.name]
     try:
-        return [*rows_of(ledger, asked.as_of, asked.valid_on, asked.season, asked.cluster)]
+        return [
+            *rows_of(
+                ledger,
+                feed_request.as_of,
+                feed_request.valid_on,
+                feed_request.season,
+                feed_request.cluster,
+            )
+        ]
     except Damaged as damage:
         ledger.checked.raise_unless_lost(damage)
     rows: dict[tuple[object, ...], FeedRow] = {}  # a row may concern two clusters
-    for part in _narrower_requests(ledger, asked):
+    for part in _narrower_requests(ledger, feed_request):
         with suppress(Unknown):
             rows |= {(*row.values(),): row for row in _snapshot(ledger, part)}
     return [*rows.values()]
 
 
-def _narrower_requests(ledger: Ledger, asked: FeedRequest) -> Iterator[FeedRequest]:
+def _narrower_requests(ledger: Ledger, feed_request: FeedRequest) -> Iterator[FeedRequest]:
     """Split a request by season, or a season's request by cluster; a cluster's has no parts."""
     for season in directory(ledger).seasons:
-        if asked.season is None:
-            yield asked._replace(season=season.season)
-        elif asked.season == season.season and asked.cluster is None:
-            yield from (asked._replace(cluster=cluster.cluster) for cluster in season.clusters)
+        if feed_request.season is None:
+            yield feed_request._replace(season=season.season)
+        elif feed_request.season == season.season and feed_request.cluster is None:
+            yield from (
+                feed_request._replace(cluster=cluster.cluster) for cluster in season.clusters
+            )
 
 
-def resume_after(ledger: Ledger, asked: FeedRequest, position: int) -> str | None:
+def resume_after(ledger: Ledger, feed_request: FeedRequest, position: int) -> str | None:
     """Return the token of a reader who has all rows up to a position; a snapshot has none.
 
     It takes a connection, so call it when `read_whole` has given back its own.
     """
-    return None if asked.is_snapshot else str(_token(ledger, asked, position))
+    return None if feed_request.is_snapshot else str(_token(ledger, feed_request, position))
 
 
-def _token(ledger: Ledger, asked: FeedRequest, position: int) -> ResumeToken:
+def _token(ledger: Ledger, feed_request: FeedRequest, position: int) -> ResumeToken:
     with ledger.glancing() as connection:
         mark = reached(ledger, connection, position, "as_of")
     mark = masked(mark, _mask(ledger))
-    return ResumeToken(_subject(asked), position, position, mark, version=VERSIONS[asked.name])
+    return ResumeToken(
+        _subject(feed_request), position, position, mark, version=VERSIONS[feed_request.name]
+    )
 
 
-def _start(ledger: Ledger, asked: FeedRequest) -> tuple[int, str | None]:
+def _start(ledger: Ledger, feed_request: FeedRequest) -> tuple[int, str | None]:
     """Check a request, and return the position and the cursor after which its rows begin."""
-    faults, title = Faults(), asked.shape.title
-    for name, value in asked._asdict().items():
-        fits = value is None or name == "name" or name in asked.accepted
-        says = f"luồng «{title}» không nhận {name}; nhận: {', '.join(asked.accepted)}"
+    faults, title = Faults(), feed_request.shape.title
+    for name, value in feed_request._asdict().items():
+        fits = value is None or name == "name" or name in feed_request.accepted
+        says = f"luồng «{title}» không nhận {name}; nhận: {', '.join(feed_request.accepted)}"
         faults.check(fits, says, field=name)
-    follows = (asked.after or asked.resume) and asked.cursor is None
+    follows = (feed_request.after or feed_request.resume) and feed_request.cursor is None
     says = "khi đọc tiếp thì bỏ live, để biết dòng nào đã bị xóa"
-    faults.check(not (asked.live and follows), says, field="live")
+    faults.check(not (feed_request.live and follows), says, field="live")
     faults.refuse()
-    if not asked.unverified:
+    if not feed_request.unverified:
         ledger.expect_verified()
-    if asked.is_snapshot:
+    if feed_request.is_snapshot:
         return 0, None
-    if asked.resume is None:
-        return asked.after or 0, asked.cursor
-    if asked.after is not None and asked.cursor is None:  # a link has both, and a cursor prevails
+    if feed_request.resume is None:
+        return feed_request.after or 0, feed_request.cursor
+    if (
+        feed_request.after is not None and feed_request.cursor is None
+    ):  # a link has both, and a cursor prevails
         raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
     with ledger.glancing() as connection:
         token = ResumeToken.checked(
-            ledger, connection, asked.resume, _subject(asked), _mask(ledger)
+            ledger, connection, feed_request.resume, _subject(feed_request), _mask(ledger)
         )
-    if token.version != VERSIONS[asked.name]:
+    if token.version != VERSIONS[feed_request.name]:
         says = both(
             "cách tính của luồng này đã đổi khi nâng cấp; hãy bỏ các dòng đã lấy và đọc lại từ đầu",
             "An upgrade has changed this feed's definition. Drop your copy, and read it again"
             " without a token.",
         )
         raise Conflict(says, field="resume")
-    return token.after, token.cursor if asked.cursor is None else asked.cursor
+    return token.after, token.cursor if feed_request.cursor is None else feed_request.cursor
 
 
 def _mask(ledger: Ledger) -> int:
@@ -212,5 +229,5 @@ def _mask(ledger: Ledger) -> int:
     return ledger.checked.verdicts.read().repaired_at
 
 
-def _subject(asked: FeedRequest) -> str:
-    return subject_of(asked.name, asked.season, asked.cluster)
+def _subject(feed_request: FeedRequest) -> str:
+    return subject_of(feed_request.name, feed_request.season, feed_request.cluster)

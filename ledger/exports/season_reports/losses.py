@@ -31,7 +31,7 @@ def lost_on(kind: str, most: Decimal, points: Decimal) -> Decimal | None:
 
 @reckoned
 def losses(
-    read: Reckoning, season: str, cluster: str, cluster_name: str | None
+    reckoning: Reckoning, season: str, cluster: str, cluster_name: str | None
 ) -> tuple[CriterionLoss, ...]:
     """Return a cluster's criteria by set, the greatest mean loss of each set first.
 
@@ -41,15 +41,17 @@ def losses(
     """
     issued = {
         (stream, version): {row.code: row.name for row in of_version.criteria}
-        for stream, history in read.below(CriteriaSet.stream_prefix(season, cluster)).items()
+        for stream, history in reckoning.below(CriteriaSet.stream_prefix(season, cluster)).items()
         for version, of_version in CriteriaSet.folded(stream, history).sets.items()
     }
     found: dict[tuple[str, str, str, Decimal, Decimal], list[UnitLoss]] = defaultdict(list)
     cards = defaultdict[tuple[str, Decimal], dict[str, dict[str, Decimal]]](dict)
     rests = set[tuple[str, str, Decimal]]()
-    (of_cluster,) = read.histories([Cluster.stream_id(cluster)], undated=True).values()
+    (of_cluster,) = reckoning.histories([Cluster.stream_id(cluster)], undated=True).values()
     units = sorted({unit for recorded in of_cluster for unit in recorded.facts.concerns()})
-    for stream, history in read.histories([Scorecard.stream_id(season, u) for u in units]).items():
+    for stream, history in reckoning.histories(
+        [Scorecard.stream_id(season, u) for u in units]
+    ).items():
         sent = [r.facts for r in standing(history) if isinstance(r.facts, SelfScoreSubmitted)]
         if not sent or CriteriaSet.part(sent[-1].criteria, "cluster") != cluster:
             continue

@@ -108,11 +108,11 @@ def sheets_or_fault(name: str, content: bytes) -> Sheets | str:
         return f"«{name}»{line}: {unreadable.says}{accepts}."
 
 
-def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) -> None:
+def drop_files(ledger: Ledger, actor: Actor, files: Iterable[tuple[str, bytes]]) -> None:
     """Keep files once, with what it seems to be. They get their act when they are opened."""
     drops: dict[object, str] = {}
     namesakes = Counter[str]()
-    waiting = {file.glance.digest for file in _dropped(ledger, by) if not file.is_recorded}
+    waiting = {file.glance.digest for file in _dropped(ledger, actor) if not file.is_recorded}
     for name, content in files:
         if (digest := sha256(content).hexdigest()) in waiting:
             continue
@@ -127,26 +127,26 @@ def drop_files(ledger: Ledger, by: Actor, files: Iterable[tuple[str, bytes]]) ->
             glance = glance._replace(digest=digest)
         waiting.add(glance.digest)
         kept, said = content if glance.digest else b"", {GLANCE: glance.written}
-        keep_file(ledger, by=by, act="", place={}, name=name, content=kept, answers=said)
+        keep_file(ledger, by=actor, act="", place={}, name=name, content=kept, answers=said)
 
 
-def _dropped(ledger: Ledger, by: Actor) -> list[DroppedFile]:
+def _dropped(ledger: Ledger, actor: Actor) -> list[DroppedFile]:
     """Return the files that are not recorded, and all minutes with rulings."""
     files = [
         DroppedFile(id_, name, FileGlance.of(written), is_recorded=is_recorded)
-        for id_, name, written, is_recorded in files_with(ledger, by, GLANCE)
+        for id_, name, written, is_recorded in files_with(ledger, actor, GLANCE)
     ]
-    typed = recorded_letters(ledger, by, {f.id: f.glance for f in files if not f.is_recorded})
+    typed = recorded_letters(ledger, actor, {f.id: f.glance for f in files if not f.is_recorded})
     typed |= {
-        f.id for f in files if f.glance.kind and not f.is_recorded and _is_typed(ledger, by, f)
+        f.id for f in files if f.glance.kind and not f.is_recorded and _is_typed(ledger, actor, f)
     }
     files = [file._replace(is_recorded=True) if file.id in typed else file for file in files]
     return [file for file in files if file.glance.has_rulings or not file.is_recorded]
 
 
-def _is_typed(ledger: Ledger, by: Actor, table: DroppedFile) -> bool:
+def _is_typed(ledger: Ledger, actor: Actor, table: DroppedFile) -> bool:
     """Tell whether a table was recorded by hand. Clusters number their papers alike."""
-    for form in forms_typed_for(ledger, by, table.id, table.glance):
+    for form in forms_typed_for(ledger, actor, table.id, table.glance):
         if "cluster" not in form.place or table.glance.typed_as:
             return True
         own = _Known(ledger, form.place["season"]).placed(table).place.get("cluster")
@@ -193,12 +193,12 @@ def paragraphs(file: OfficeFile) -> list[str]:
     return [normalize("NFC", text) for text in texts if text]
 
 
-def needs_confirming(ledger: Ledger, by: Actor, letter: DroppedFile) -> bool:
+def needs_confirming(ledger: Ledger, actor: Actor, letter: DroppedFile) -> bool:
     """Tell whether a letter that seems to blame one unit is to be read as a list.
 
     It is if it may mean other units too, or if the ledger has a reprimand of its number.
     """
-    season, file = letter.place.get("season"), office_file(ledger, letter.id, by)
+    season, file = letter.place.get("season"), office_file(ledger, letter.id, actor)
     if not (season and file):
         return False
     with READING_TURN.get()():
@@ -249,16 +249,16 @@ def days_before_season(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]
             yield f"Văn bản đề {season.outside(min(days))}. Hãy xem lại ngày của văn bản"
 
 
-def waiting_files(ledger: Ledger, by: Actor) -> list[list[DroppedFile]]:
+def waiting_files(ledger: Ledger, actor: Actor) -> list[list[DroppedFile]]:
     """Return the waiting files, grouped by recording, in the order in which to record them."""
-    return placed_files(ledger, by, files) if (files := _dropped(ledger, by)) else []
+    return placed_files(ledger, actor, files) if (files := _dropped(ledger, actor)) else []
 
 
 def placed_files(
-    ledger: Ledger, by: Actor, files: Iterable[DroppedFile]
+    ledger: Ledger, actor: Actor, files: Iterable[DroppedFile]
 ) -> list[list[DroppedFile]]:
     """Return files with their seasons and owners, grouped and ordered as `waiting_files` does."""
-    choices, known = Choices(ledger, by, ACTIONS[MANY], {}), cache(partial(_Known, ledger))
+    choices, known = Choices(ledger, actor, ACTIONS[MANY], {}), cache(partial(_Known, ledger))
     seasons = {code: ledger.state(Season, code) for code in choices.names("season")}
     years = {c: {day.year for day in (s.starts_on, s.ends_on) if day} for c, s in seasons.items()}
     bundles: dict[str, list[DroppedFile]] = {}

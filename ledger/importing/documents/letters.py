@@ -37,7 +37,7 @@ _ALSO_TYPED_AS = {
 """The further acts that record all of a kind of table."""
 
 
-def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance]) -> set[str]:
+def recorded_letters(ledger: Ledger, actor: Actor, files: Mapping[str, FileGlance]) -> set[str]:
     """Return the ids of the letters among some files that were recorded since they were dropped.
 
     One without a number is known by its day, unless another of its kind has the same day. One of
@@ -49,8 +49,8 @@ def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance])
         id_
         for id_, glance in files.items()
         if glance.digest and not (glance.kind or glance.by_hand)
-        for form in forms_recorded_since(ledger, by, [*ACTIONS], id_)
-        for event in ledger.journal.of_command(by.person, form.command)
+        for form in forms_recorded_since(ledger, actor, [*ACTIONS], id_)
+        for event in ledger.journal.of_command(actor.person, form.command)
         if any(paper.file == glance.digest for paper in every_paper(event.facts, event.source))
     }
     for id_, letter in letters.items():
@@ -62,14 +62,14 @@ def recorded_letters(ledger: Ledger, by: Actor, files: Mapping[str, FileGlance])
         acts += [POSITION] if DISAGREEMENT in acts else []
         if any(
             _cites(event, number) if number else event.on == letter.day
-            for form in forms_recorded_since(ledger, by, acts, id_)
-            for event in ledger.journal.of_command(by.person, form.command)
+            for form in forms_recorded_since(ledger, actor, acts, id_)
+            for event in ledger.journal.of_command(actor.person, form.command)
         ):
             recorded.add(id_)
     return recorded
 
 
-def forms_typed_for(ledger: Ledger, by: Actor, id_: str, table: FileGlance) -> Iterator[Form]:
+def forms_typed_for(ledger: Ledger, actor: Actor, id_: str, table: FileGlance) -> Iterator[Form]:
     """Yield the forms that were filled in by hand and recorded with a waiting table's paper.
 
     Only a form for the whole table counts. Other acts may cite the paper, or take one figure from
@@ -78,8 +78,8 @@ def forms_typed_for(ledger: Ledger, by: Actor, id_: str, table: FileGlance) -> I
     kinds = {table.kind, *_ALSO_TYPED_AS.get(table.kind, ())} & ACTIONS.keys()
     acts = [*kinds, *([ONE, "scorecard.enter"] if table.bundle else ()), table.typed_as]
     number = printed_number(table.head.paper or table.head.document)
-    for form in forms_recorded_since(ledger, by, acts, id_):
-        events = ledger.journal.of_command(by.person, form.command)
+    for form in forms_recorded_since(ledger, actor, acts, id_):
+        events = ledger.journal.of_command(actor.person, form.command)
         has_file = any(
             paper.file == table.digest for e in events for paper in every_paper(e.facts, e.source)
         )

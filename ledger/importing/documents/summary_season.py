@@ -95,8 +95,8 @@ class SummarySeason:
     def __init__(
         self,
         ledger: Ledger,
-        by: Actor,
-        checked: CheckedSummary,
+        actor: Actor,
+        summary: CheckedSummary,
         *,
         said: Mapping[str, str],
         rules: Regulation | None,
@@ -104,13 +104,13 @@ class SummarySeason:
         file: str | None,
     ) -> None:
         """Plan the acts. `rules` and `typed` are from the check; `file` is the table's SHA-256."""
-        self.series = ActSeries(ledger.expecting(filter(None, [file])), by)
-        self._ledger, self._by, self._said, self._file = self.series.ledger, by, said, file
-        self._rows, self._names = checked.summary.rows, {**names_now(ledger)}
+        self.series = ActSeries(ledger.expecting(filter(None, [file])), actor)
+        self._ledger, self._by, self._said, self._file = self.series.ledger, actor, said, file
+        self._rows, self._names = summary.summary.rows, {**names_now(ledger)}
         self._head = paper_head(self._rows[0].table.sheet)
-        self._table = DocumentRef(printed=f"Bảng tổng hợp điểm (tệp {checked.file})", file=file)
-        held = ledger.state(RoleBinding, by.person).bindings
-        self._since = min(one.from_day for one in held if one.what == Held(by.body, by.role))
+        self._table = DocumentRef(printed=f"Bảng tổng hợp điểm (tệp {summary.file})", file=file)
+        held = ledger.state(RoleBinding, actor.person).bindings
+        self._since = min(one.from_day for one in held if one.what == Held(actor.body, actor.role))
         """The clerk's own acts cannot be dated before this day."""
         self.fields: dict[str, FormField] = {}
         self.faults: list[str] = []

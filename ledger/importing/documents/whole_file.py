@@ -131,7 +131,7 @@ class WholeFile(UnderstoodTable):
     def _record(
         self,
         ledger: Ledger,
-        by: Actor,
+        actor: Actor,
         signed: SentFile | None,
         receipts: list[Receipt],
         *,
@@ -139,12 +139,12 @@ class WholeFile(UnderstoodTable):
     ) -> Receipt | None:
         """Plan the file and record its steps, adding each to `receipts`."""
         since = ledger.journal.head()[0]
-        act, place = self.glance.kind, self._place(ledger, by)
+        act, place = self.glance.kind, self._place(ledger, actor)
         digest = sha256(json.dumps([act, place]).encode() + self._content).hexdigest()
-        command, events = _entered(ledger, by, digest)
+        command, events = _entered(ledger, actor, digest)
         self.file = OfficeFile(
-            id="", by=by, act=act, place=place, name=self.name, content=self._content,
-            answers=self._answers, meanings=known_meanings(ledger, by, act),
+            id="", by=actor, act=act, place=place, name=self.name, content=self._content,
+            answers=self._answers, meanings=known_meanings(ledger, actor, act),
             sent=ledger.cut(None)[1].recorded_at,
         )  # fmt: skip
         self.ledger, self.files, self.holder = ledger, [self.file], self.file.holder(act)
@@ -172,14 +172,14 @@ class WholeFile(UnderstoodTable):
         notices += [] if form.is_empty else assumptions(self, self.asked())
         if dry:
             return _receipt(seen, notices)
-        noted = noting_rulings(by, rulings_said(preview))
+        noted = noting_rulings(actor, rulings_said(preview))
         planned = planned_at(since, (event for one in seen for event in one.events))
         while steps:  # each has its transaction; after a crash, the next run plans what is left
             step, *steps = steps
             marks = (self._rehearsed(step) if receipts else seen[0]).marks
             receipts.append(
                 record_as_seen(
-                    step.ledger(ledger), step.act, step.place, step.body, by=by, marks=marks,
+                    step.ledger(ledger), step.act, step.place, step.body, by=actor, marks=marks,
                     command=None if events or plan.acts else command,
                     beside=[p.storing for p in step.papers], along=() if receipts else noted,
                     planned=planned,
@@ -283,15 +283,15 @@ class WholeFile(UnderstoodTable):
         if says or self.unanswered:
             raise Invalid(says or "còn câu hỏi chưa trả lời")
 
-    def _place(self, ledger: Ledger, by: Actor) -> dict[str, str]:
+    def _place(self, ledger: Ledger, actor: Actor) -> dict[str, str]:
         """Return the season and cluster that were chosen, or else that the file names."""
         if not self.glance.kind:
             self._refuse((), [_question(_KIND, "Tệp này là", {a: HOLDS[a] for a in _KINDS})])
         action, place = ACTIONS[self.glance.kind], dict[str, str]()
-        ((file,),) = placed_files(ledger, by, [DroppedFile("", self.name, self.glance)])
+        ((file,),) = placed_files(ledger, actor, [DroppedFile("", self.name, self.glance)])
         self._refuse([f"sổ chưa có {file.waits}"] if file.waits else [])
         for part in (part for part in _PLACE if part in action.parameters):
-            names = Choices(ledger, by, action, place).names(part)
+            names = Choices(ledger, actor, action, place).names(part)
             only = next(iter(names)) if len(names) == 1 else ""
             place[part] = self._answers.get(part) or file.place.get(part) or only
             if place[part] not in names:
@@ -391,10 +391,10 @@ def _receipt(parts: Sequence[Receipt | Rehearsal], notices: Sequence[str]) -> Re
     return Receipt(events, notices=tuple(dict.fromkeys((*own, *notices))))
 
 
-def _entered(ledger: Ledger, by: Actor, digest: str) -> tuple[str, tuple[AnyRecorded, ...]]:
+def _entered(ledger: Ledger, actor: Actor, digest: str) -> tuple[str, tuple[AnyRecorded, ...]]:
     """Return a file's command, and its events if they stand, corrected or not."""
     command = digest
-    while events := ledger.journal.of_command(by.person, command):
+    while events := ledger.journal.of_command(actor.person, command):
         pasts = ledger.journal.histories([*{event.stream for event in events}]).values()
         valid = [r for past in pasts for r in standing(past)]
         if {r.position for r in events} & {*(r.position for r in valid), *successors(valid)}:

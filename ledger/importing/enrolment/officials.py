@@ -100,12 +100,12 @@ class Placed(NamedTuple):
 class Enrolling:
     """Plans what an administrator records about people, beside whatever else a plan has."""
 
-    def __init__(self, ledger: Ledger, by: Actor, council: str | None = None) -> None:
+    def __init__(self, ledger: Ledger, actor: Actor, council: str | None = None) -> None:
         """Read who is there. NotAllowed: the author is no administrator today."""
-        self._ledger, self._by, self._today = ledger, by, ledger.today()
+        self._ledger, self._by, self._today = ledger, actor, ledger.today()
         grant = ACTIONS["role.grant"]
-        require(ledger, grant.says, grant.clause, grant.may, by, self._today, Scope())
-        self._council = council or _council_of(ledger, by)
+        require(ledger, grant.says, grant.clause, grant.may, actor, self._today, Scope())
+        self._council = council or _council_of(ledger, actor)
         self._register = NameRegister.stream_id(self._council)
         # The register is read before the names: whoever adds a person meanwhile changes it.
         histories = ledger.journal.histories([self._register])
@@ -116,43 +116,49 @@ class Enrolling:
         self._new: list[str] = []
 
     def add(
-        self, one: Newcomer, from_day: date, to_day: date | None = None, *, same: str = NO
+        self, newcomer: Newcomer, from_day: date, to_day: date | None = None, *, same: str = NO
     ) -> Placed:
         """Plan a role for a newcomer, unless they hold it. Refused: it cannot be given.
 
         A namesake is the same person if they work or will work there, or have the same address.
         `same` is one of the answers of `resembling`.
         """
-        person = self._known(one) if same == NO else same
+        person = self._known(newcomer) if same == NO else same
         is_new = person is None
         if person is None:
             person = person_code()
             self._new.append(person)
-            self._names[person], self._emails[person] = one.name, one.email
-        gets_role = not self.roles(person).holds(one.body, one.role, max(from_day, self._today))
+            self._names[person], self._emails[person] = newcomer.name, newcomer.email
+        gets_role = not self.roles(person).holds(
+            newcomer.body, newcomer.role, max(from_day, self._today)
+        )
         if gets_role:
-            self.grant(person, Held(one.body, one.role), from_day, to_day)
-        other = one.email.casefold() not in {"", self._emails.get(person, "").casefold()}
+            self.grant(person, Held(newcomer.body, newcomer.role), from_day, to_day)
+        other = newcomer.email.casefold() not in {"", self._emails.get(person, "").casefold()}
         return Placed(person, is_new, gets_role, other)
 
-    def _known(self, one: Newcomer) -> str | None:
-        namesakes = [p for p, name in self._names.items() if spelling(name) == spelling(one.name)]
+    def _known(self, newcomer: Newcomer) -> str | None:
+        namesakes = [
+            p for p, name in self._names.items() if spelling(name) == spelling(newcomer.name)
+        ]
         for person in namesakes:
-            there = (b for b in self.roles(person).bindings if b.what.body == one.body)
+            there = (b for b in self.roles(person).bindings if b.what.body == newcomer.body)
             if any(b.overlaps(self._today, None) for b in there):
                 return person
-        same = (p for p in namesakes if self._emails.get(p, "").casefold() == one.email.casefold())
-        return next(same, None) if one.email else None
+        same = (
+            p for p in namesakes if self._emails.get(p, "").casefold() == newcomer.email.casefold()
+        )
+        return next(same, None) if newcomer.email else None
 
-    def resembling(self, one: Newcomer) -> dict[str, str]:
+    def resembling(self, newcomer: Newcomer) -> dict[str, str]:
         """Return the answers to who a newcomer is, with their words; none if that is certain.
 
         They are `NO`, and the recorded people who have the same address, or the same name but for
         its marks and a title before it.
         """
-        if self._known(one):
+        if self._known(newcomer):
             return {}
-        name, email = _bare(one.name), one.email.casefold()
+        name, email = _bare(newcomer.name), newcomer.email.casefold()
         alike = {
             person: held[0].body
             for person, bare in self._bare.items()
@@ -252,10 +258,10 @@ def end_sessions_if_invited(ledger: Ledger, enrolled: Sequence[Enrolled]) -> Non
         sessions.end_all(ledger)
 
 
-def _council_of(ledger: Ledger, by: Actor) -> str:
+def _council_of(ledger: Ledger, actor: Actor) -> str:
     """Return the council whose register keeps the names that an administrator enters."""
     today = ledger.today()
-    served = councils_served(ledger, by.body, today, standing_bodies(ledger, today))
+    served = councils_served(ledger, actor.body, today, standing_bodies(ledger, today))
     councils = served or [
         s.partition("/")[2] for s in ledger.journal.streams(Council.stream_prefix())
     ]
@@ -314,19 +320,21 @@ def checked_name(faults: Faults, typed: str, field: str) -> str:
     return name
 
 
-def _checked(one: Newcomer, places: dict[str, dict[str, str]]) -> Newcomer:
+def _checked(newcomer: Newcomer, places: dict[str, dict[str, str]]) -> Newcomer:
     """Return a newcomer with the name as it is stored. Refused: with all that is wrong."""
     faults = Faults()
-    name = checked_name(faults, one.name, "name")
-    faults.check(not one.email or is_email(one.email), f"cần {AN_ADDRESS}", field="email")
-    offices = ("body", "council", *(["unit"] if one.role in ALSO_OF_UNITS else []))
-    kinds = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}.get(one.role, offices)
-    what = {Role.MEMBER: "một đơn vị", Role.COUNCIL: "một Hội đồng"}.get(one.role, "một cơ quan")
-    there = any(one.body in places[kind] for kind in kinds)
-    faults.check(there, f"cần chọn {what} cho vai trò {one.role.viet}", field="body")
-    faults.check(one.role not in LEADS, "vai trò này theo phân công của đơn vị", field="role")
+    name = checked_name(faults, newcomer.name, "name")
+    faults.check(not newcomer.email or is_email(newcomer.email), f"cần {AN_ADDRESS}", field="email")
+    offices = ("body", "council", *(["unit"] if newcomer.role in ALSO_OF_UNITS else []))
+    kinds = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}.get(newcomer.role, offices)
+    what = {Role.MEMBER: "một đơn vị", Role.COUNCIL: "một Hội đồng"}.get(
+        newcomer.role, "một cơ quan"
+    )
+    there = any(newcomer.body in places[kind] for kind in kinds)
+    faults.check(there, f"cần chọn {what} cho vai trò {newcomer.role.viet}", field="body")
+    faults.check(newcomer.role not in LEADS, "vai trò này theo phân công của đơn vị", field="role")
     faults.refuse()
-    return one._replace(name=name)
+    return newcomer._replace(name=name)
 
 
 def to_hand_over(ledger: Ledger, person: str) -> list[Binding[Held]]:

@@ -61,13 +61,13 @@ class RowComparison:
         series: ActSeries,
         season: str,
         rows: Sequence[Row],
-        by: Actor,
+        actor: Actor,
         answers: Answers,
         correcting: str | None,
     ) -> None:
         self._series, self._answers, self._correcting = series, answers, correcting
         ledger = series.ledger
-        self.acts = RowActs(ledger, season, by, correcting, rows)
+        self.acts = RowActs(ledger, season, actor, correcting, rows)
         self.entries = RecordedFacts(ledger, season)
         self._rewinding = Rewinding(ledger, self.acts, self.entries)
         self._rows = [stated for row in rows for stated in row.with_withdrawal()]

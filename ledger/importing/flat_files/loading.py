@@ -75,7 +75,7 @@ class FlatLoad:
         self,
         ledger: Ledger,
         folder: Path,
-        by: Actor | None,
+        actor: Actor | None,
         answers: Answers,
         correct: str | None = None,
         *,
@@ -86,7 +86,7 @@ class FlatLoad:
         `progress` is told how many of the facts' rows have been planned.
         NotAllowed: the author may not load this season.
         """
-        self._stored, self.by = ledger, by or IMPORTER
+        self._stored, self.by = ledger, actor or IMPORTER
         self._folder = (folder.parent if folder.is_file() else folder).resolve()
         self._signed: dict[str, SentFile] = {}
         self.faults, self.unchecked = list[FileFault](), 0
@@ -105,7 +105,7 @@ class FlatLoad:
         self.faults += (fault for table in tables for fault in table.faults)
         self.notes += (remark_on(t.place, says) for t in tables for says in t.remarks)
         self._series = ActSeries(ledger.expecting(self._signed), self.by, LOAD)
-        self._prepare(toml, is_named=by is not None)
+        self._prepare(toml, is_named=actor is not None)
         try:
             self.loaded = season_load(
                 self._series.ledger, found, by=self.by, answers=answers, correcting=correct
@@ -288,8 +288,8 @@ def _unknown_codes(folder: FlatFolder) -> Iterator[FileFault]:
             yield from (table.fault(row, column, says, row[column]) for row in unknown)
 
 
-def _no_clerk(by: Actor, *, is_named: bool) -> NotAllowed:
-    who = f"{by.person}:{by.body}:{by.role.value}" if is_named else by.person
+def _no_clerk(actor: Actor, *, is_named: bool) -> NotAllowed:
+    who = f"{actor.person}:{actor.body}:{actor.role.value}" if is_named else actor.person
     return NotAllowed(
         both(
             f"«{who}» không nạp được vào sổ này; hãy nêu một người của Thường trực Hội đồng: "

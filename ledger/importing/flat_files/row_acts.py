@@ -65,12 +65,12 @@ class RowActs:
     """Puts the acts for the rows of one season. Its refusals name the row's columns as fields."""
 
     def __init__(
-        self, ledger: Ledger, season: str, by: Actor, correcting: str | None, rows: Sequence[Row]
+        self, ledger: Ledger, season: str, actor: Actor, correcting: str | None, rows: Sequence[Row]
     ) -> None:
         self._rows = defaultdict[str, list[Row]](list)
         for row in rows:
             self._rows[row["unit"]].append(row)
-        self._ledger, self._code, self._by, self._correcting = ledger, season, by, correcting
+        self._ledger, self._code, self._by, self._correcting = ledger, season, actor, correcting
         self._season = ledger.state(Season, season)
         self._bodies: dict[BodyKind, str] = {}
 

@@ -110,10 +110,10 @@ def init(  # noqa: PLR0913 — the options of its command
 
 
 def founding_plan(
-    by: Actor, council: str, council_name: str, body_name: str, level: Level, on: date
+    actor: Actor, council: str, council_name: str, body_name: str, level: Level, on: date
 ) -> Plan:
     """Plan a council, the author's body as its standing body, and the author's role there."""
-    plan, stream, body = Plan({}), Council.stream_id(council), by.body
+    plan, stream, body = Plan({}), Council.stream_id(council), actor.body
     plan.put(
         Council,
         stream,
@@ -130,8 +130,8 @@ def founding_plan(
     plan.put(Body, Body.stream_id(body), lambda state: state.bind(council, from_day=on), on=on)
     plan.put(
         RoleBinding,
-        RoleBinding.stream_id(by.person),
-        lambda state: state.grant(body, by.role, from_day=on),
+        RoleBinding.stream_id(actor.person),
+        lambda state: state.grant(body, actor.role, from_day=on),
         on=on,
     )
     return plan
@@ -140,7 +140,7 @@ def founding_plan(
 def plan_office(
     plan: Plan,
     ledger: Ledger,
-    by: Actor,
+    actor: Actor,
     council: str,
     bodies: Mapping[str, str],
     on: date,
@@ -149,9 +149,9 @@ def plan_office(
 ) -> None:
     """Plan the founder as clerk, and bodies by kind; all but the one above serve the council."""
     if is_clerk:
-        role = partial(RoleBinding.grant, body=by.body, role=Role.STANDING_BODY, from_day=on)
-        plan.put(RoleBinding, RoleBinding.stream_id(by.person), role, on=on)
-    codes = NewCodes(ledger, (council, by.body))
+        role = partial(RoleBinding.grant, body=actor.body, role=Role.STANDING_BODY, from_day=on)
+        plan.put(RoleBinding, RoleBinding.stream_id(actor.person), role, on=on)
+    codes = NewCodes(ledger, (council, actor.body))
     for kind, name in bodies.items():
         stream = Body.stream_id(codes.of(name))
         register = partial(Body.register, name=as_recorded(name), kind=BodyKind(kind), from_day=on)

@@ -188,15 +188,17 @@ def _issued(check: Check, held: CriteriaSet, version: int) -> AnyRecorded | None
 
 
 def _same_table(
-    check: Check, rows: Sequence[FileRow], draft: CriteriaDraft, held: CriteriaSet
+    check: Check, rows: Sequence[FileRow], draft: CriteriaDraft, criteria_set: CriteriaSet
 ) -> int | None:
     """Return the ledger's version with the same table; add errors where the latest differs."""
-    same = [n for n in sorted(held.sets) if _is(check, draft, held.sets[n])]
-    if same and not any(_was_corrected(check, held, n) for n in held.sets if n > same[-1]):
-        _same_day(check, rows[0]["cluster"], _issued(check, held, same[0]))
+    same = [n for n in sorted(criteria_set.sets) if _is(check, draft, criteria_set.sets[n])]
+    if same and not any(
+        _was_corrected(check, criteria_set, n) for n in criteria_set.sets if n > same[-1]
+    ):
+        _same_day(check, rows[0]["cluster"], _issued(check, criteria_set, same[0]))
         return same[-1]
-    table, latest = check.files.criteria, held.sets[held.latest]
-    by = _issued(check, held, held.latest)
+    table, latest = check.files.criteria, criteria_set.sets[criteria_set.latest]
+    by = _issued(check, criteria_set, criteria_set.latest)
     recorded = {c.code: c for c in latest.criteria}
     before = len(check.faults)
     for row, criterion in zip(rows, draft.criteria, strict=True):
@@ -228,10 +230,10 @@ def _same_table(
     return None
 
 
-def _was_corrected(check: Check, held: CriteriaSet, version: int) -> bool:
+def _was_corrected(check: Check, criteria_set: CriteriaSet, version: int) -> bool:
     """Return whether a version came from corrected files, rather than from a later decision."""
-    issued = _issued(check, held, version)
-    before = held.sets.get(version - 1)
+    issued = _issued(check, criteria_set, version)
+    before = criteria_set.sets.get(version - 1)
     return bool(
         issued and was_loaded(issued) and before and before.criteria != issued.facts.criteria
     )
@@ -283,9 +285,14 @@ def _with_omitted(
     )
 
 
-def _replace(check: Check, row: FileRow, draft: CriteriaDraft, held: CriteriaSet) -> int | None:
+def _replace(
+    check: Check, row: FileRow, draft: CriteriaDraft, criteria_set: CriteriaSet
+) -> int | None:
     """Plan that the Head issues a table that differs from the latest one as the next version."""
-    latest, issued = held.sets[held.latest], _issued(check, held, held.latest)
+    latest, issued = (
+        criteria_set.sets[criteria_set.latest],
+        _issued(check, criteria_set, criteria_set.latest),
+    )
     at = At(check.files.criteria, row, "cluster")
     on, head = _head(check, row["cluster"], issued.on if issued else None)
     if head is None:
@@ -301,14 +308,14 @@ def _replace(check: Check, row: FileRow, draft: CriteriaDraft, held: CriteriaSet
     planned = check.put(
         at,
         CriteriaSet,
-        held.stream,
+        criteria_set.stream,
         lambda s: s.issue(
             draft, regulation=check.regulation, reason=check.correcting, assumed=assumed
         ),
         on=on,
         behalf=head or None,
     )
-    return held.latest + 1 if planned else None
+    return criteria_set.latest + 1 if planned else None
 
 
 def _same_day(check: Check, cluster: str, issued: AnyRecorded | None) -> None:
@@ -391,14 +398,14 @@ def _elsewhere(
     return found
 
 
-def _spare_again(check: Check, held: CriteriaSet, at: At, on: date, head: str) -> None:
+def _spare_again(check: Check, criteria_set: CriteriaSet, at: At, on: date, head: str) -> None:
     """Carry over to the next version which criteria do not apply to which units."""
 
     def marked(was: CriterionMarkedNotApplicable) -> Callable[[CriteriaSet], Event]:
         reason = was.reason or f"giữ như bộ tiêu chí lần {was.version}"
         return lambda s: s.mark_not_applicable(was.unit, was.criterion, reason=reason)
 
-    for recorded in standing(check.plan.histories[held.stream]):
+    for recorded in standing(check.plan.histories[criteria_set.stream]):
         was = recorded.facts
-        if isinstance(was, CriterionMarkedNotApplicable) and was.version == held.latest:
-            check.put(at, CriteriaSet, held.stream, marked(was), on=on, behalf=head or None)
+        if isinstance(was, CriterionMarkedNotApplicable) and was.version == criteria_set.latest:
+            check.put(at, CriteriaSet, criteria_set.stream, marked(was), on=on, behalf=head or None)

@@ -233,7 +233,7 @@ def _is_overtaken(ledger: Ledger, events: Sequence[AnyRecorded]) -> bool:
 
 
 def _correct(
-    ledger: Ledger, by: Actor, requests: InPlace, answers: Answers
+    ledger: Ledger, actor: Actor, requests: InPlace, answers: Answers
 ) -> tuple[tuple[AnyRecorded, ...], tuple[str, ...]]:
     """Correct reviewed self-scores; return the events, and remarks on the agreed totals that move.
 
@@ -249,7 +249,7 @@ def _correct(
     for path, body in bodies:
         try:
             moved += doubts_of_correction(
-                ledger, rehearse(ledger, _SUBMIT, path, body, by=by).events
+                ledger, rehearse(ledger, _SUBMIT, path, body, by=actor).events
             )
         except (Refused, NotAllowed) as refusal:
             says = f"chưa thay được điểm của {dict(body)['lines'][0].unit}: {refusal.says}"
@@ -267,7 +267,7 @@ def _correct(
             tuple(FileFault(SELF_SCORES.file, 0, "", f"{s}. Nếu {way}") for s in moved)
         )
     receipts = [
-        put(ledger, _SUBMIT, path, body, by=by, command=load_key(path["season"], uuid4().hex))
+        put(ledger, _SUBMIT, path, body, by=actor, command=load_key(path["season"], uuid4().hex))
         for path, body in bodies
     ]
     remarks = (

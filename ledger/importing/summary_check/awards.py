@@ -75,13 +75,13 @@ def typed_rules(awards: Iterable[TypedAward]) -> Regulation:
     )  # fmt: skip
 
 
-def check_awards(checked: CheckedSummary) -> None:
+def check_awards(summary: CheckedSummary) -> None:
     """Find the awards that pass over a better unit, in its cluster or else in the whole table."""
-    rows = [*checked.totals]
+    rows = [*summary.totals]
     clusters = grouped(rows, by_cluster)
-    found = [one for group in clusters for one in _passing_over(checked, group)]
-    if checked.ranked_whole:
-        whole = [one for group in grouped(rows, by_sheet) for one in _passing_over(checked, group)]
+    found = [one for group in clusters for one in _passing_over(summary, group)]
+    if summary.ranked_whole:
+        whole = [one for group in grouped(rows, by_sheet) for one in _passing_over(summary, group)]
         is_shared_out = all(any(row.said("award") for row in group) for group in clusters)
         if not is_shared_out or _faults(whole) <= _faults(found):
             found = whole
@@ -90,8 +90,8 @@ def check_awards(checked: CheckedSummary) -> None:
         grounds = RelationGrounds(
             is_stated=kind != "PASSED_OVER" or not row.table.sheet.marks.hides_merges
         )
-        if checked.accepts(grounds, row.table, at, "ô đề nghị để trống có thể là ô gộp", asks):
-            checked.find(kind, row, at, says)
+        if summary.accepts(grounds, row.table, at, "ô đề nghị để trống có thể là ô gộp", asks):
+            summary.find(kind, row, at, says)
 
 
 _Found = tuple[SummaryRow, tuple[CellFindingKind, str]]
@@ -101,11 +101,11 @@ def _faults(found: Iterable[_Found]) -> int:
     return len({row for row, (kind, _) in found if kind != "TIE"})
 
 
-def _passing_over(checked: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterator[_Found]:
+def _passing_over(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterator[_Found]:
     """Yield those who hold a form or a higher one, and are not among that many best units."""
     forms = {row: _form(row.said("award")) for row in rows if row.said("award")}
     keys = {row: str(n) for n, row in enumerate(rows)}
-    totals, merits = checked.totals, checked.merits
+    totals, merits = summary.totals, summary.merits
 
     def order(row: SummaryRow) -> Decimal:
         return -merits[row]
@@ -134,50 +134,50 @@ def _form(award: str) -> int:
     return next((n for n, form in enumerate(_FORMS) if form.search(award.casefold())), len(_FORMS))
 
 
-def check_rules(checked: CheckedSummary, rules: Regulation) -> None:
+def check_rules(summary: CheckedSummary, rules: Regulation) -> None:
     """Find the grades and awards that rules do not give; facts that a table lacks count as good."""
     names = {award.code: award.name for award in rules.awards}
     code_of = cache(lambda text: award_named(text, awards=names))
     unchecked = dict.fromkeys(_beyond_a_table(rules))
-    checked.scale = _scale(checked, rules)
-    for rows in grouped(checked.totals, by_cluster):
+    summary.scale = _scale(summary, rules)
+    for rows in grouped(summary.totals, by_cluster):
         entrants = {
-            row: Entrant(str(n), Facts("", checked.totals[row], scale=checked.scale))
+            row: Entrant(str(n), Facts("", summary.totals[row], scale=summary.scale))
             for n, row in enumerate(rows)
         }
         placing = fill_places([*entrants.values()], rules)
-        _tell_allowed(checked, entrants, placing, rules)
+        _tell_allowed(summary, entrants, placing, rules)
         proposed: dict[str | None, list[SummaryRow]] = {}
         for row in rows:
             for text in several(row.said("award"), AWARD_BEGINS):
                 proposed.setdefault(code_of(text), []).append(row)
                 if not code_of(text):
                     says = f"chưa soát được đề nghị «{text}», vì quy định không có mức nào như vậy"
-                    checked.find("UNMATCHED", row, row.words["award"][0], says)
+                    summary.find("UNMATCHED", row, row.words["award"][0], says)
         for code, places_ in placing.awards.items():
             if places_.number is None and (
                 code in proposed or places_.inside or places_.unnumbered
             ):
                 unchecked[f"số lượng {names[code]}: chưa biết mỗi cụm, khối có mấy suất"] = None
             holders = {row: entrants[row] for row in proposed.get(code, ())}
-            _check_award(checked, holders, code, placing, rules)
-    checked.unchecked += unchecked
+            _check_award(summary, holders, code, placing, rules)
+    summary.unchecked += unchecked
 
 
-def _scale(checked: CheckedSummary, rules: Regulation) -> Decimal | None:
+def _scale(summary: CheckedSummary, rules: Regulation) -> Decimal | None:
     """Return the regulation's scale, unless the table's is another by far, and not by a bonus."""
-    stated, own = scale_in(checked.summary.rows[0].table), rules.scale.total
+    stated, own = scale_in(summary.summary.rows[0].table), rules.scale.total
     if not isinstance(own, Decimal):
         return stated
     if not stated or own / 2 < stated < own * 2:
         return own
     says = f"bảng có thang {exactly(stated)}, quy định có thang {exactly(own)}"
-    checked.understood.append(f"{says}; các mốc điểm được tính theo tỷ lệ")
+    summary.understood.append(f"{says}; các mốc điểm được tính theo tỷ lệ")
     return stated
 
 
 def _check_award(
-    checked: CheckedSummary,
+    summary: CheckedSummary,
     holders: Mapping[SummaryRow, Entrant],
     code: str,
     placing: Placing,
@@ -190,34 +190,34 @@ def _check_award(
         at, verdict = row.words["award"][0], placing.grounds[entrant.unit].verdict(code)
         for unmet in (one for one in verdict.findings if one.effect == "UNMET"):
             under = "" if rules.id == TYPED else f" ({rules.cited(unmet.clause)})"
-            checked.find("RULES", row, at, f"{unmet.says[0].lower()}{unmet.says[1:]}{under}")
+            summary.find("RULES", row, at, f"{unmet.says[0].lower()}{unmet.says[1:]}{under}")
         if entrant.unit not in inside:
             says = f"có {len(holders)} đề nghị {rules.award_name(code)}, quá {number} suất"
-            checked.find("RULES", row, at, says)
+            summary.find("RULES", row, at, says)
 
 
 def _tell_allowed(
-    checked: CheckedSummary,
+    summary: CheckedSummary,
     entrants: Mapping[SummaryRow, Entrant],
     placing: Placing,
     rules: Regulation,
 ) -> None:
     """Set what the rules give each row, and find a grade that is higher."""
     rows = {entrant.unit: row for row, entrant in entrants.items()}
-    checked.allowed |= {row: [] for row in entrants}
+    summary.allowed |= {row: [] for row in entrants}
     grades = {plain(grade.name): n for n, grade in enumerate(rules.grades)}
     for unit, verdict in placing.grades.items():
         row, best = rows[unit], rules.grade_rank.get(verdict.highest or "", len(grades))
         given = [grade.name for grade in rules.grades[best:][:1]]
-        checked.allowed[row] += given
+        summary.allowed[row] += given
         if grades.get(plain(row.said("grade")), best) < best:
             says = f"xếp loại «{row.said('grade')}», nhưng theo quy định "
             says += f"chỉ đến «{given[0]}»" if given else "không được xếp loại"
-            checked.find("RULES", row, row.words["grade"][0], says)
+            summary.find("RULES", row, row.words["grade"][0], says)
     for code, of in placing.awards.items():
         for unit in (*of.inside, *of.contending):
             tie = " (ngang điểm ở suất cuối)" if unit in of.contending and of.tied else ""
-            checked.allowed[rows[unit]].append(rules.award_name(code) + tie)
+            summary.allowed[rows[unit]].append(rules.award_name(code) + tie)
 
 
 def _beyond_a_table(rules: Regulation) -> Iterator[str]:

@@ -138,9 +138,9 @@ def _alike(units: set[str], others: set[str]) -> bool:
     return len(units & others) * 2 > min(len(units), len(others))
 
 
-def _check_twice(checked: CheckedSummary) -> None:
+def _check_twice(summary: CheckedSummary) -> None:
     """Find units with several rows. A sheet that repeats most units of another is no such case."""
-    rows = checked.summary.rows
+    rows = summary.summary.rows
     names = {row: bare_name(row.unit).removeprefix(_SCHOOL) for row in rows}
     for row in rows:  # words before a name, such as a class or a district, tell namesakes apart
         before = (
@@ -167,7 +167,7 @@ def _check_twice(checked: CheckedSummary) -> None:
             place = (
                 first.table.sheet.marks.in_word.get(first.number) or f"dòng {first.number}{sheet}"
             )
-            checked.find("TWICE", row, at, f"đã có ở {place}")
+            summary.find("TWICE", row, at, f"đã có ở {place}")
 
 
 def _left_out(checked: CheckedSummary) -> Iterable[str]:

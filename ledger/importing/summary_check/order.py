@@ -148,33 +148,33 @@ def _rank_columns(row: SummaryRow) -> tuple[int, ...]:
     return *columns.all_of("rank"), *(c.at for c in columns.figures.values() if c.kind == "place")
 
 
-def check_ranks(checked: CheckedSummary) -> None:
+def check_ranks(summary: CheckedSummary) -> None:
     """Find the ranks that do not fit the figures, and set the places that the totals give."""
     sheets = {
-        own[0].table: _rank_columns(own[0]) for own in grouped(checked.summary.rows, by_sheet)
+        own[0].table: _rank_columns(own[0]) for own in grouped(summary.summary.rows, by_sheet)
     }
-    for rows in grouped(checked.summary.rows, lambda row: sheets[row.table]):
+    for rows in grouped(summary.summary.rows, lambda row: sheets[row.table]):
         ways: dict[int, _Way] = {}
         for at in sheets[rows[0].table]:
-            if way := _check_column(checked, rows, at, ways.values()):
+            if way := _check_column(summary, rows, at, ways.values()):
                 ways[at] = way
         headed = rows[0].table.columns.all_of("rank") or ([*ways] if len(ways) == 1 else ())
         final = [w for w in ways.values() if w.by == "total"] or [
             ways[at] for at in headed if at in ways
         ]
         way = final[0] if final else _Way(by_cluster)
-        if isinstance(way.by, int) and checked.totals.keys().isdisjoint(rows):
-            checked.printed |= (totals := way._replace(sign=1).figures(rows, {}))
-            checked.totals |= totals
-        totals = {row: checked.totals[row] for row in rows if row in checked.totals}
-        checked.merits |= totals | way.figures(totals, totals)
-        checked.ranked_whole |= len(grouped(rows, way.scope)) < len(grouped(rows, by_cluster))
+        if isinstance(way.by, int) and summary.totals.keys().isdisjoint(rows):
+            summary.printed |= (totals := way._replace(sign=1).figures(rows, {}))
+            summary.totals |= totals
+        totals = {row: summary.totals[row] for row in rows if row in summary.totals}
+        summary.merits |= totals | way.figures(totals, totals)
+        summary.ranked_whole |= len(grouped(rows, way.scope)) < len(grouped(rows, by_cluster))
         for group in grouped(rows, way.scope):
-            checked.places |= ranked(group, checked.merits)
-            _tell_moves(checked, group)
+            summary.places |= ranked(group, summary.merits)
+            _tell_moves(summary, group)
 
 
-def _ways(checked: CheckedSummary, written: Figures, at: int) -> Iterator[_Way]:
+def _ways(summary: CheckedSummary, written: Figures, at: int) -> Iterator[_Way]:
     """Yield the ways in which a column may rank, the likeliest first.
 
     The only rank of a table with a total follows no part of it, and no self-score.
@@ -198,7 +198,7 @@ def _ways(checked: CheckedSummary, written: Figures, at: int) -> Iterator[_Way]:
         sample = sample[:: len(sample) // _SAMPLE + 1]
         signs = (1, -1) if sum(len(row.figures) > 1 for row in sample) > _FEW else (1,)
         for way in (_Way(scope, by, sign) for sign in signs for by in ("total", *others)):
-            figures = way.figures(sample, checked.totals).values()
+            figures = way.figures(sample, summary.totals).values()
             if sum(a < b for a, b in pairwise(figures)) <= max(len(figures) / 4, 1):
                 yield way
 
@@ -218,36 +218,36 @@ def _by_text(at: int, row: SummaryRow) -> Hashable:
     return row.table, row.texts.get(at)
 
 
-def _meant_way(checked: CheckedSummary, written: Figures, at: int) -> _Way | None:
+def _meant_way(summary: CheckedSummary, written: Figures, at: int) -> _Way | None:
     """Return how a column ranks; ask before the lowest is best, or a part outweighs the total."""
     first = next(iter(written))
-    columns, is_only = first.table.columns, first in checked.totals and not _rank_columns(first)[1:]
+    columns, is_only = first.table.columns, first in summary.totals and not _rank_columns(first)[1:]
     parts = {
         c.at
         for c in columns.figures.values()
-        if c.kind == "part" or (c.kind == "other" and (first, c.at) not in checked.covered)
+        if c.kind == "part" or (c.kind == "other" and (first, c.at) not in summary.covered)
     }
 
     def is_usual(way: _Way) -> bool:
         return way.sign > 0 and not (is_only and way.by in parts)
 
-    way = _best_way(checked, written, _ways(checked, written, at))
+    way = _best_way(summary, written, _ways(summary, written, at))
     if not way or is_usual(way):
         return way
     says = f"{columns.header.label(at)} không xếp tổng điểm cao lên trước"
     asks = f"Có phải bảng xếp hạng theo {way.called(columns)} không?"
-    answer = checked.answer(first.table, at, says, asks, "không, điểm cao đứng trước")
+    answer = summary.answer(first.table, at, says, asks, "không, điểm cao đứng trước")
     if answer == NO:
-        return _best_way(checked, written, filter(is_usual, _ways(checked, written, at)))
+        return _best_way(summary, written, filter(is_usual, _ways(summary, written, at)))
     return way if answer else None
 
 
-def _best_way(checked: CheckedSummary, written: Figures, ways: Iterable[_Way]) -> _Way | None:
+def _best_way(summary: CheckedSummary, written: Figures, ways: Iterable[_Way]) -> _Way | None:
     """Return the way that needs the fewest cells to be wrong."""
     costs: dict[_Way, float] = {}
-    versions = [checked.printed] + [checked.totals] * (checked.totals != checked.printed)
+    versions = [summary.printed] + [summary.totals] * (summary.totals != summary.printed)
     for plain_way in ways:
-        if plain_way in costs or len(plain_way.figures(written, checked.totals)) * 2 < len(written):
+        if plain_way in costs or len(plain_way.figures(written, summary.totals)) * 2 < len(written):
             continue
         strays = min(len(plain_way.strays(written, totals)) for totals in versions)
         if plain_way.sign < 0 and strays * 6 > len(written):
@@ -261,13 +261,13 @@ def _best_way(checked: CheckedSummary, written: Figures, ways: Iterable[_Way]) -
 
 
 def _check_column(
-    checked: CheckedSummary, rows: Sequence[SummaryRow], at: int, taken: Container[_Way]
+    summary: CheckedSummary, rows: Sequence[SummaryRow], at: int, taken: Container[_Way]
 ) -> _Way | None:
     """Check one column of ranks; return how it ranks, if that can be told."""
     written = {row: row.figures[at] for row in rows if at in row.figures}
-    if not (written and (way := _meant_way(checked, written, at))):
+    if not (written and (way := _meant_way(summary, written, at))):
         return None
-    table, figures = next(iter(written)).table, way.figures(rows, checked.printed)
+    table, figures = next(iter(written)).table, way.figures(rows, summary.printed)
     columns, clear = table.columns, {row: rank for row, rank in written.items() if row in figures}
     by = way.called(columns)
     unclear = [
@@ -276,12 +276,12 @@ def _check_column(
         if at in row.broken or (row not in figures and (row in written or not columns.sums))
     ]
     leeway = Counter(map(way.scope, unclear))  # each of them may stand before any other row
-    as_printed, as_added = (way.misfits(clear, own) for own in (checked.printed, checked.totals))
+    as_printed, as_added = (way.misfits(clear, own) for own in (summary.printed, summary.totals))
     wrong = {r: n for r, n in as_printed.items() if not 0 < clear[r] - n <= leeway[way.scope(r)]}
-    mended = {row for row in wrong if checked.printed.get(row) != checked.totals.get(row)}
+    mended = {row for row in wrong if summary.printed.get(row) != summary.totals.get(row)}
     # A rank that only follows from another row's sum is not told.
     wrong = {row: n for row, n in wrong.items() if row in mended or row in as_added}
-    strays = way.strays(clear, checked.printed) if wrong else set()
+    strays = way.strays(clear, summary.printed) if wrong else set()
     tied = {(way.scope(row), figures[row]) for row in strays}  # a stray shifts those it ties with
     wrong = {
         r: n for r, n in wrong.items() if r in strays or (way.scope(r), figures[r]) not in tied
@@ -299,14 +299,14 @@ def _check_column(
         return None  # one of several ranks may follow figures that the table lacks
     are_prizes = len(wrong) > 1 and len({*clear.values()}) < len({figures[row] for row in clear})
     has_gaps = not strays and (beyond or are_prizes or len(wrong) > _FEW)
-    is_partial = any(lost.sheet == table.sheet.name for lost in checked.summary.lost) or (
+    is_partial = any(lost.sheet == table.sheet.name for lost in summary.summary.lost) or (
         (table.sheet.marks.hides_merges or table.sheet.delimiter) and len(clear) < len(figures)
     )
     is_open = (has_gaps and not (is_stated and is_slip)) or (is_partial and wrong and not strays)
     grounds = A_GUESS if is_open else RelationGrounds(len(witnesses), len(strays), is_stated)
     says = f"{columns.header.label(at)} không khớp {by} ở {named([*wrong])}"
     asks = f"Có phải chỉ các đơn vị này được xếp hạng, theo {by} không?"
-    if wrong and not checked.accepts(grounds, table, at, says, asks):
+    if wrong and not summary.accepts(grounds, table, at, says, asks):
         return None
     wrong = {
         r: n
@@ -314,59 +314,59 @@ def _check_column(
         if r in strays or not (is_partial and strays and clear[r] > n)
     }
     for row, rank in wrong.items():
-        has = f"{exactly(checked.printed[row])} điểm" if way.by == "total" else f"theo {by}"
+        has = f"{exactly(summary.printed[row])} điểm" if way.by == "total" else f"theo {by}"
         says = f"xếp hạng {clear[row]}, nhưng {has} là hạng {rank}"
         if row not in as_added:
-            says += f"; hạng {clear[row]} khớp với số cộng lại, {exactly(checked.totals[row])} điểm"
-        checked.find("RANK", row, at, says)
+            says += f"; hạng {clear[row]} khớp với số cộng lại, {exactly(summary.totals[row])} điểm"
+        summary.find("RANK", row, at, says)
     if unclear:
-        checked.unchecked.append(f"thứ hạng quanh {named(unclear)}: thiếu số để so")
+        summary.unchecked.append(f"thứ hạng quanh {named(unclear)}: thiếu số để so")
     if way.by == "total":
         _tell_ties(
-            checked,
+            summary,
             dict.fromkeys(rows, at),
             {r: n for r, n in clear.items() if r not in as_added},
             way.scope,
         )
-    _tell_way(checked, way, [*clear], at)
+    _tell_way(summary, way, [*clear], at)
     return way
 
 
-def _tell_way(checked: CheckedSummary, way: _Way, rows: Sequence[SummaryRow], at: int) -> None:
+def _tell_way(summary: CheckedSummary, way: _Way, rows: Sequence[SummaryRow], at: int) -> None:
     """Say how a column ranks, and count its cells as checked."""
     columns = rows[0].table.columns
     for row in rows:
         total = columns.figures[way.by] if isinstance(way.by, int) else total_of(row)
-        checked.covered |= {(row, at), (row, total.at if total else at)}
+        summary.covered |= {(row, at), (row, total.at if total else at)}
     within = "trong từng cụm, khối" if grouped(rows, way.scope)[1:] else "chung cả bảng"
     ties = f"sau hai đơn vị cùng hạng 1 là hạng {2 if way.dense else 3}"
-    checked.understood.append(f"xếp hạng {within}, theo {way.called(columns)}; {ties}")
+    summary.understood.append(f"xếp hạng {within}, theo {way.called(columns)}; {ties}")
 
 
 def _tell_ties(
-    checked: CheckedSummary, cells: Mapping[SummaryRow, int], ranks: Figures, scope: Scope
+    summary: CheckedSummary, cells: Mapping[SummaryRow, int], ranks: Figures, scope: Scope
 ) -> None:
     """Remark on equal totals with different ranks, and on a good total without a rank."""
-    totals = checked.totals
+    totals = summary.totals
     for group in grouped(ranks, lambda row: (scope(row), totals[row])):
         first = min(group, key=ranks.__getitem__)
         for row in (row for row in group if ranks[row] != ranks[first]):
             says = f"cùng {exactly(totals[row])} điểm với {first.unit}, xếp hạng {ranks[row]}"
-            checked.find("TIE", row, cells[row], f"{says} so với {ranks[first]}")
+            summary.find("TIE", row, cells[row], f"{says} so với {ranks[first]}")
     lowest = {scope(own[0]): min(map(totals.__getitem__, own)) for own in grouped(ranks, scope)}
     for row, at in cells.items():
         is_blank = row in totals and at not in row.figures and at not in row.broken
         if is_blank and totals[row] > lowest.get(scope(row), totals[row]):
-            checked.find("UNRANKED", row, at, "không xếp hạng, dù hơn điểm đơn vị có hạng")
+            summary.find("UNRANKED", row, at, "không xếp hạng, dù hơn điểm đơn vị có hạng")
 
 
-def _tell_moves(checked: CheckedSummary, rows: Sequence[SummaryRow]) -> None:
+def _tell_moves(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> None:
     """Remark on each cut or raise that moved its unit."""
-    own = {r: total for r in rows if r in checked.totals and (total := own_total(r)) is not None}
-    before, after = ranked(own, own), ranked(own, checked.totals)
+    own = {r: total for r in rows if r in summary.totals and (total := own_total(r)) is not None}
+    before, after = ranked(own, own), ranked(own, summary.totals)
     for row, claimed in own.items():
-        change, column = checked.totals[row] - claimed, total_of(row)
+        change, column = summary.totals[row] - claimed, total_of(row)
         if column and change * (before[row] - after[row]) > 0:
             how = f"{'được cộng' if change > 0 else 'bị trừ'} {exactly(abs(change))} điểm"
             way = f"từ thứ {before[row]} {'lên' if change > 0 else 'xuống'} thứ {after[row]}"
-            checked.find("ORDER", row, column.at, f"{how} so với tự chấm, {way}")
+            summary.find("ORDER", row, column.at, f"{how} so với tự chấm, {way}")

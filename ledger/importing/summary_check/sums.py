@@ -164,7 +164,7 @@ def _candidates(table: SummaryTable, total: FigureColumn) -> Iterator[Addition]:
             yield Addition(total, ((before,), *more))
 
 
-def check_sums(checked: CheckedSummary, table: SummaryTable, rows: Sequence[SummaryRow]) -> None:
+def check_sums(summary: CheckedSummary, table: SummaryTable, rows: Sequence[SummaryRow]) -> None:
     """Find figures that do not follow from the others or exceed their maxima; set each total."""
     figures, found = FigureTable(rows), dict[FigureColumn, Relation]()
     added = {one.total: one for one in additions(table, rows)}
@@ -182,20 +182,20 @@ def check_sums(checked: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
     meant = {
         c: accepted
         for c, one in found.items()
-        if (accepted := _accepted(checked, figures, c, one, added.get(c)))
+        if (accepted := _accepted(summary, figures, c, one, added.get(c)))
     }
     for column, relation in meant.items():
-        _tell(checked, table, column, relation)
-    _check_maxima(checked, rows, added, meant)
+        _tell(summary, table, column, relation)
+    _check_maxima(summary, rows, added, meant)
     if not found:
-        checked.unchecked.append("phép cộng: không thấy cột nào là tổng của các cột khác")
+        summary.unchecked.append("phép cộng: không thấy cột nào là tổng của các cột khác")
     if main and main.kind != "total":
         table.columns.figures[main.at] = main._replace(kind="total")
         table.columns.show(table.sheet)
-        checked.understood.append(f"coi {main.name} là tổng điểm")
+        summary.understood.append(f"coi {main.name} là tổng điểm")
     if main and main in meant and meant[main].rows:
-        _ask_for_blanks(checked, rows, main, meant[main])
-    _set_totals(checked, rows, {column.at: one.wrong for column, one in meant.items()})
+        _ask_for_blanks(summary, rows, main, meant[main])
+    _set_totals(summary, rows, {column.at: one.wrong for column, one in meant.items()})
 
 
 def _is_other_layer(total: FigureColumn, found: Mapping[FigureColumn, Relation]) -> bool:
@@ -230,7 +230,7 @@ def _unexplained(
 
 
 def _accepted(
-    checked: CheckedSummary,
+    summary: CheckedSummary,
     figures: FigureTable,
     total: FigureColumn,
     relation: Relation,
@@ -241,7 +241,7 @@ def _accepted(
     def is_confirmed(rows: Sequence[SummaryRow], where: str = "") -> bool:
         some = f"{len(rows)}/{len(relation.rows)} dòng, như {rows[0].unit}"
         says, asks = f"{total.name} không khớp các phần ở {some}", f"{where}{relation.says}"
-        return checked.accepts(A_GUESS, rows[0].table, total.at, says, f"Có phải {asks} không?")
+        return summary.accepts(A_GUESS, rows[0].table, total.at, says, f"Có phải {asks} không?")
 
     if not relation.wrong:
         return relation
@@ -286,18 +286,18 @@ def _main_column(
 
 
 def _ask_for_blanks(
-    checked: CheckedSummary, rows: Sequence[SummaryRow], total: FigureColumn, relation: Relation
+    summary: CheckedSummary, rows: Sequence[SummaryRow], total: FigureColumn, relation: Relation
 ) -> None:
     """Ask about the rows that have no total, though they have all parts, or some and a rank."""
     for row in (row for row in rows if not total_of(row)):
         filled = [part.at in row.figures for part in relation.parts]
         if all(filled) or (any(filled) and row.figures.keys() & row.table.columns.all_of("rank")):
             says = f"{row.unit}: {total.name} để trống, dù các phần có điểm; có ghi sót không"
-            checked.doubts.append(row.at(total.at, says))
+            summary.doubts.append(row.at(total.at, says))
 
 
 def _tell(
-    checked: CheckedSummary, table: SummaryTable, total: FigureColumn, relation: Relation
+    summary: CheckedSummary, table: SummaryTable, total: FigureColumn, relation: Relation
 ) -> None:
     """Say how a column is made, and find the rows that differ."""
     formula = relation.formula
@@ -306,19 +306,19 @@ def _tell(
     hidden = [letters(at) for at in places if at in table.sheet.marks.hidden_columns]
     unseen = f"; cột {', '.join(hidden)} đang bị ẩn" if hidden else ""
     how = "là tổng các cột" if is_sum else "tính từ các cột"
-    checked.understood.append(f"{total.name} {how}: {relation.says}{unseen}")
-    checked.covered.update((row, at) for row in relation.rows for at in places)
+    summary.understood.append(f"{total.name} {how}: {relation.says}{unseen}")
+    summary.covered.update((row, at) for row in relation.rows for at in places)
     for row, value in relation.wrong.items():
         figure = row.figures[total.at]
         differs = f"{'thừa' if figure > value else 'thiếu'} {exactly(abs(figure - value))}"
         cut = "".join(relation.says.partition(", không quá")[1:])
         made = f"các phần cộng lại{cut and f'{cut},'}" if is_sum else formula
         says = f"{total.name} ghi {exactly(figure)}, nhưng {made} là {exactly(value)} ({differs})"
-        checked.find("SUM", row, total.at, says + unseen)
+        summary.find("SUM", row, total.at, says + unseen)
 
 
 def _check_maxima(
-    checked: CheckedSummary,
+    summary: CheckedSummary,
     rows: Sequence[SummaryRow],
     added: Mapping[FigureColumn, Addition],
     relations: Mapping[FigureColumn, Relation],
@@ -346,12 +346,12 @@ def _check_maxima(
         grounds = RelationGrounds(
             is_stated=len(over) <= max(_FEW if column.most else 0, len(limits) / 2)
         )
-        if not checked.accepts(grounds, table, column.at, says, asks):
+        if not summary.accepts(grounds, table, column.at, says, asks):
             return
-        checked.covered.update((row, n) for row in limits for n in (column.at, at))
+        summary.covered.update((row, n) for row in limits for n in (column.at, at))
         for row in over:
             says = f"ghi {exactly(row.figures[column.at])}, quá mức tối đa {exactly(limits[row])}"
-            checked.find("MAXIMUM", row, column.at, f"{column.name} {says}")
+            summary.find("MAXIMUM", row, column.at, f"{column.name} {says}")
 
     for column in columns:
         if column.kind in {"maximum", "bonus"}:  # a bonus may lift a total above the maximum
@@ -363,14 +363,14 @@ def _check_maxima(
         score = next((c for c in scores if c.at > limit.at), scores[-1])
         says = f"{limit.name} chưa được so với cột nào"
         asks = f"Có phải cột {letters(limit.at)} là mức tối đa của {score.name} không?"
-        if limit.at not in compared and checked.accepts(A_GUESS, table, limit.at, says, asks):
+        if limit.at not in compared and summary.accepts(A_GUESS, table, limit.at, says, asks):
             compare(score, None, limit.at)
     if not compared:
-        checked.unchecked.append("điểm tối đa: bảng không ghi")
+        summary.unchecked.append("điểm tối đa: bảng không ghi")
 
 
 def _set_totals(
-    checked: CheckedSummary,
+    summary: CheckedSummary,
     rows: Sequence[SummaryRow],
     mended: Mapping[int, Mapping[SummaryRow, Decimal]],
 ) -> None:
@@ -378,8 +378,8 @@ def _set_totals(
     is_reviewed = any(total.layer != "own" for total in totals.values())
     for row, total in totals.items():
         if total.at in row.figures and not (total.layer == "own" and is_reviewed):
-            checked.printed[row] = row.figures[total.at]
-            checked.totals[row] = mended.get(total.at, {}).get(row, row.figures[total.at])
+            summary.printed[row] = row.figures[total.at]
+            summary.totals[row] = mended.get(total.at, {}).get(row, row.figures[total.at])
 
 
 def scale_in(table: SummaryTable) -> Decimal | None:

@@ -36,17 +36,17 @@ def check_changes(checked: CheckedSummary, earlier: CheckedSummary) -> None:
         checked.find("CHANGED", row, min(row.table.columns.all_of("unit")), says)
 
 
-def _alike(checked: CheckedSummary, table: SummaryTable, other: SummaryTable) -> dict[int, int]:
+def _alike(summary: CheckedSummary, table: SummaryTable, other: SummaryTable) -> dict[int, int]:
     """Return where each column stands in the other table; ask about those that only one has."""
     ours, theirs = _columns(table), _columns(other)
     unpaired = []
     for one, own, others in ((table, ours, theirs), (other, theirs, ours)):
         if alone := [one.columns.header.named(at) for key, at in own.items() if key not in others]:
-            checked.unchecked.append(f"thay đổi ở {', '.join(alone)}: chỉ {one.file} có")
+            summary.unchecked.append(f"thay đổi ở {', '.join(alone)}: chỉ {one.file} có")
             unpaired += alone
     if unpaired:
         says = f"chưa so được {', '.join(unpaired)}, vì chỉ một bản có; có cột nào đổi tên không"
-        checked.doubts.append(FileFault(table.file, 0, "", says, sheet=table.sheet.name))
+        summary.doubts.append(FileFault(table.file, 0, "", says, sheet=table.sheet.name))
     return {at: theirs[key] for key, at in ours.items() if key in theirs}
 
 

@@ -83,11 +83,11 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
     return ProofPlan(shown, dict(lacking), outside, why)
 
 
-def make_bundles(ledger: Ledger, season: str, plan: ProofPlan, by: Actor) -> None:
+def make_bundles(ledger: Ledger, season: str, plan: ProofPlan, actor: Actor) -> None:
     """Record the bundles that a plan lacks. NotAllowed: the role makes none."""
     for unit, events in sorted(plan.lacking.items()):
         body = ACTIONS[_MAKE].body(season=season, unit=unit, events=events, reason=PURPOSE)
-        put(ledger, _MAKE, {}, body, by=by)
+        put(ledger, _MAKE, {}, body, by=actor)
 
 
 def proof_archive(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -> bytes:

@@ -246,15 +246,15 @@ def season_matters(
     """Return a season's matters. Duties from before the ledger began count only if `whole`."""
     raised = signals(ledger, season, as_of=as_of, valid_on=valid_on)
     found = findings_of_season(ledger, season, as_of=as_of, valid_on=valid_on)
-    read = ledger.reckoning(Cut(raised.as_of.position, valid_on))
+    reckoning = ledger.reckoning(Cut(raised.as_of.position, valid_on))
     checks = CheckAnswers(
-        read_record(ledger, read, season, None),
+        read_record(ledger, reckoning, season, None),
         found.findings if whole else borne_out(found.findings),
         raised.signals,
-        changes_in(read, season)[::-1],
+        changes_in(reckoning, season)[::-1],
     )
-    matters = matters_of(ledger, read, checks)
-    return SeasonMatters(read, raised, found, checks.record.clusters.keys(), matters)
+    matters = matters_of(ledger, reckoning, checks)
+    return SeasonMatters(reckoning, raised, found, checks.record.clusters.keys(), matters)
 
 
 def matters_said(left: int, closed: int = 0) -> str:
@@ -264,7 +264,7 @@ def matters_said(left: int, closed: int = 0) -> str:
     return f"Đã kết luận {counted(closed)} việc" if closed else phrase("Không có việc cần xem")
 
 
-def matters_of(ledger: Ledger, read: Reckoning, checks: CheckAnswers) -> list[SeasonMatter]:
+def matters_of(ledger: Ledger, reckoning: Reckoning, checks: CheckAnswers) -> list[SeasonMatter]:
     """Return the matters in order. Only clusters whose answers have changed are grouped again."""
     record = checks.record
     said: dict[str, list[object]] = defaultdict(list, {code: [] for code in record.clusters})
@@ -278,21 +278,29 @@ def matters_of(ledger: Ledger, read: Reckoning, checks: CheckAnswers) -> list[Se
         said[homes.get(f"OVERRIDE~{one.event.position}", home)].append(one)
     matters: list[SeasonMatter] = []
     for cluster, items in said.items():
-        events = _events(read, record.season, cluster)
+        events = _events(reckoning, record.season, cluster)
         matters += ledger.kept.cached(
             ("matters", record.season, cluster, len(record.clusters)),
-            partial(_of_cluster, read, record, cluster, items, events),
-            source=(len(events), record.on, read.valid_on, items),
+            partial(_of_cluster, reckoning, record, cluster, items, events),
+            source=(len(events), record.on, reckoning.valid_on, items),
         )
     return sorted(matters, key=lambda matter: matter.remarks[0].place)
 
 
 def _of_cluster(
-    read: Reckoning, record: SeasonRecord, cluster: str, items: Sequence[object], events: _Events
+    reckoning: Reckoning,
+    record: SeasonRecord,
+    cluster: str,
+    items: Sequence[object],
+    events: _Events,
 ) -> list[SeasonMatter]:
     """Group the remarks on a cluster. A finding or an override joins the signal that tells it."""
     own = record.clusters.get(cluster)
-    rules = own.rules if own else read.regulations.of(read.state(Season, record.season), record.on)
+    rules = (
+        own.rules
+        if own
+        else reckoning.regulations.of(reckoning.state(Season, record.season), record.on)
+    )
     raised = [one for one in items if isinstance(one, SignalView)]
     groups: dict[object, list[CheckRemark]] = defaultdict(list)
     group_of = {signal.key: _group_of(signal, raised) for signal in raised}
@@ -301,7 +309,7 @@ def _of_cluster(
     strong = {at: s for s in reversed(raised) if s.strength == "STRONG" for at in s.positions}
     by_key = {signal.key: signal for signal in raised}
     for one in (one for one in items if isinstance(one, Override)):
-        remark = override_remark(read, one, record.on)
+        remark = override_remark(reckoning, one, record.on)
         citing = (strong.get(link.event.position) for link in one.links)
         teller = by_key.get(f"OVERRIDE~{one.event.position}") or next(filter(None, citing), None)
         groups[group_of[teller.key] if teller else remark].append(remark)
@@ -355,8 +363,10 @@ def _cancellations(award: Award, rules: Regulation) -> Iterator[CheckRemark]:
 
 
 @reckoned
-def _events(read: Reckoning, season: str, cluster: str) -> _Events:
-    histories = read.histories(streams_of(read, season, cluster)).values() if cluster else ()
+def _events(reckoning: Reckoning, season: str, cluster: str) -> _Events:
+    histories = (
+        reckoning.histories(streams_of(reckoning, season, cluster)).values() if cluster else ()
+    )
     return {r.position: r for history in histories for r in history}
 
 
@@ -396,9 +406,13 @@ def _of_finding(
     )  # fmt: skip
 
 
-def override_remark(read: Reckoning, one: Override, on: date) -> CheckRemark:
+def override_remark(reckoning: Reckoning, one: Override, on: date) -> CheckRemark:
     """Return the remark of an override or a plain correction."""
-    fold = "minor" if is_harmless(read, one, on) and not is_strong(read, one, on) else "other"
+    fold = (
+        "minor"
+        if is_harmless(reckoning, one, on) and not is_strong(reckoning, one, on)
+        else "other"
+    )
     kind = "corrections" if fold == "minor" else "objected" if one.objections else "overrides"
     tag = "Tự sửa sai" if one.is_plain else ""
     return CheckRemark(
@@ -406,10 +420,10 @@ def override_remark(read: Reckoning, one: Override, on: date) -> CheckRemark:
     )  # fmt: skip
 
 
-def entered_late(read: Reckoning, matters: Sequence[SeasonMatter]) -> dict[int, date]:
+def entered_late(reckoning: Reckoning, matters: Sequence[SeasonMatter]) -> dict[int, date]:
     """Return by position the day of entry of each cure that was recorded long after its date."""
     cures = {at: f.cured_on for m in matters for f in m.of("finding") for at in f.cured_by}
-    events = read.chosen(cures) if cures else ()
+    events = reckoning.chosen(cures) if cures else ()
     times = {r.position: r.first_recorded_at if carried_from(r) else r.recorded_at for r in events}
     days = {at: time.astimezone(VIETNAM).date() for at, time in times.items()}
     return {at: day for at, day in days.items() if cures[at] and day - cures[at] > GRACE}

@@ -45,50 +45,56 @@ FINDERS: tuple[Callable[[ClusterRecord], Iterable[SignalView]], ...] = (
 
 
 def signals_in(
-    read: Reckoning, record: SeasonRecord, pdfs: Sequence[CitedPdf] = ()
+    reckoning: Reckoning, record: SeasonRecord, pdfs: Sequence[CitedPdf] = ()
 ) -> tuple[SignalView, ...]:
     """Return the signals of some clusters and between them, in no order."""
-    signals = _of_clusters(read, record.season, (*record.clusters,), record.on)
+    signals = _of_clusters(reckoning, record.season, (*record.clusters,), record.on)
     late = {position for cluster in record.clusters.values() for position in cluster.late}
     return _without_repeats((*signals, *signed_late(record, pdfs)), late)
 
 
-def signals_within(read: Reckoning, record: ClusterRecord) -> tuple[SignalView, ...]:
+def signals_within(reckoning: Reckoning, record: ClusterRecord) -> tuple[SignalView, ...]:
     """Return the signals that a cluster has without a comparison with others, in no order."""
     season, on = record.dossier.code, record.dossier.on
-    own = _of_cluster(read, season, record.code, on, usual_prices(record.units.values()))
-    return _without_repeats((*own, *_of_self_scores(read, season, (record.code,), on)), record.late)
+    own = _of_cluster(reckoning, season, record.code, on, usual_prices(record.units.values()))
+    return _without_repeats(
+        (*own, *_of_self_scores(reckoning, season, (record.code,), on)), record.late
+    )
 
 
 @reckoned
 def _of_clusters(
-    read: Reckoning, season: str, clusters: tuple[str, ...], on: date
+    reckoning: Reckoning, season: str, clusters: tuple[str, ...], on: date
 ) -> list[SignalView]:
-    record = SeasonRecord(season, on, {c: cluster_record(read, season, c, on) for c in clusters})
+    record = SeasonRecord(
+        season, on, {c: cluster_record(reckoning, season, c, on) for c in clusters}
+    )
     prices = usual_prices(record.units.values())
-    own = (signal for code in clusters for signal in _of_cluster(read, season, code, on, prices))
-    return [*own, *_of_self_scores(read, season, clusters, on), *lenient(record)]
+    own = (
+        signal for code in clusters for signal in _of_cluster(reckoning, season, code, on, prices)
+    )
+    return [*own, *_of_self_scores(reckoning, season, clusters, on), *lenient(record)]
 
 
 @reckoned
 def _of_cluster(
-    read: Reckoning, season: str, cluster: str, on: date, prices: Prices
+    reckoning: Reckoning, season: str, cluster: str, on: date, prices: Prices
 ) -> tuple[SignalView, ...]:
-    record = cluster_record(read, season, cluster, on)
-    related = season_record(read, season, on, record.names.keys() - record.members)
+    record = cluster_record(reckoning, season, cluster, on)
+    related = season_record(reckoning, season, on, record.names.keys() - record.members)
     return (
         *crossed(record, prices, related.clusters.values()),
         *uneven(record, prices),
-        *interested_vote(read, record),
+        *interested_vote(reckoning, record),
         *(signal for find in FINDERS for signal in find(record)),
     )
 
 
 @reckoned
 def _of_self_scores(
-    read: Reckoning, season: str, clusters: tuple[str, ...], on: date
+    reckoning: Reckoning, season: str, clusters: tuple[str, ...], on: date
 ) -> tuple[SignalView, ...]:
-    scores = [score for code in clusters for score in sent_scores(read, season, code, on)]
+    scores = [score for code in clusters for score in sent_scores(reckoning, season, code, on)]
     return *same_file(scores), *copied(scores)
 
 

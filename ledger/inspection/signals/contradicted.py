@@ -129,8 +129,8 @@ def _signal(
 class _RecordedFacts:
     """Registrations, attendance and party ratings; each is read once, and only if a line asks."""
 
-    def __init__(self, of: Dossier) -> None:
-        self._of = of
+    def __init__(self, dossier: Dossier) -> None:
+        self._of = dossier
 
     def against(self, unit: UnitRecord, leaf: Criterion, fact: RewardedFact) -> _Otherwise | None:
         """Return what speaks against a line's full points; None: nothing does."""

@@ -22,7 +22,7 @@ INTERESTED_VOTE = SignalKind(
 _DECIDES_AWARD = Stake("AWARD", phrase("Quyết định đổi kết quả xét"))
 
 
-def interested_vote(read: Reckoning, record: ClusterRecord) -> Iterator[SignalView]:
+def interested_vote(reckoning: Reckoning, record: ClusterRecord) -> Iterator[SignalView]:
     """Yield a strong signal for each such ballot, by the stake as it was known before it."""
     for stream, history in record.dossier.streams.items():
         for r in (r for r in history if type(r.facts) is CouncilBallotRecorded):
@@ -31,7 +31,7 @@ def interested_vote(read: Reckoning, record: ClusterRecord) -> Iterator[SignalVi
                 continue
             if not voted.hung_on({vote.unit for vote in voted.votes}):
                 continue
-            then = read.at(r.stands_at - 1)
+            then = reckoning.at(r.stands_at - 1)
             dispute = then.state(Dispute, *stream.split("/")[1:])
             stake = stake_of(then, dispute, voted.motion and voted.motion.points)
             head = None if outside_fact(dispute, then.below) else record.head

@@ -111,58 +111,62 @@ def overrides(
 ) -> OverridesView:
     """Return overrides with their texts and effects. Unknown: no such season or cluster by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    read = ledger.reckoning(cut)
-    listed, harmless = ranked_overrides(ledger, read, wanted)
-    views = override_views(ledger, read, harmless if wanted.corrections else listed)
+    reckoning = ledger.reckoning(cut)
+    listed, harmless = ranked_overrides(ledger, reckoning, wanted)
+    views = override_views(ledger, reckoning, harmless if wanted.corrections else listed)
     return OverridesView(
         as_of=cut_view(at), valid_on=valid_on, overrides=views, corrections=len(harmless)
     )
 
 
 def ranked_overrides(
-    ledger: Ledger, read: Reckoning, wanted: OverrideFilter
+    ledger: Ledger, reckoning: Reckoning, wanted: OverrideFilter
 ) -> tuple[list[Override], list[Override]]:
     """Return overrides, the strong ones first, then the latest; and the harmless corrections.
 
     Unknown: as for `overrides`.
     """
-    (season, cluster, person, body, _), on = wanted, read.valid_on or ledger.today()
+    (season, cluster, person, body, _), on = wanted, reckoning.valid_on or ledger.today()
     if season:
-        season_at(ledger, season, read.cut)
-    if cluster and not read.state(Cluster, cluster, undated=True).version:
+        season_at(ledger, season, reckoning.cut)
+    if cluster and not reckoning.state(Cluster, cluster, undated=True).version:
         raise no_cluster(cluster, "cluster")
     listed = (
         one
-        for code in ([season] if season else read.states(Season))
-        for one in changes_in(read, code)
+        for code in ([season] if season else reckoning.states(Season))
+        for one in changes_in(reckoning, code)
         if cluster in {None, *one.clusters} and person in {None, one.by.person}
         if body is None or body in bodies_concerned(one)
     )
     parts: tuple[list[Override], list[Override]] = [], []
-    for one in sorted(listed, key=lambda one: (not is_strong(read, one, on), -one.event.position)):
-        parts[is_harmless(read, one, on)].append(one)
+    for one in sorted(
+        listed, key=lambda one: (not is_strong(reckoning, one, on), -one.event.position)
+    ):
+        parts[is_harmless(reckoning, one, on)].append(one)
     return parts
 
 
 def override_views(
-    ledger: Ledger, read: Reckoning, listed: Sequence[Override]
+    ledger: Ledger, reckoning: Reckoning, listed: Sequence[Override]
 ) -> tuple[OverrideView, ...]:
     """Return overrides with what they changed, and their events with the texts that are left."""
-    on, links = read.valid_on or ledger.today(), [link for one in listed for link in one.links]
+    on, links = reckoning.valid_on or ledger.today(), [link for one in listed for link in one.links]
     named = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
     named += [r for one in listed for r in one.objections]
-    histories = read.histories(sorted({r.stream for r in named}), whole=True, undated=True).values()
-    versions = FactVersions((r for history in histories for r in history), read)
+    histories = reckoning.histories(
+        sorted({r.stream for r in named}), whole=True, undated=True
+    ).values()
+    versions = FactVersions((r for history in histories for r in history), reckoning)
 
-    def view(r: AnyRecorded) -> EventTold:
-        return version_view(versions.events.get(r.position, r), versions)
+    def view(event: AnyRecorded) -> EventTold:
+        return version_view(versions.events.get(event.position, event), versions)
 
-    def fact(r: AnyRecorded | None) -> EventTold | None:
-        return view(versions.fact(r)) if r else None
+    def fact(event: AnyRecorded | None) -> EventTold | None:
+        return view(versions.fact(event)) if event else None
 
     return tuple(
         OverrideView(
-            season=one.season, position=one.event.position, strong=is_strong(read, one, on),
+            season=one.season, position=one.event.position, strong=is_strong(reckoning, one, on),
             by=one.by, says=override_said(one), over=one.over, units=one.units,
             clusters=one.clusters, objections=tuple(map(view, one.objections)),
             deed=override_deed(one), of_others=is_of_others(one),
@@ -174,7 +178,7 @@ def override_views(
             ),
             effects=tuple(
                 OverrideChange(kind=e.kind, unit=e.unit, says=e.says)
-                for e in effects_of(read, one, on)
+                for e in effects_of(reckoning, one, on)
             ),
         )
         for one in listed
@@ -198,7 +202,7 @@ def bodies_concerned(override: Override) -> set[str]:
 
 
 def overrides_of_body(
-    read: Reckoning, seasons: Iterable[str], body: str, roles: Collection[Role]
+    reckoning: Reckoning, seasons: Iterable[str], body: str, roles: Collection[Role]
 ) -> list[Override]:
     """Return each act once that concerns a body, the latest first; mere typing comes last.
 
@@ -208,7 +212,7 @@ def overrides_of_body(
     acts = {
         one.entry: one
         for season in seasons
-        for one in changes_in(read, season, [Unit.stream_id(body)] if in_cluster else None)
+        for one in changes_in(reckoning, season, [Unit.stream_id(body)] if in_cluster else None)
         if body in bodies_concerned(one) and one.kinds != ("CONTESTED",)
     }
     in_order = sorted(acts.values(), key=lambda one: one.event.position)

@@ -172,34 +172,36 @@ class _Seen(NamedTuple):
         return next(steps, "")
 
 
-def effects_of(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
+def effects_of(reckoning: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
     """Return what an override changed, the weightiest first, without what was mended as a slip."""
     events = (link.event for link in override.links)
     is_change = any(r.corrects or r.inserted_at or type(r.facts) is EnteredInError for r in events)
     asked = (_changed, _removed) if is_change else (_changed,)
     changed = (
-        e for s in override.spans for ask in asked for e in ask(read, override.season, s, on)
+        e for s in override.spans for ask in asked for e in ask(reckoning, override.season, s, on)
     )
-    effects = dict.fromkeys((*_renamed(read, override), *changed, *_reworded(read, override)))
-    act = read.with_its_act(override.event) if any(e.kind == "MATTER" for e in effects) else ()
+    effects = dict.fromkeys(
+        (*_renamed(reckoning, override), *changed, *_reworded(reckoning, override))
+    )
+    act = reckoning.with_its_act(override.event) if any(e.kind == "MATTER" for e in effects) else ()
     if any(type(r.facts) is DisagreementSettled and not r.corrects for r in act):
         effects = {e: None for e in effects if e.kind != "MATTER"}  # it ends in the open
     return sorted(effects, key=lambda effect: [*EFFECT_KINDS].index(effect.kind))
 
 
-def is_strong(read: Reckoning, override: Override, on: date) -> bool:
+def is_strong(reckoning: Reckoning, override: Override, on: date) -> bool:
     """Return whether it is a strong signal; outcomes may move while nothing rests on them."""
-    if override.objections or _awards_taken(read, override, on):
+    if override.objections or _awards_taken(reckoning, override, on):
         return True
     light = {"REMARK", "OUTCOME"} if override.is_plain else {"REMARK"}
     return (
         not override.is_clerical
-        and any(not (e.kind in light or e.has_lapsed) for e in effects_of(read, override, on))
-        and not _follows_places(read, override, on)
+        and any(not (e.kind in light or e.has_lapsed) for e in effects_of(reckoning, override, on))
+        and not _follows_places(reckoning, override, on)
     )
 
 
-def _awards_taken(read: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
+def _awards_taken(reckoning: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
     """Return how a correction took from units the awards that they had been put forward for.
 
     Being clerical is no excuse: the ledger cannot tell a true correction from a false one, and a
@@ -209,11 +211,11 @@ def _awards_taken(read: Reckoning, override: Override, on: date) -> list[Overrid
     streams = [link.event.stream for link in override.links if link.event.corrects]
     if not (streams and override.is_after_awards) or any(map(Award.owns, streams)):
         return []
-    effects = (e for span in override.spans for e in _changed(read, override.season, span, on))
+    effects = (e for span in override.spans for e in _changed(reckoning, override.season, span, on))
     return [effect for effect in effects if effect.held and not effect.has_lapsed]
 
 
-def _follows_places(read: Reckoning, override: Override, on: date) -> bool:
+def _follows_places(reckoning: Reckoning, override: Override, on: date) -> bool:
     """Return whether it only nominates units anew, for places that they have won since.
 
     Whatever moved the places is weighed by itself. A clerk may enter the cluster's new nomination,
@@ -223,47 +225,52 @@ def _follows_places(read: Reckoning, override: Override, on: date) -> bool:
     for kind, event, earlier, _ in override.links:
         is_anew = kind == "ANEW" or (kind == "OTHERS" and earlier and earlier.whose == event.whose)
         is_nomination = type(event.facts) is AwardNominated and not event.corrects
-        if not (is_anew and is_nomination and earlier and cluster in rosters(read, season)):
+        if not (is_anew and is_nomination and earlier and cluster in rosters(reckoning, season)):
             return False
-        [unit], ceilings = units_of(event), cluster_result(read, season, cluster).as_asked.ceilings
+        [unit], ceilings = (
+            units_of(event),
+            cluster_result(reckoning, season, cluster).as_asked.ceilings,
+        )
         then, now = (
-            _seen(read, season, cluster, on, at).outcome_under(unit, cluster, ceilings)
+            _seen(reckoning, season, cluster, on, at).outcome_under(unit, cluster, ceilings)
             for at in (earlier.position, override.spans[0].own[0])
         )
-        level, before = event.facts.level, read.at(override.spans[0].own[0])
+        level, before = event.facts.level, reckoning.at(override.spans[0].own[0])
         is_won = level in {*now.inside} - {*then.inside}
         if not (is_won or (unit, level) in vacated_places(before, season, cluster)):
             return False
     return True
 
 
-def is_harmless(read: Reckoning, change: Override, on: date) -> bool:
+def is_harmless(reckoning: Reckoning, change: Override, on: date) -> bool:
     """Tell whether a plain correction mended a slip in time, or changed nothing that is judged."""
-    is_plain = change.is_plain and not (_cleared_by_day(change) or _awards_taken(read, change, on))
-    return is_plain and (change.is_clerical or not effects_of(read, change, on))
+    is_plain = change.is_plain and not (
+        _cleared_by_day(change) or _awards_taken(reckoning, change, on)
+    )
+    return is_plain and (change.is_clerical or not effects_of(reckoning, change, on))
 
 
 def override_signals(
-    read: Reckoning, overrides: Sequence[Override], on: date, others: Sequence[SignalView]
+    reckoning: Reckoning, overrides: Sequence[Override], on: date, others: Sequence[SignalView]
 ) -> Iterator[SignalView]:
     """Yield a signal for each strong override: one of the `others`, if that tells all it did.
 
     The undoing of a correction is told with that correction, if both are strong.
     """
     told = {at: s for s in reversed(others) if s.strength == "STRONG" for at in s.positions}
-    strong = {one.entry: one for one in overrides if is_strong(read, one, on)}
+    strong = {one.entry: one for one in overrides if is_strong(reckoning, one, on)}
     undone = {act: one.undone_entry for act, one in strong.items() if one.undoes}
     for act, one in strong.items():
         if undone.get(act) in strong and not one.objections:
             continue
-        effects = [effect for effect in effects_of(read, one, on) if effect.kind != "REMARK"]
+        effects = [effect for effect in effects_of(reckoning, one, on) if effect.kind != "REMARK"]
         undoing = [strong[other] for other, of in undone.items() if of == act]
         positions = [link.event.position for o in (one, *undoing) for link in o.links]
         kinds = dict.fromkeys(effect.kind for effect in effects)
         mended = {span.mended for span in one.spans}
         story = (o for o in overrides if any(span.mended in mended for span in o.spans))
         cited = told.keys() & (link.event.position for o in story for link in o.links)
-        taken = _awards_taken(read, one, on)
+        taken = _awards_taken(reckoning, one, on)
         if [*kinds] == ["OUTCOME"] and cited and not (one.objections or taken):
             yield _at_the_top(told[min(cited)])
             continue
@@ -272,14 +279,14 @@ def override_signals(
         stake = [phrase(EFFECT_KINDS[kind]) for kind in kinds]
         stake += [phrase("bị phản đối")] if one.objections else []
         dropped = [phrase("Lần sửa này đã bị bỏ.")] * (len(undoing) % 2)
-        clusters = rosters(read, one.season)
+        clusters = rosters(reckoning, one.season)
         homes = (c for unit in units for c in one.clusters if unit in dict(clusters.get(c, ())))
         home = next(homes, None) or next(iter(one.clusters or clusters), "")
         level: StakeLevel = "AWARD" if kinds.keys() & {"OUTCOME", "FINDING"} else "NONE"
         is_on_points = [*kinds] == ["OUTCOME"] and Scorecard.owns(one.event.stream)
-        supposed = _stake(read, one, home, units, on) if taken or is_on_points else None
+        supposed = _stake(reckoning, one, home, units, on) if taken or is_on_points else None
         signal = OVERRIDE.seen(
-            joined(" ", (_sentence(read, one, units, taken), *dropped)),
+            joined(" ", (_sentence(reckoning, one, units, taken), *dropped)),
             cluster=home,
             units=units,
             about=[str(one.event.position)],
@@ -300,13 +307,13 @@ def _at_the_top(signal: SignalView) -> SignalView:
 
 
 def _stake(
-    read: Reckoning, override: Override, cluster: str, units: Sequence[str], on: date
+    reckoning: Reckoning, override: Override, cluster: str, units: Sequence[str], on: date
 ) -> Stake | None:
     """Return the total and the award that would differ today without an override, if any would.
 
     The total is that of the first of the `units`.
     """
-    record = season_record(read, override.season, on, units[:1]).clusters.get(cluster)
+    record = season_record(reckoning, override.season, on, units[:1]).clusters.get(cluster)
     if not (record and (unit := record.units.get(units[0]))) or override.undoes:
         return None
     # One error declaration stands for the whole correction that recorded it.
@@ -418,14 +425,14 @@ def _did(link: OverrideLink, new: str, old: str) -> str:  # noqa: PLR0911 — on
 
 
 def _sentence(
-    read: Reckoning, override: Override, units: Sequence[str], taken: Sequence[OverrideEffect]
+    reckoning: Reckoning, override: Override, units: Sequence[str], taken: Sequence[OverrideEffect]
 ) -> str:
-    year = read.state(Season, override.season)
+    year = reckoning.state(Season, override.season)
     day = year.within(override.event.on) if year.starts_on else override.event.on
-    who = phrase(override.by.role.called(read.regulations.of(year, day).names))
+    who = phrase(override.by.role.called(reckoning.regulations.of(year, day).names))
 
     def name(unit: str) -> str:
-        return read.state(Unit, unit).names.on(day) or unit
+        return reckoning.state(Unit, unit).names.on(day) or unit
 
     if units and taken:
         held = (
@@ -444,18 +451,20 @@ def _sentence(
 
 
 @reckoned
-def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[OverrideEffect]:
+def _changed(
+    reckoning: Reckoning, season: str, span: ClusterSpan, on: date
+) -> list[OverrideEffect]:
     for whole in (span.retyped or span.mended, span.mended):
-        first, last = (_seen(read, season, span.cluster, on, at) for at in whole)
+        first, last = (_seen(reckoning, season, span.cluster, on, at) for at in whole)
         if first.outcomes == last.outcomes and first.removable.keys() <= last.removable.keys():
             return []
-    before, after = (_seen(read, season, span.cluster, on, at) for at in span.own)
+    before, after = (_seen(reckoning, season, span.cluster, on, at) for at in span.own)
     effects = []
     for unit in {**before.outcomes, **after.outcomes}:
         was, now, *around = (s.outcomes.get(unit, _GONE) for s in (before, after, first, last))
         if _moved(was, now) & _moved(*around):
             said = differences(was, now, after.rules, before.rules)
-            ceilings = dict(_final_ceilings(read, season, span.cluster))
+            ceilings = dict(_final_ceilings(reckoning, season, span.cluster))
             sides = (side.outcome_under(unit, span.cluster, ceilings) for side in (before, after))
             says, has_lapsed = "; ".join(w for _, w in said), bool(ceilings) and not _moved(*sides)
             effects.append(
@@ -466,19 +475,25 @@ def _changed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[
 
 
 @reckoned
-def _final_ceilings(read: Reckoning, season: str, cluster: str) -> tuple[tuple[str, int], ...]:
+def _final_ceilings(reckoning: Reckoning, season: str, cluster: str) -> tuple[tuple[str, int], ...]:
     """Return a cluster's ceilings once it has a decision; until then any award can be asked for."""
-    result = cluster_result(read, season, cluster) if cluster in rosters(read, season) else None
+    result = (
+        cluster_result(reckoning, season, cluster)
+        if cluster in rosters(reckoning, season)
+        else None
+    )
     return (*result.as_asked.ceilings.items(),) if result and result.is_decided else ()
 
 
 @reckoned
-def _removed(read: Reckoning, season: str, span: ClusterSpan, on: date) -> list[OverrideEffect]:
+def _removed(
+    reckoning: Reckoning, season: str, span: ClusterSpan, on: date
+) -> list[OverrideEffect]:
     """Return the weak signals, and the findings on anything but awards, that went with a change."""
-    first, last = (_seen(read, season, span.cluster, on, at) for at in span.mended)
+    first, last = (_seen(reckoning, season, span.cluster, on, at) for at in span.mended)
     if not (gone := first.minor.keys() - last.minor.keys()):
         return []
-    before, after = (_seen(read, season, span.cluster, on, at) for at in span.own)
+    before, after = (_seen(reckoning, season, span.cluster, on, at) for at in span.own)
     gone -= after.minor.keys() | before.removable.keys()
     return [effect for key, effect in before.minor.items() if key in gone]
 
@@ -494,7 +509,7 @@ def _other_findings(found: Sequence[Finding]) -> dict[object, OverrideEffect]:
     return effects
 
 
-def _reworded(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
+def _reworded(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffect]:
     """Yield the words that were changed or taken back after others had them before them."""
     for link in override.links:
         kind, event, earlier, rested = link
@@ -508,7 +523,7 @@ def _reworded(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
             yield OverrideEffect("STATEMENT", unit, says)
         elif rested and _takes_words(link):
             until = max([event.position, *(span.mended[1] for span in override.spans)])
-            if not _is_said_again(read, earlier, until):
+            if not _is_said_again(reckoning, earlier, until):
                 yield OverrideEffect("STATEMENT", unit, says)
 
 
@@ -534,9 +549,9 @@ def _moves_no_points(event: AnyRecorded) -> bool:
     return all(line.before == line.after for line in lines_set(event.facts))
 
 
-def _is_said_again(read: Reckoning, said: AnyRecorded, until: int) -> bool:
+def _is_said_again(reckoning: Reckoning, said: AnyRecorded, until: int) -> bool:
     """Tell whether an event's words stood again by a position; erased words are not known to."""
-    [history] = read.histories([said.stream], whole=True, undated=True).values()
+    [history] = reckoning.histories([said.stream], whole=True, undated=True).values()
     words, line = reason_of(history[said.version - 1].facts), vars(said.facts).get("criterion")
     return words is not None and any(
         (r.topic, reason_of(r.facts), vars(r.facts).get("criterion")) == (said.topic, words, line)
@@ -551,8 +566,8 @@ def _moved(was: AwardOutcome, now: AwardOutcome) -> set[tuple[str, str]]:
 
 
 @reckoned
-def _seen(read: Reckoning, season: str, cluster: str, on: date, position: int) -> _Seen:
-    then = read.at(position)
+def _seen(reckoning: Reckoning, season: str, cluster: str, on: date, position: int) -> _Seen:
+    then = reckoning.at(position)
     year, histories = then.state(Season, season), then.histories(streams_of(then, season, cluster))
     removable = {key: one for h in histories.values() for key, one in _pending(standing(h))}
     members = dict(rosters(then, season, on).get(cluster, ()))
@@ -610,13 +625,13 @@ def _award_findings(
     }
 
 
-def _renamed(read: Reckoning, override: Override) -> Iterator[OverrideEffect]:
+def _renamed(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffect]:
     """Yield the results that now stand under another unit's name, or a quite different one."""
     for _, event, _, rested in override.links:
         if not (rested and Unit.owns(event.stream)):
             continue
         unit = Unit.part(event.stream, "unit")
-        around = [*map(read.at, (rested.position, override.spans[0].own[0], event.position))]
+        around = [*map(reckoning.at, (rested.position, override.spans[0].own[0], event.position))]
         was, last, now = (then.state(Unit, unit).names.on(rested.on) for then in around)
         if not (was and now) or now in {was, last}:
             continue

@@ -87,7 +87,7 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
         yield replace(signal, routine=is_notice)
 
 
-def _is_of_sitting(r: AnyRecorded) -> bool:
+def _is_of_sitting(event: AnyRecorded) -> bool:
     """Tell whether a sitting can have done it: the council, a meeting, or a step of an award."""
-    is_decided = r.author.role is Role.COUNCIL or vars(r.facts).get("meeting")
-    return bool(is_decided) or Award.owns(r.stream)
+    is_decided = event.author.role is Role.COUNCIL or vars(event.facts).get("meeting")
+    return bool(is_decided) or Award.owns(event.stream)

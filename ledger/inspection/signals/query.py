@@ -57,12 +57,12 @@ def signals(
     `cluster` narrows the list after it is computed for the whole season.
     """
     cut, at = ledger.cut(as_of, valid_on)
-    read = ledger.reckoning(cut)
-    record, year = read_record(ledger, read, season, cluster), read.state(Season, season)
+    reckoning = ledger.reckoning(cut)
+    record, year = read_record(ledger, reckoning, season, cluster), reckoning.state(Season, season)
     rules = ledger.regulations.of(year, record.on)
     beside = streams_outside_seasons([rules.id], record.clusters, record.units)
-    found = signals_in(read, record, cited_pdfs(ledger, season, cut, beside))
-    ranked = in_order(read, found, changes_in(read, season), record.on)
+    found = signals_in(reckoning, record, cited_pdfs(ledger, season, cut, beside))
+    ranked = in_order(reckoning, found, changes_in(reckoning, season), record.on)
     return SignalsView(
         as_of=cut_view(at), valid_on=valid_on, season=season, cluster=cluster, on=record.on,
         regulation=rules.id,
@@ -72,18 +72,20 @@ def signals(
 
 
 def in_order(
-    read: Reckoning, found: Sequence[SignalView], overrides: Sequence[Override], on: date
+    reckoning: Reckoning, found: Sequence[SignalView], overrides: Sequence[Override], on: date
 ) -> list[SignalView]:
     """Return some signals together with those of the strong overrides, sorted."""
-    every = {s.key: s for s in (*found, *override_signals(read, overrides, on, found))}
+    every = {s.key: s for s in (*found, *override_signals(reckoning, overrides, on, found))}
     return sorted(every.values(), key=lambda signal: (signal.order, signal.key))
 
 
-def read_record(ledger: Ledger, read: Reckoning, season: str, cluster: str | None) -> SeasonRecord:
+def read_record(
+    ledger: Ledger, reckoning: Reckoning, season: str, cluster: str | None
+) -> SeasonRecord:
     """Return a whole season's record. Unknown: there is no such season, or it lacks the cluster."""
-    if read.state(Season, season).starts_on is None:
+    if reckoning.state(Season, season).starts_on is None:
         raise unknown_season(ledger, season)
-    record = season_record(read, season, read.valid_on or ledger.today())
+    record = season_record(reckoning, season, reckoning.valid_on or ledger.today())
     if cluster is not None and cluster not in record.clusters:
         raise Unknown(
             phrase(
@@ -107,9 +109,9 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
     season = STREAMS[kind_of(stream)].part(stream, "season")
     only = {*filter(None, map(unit_of, own)), *units_citing(ledger, season, own, _CITERS)}
 
-    def strong(read: Reckoning) -> list[SignalView]:
-        record = season_record(read, season, ledger.today(), only)
-        raised = (signal for signal in signals_in(read, record) if signal.strength == "STRONG")
+    def strong(reckoning: Reckoning) -> list[SignalView]:
+        record = season_record(reckoning, season, ledger.today(), only)
+        raised = (signal for signal in signals_in(reckoning, record) if signal.strength == "STRONG")
         return sorted(raised, key=lambda signal: signal.order)
 
     recorded = ledger.reckoning(cut)

@@ -150,30 +150,32 @@ class SeasonRecord:
 
 
 def season_record(
-    read: Reckoning, season: str, on: date, only: Collection[str] | None = None
+    reckoning: Reckoning, season: str, on: date, only: Collection[str] | None = None
 ) -> SeasonRecord:
     """Return the record of an open season; with `only`, just the clusters of these units."""
-    homes = _homes(read, season, on)
+    homes = _homes(reckoning, season, on)
     codes = {*homes.values()} if only is None else {homes[unit] for unit in only if unit in homes}
-    return SeasonRecord(season, on, {c: cluster_record(read, season, c, on) for c in sorted(codes)})
+    return SeasonRecord(
+        season, on, {c: cluster_record(reckoning, season, c, on) for c in sorted(codes)}
+    )
 
 
 @reckoned
-def cluster_record(read: Reckoning, season: str, cluster: str, on: date) -> ClusterRecord:
+def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) -> ClusterRecord:
     """Return the record of a cluster that has members, under the regulation of the day."""
-    dossier, homes = cluster_dossier(read, season, cluster, on), _homes(read, season, on)
+    dossier, homes = cluster_dossier(reckoning, season, cluster, on), _homes(reckoning, season, on)
     rules, day = dossier.rules, dossier.season.within(on)
-    roster = rosters(read, season, on)[cluster]
-    result = replace(cluster_result(read, season, cluster, rules), members=roster)
+    roster = rosters(reckoning, season, on)[cluster]
+    result = replace(cluster_result(reckoning, season, cluster, rules), members=roster)
     members = sorted(unit for unit, _ in roster if homes[unit] == cluster)
 
-    outcomes = cluster_outcomes(read, season, cluster, on, False)  # noqa: FBT003 — without reviews
+    outcomes = cluster_outcomes(reckoning, season, cluster, on, False)  # noqa: FBT003 — without reviews
     acts = [r for history in outcomes.values() for step in history.steps for r in step.events]
     named = {*members, *outcomes, *filter(None, map(unit_of, acts))}
-    names = {unit: read.state(Unit, unit).names.on(day) for unit in named}
-    inquiries = read.histories([Inquiries.stream_id(season, unit) for unit in members])
+    names = {unit: reckoning.state(Unit, unit).names.on(day) for unit in named}
+    inquiries = reckoning.histories([Inquiries.stream_id(season, unit) for unit in members])
     reasoned = reasoned_acts(r for history in inquiries.values() for r in standing(history))
-    papers, disputed = _papers(read, season), _disputed(dossier)
+    papers, disputed = _papers(reckoning, season), _disputed(dossier)
     units = {
         unit: unit_record(
             result.units[unit], name=names[unit], cluster=cluster, left=(unit, None) not in roster,
@@ -186,48 +188,50 @@ def cluster_record(read: Reckoning, season: str, cluster: str, on: date) -> Clus
     days = (change.on for unit in units.values() for change in unit.judged)
     state, reviewed = dossier.cluster, dossier.season.within(max(days, default=day))
     is_mended = any(r.corrects or type(r.facts) is EnteredInError for r in acts)
-    council = read.state(Council, dossier.season.council)
+    council = reckoning.state(Council, dossier.season.council)
     return ClusterRecord(
         code=cluster, name=state.names.on(day), head=state.holder("HEAD", reviewed, season),
         deputy=state.holder("DEPUTY", reviewed, season), rules=rules, result=result,
-        events=cluster_events(read, season, cluster),
-        dossier=dossier, members=members, units=units, tables=[*_tables(read, units.values())],
-        outcomes=outcomes, names=names, histories=read.histories([*{r.stream for r in acts}]),
+        events=cluster_events(reckoning, season, cluster),
+        dossier=dossier, members=members, units=units, tables=[*_tables(reckoning, units.values())],
+        outcomes=outcomes, names=names, histories=reckoning.histories([*{r.stream for r in acts}]),
         reasoned=reasoned, bodies={getattr(r.facts, "body", None) for r in council.past},
-        clerical=clerical_acts(read, season, cluster) if is_mended else (),
+        clerical=clerical_acts(reckoning, season, cluster) if is_mended else (),
     )  # fmt: skip
 
 
 @reckoned
-def _homes(read: Reckoning, season: str, on: date) -> Mapping[str, str]:
+def _homes(reckoning: Reckoning, season: str, on: date) -> Mapping[str, str]:
     """Return the cluster of each unit; one that changed its cluster counts in the last."""
-    established = read.states(Cluster)
+    established = reckoning.states(Cluster)
     stays = sorted(
         (left_on or date.max, cluster, unit)
-        for cluster, roster in rosters(read, season, on).items()
+        for cluster, roster in rosters(reckoning, season, on).items()
         if cluster in established
         for unit, left_on in roster
     )
     return {unit: cluster for _, cluster, unit in stays}
 
 
-def _tables(read: Reckoning, units: Iterable[UnitRecord]) -> Iterator[ScoredTable]:
+def _tables(reckoning: Reckoning, units: Iterable[UnitRecord]) -> Iterator[ScoredTable]:
     users: dict[tuple[str, int], list[UnitRecord]] = defaultdict(list)
     for unit in (one for one in units if not one.card.is_total_only):
         users[unit.card.criteria, unit.card.criteria_version].append(unit)
     for (stream, version), scored in users.items():
-        if issued := CriteriaSet.folded(stream, read.histories([stream])[stream]).sets.get(version):
+        if issued := CriteriaSet.folded(stream, reckoning.histories([stream])[stream]).sets.get(
+            version
+        ):
             leaves = tuple(leaf for leaf in issued.criteria if leaf.type)
             yield ScoredTable(leaves, scored, issued.criteria)
 
 
 @reckoned
-def _papers(read: Reckoning, season: str) -> Mapping[str, list[Listed]]:
+def _papers(reckoning: Reckoning, season: str) -> Mapping[str, list[Listed]]:
     """Return by unit the reprimands of the season's council."""
-    seasons = read.states(Season)
+    seasons = reckoning.states(Season)
     ours = {code for code, one in seasons.items() if one.council == seasons[season].council}
-    streams = read.streams(ReprimandBatch.stream_prefix())
-    batches = read.histories([s for s in streams if ReprimandBatch.part(s, "season") in ours])
+    streams = reckoning.streams(ReprimandBatch.stream_prefix())
+    batches = reckoning.histories([s for s in streams if ReprimandBatch.part(s, "season") in ours])
     return listed(batches, seasons)
 
 

@@ -28,9 +28,9 @@ class SentScore(NamedTuple):
 
 
 @reckoned
-def sent_scores(read: Reckoning, season: str, cluster: str, on: date) -> tuple[SentScore, ...]:
+def sent_scores(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[SentScore, ...]:
     """Return the self-scores of a cluster."""
-    record = cluster_record(read, season, cluster, on)
+    record = cluster_record(reckoning, season, cluster, on)
     leaves = {u.code: t.leaves for t in record.tables for u in t.units if u.card.entered_by is None}
     return tuple(
         SentScore(

@@ -16,7 +16,7 @@ _LISTED = 10
 
 
 def damaged_events(
-    checked: CheckedReads, connection: Connection[Any], streams: Sequence[str] | None = None
+    checked_reads: CheckedReads, connection: Connection[Any], streams: Sequence[str] | None = None
 ) -> list[Damaged]:
     """Return the damaged ones of `streams` (None: of all), and all missing events.
 
@@ -27,37 +27,37 @@ def damaged_events(
     with connection.cursor(name="scan", binary=True) as cursor:
         cursor.itersize = BATCH_EVENTS
         cursor.execute(f"{WITH_ENTRIES} {where} order by originator_id, originator_version", params)
-        for _ in checked.histories(connection, cursor, damages.append):
+        for _ in checked_reads.histories(connection, cursor, damages.append):
             pass
-    return damages + deleted_events(checked, connection)
+    return damages + deleted_events(checked_reads, connection)
 
 
-def deleted_events(checked: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
+def deleted_events(checked_reads: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
     """Return the streams that are known to have lost all events, and the missing positions."""
     damages: list[Damaged] = []
     gaps: list[Damaged] = []
-    checked.expect_no_gaps(connection, on_damage=gaps.append)
-    for stream in _deleted_streams(checked, connection) if gaps else ():
+    checked_reads.expect_no_gaps(connection, on_damage=gaps.append)
+    for stream in _deleted_streams(checked_reads, connection) if gaps else ():
         try:
-            checked.refuse_deleted(stream)
+            checked_reads.refuse_deleted(stream)
         except Damaged as damage:
             damages.append(damage)
     return damages + gaps
 
 
-def all_damage(checked: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
+def all_damage(checked_reads: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
     """Return the same, and the damaged erasable texts and files; each subject comes once."""
-    damages = damaged_events(checked, connection)
+    damages = damaged_events(checked_reads, connection)
     streams = [damage.subject for damage in damages]
     with connection.cursor(name="scan", binary=True) as cursor:
         cursor.execute(WHOLE + "where originator_id <> all(%s)", (streams,))
         while rows := cursor.fetchmany(BATCH_EVENTS):
-            if _damage_in_texts(checked, connection, rows):
+            if _damage_in_texts(checked_reads, connection, rows):
                 for row in rows:
-                    damages += _damage_in_texts(checked, connection, [row])
+                    damages += _damage_in_texts(checked_reads, connection, [row])
     for address, content in connection.execute(_CHANGED_FILES, binary=True).fetchall():
         try:
-            checked.expect_file(address, content)
+            checked_reads.expect_file(address, content)
         except Damaged as damage:
             damages.append(damage)
     return [*{damage.subject: damage for damage in damages}.values()]
@@ -70,9 +70,9 @@ def in_one_message(damages: list[Damaged]) -> str:
     return both("; ".join(says), " ".join(map(prefer_english, says)))
 
 
-def _deleted_streams(checked: CheckedReads, connection: Connection[Any]) -> list[str]:
+def _deleted_streams(checked_reads: CheckedReads, connection: Connection[Any]) -> list[str]:
     """Return the streams without events of which a trace is left: a key, or a read-model row."""
-    traces = {*checked.verdicts.read().deleted_streams}
+    traces = {*checked_reads.verdicts.read().deleted_streams}
     traces.update(
         stream for (stream,) in connection.execute("select stream from ledger.stream_keys")
     )
@@ -82,10 +82,10 @@ def _deleted_streams(checked: CheckedReads, connection: Connection[Any]) -> list
 
 
 def _damage_in_texts(
-    checked: CheckedReads, connection: Connection[Any], rows: list[Any]
+    checked_reads: CheckedReads, connection: Connection[Any], rows: list[Any]
 ) -> list[Damaged]:
     try:
-        checked.events_with_texts(connection, rows)
+        checked_reads.events_with_texts(connection, rows)
     except Damaged as damage:
         return [damage]
     return []

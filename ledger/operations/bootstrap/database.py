@@ -245,7 +245,7 @@ def _as_given() -> Iterator[None]:
         raise no_connection("THIDUA_APP_URL", error) from error
 
 
-def ensure_read_models(owner: str, checked: CheckedReads | None = None) -> None:
+def ensure_read_models(owner: str, checked_reads: CheckedReads | None = None) -> None:
     """Build the read models that are missing or outdated, from the recorded events.
 
     They are outdated if another version of the program filled them. The rebuild is announced.
@@ -256,7 +256,7 @@ def ensure_read_models(owner: str, checked: CheckedReads | None = None) -> None:
     if missing and events:
         english = f"Rebuilding missing or outdated read models from {events} events …"
         warn(both(REBUILT.format(names=", ".join(missing), events=events), english))
-        rebuild(owner, missing, checked=checked)
+        rebuild(owner, missing, checked=checked_reads)
 
 
 REBUILT = (

@@ -109,11 +109,11 @@ def _tampering(findings: Sequence[Discrepancy]) -> dict[str, Discrepancy]:
     }
 
 
-def _scan(checked: CheckedReads, owner: str) -> dict[str, Discrepancy]:
+def _scan(checked_reads: CheckedReads, owner: str) -> dict[str, Discrepancy]:
     """Return what reads refuse, by the names under which it is repaired or accepted as lost."""
     try:
         with connect(owner) as connection:
-            damages = all_damage(checked, connection)
+            damages = all_damage(checked_reads, connection)
     except psycopg.ProgrammingError, psycopg.DataError, TypeError, ValueError, LookupError:
         return {}  # the tables themselves were changed, which the verifier has reported
     proven = [damage for damage in damages if not isinstance(damage, UnknownSigner)]

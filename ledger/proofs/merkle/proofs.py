@@ -16,9 +16,9 @@ from ledger.proofs.merkle.tree import EMPTY_ROOT, Frontier, fold, node_hash
 class _Nodes:
     """Computes the nodes of a tree of one size from its tiles, and caches the tiles."""
 
-    def __init__(self, size: int, read: TileReader) -> None:
+    def __init__(self, size: int, read_tile: TileReader) -> None:
         self._size = size
-        self._read = read
+        self._read = read_tile
         self._known: dict[tuple[int, int], bytes] = {}
 
     def complete(self, height: int, n: int) -> bytes:
@@ -67,11 +67,11 @@ def _half(leaves: int) -> int:
     return 1 << (leaves - 1).bit_length() - 1
 
 
-def inclusion_proof(index: int, size: int, read: TileReader) -> list[bytes]:
+def inclusion_proof(index: int, size: int, read_tile: TileReader) -> list[bytes]:
     """Return the audit path of leaf `index` (from 0) in the tree of `size`, from the leaf up."""
     if not 0 <= index < size <= LARGEST:
         raise ProofError(f"lá {index} không nằm trong cây {size} lá")
-    nodes, path = _Nodes(size, read), []
+    nodes, path = _Nodes(size, read_tile), []
     begin, end = 0, size
     while end - begin > 1:
         middle = begin + _half(end - begin)
@@ -84,17 +84,17 @@ def inclusion_proof(index: int, size: int, read: TileReader) -> list[bytes]:
     return [nodes.root(*span) for span in reversed(path)]
 
 
-def consistency_proof(old: int, new: int, read: TileReader) -> list[bytes]:
+def consistency_proof(old: int, new: int, read_tile: TileReader) -> list[bytes]:
     """Return the proof that the tree of `new` leaves extends the tree of `old` leaves.
 
-    `read` must have the tiles of both. Empty if nothing needs proof: for equal sizes, or an `old`
+    `read_tile` must have the tiles of both. Empty if nothing needs proof: for equal sizes, or an `old`
     of 0 (C2SP tlog-witness).
     """
     if not 0 <= old <= new <= LARGEST:
         raise ProofError(f"cây không thể lớn từ {old} lên {new} lá")
     if old in {0, new}:
         return []
-    nodes, path = _Nodes(new, read), []
+    nodes, path = _Nodes(new, read_tile), []
     begin, end = 0, new
     while end != old:
         middle = begin + _half(end - begin)
@@ -109,16 +109,16 @@ def consistency_proof(old: int, new: int, read: TileReader) -> list[bytes]:
     return [nodes.root(*span) for span in reversed(path)]
 
 
-def root_from_tiles(size: int, read: TileReader) -> bytes:
+def root_from_tiles(size: int, read_tile: TileReader) -> bytes:
     """Return the root of the tree of `size`, from the tiles at its right edge."""
-    return frontier_from_tiles(size, read).root()
+    return frontier_from_tiles(size, read_tile).root()
 
 
-def frontier_from_tiles(size: int, read: TileReader) -> Frontier:
+def frontier_from_tiles(size: int, read_tile: TileReader) -> Frontier:
     """Return the frontier of the tree of `size`, from the tiles at its right edge."""
     if not 0 <= size <= LARGEST:
         raise ProofError(f"kích thước cây không hợp lệ: {size}")
-    return Frontier(size, _Nodes(size, read).edge(0, size))
+    return Frontier(size, _Nodes(size, read_tile).edge(0, size))
 
 
 def root_by_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes]) -> bytes:

@@ -106,7 +106,7 @@ def bundles_of(old_size: int, new_size: int) -> Iterator[Bundle]:
         yield Bundle(n, min(WIDTH, new_size - n * WIDTH))
 
 
-def new_tiles(old_size: int, leaves: bytes, read: TileReader) -> Iterator[tuple[Tile, bytes]]:
+def new_tiles(old_size: int, leaves: bytes, read_tile: TileReader) -> Iterator[tuple[Tile, bytes]]:
     """Yield the tiles of `tiles_of` with their bytes, given the joined hashes of the new leaves.
 
     This reads the partial tiles at the right edge of the old tree, at most one per level. It needs
@@ -117,7 +117,7 @@ def new_tiles(old_size: int, leaves: bytes, read: TileReader) -> Iterator[tuple[
     level, old, added = 0, old_size, leaves
     while added:
         begun = old % WIDTH
-        run = (checked_tile(read, Tile(level, old // WIDTH, begun)) if begun else b"") + added
+        run = (checked_tile(read_tile, Tile(level, old // WIDTH, begun)) if begun else b"") + added
         for at in range(0, len(run), _FULL_BYTES):
             hashes = run[at : at + _FULL_BYTES]
             n = old // WIDTH + at // _FULL_BYTES
@@ -130,9 +130,9 @@ def new_tiles(old_size: int, leaves: bytes, read: TileReader) -> Iterator[tuple[
         level, old = level + 1, old >> HEIGHT
 
 
-def checked_tile(read: TileReader, tile: Tile) -> bytes:
+def checked_tile(read_tile: TileReader, tile: Tile) -> bytes:
     """Return the bytes of a tile. ProofError: the reader returned a wrong number of hashes."""
-    hashes = read(*tile)
+    hashes = read_tile(*tile)
     if len(hashes) != tile.width * HASH_BYTES:
         raise ProofError(
             f"mảnh {tile_path(*tile)} có {len(hashes)} byte, phải là {tile.width * HASH_BYTES}"

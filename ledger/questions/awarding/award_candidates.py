@@ -191,20 +191,27 @@ def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
     left out if the verdict allows none, if it is proposed for a higher one or was granted that, or
     if that award lost its place or was cancelled.
     """
-    read, rules = ledger.reckoning(), rules_at_hand(ledger, season)
-    parts = (_awaited_in(read, season, cluster, rules.id) for cluster in listed_units(read, season))
+    reckoning, rules = ledger.reckoning(), rules_at_hand(ledger, season)
+    parts = (
+        _awaited_in(reckoning, season, cluster, rules.id)
+        for cluster in listed_units(reckoning, season)
+    )
     return dict(sorted(pair for part in parts for pair in part.items()))
 
 
 @reckoned
-def _awaited_in(read: Reckoning, season: str, cluster: str, regulation: str) -> Mapping[str, str]:
+def _awaited_in(
+    reckoning: Reckoning, season: str, cluster: str, regulation: str
+) -> Mapping[str, str]:
     """Return those of a cluster; like eligibility, verdicts go by the season's last regulation."""
-    rules, awaited = read.regulations.by_id(regulation), {}
-    for member in listed_result(read, season, cluster, regulation).staying:
+    rules, awaited = reckoning.regulations.by_id(regulation), {}
+    for member in listed_result(reckoning, season, cluster, regulation).staying:
         if nominated := member.award.nominated:
             of = case(member.known)
-            verdict = dict(verdicts(of, read.regulations.by_id(of.regulation))).get(nominated)
-            if level := _awaited(member.award, verdict, rules, lost_places(read, season, cluster)):
+            verdict = dict(verdicts(of, reckoning.regulations.by_id(of.regulation))).get(nominated)
+            if level := _awaited(
+                member.award, verdict, rules, lost_places(reckoning, season, cluster)
+            ):
                 awaited[member.unit] = level
     return awaited
 

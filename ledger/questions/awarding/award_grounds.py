@@ -112,7 +112,7 @@ def _entered_on(recorded: AnyRecorded) -> date:
 
 
 def relied(
-    of: UnitCase,
+    unit_case: UnitCase,
     level: Level,
     award: Award,
     rules: Regulation | None = None,
@@ -123,18 +123,20 @@ def relied(
     A unit is lowered from its nomination. If that leaves it less than this level, it is lowered
     from `higher`: by default, from where it was at the last step.
     """
-    requested, verdict = verdict_for(of, level, award.nominated_for, rules)
+    requested, verdict = verdict_for(unit_case, level, award.nominated_for, rules)
     if verdict.headline == "DOWNGRADED" and requested == level:
-        requested, verdict = verdict_for(of, level, higher or award.judged_from(level), rules)
+        requested, verdict = verdict_for(
+            unit_case, level, higher or award.judged_from(level), rules
+        )
     positions = {p for f in verdict.findings for p in f.positions}
-    positions.update(of.facts.points_positions, of.facts.party_positions)
+    positions.update(unit_case.facts.points_positions, unit_case.facts.party_positions)
     return Verdict(
         headline=verdict.headline,
         requested=requested,
         award=verdict.award,
         merit=verdict.merit,
-        points=of.facts.points,
-        layer=of.layer,
+        points=unit_case.facts.points,
+        layer=unit_case.layer,
         positions=tuple(sorted(positions)),
         regulation=verdict.regulation,
     )

@@ -339,20 +339,20 @@ def award_register(
     return register_in(ledger, ledger.reckoning(cut), at, season)
 
 
-def register_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str) -> AwardRegister:
+def register_in(ledger: Ledger, reckoning: Reckoning, at: AsOf, season: str) -> AwardRegister:
     """Return the same from a reckoning, which may suppose events after `at`."""
-    day = read.valid_on or ledger.today()
-    if not (year := read.state(Season, season)).version:
+    day = reckoning.valid_on or ledger.today()
+    if not (year := reckoning.state(Season, season)).version:
         raise unknown_season(ledger, season)
     rules = ledger.regulations.of(year, day)
-    structure, awards = quotas_and_awards(read, season, rules.id)
+    structure, awards = quotas_and_awards(reckoning, season, rules.id)
     return AwardRegister(
         as_of=cut_view(at),
-        valid_on=read.valid_on,
+        valid_on=reckoning.valid_on,
         season=season,
         regulation=rules.id,
-        regulation_status=ledger.regulations.status(rules, year, day, read.cut),
-        guidance=_guidance(read.state(Guidance, season)),
+        regulation_status=ledger.regulations.status(rules, year, day, reckoning.cut),
+        guidance=_guidance(reckoning.state(Guidance, season)),
         structure=structure,
         awards=awards,
     )
@@ -366,55 +366,63 @@ def asks_for_files(register: AwardRegister, rules: Regulation) -> bool:
 
 
 @reckoned
-def quotas_and_awards(read: Reckoning, season: str, regulation: str) -> QuotasAndAwards:
+def quotas_and_awards(reckoning: Reckoning, season: str, regulation: str) -> QuotasAndAwards:
     """Return the rows of the register: the quotas by cluster, and the awards by unit."""
-    guided = (cluster for cluster, _ in read.state(Guidance, season).quotas)
-    clusters = sorted({*guided, *homes(read, season).values(), *listed_units(read, season)})
-    parts = [_of_cluster(read, season, cluster, regulation) for cluster in clusters]
+    guided = (cluster for cluster, _ in reckoning.state(Guidance, season).quotas)
+    clusters = sorted(
+        {*guided, *homes(reckoning, season).values(), *listed_units(reckoning, season)}
+    )
+    parts = [_of_cluster(reckoning, season, cluster, regulation) for cluster in clusters]
     awards = sorted((award for _, some in parts for award in some), key=attrgetter("unit"))
     return tuple(quota for quotas, _ in parts for quota in quotas), tuple(awards)
 
 
 @reckoned
-def homes(read: Reckoning, season: str) -> Mapping[str, str]:
+def homes(reckoning: Reckoning, season: str) -> Mapping[str, str]:
     """Return the cluster under which each unit is listed: where it stays, or which it left last."""
-    year, clusters = read.state(Season, season), read.states(Cluster).items()
+    year, clusters = reckoning.state(Season, season), reckoning.states(Cluster).items()
     return last_clusters({c: places(of, year) for c, of in clusters if of.council == year.council})
 
 
 @reckoned
-def listed_units(read: Reckoning, season: str) -> Mapping[str, list[str]]:
+def listed_units(reckoning: Reckoning, season: str) -> Mapping[str, list[str]]:
     """Return the units that have events on awards, by cluster or under `NO_CLUSTER`."""
-    of_unit, units = homes(read, season), dict[str, list[str]]()
-    for stream in sorted(read.streams(Award.stream_prefix(season))):
+    of_unit, units = homes(reckoning, season), dict[str, list[str]]()
+    for stream in sorted(reckoning.streams(Award.stream_prefix(season))):
         unit = Award.part(stream, "unit")
         units.setdefault(of_unit.get(unit, NO_CLUSTER), []).append(unit)
     return units
 
 
 @reckoned
-def _listed_in(read: Reckoning, season: str, cluster: str) -> tuple[MemberPlace, ...]:
+def _listed_in(reckoning: Reckoning, season: str, cluster: str) -> tuple[MemberPlace, ...]:
     """Return those of one cluster, so that a first step elsewhere changes nothing for it."""
-    return tuple(MemberPlace(unit, None) for unit in listed_units(read, season).get(cluster, ()))
+    return tuple(
+        MemberPlace(unit, None) for unit in listed_units(reckoning, season).get(cluster, ())
+    )
 
 
 @reckoned
-def listed_result(read: Reckoning, season: str, cluster: str, regulation: str) -> ClusterResult:
+def listed_result(
+    reckoning: Reckoning, season: str, cluster: str, regulation: str
+) -> ClusterResult:
     """Return the result among a cluster's listed units; one that left still counts for a quota."""
-    rules = read.regulations.by_id(regulation)
-    return result_among(read, season, cluster, _listed_in(read, season, cluster), rules)
+    rules = reckoning.regulations.by_id(regulation)
+    return result_among(reckoning, season, cluster, _listed_in(reckoning, season, cluster), rules)
 
 
 @reckoned
-def _of_cluster(read: Reckoning, season: str, cluster: str, regulation: str) -> QuotasAndAwards:
-    listed, placing = listed_result(read, season, cluster, regulation), None
+def _of_cluster(
+    reckoning: Reckoning, season: str, cluster: str, regulation: str
+) -> QuotasAndAwards:
+    listed, placing = listed_result(reckoning, season, cluster, regulation), None
     rules = listed.rules
     if cluster:
-        units = {unit: _lowered_once(read, cluster, one) for unit, one in listed.units.items()}
+        units = {unit: _lowered_once(reckoning, cluster, one) for unit, one in listed.units.items()}
         listed = replace(listed, units=units)
-    if rules.awards and depends_on_cluster(rules) and cluster in homes(read, season).values():
-        placing = cluster_result(read, season, cluster, rules).placing
-    register = _ClusterRegister(read, listed, placing)
+    if rules.awards and depends_on_cluster(rules) and cluster in homes(reckoning, season).values():
+        placing = cluster_result(reckoning, season, cluster, rules).placing
+    register = _ClusterRegister(reckoning, listed, placing)
     return tuple(quota for quota, _ in register.structure.values()), tuple(
         register.award(member, level)
         for member in listed.staying
@@ -422,14 +430,14 @@ def _of_cluster(read: Reckoning, season: str, cluster: str, regulation: str) -> 
     )
 
 
-def _lowered_once(read: Reckoning, cluster: str, member: MemberResult) -> MemberResult:
+def _lowered_once(reckoning: Reckoning, cluster: str, member: MemberResult) -> MemberResult:
     """Return a member without the second lowering that its steps may have recorded."""
     if not (award := member.award).against:
         return member
-    home = read.state(Cluster, cluster)
-    members = places(home, read.state(Season, member.season))
-    histories = partial(histories_of, read, member.season, cluster, members)
-    return replace(member, award=lowered_once(award, home, histories, read.regulations.by_id))
+    home = reckoning.state(Cluster, cluster)
+    members = places(home, reckoning.state(Season, member.season))
+    histories = partial(histories_of, reckoning, member.season, cluster, members)
+    return replace(member, award=lowered_once(award, home, histories, reckoning.regulations.by_id))
 
 
 def award_remarks(
@@ -457,22 +465,26 @@ def award_remarks(
 
 
 def register_row(
-    read: Reckoning, season: str, unit: str, level: str, regulation: str
+    reckoning: Reckoning, season: str, unit: str, level: str, regulation: str
 ) -> AwardTold | None:
     """Return one row of the register; only the unit's cluster is worked out."""
-    _, awards = _of_cluster(read, season, homes(read, season).get(unit, NO_CLUSTER), regulation)
+    _, awards = _of_cluster(
+        reckoning, season, homes(reckoning, season).get(unit, NO_CLUSTER), regulation
+    )
     return next((row for row in awards if (row.unit, row.level) == (unit, level)), None)
 
 
 class _ClusterRegister:
     """Makes the rows of one cluster; it has a placing where awards may depend on other units."""
 
-    def __init__(self, read: Reckoning, listed: ClusterResult, placing: Placing | None) -> None:
-        self._read, self._listed, self._placing = read, listed, placing
+    def __init__(
+        self, reckoning: Reckoning, listed: ClusterResult, placing: Placing | None
+    ) -> None:
+        self._read, self._listed, self._placing = reckoning, listed, placing
         self._rules = rules = listed.rules
         awards = [member.award for member in listed.staying]
         self._steps = steps_in(r for award in awards for r in award.past)
-        self._stored = read.histories([award.stream for award in awards])
+        self._stored = reckoning.histories([award.stream for award in awards])
         self._dropped = dropped_among(listed, placing)
         self._names = recorded_names(r for one in (listed.guidance, *awards) for r in one.past)
         self._names |= {level: rules.award_label(level) for level in rules.rank}
@@ -654,8 +666,8 @@ def _with_decision(row: AwardTold, award: Award) -> AwardTold:
     )
 
 
-def _verdict(verdict: Verdict, said: Wording, *, against: bool) -> AwardVerdict:
-    says, headline = verdict.words(said), verdict.headline
+def _verdict(verdict: Verdict, wording: Wording, *, against: bool) -> AwardVerdict:
+    says, headline = verdict.words(wording), verdict.headline
     return AwardVerdict(says=says, headline=headline, allowed=verdict.award, against_rules=against)
 
 

@@ -29,21 +29,21 @@ class Background(NamedTuple):
 
 
 def background(
-    read: Reckoning, among: Contender, award: str | None, wanted: str | None
+    reckoning: Reckoning, contender: Contender, award: str | None, wanted: str | None
 ) -> Iterator[Background]:
     """Yield the facts for a unit that has or stands to get an `award`, and misses `wanted`."""
-    yield from _unsent(among)
-    yield from _lifted_deferrals(among)
-    if among.rules.awards:
-        yield from _deferring_decisions(among)
-        yield from _broken_ties(among, wanted)
-        yield from _raised_rating(read, among, award) if award else ()
+    yield from _unsent(contender)
+    yield from _lifted_deferrals(contender)
+    if contender.rules.awards:
+        yield from _deferring_decisions(contender)
+        yield from _broken_ties(contender, wanted)
+        yield from _raised_rating(reckoning, contender, award) if award else ()
 
 
-def _unsent(among: Contender) -> Iterator[Background]:
+def _unsent(contender: Contender) -> Iterator[Background]:
     """Yield that the unit sent no self-score, if that is recorded and none has come since."""
     missing = None
-    for r in standing(among.result.units[among.unit].card_events):
+    for r in standing(contender.result.units[contender.unit].card_events):
         if type(r.facts) is SelfScoreMissing:
             missing = r
         elif type(r.facts) is SelfScoreSubmitted and not r.facts.unsent:
@@ -52,9 +52,9 @@ def _unsent(among: Contender) -> Iterator[Background]:
         yield Background("Đơn vị không gửi điểm tự chấm", (missing.position,))
 
 
-def _lifted_deferrals(among: Contender) -> Iterator[Background]:
+def _lifted_deferrals(contender: Contender) -> Iterator[Background]:
     """Yield the grounds for a deferral that have ended, or have an exception."""
-    rules, facts = among.rules, among.placing.grounds[among.unit].facts
+    rules, facts = contender.rules, contender.placing.grounds[contender.unit].facts
     ended = "Có thời gian đơn vị {}; nay việc đó không còn là lý do chưa xét"
     for signs, status, exception, positions in facts.inspections:
         passed = status, *(["REMEDIATION_PENDING"] if status == "REMEDIATED" else []), "OPEN"
@@ -70,20 +70,20 @@ def _lifted_deferrals(among: Contender) -> Iterator[Background]:
             yield Background(ended.format(matter.name), positions)
 
 
-def _deferring_decisions(among: Contender) -> Iterator[Background]:
+def _deferring_decisions(contender: Contender) -> Iterator[Background]:
     """Yield the decisions to defer an award that a later decision has replaced."""
-    award = among.result.units[among.unit].award
+    award = contender.result.units[contender.unit].award
     for r in award.past:
         is_deferral = type(e := r.facts) is AwardDecided and e.outcome == "DEFERRED"
         if is_deferral and award.status(e.level) != "DEFERRED":
-            says = f"Trước đó đã có quyết định chưa xét tặng {among.rules.award_label(e.level)}"
+            says = f"Trước đó đã có quyết định chưa xét tặng {contender.rules.award_label(e.level)}"
             yield Background(f"{says} ({e.document.printed})", (r.position,))
 
 
-def _broken_ties(among: Contender, wanted: str | None) -> Iterator[Background]:
+def _broken_ties(contender: Contender, wanted: str | None) -> Iterator[Background]:
     """Yield what won the unit a tie, and the paper by which it lost one."""
-    unit, result = among.unit, among.result
-    for code, places in among.placing.awards.items():
+    unit, result = contender.unit, contender.result
+    for code, places in contender.placing.awards.items():
         if unit not in places.tied or places.state == "OPEN":
             continue
         orders = [
@@ -95,7 +95,7 @@ def _broken_ties(among: Contender, wanted: str | None) -> Iterator[Background]:
         how = f"quy tắc: {places.source}"
         if orders:
             how = f"thứ tự do Hội đồng quyết định ({orders[0].facts.document.printed})"
-        where = f"ở suất cuối {among.rules.award_label(code)}"
+        where = f"ở suất cuối {contender.rules.award_label(code)}"
         has_won, at = unit in places.inside, tuple(r.position for r in orders)
         others = ", ".join(u for u in places.tied if (u in places.inside) != has_won)
         if has_won or (orders and code == wanted):
@@ -103,15 +103,15 @@ def _broken_ties(among: Contender, wanted: str | None) -> Iterator[Background]:
             yield Background(f"Ngang điểm với {others} {where}, xếp {order} theo {how}", at)
 
 
-def _raised_rating(read: Reckoning, among: Contender, award: str) -> Iterator[Background]:
+def _raised_rating(reckoning: Reckoning, contender: Contender, award: str) -> Iterator[Background]:
     """Yield the last change of the party rating without which an award would be closed."""
-    unit, rules, result = among.unit, among.rules, among.result
-    grounds = among.placing.grounds[unit]
+    unit, rules, result = contender.unit, contender.rules, contender.result
+    grounds = contender.placing.grounds[unit]
     if not (result.cluster and grounds.facts.party_positions and grounds.admits(award)):
         return
     prefix = PartyRating.stream_prefix(result.units[unit].season)
     rating_positions = {*grounds.facts.party_positions}
-    for history in read.histories(bearing_on(read, result.cluster, prefix)).values():
+    for history in reckoning.histories(bearing_on(reckoning, result.cluster, prefix)).values():
         if rating_positions.isdisjoint(map(attrgetter("position"), history)):
             continue
         for r in reversed(standing(history)):

@@ -191,12 +191,12 @@ def changed_traits(then: AwardOutcome, now: AwardOutcome) -> Traits:
 
 @reckoned
 def deciding_acts(
-    read: Reckoning, season: str, cluster: str, on: date, since: BaselineKind
+    reckoning: Reckoning, season: str, cluster: str, on: date, since: BaselineKind
 ) -> Mapping[tuple[str, int], Sequence[DecidingPaper]]:
     """Return by day the causes of each change, by unit and by the position of its baseline."""
     from ledger.questions.supposing.effect import effect  # noqa: PLC0415 — `explain` seldom needs it
 
-    year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003
+    year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003
     present = successors(chain(*map(standing, year.events.values())))
 
     def without(positions: frozenset[int], undone: ActEvents) -> KnownYear:
@@ -204,7 +204,7 @@ def deciding_acts(
         undone = tuple(present.get(event.position, event) for event in undone)
         # Without a move between clusters, a unit would be in a neighbouring one.
         results = [
-            effect(read, season, r.cluster, positions, _amounts_back(undone, r.units)).after
+            effect(reckoning, season, r.cluster, positions, _amounts_back(undone, r.units)).after
             for r in year.now.results
         ]
         units = {unit: member for result in results for unit, member in result.units.items()}
@@ -212,14 +212,14 @@ def deciding_acts(
 
     changes = [
         (history, baseline)
-        for history in compared_outcomes(read, season, cluster, on).values()
+        for history in compared_outcomes(reckoning, season, cluster, on).values()
         for baseline in history.baselines
         if baseline.kind == since and changed_traits(baseline.outcome, history.outcome)
     ]
     if not changes:
         return {}
     candidates = _candidates(year, present)
-    reaches = _reaches(read, year.now, candidates)
+    reaches = _reaches(reckoning, year.now, candidates)
     causes = {}
     for history, baseline in changes:
         unit = history.unit
@@ -229,7 +229,7 @@ def deciding_acts(
 
 
 def _reaches(
-    read: Reckoning, known: KnownYear, candidates: Sequence[_Candidate]
+    reckoning: Reckoning, year_state: KnownYear, candidates: Sequence[_Candidate]
 ) -> list[Collection[str]]:
     """Return for each act the units whose outcome could differ without it.
 
@@ -239,13 +239,13 @@ def _reaches(
 
     streams = {event.stream for act in candidates for event in act.changes}
     may_compete = any(kind.owns(s) for s in streams for kind in (Season, Cluster, Guidance))
-    if may_compete or len(known.results) != 1 or known.results[0].is_placed:
-        return [known.units] * len(candidates)
-    unneeded = cluster_events(read, known.season, known.results[0].cluster).unneeded
+    if may_compete or len(year_state.results) != 1 or year_state.results[0].is_placed:
+        return [year_state.units] * len(candidates)
+    unneeded = cluster_events(reckoning, year_state.season, year_state.results[0].cluster).unneeded
     return [
         {unit for event in act.changes for unit in units_of(event)}
         if all(event.position in unneeded for event in act.changes)
-        else known.units
+        else year_state.units
         for act in candidates
     ]
 
@@ -327,9 +327,9 @@ def _causes(
     height = partial(height_of, part=part, rules=rules)
     now, was_higher = height(history.outcome), height(baseline.outcome) > height(history.outcome)
 
-    def is_back(known: KnownYear) -> bool:
+    def is_back(year_state: KnownYear) -> bool:
         # Only the direction counts: without a cut, a unit may rise above the place that it had.
-        supposed = height(known.outcome(unit))
+        supposed = height(year_state.outcome(unit))
         return supposed > now if was_higher else supposed < now
 
     def moves_back(*papers: Iterable[AnyRecorded]) -> bool:

@@ -296,11 +296,13 @@ def is_unverified(ledger: Ledger, answer: Eligibility) -> bool:
     """
     if not any(verdict.provisional for verdict in answer.verdicts):
         return False
-    read = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
+    reckoning = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
     # Only the awards are read, so another unit's damaged scorecard does not change the answer.
-    clusters = rosters(read, answer.season, read.valid_on).values()
+    clusters = rosters(reckoning, answer.season, reckoning.valid_on).values()
     members = next((of for of in clusters if (answer.unit, None) in of), ())
-    awards = (read.state(Award, answer.season, unit) for unit, left_on in members if not left_on)
+    awards = (
+        reckoning.state(Award, answer.season, unit) for unit, left_on in members if not left_on
+    )
     return any(award.granted(level) for award in awards for level in award.decisions)
 
 
@@ -446,23 +448,25 @@ def _confirmations(facts: Facts, rules: Regulation) -> tuple[ConfirmationView, .
 
 
 def _under_previous(
-    ledger: Ledger, of: UnitCase, now: tuple[tuple[str, CaseVerdict], ...]
+    ledger: Ledger, unit_case: UnitCase, now: tuple[tuple[str, CaseVerdict], ...]
 ) -> UnderPrevious | None:
     """Return the verdicts and grade that would be different under the previous regulation.
 
     `now` holds the current verdicts. Return None if nothing differs or no regulation came before.
     """
-    if of.previous is None or of.since is None:
+    if unit_case.previous is None or unit_case.since is None:
         return None
-    since = of.previous.since
-    before, rules = map(ledger.regulations.by_id, (of.previous.regulation, of.regulation))
+    since = unit_case.previous.since
+    before, rules = map(
+        ledger.regulations.by_id, (unit_case.previous.regulation, unit_case.regulation)
+    )
     differ = [
         (requested, was)
-        for requested, was in verdicts(of, before)
+        for requested, was in verdicts(unit_case, before)
         if (requested, was._replace(regulation=rules.id)) not in now
     ]
-    graded = grade_of(of.facts, before) if before.grades else None
-    if graded and rules.grades and graded.grade == grade_of(of.facts, rules).grade:
+    graded = grade_of(unit_case.facts, before) if before.grades else None
+    if graded and rules.grades and graded.grade == grade_of(unit_case.facts, rules).grade:
         graded = None
     if not (differ or graded):
         return None
@@ -474,10 +478,12 @@ def _under_previous(
     return UnderPrevious(
         regulation=before.id,
         since=since,
-        says=f"Áp dụng {present} từ ngày {viet_day(of.since)}; trước đó, từ ngày "
+        says=f"Áp dụng {present} từ ngày {viet_day(unit_case.since)}; trước đó, từ ngày "
         f"{viet_day(since)}, áp dụng {former} và kết quả xét theo quy định đó là khác",
         verdicts=tuple(verdict_view(requested, was, None, before) for requested, was in differ),
-        grade=grade_of_unit(graded, of.facts._replace(grade=None), before) if graded else None,
+        grade=grade_of_unit(graded, unit_case.facts._replace(grade=None), before)
+        if graded
+        else None,
     )
 
 

@@ -17,14 +17,14 @@ from ledger.rulebook.regulation import Regulation
 
 
 def empty_places(
-    read: Reckoning, season: str, cluster: str, rules: Regulation
+    reckoning: Reckoning, season: str, cluster: str, rules: Regulation
 ) -> dict[str, list[str]]:
     """Return for each award with a free place the units that their rank gives it.
 
     Units are left out once they are proposed or decided for that award or a higher one. Where only
     the annual guidance has numbers, a place counts if its nominee no longer qualifies.
     """
-    result, empty = cluster_result(read, season, cluster, rules), {}
+    result, empty = cluster_result(reckoning, season, cluster, rules), {}
     on_ladder: set[str] = set()
     for level, places in result.placing.awards.items():  # the highest first
         status = {unit: one.award.status(level) for unit, one in result.counted.items()}
@@ -44,12 +44,12 @@ def empty_places(
     return empty
 
 
-def vacated_places(read: Reckoning, season: str, cluster: str) -> list[tuple[str, str]]:
+def vacated_places(reckoning: Reckoning, season: str, cluster: str) -> list[tuple[str, str]]:
     """Return the units, each with its award, whose rank gives them the place of a cancelled grant.
 
     A unit is left out once it is nominated, proposed or decided on for that award.
     """
-    whole = cluster_result(read, season, cluster)
+    whole = cluster_result(reckoning, season, cluster)
     awards = {one.unit: one.award for one in whole.staying}
     cancelled = [(u, c) for u, a in awards.items() for c, d in a.decisions.items() if d.cancelled]
     if not (cancelled and whole.has_places):
@@ -64,13 +64,15 @@ def vacated_places(read: Reckoning, season: str, cluster: str) -> list[tuple[str
     return vacated
 
 
-def unclaimed_places(read: Reckoning, season: str, cluster: str) -> Iterator[tuple[str, str, str]]:
+def unclaimed_places(
+    reckoning: Reckoning, season: str, cluster: str
+) -> Iterator[tuple[str, str, str]]:
     """Yield the unit, the award and in Vietnamese the reason, for places that await a nomination.
 
     The council's order of a tie gave the place, a returned proposal left it free, or its nominee
     lost it and was proposed for another award.
     """
-    whole = cluster_result(read, season, cluster)
+    whole = cluster_result(reckoning, season, cluster)
     if not (whole.has_nominations and whole.has_places):
         return
     awards = {one.unit: one.award for one in whole.staying}

@@ -63,9 +63,11 @@ def cluster_grades(
     cut = Cut(ranked.as_of.position, valid_on)
     units, later = [row.unit for row in ranked.rows], []
     if decided_on:
-        read = ledger.reckoning(cut)
-        known = read.histories([kind.stream_id(season, u) for u in units for kind in OF_A_UNIT])
-        known |= read.below(PartyRating.stream_prefix(season))
+        reckoning = ledger.reckoning(cut)
+        known = reckoning.histories(
+            [kind.stream_id(season, u) for u in units for kind in OF_A_UNIT]
+        )
+        known |= reckoning.below(PartyRating.stream_prefix(season))
         later = [r for unit in units for r in facts_after(known, unit, decided_on)]
     placing = placing_of(ledger, season, cluster, cut, later)
     decided = decided_grades(ledger, season, units, cut)

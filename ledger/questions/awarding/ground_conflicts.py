@@ -105,35 +105,37 @@ def ground_conflicts(
 
 
 def conflicts_in(
-    read: Reckoning, season: str, units: Collection[str]
+    reckoning: Reckoning, season: str, units: Collection[str]
 ) -> dict[str, tuple[GroundConflict, ...]]:
     """Return the same for some units from events alone."""
     own = [kind.stream_id(season, unit) for unit in units for kind in OF_A_UNIT]
-    seasons = [Season.part(stream, "season") for stream in read.streams(Season.stream_prefix())]
+    seasons = [
+        Season.part(stream, "season") for stream in reckoning.streams(Season.stream_prefix())
+    ]
     own += [k.stream_id(s, unit) for s in seasons for unit in units for k in (Conduct, Matters)]
-    naming = _streams_by_unit(read, season)
+    naming = _streams_by_unit(reckoning, season)
     party = sorted({stream for unit in units for stream in naming.get(unit, ())} - {*naming[EVERY]})
     folded = (
-        _shared(read, season, (*naming[EVERY],)),
-        _shared(read, season, (*party,)),
-        _rows(read.histories([*dict.fromkeys(own)]), season),
+        _shared(reckoning, season, (*naming[EVERY],)),
+        _shared(reckoning, season, (*party,)),
+        _rows(reckoning.histories([*dict.fromkeys(own)]), season),
     )
     found = {}
     for unit in units:
         parts = [rows[key] for rows in folded for key in (EVERY, unit) if key in rows]
         facts, marks = [f for p in parts for f in p.facts], [m for p in parts for m in p.marks]
         known = NOTHING_KNOWN._replace(facts=facts, marks=marks)
-        found[unit] = ground_conflicts(lambda: read, season, unit, known)
+        found[unit] = ground_conflicts(lambda: reckoning, season, unit, known)
     return found
 
 
 @reckoned
-def _streams_by_unit(read: Reckoning, season: str) -> Mapping[str, Sequence[str]]:
+def _streams_by_unit(reckoning: Reckoning, season: str) -> Mapping[str, Sequence[str]]:
     """Return the ratings and party organisations that name a unit, and what bears on all."""
-    papers = read.streams(PaperRegister.stream_prefix())
+    papers = reckoning.streams(PaperRegister.stream_prefix())
     naming = {EVERY: [Season.stream_id(season), Guidance.stream_id(season), *papers]}
     for prefix in (PartyRating.stream_prefix(season), PartyOrganisation.stream_prefix()):
-        for stream, history in read.below(prefix).items():
+        for stream, history in reckoning.below(prefix).items():
             named = [r.facts.concerns() for r in standing(history)]
             is_on_all = PartyRating.owns(stream) and not all(named)  # as its marks are
             for unit in {EVERY} if is_on_all else {unit for some in named for unit in some}:
@@ -142,8 +144,10 @@ def _streams_by_unit(read: Reckoning, season: str) -> Mapping[str, Sequence[str]
 
 
 @reckoned
-def _shared(read: Reckoning, season: str, streams: tuple[str, ...]) -> Mapping[str, KnownFacts]:
-    return _rows(read.histories(streams), season)
+def _shared(
+    reckoning: Reckoning, season: str, streams: tuple[str, ...]
+) -> Mapping[str, KnownFacts]:
+    return _rows(reckoning.histories(streams), season)
 
 
 def _rows(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> dict[str, KnownFacts]:
@@ -173,8 +177,8 @@ def _conflict(
     )  # fmt: skip
 
 
-def _valid(read: Reckoning, *streams: str) -> list[AnyRecorded]:
-    return [r for history in read.histories(streams).values() for r in standing(history)]
+def _valid(reckoning: Reckoning, *streams: str) -> list[AnyRecorded]:
+    return [r for history in reckoning.histories(streams).values() for r in standing(history)]
 
 
 # Out of order
@@ -197,12 +201,16 @@ def out_of_order(inversion: Inversion) -> GroundConflict:
     )
 
 
-def on_other_criteria(read: Reckoning, card: Sequence[AnyRecorded]) -> Iterator[GroundConflict]:
+def on_other_criteria(
+    reckoning: Reckoning, card: Sequence[AnyRecorded]
+) -> Iterator[GroundConflict]:
     """Yield that a card's self-score is on other criteria than were in force on its stated day."""
     sent = next((r for r in reversed(card) if type(r.facts) is SelfScoreSubmitted), None)
     if sent is None or not sent.dated:
         return
-    issues = [r for r in _valid(read, sent.facts.criteria) if type(r.facts) is CriteriaSetIssued]
+    issues = [
+        r for r in _valid(reckoning, sent.facts.criteria) if type(r.facts) is CriteriaSetIssued
+    ]
     own = next((r for r in issues if r.facts.version == sent.facts.criteria_version), None)
     due = [r for r in issues if r.dated and (r.on < sent.on or (r is own and r.on == sent.on))]
     if own and own.dated and due and due[-1].facts.criteria != own.facts.criteria:
@@ -218,9 +226,9 @@ def on_other_criteria(read: Reckoning, card: Sequence[AnyRecorded]) -> Iterator[
         yield _conflict("OUT_OF_ORDER", says, way, sent, own, due[-1])
 
 
-def _in_stream(read: Reckoning, stream: str, unit: str) -> Iterator[GroundConflict]:
+def _in_stream(reckoning: Reckoning, stream: str, unit: str) -> Iterator[GroundConflict]:
     """Yield a stream's open inversions, and a certificate that a later rating did not keep."""
-    valid = _valid(read, stream)
+    valid = _valid(reckoning, stream)
     for one in inversions(valid):
         units = {u for r in (one.older, *one.later) for u in units_of(r)}
         if not one.ended_by and (unit in units or not units):
@@ -228,7 +236,9 @@ def _in_stream(read: Reckoning, stream: str, unit: str) -> Iterator[GroundConfli
     if PartyRating.owns(stream):
         state = PartyRating.folded(stream, valid)
         if state.rating and unit in state.dropped:
-            certificate, rating = read.chosen([state.certified[unit], state.rating.positions[0]])
+            certificate, rating = reckoning.chosen(
+                [state.certified[unit], state.rating.positions[0]]
+            )
             says = phrase(
                 "{rating} không nêu {unit}, dù trước đó đã có {certificate}",
                 rating=quoted(rating), unit=unit, certificate=quoted(certificate),
@@ -263,40 +273,40 @@ def _of_ratings(
             yield from _left_out(read(), season, organisation, unit)
 
 
-def _name(read: Reckoning, organisation: str) -> str:
-    return read.state(PartyOrganisation, organisation, undated=True).name or organisation
+def _name(reckoning: Reckoning, organisation: str) -> str:
+    return reckoning.state(PartyOrganisation, organisation, undated=True).name or organisation
 
 
-def _entry(read: Reckoning, rating: RatingFact) -> AnyRecorded:
+def _entry(reckoning: Reckoning, rating: RatingFact) -> AnyRecorded:
     """Return the event by which a rating counts for its unit."""
-    return read.chosen([rating.certificate or rating.positions[0]])[0]
+    return reckoning.chosen([rating.certificate or rating.positions[0]])[0]
 
 
 def _uncovered(
-    read: Reckoning, unit: str, rating: RatingFact, others: Sequence[str]
+    reckoning: Reckoning, unit: str, rating: RatingFact, others: Sequence[str]
 ) -> GroundConflict:
     """Return that a rating counts for a unit which was not in its organisation on its day."""
-    states = [read.state(PartyOrganisation, code) for code in others]
+    states = [reckoning.state(PartyOrganisation, code) for code in others]
     home = next((one.name for one in states if unit in one.units(rating.as_of)), None)
     says = phrase(
         "Xếp loại «{rating}» của {organisation} đang tính cho {unit}, nhưng ngày {day} đơn vị "
         "{home}",
-        rating=phrase(PARTY_LEVELS[rating.level]), organisation=_name(read, rating.organisation),
+        rating=phrase(PARTY_LEVELS[rating.level]), organisation=_name(reckoning, rating.organisation),
         unit=unit, day=rating.as_of,
         home=phrase("thuộc {home}" if home else "không thuộc tổ chức đảng này", home=home),
     )  # fmt: skip
     moves = (r for one in states for r in one.past if unit in r.facts.concerns())
     way = _TAKE_BACK if rating.certificate else _RATE_ANEW
-    return _conflict("RATING_CONFLICT", says, way, _entry(read, rating), *moves)
+    return _conflict("RATING_CONFLICT", says, way, _entry(reckoning, rating), *moves)
 
 
-def _two_ratings(read: Reckoning, unit: str, ratings: Sequence[RatingFact]) -> GroundConflict:
+def _two_ratings(reckoning: Reckoning, unit: str, ratings: Sequence[RatingFact]) -> GroundConflict:
     ranked = sorted(ratings, key=RatingFact.precedence, reverse=True)
     counted, *others = (
         phrase(
             "«{rating}» của {organisation}",
             rating=phrase(PARTY_LEVELS[one.level]),
-            organisation=_name(read, one.organisation),
+            organisation=_name(reckoning, one.organisation),
         )
         for one in ranked
     )
@@ -305,18 +315,23 @@ def _two_ratings(read: Reckoning, unit: str, ratings: Sequence[RatingFact]) -> G
         others=[phrase("không tính {rating}", rating=rating) for rating in others],
     )  # fmt: skip
     way = phrase("Hãy bỏ xếp loại hoặc xác nhận không đúng ở «Sửa sai»"), _VOID
-    entries = (_entry(read, one) for one in sorted(ranked, key=lambda one: not one.certificate))
-    latest = read.chosen([one.positions[-1] for one in ranked])
+    entries = (
+        _entry(reckoning, one) for one in sorted(ranked, key=lambda one: not one.certificate)
+    )
+    latest = reckoning.chosen([one.positions[-1] for one in ranked])
     return _conflict("RATING_CONFLICT", says, way, *entries, *latest)
 
 
 def _left_out(
-    read: Reckoning, season: str, organisation: str, unit: str
+    reckoning: Reckoning, season: str, organisation: str, unit: str
 ) -> Iterator[GroundConflict]:
     """Yield that a rating lacks a unit whose coverage was entered after it."""
-    if (rating := read.state(PartyRating, season, organisation).rating) is None:
+    if (rating := reckoning.state(PartyRating, season, organisation).rating) is None:
         return
-    home, [rated] = read.state(PartyOrganisation, organisation), read.chosen(rating.positions[:1])
+    home, [rated] = (
+        reckoning.state(PartyOrganisation, organisation),
+        reckoning.chosen(rating.positions[:1]),
+    )
     then = PartyOrganisation.folded(home.stream, [r for r in home.past if r.order < rated.order])
     if unit in home.units(rating.as_of) and unit not in then.units(rating.as_of):
         says = phrase(
@@ -356,17 +371,17 @@ def _of_other_years(
         yield _conflict("OTHER_YEAR", says, _TAKE_BACK, event)
 
 
-def _left_open(read: Reckoning, stream: str, season: str) -> Iterator[GroundConflict]:
+def _left_open(reckoning: Reckoning, stream: str, season: str) -> Iterator[GroundConflict]:
     """Yield what is open in an earlier season, unless a season since has its own record of it."""
     kind, of, unit = stream.split("/")
-    years = read.states(Season, undated=True)
+    years = reckoning.states(Season, undated=True)
     starts = {code: year.starts_on for code, year in years.items() if year.starts_on}
     begun, begins = starts.get(of, date.max), starts.get(season, date.min)
     since = [f"{kind}/{code}/{unit}" for code, day in starts.items() if begun < day <= begins]
-    for opened in still_open(_valid(read, stream)) if since else ():
+    for opened in still_open(_valid(reckoning, stream)) if since else ():
         day = opened.facts.opened_on
         if not any(
-            r.topic == opened.topic and r.facts.opened_on == day for r in _valid(read, *since)
+            r.topic == opened.topic and r.facts.opened_on == day for r in _valid(reckoning, *since)
         ):
             says = phrase(
                 "{season} chưa tính việc còn mở của {earlier}: {event}",
@@ -387,17 +402,17 @@ def _left_open(read: Reckoning, stream: str, season: str) -> Iterator[GroundConf
 
 @reckoned
 def _on_recalled(
-    read: Reckoning, season: str, unit: str, organisations: tuple[str, ...]
+    reckoning: Reckoning, season: str, unit: str, organisations: tuple[str, ...]
 ) -> tuple[GroundConflict, ...]:
     """Return the reprimands and other grounds in force whose document was recalled or replaced."""
     citing = defaultdict[Noted, list[tuple[object, AnyRecorded]]](list)
-    for name, event in _in_force(read, season, unit, organisations):
+    for name, event in _in_force(reckoning, season, unit, organisations):
         cited = [*documents_of(event.facts), *filter(None, [event.source])]
-        for noted in filter(None, (fate_of(paper, noted_in(read), season) for paper in cited)):
+        for noted in filter(None, (fate_of(paper, noted_in(reckoning), season) for paper in cited)):
             if not any(same_paper(paper, noted.by) for paper in cited):
                 citing[noted].append((name, event))
     found = []
-    for noted, batch, code in _recalled_reprimands(read, season):
+    for noted, batch, code in _recalled_reprimands(reckoning, season):
         if unit in batch.documents[code].units:  # its withdrawal makes the points owed
             cuts = [event for name, event in citing[noted] if name == "line"]
             citing[noted] = [one for one in citing[noted] if one[0] != "line"]
@@ -407,7 +422,7 @@ def _on_recalled(
                     fate=_fate(noted),
                     unit=unit,
                 )
-                events = batch.past[0], *cuts, *read.chosen([noted.position])
+                events = batch.past[0], *cuts, *reckoning.chosen([noted.position])
                 found.append(_conflict("RECALLED_GROUND", says, _WITHDRAW, *events))
     for noted, grounds in citing.items():
         for name, event in grounds:
@@ -416,7 +431,7 @@ def _on_recalled(
             )
             is_rating = type(event.facts) is PartyRatingRecorded and noted.fate == "RECALLED"
             way = _CANCEL if is_rating else _STATE_ANEW
-            events = event, *read.chosen([noted.position])
+            events = event, *reckoning.chosen([noted.position])
             found.append(
                 _conflict("RECALLED_GROUND", says, _SET_LINE if name == "line" else way, *events)
             )
@@ -429,25 +444,27 @@ def _fate(noted: Noted) -> str:
 
 
 @reckoned
-def _recalled_reprimands(read: Reckoning, season: str) -> list[tuple[Noted, ReprimandBatch, str]]:
-    year = read.state(Season, season, undated=True)
+def _recalled_reprimands(
+    reckoning: Reckoning, season: str
+) -> list[tuple[Noted, ReprimandBatch, str]]:
+    year = reckoning.state(Season, season, undated=True)
     return [
         (noted, batch, code)
-        for batch in read.states(ReprimandBatch).values()
+        for batch in reckoning.states(ReprimandBatch).values()
         for code, paper in batch.documents.items()
         if paper.issued_by_district and (day := paper.document.date) and year.within(day) == day
-        if (noted := fate_of(paper.document, noted_in(read), season))
+        if (noted := fate_of(paper.document, noted_in(reckoning), season))
     ]
 
 
 def _in_force(
-    read: Reckoning, season: str, unit: str, organisations: Sequence[str]
+    reckoning: Reckoning, season: str, unit: str, organisations: Sequence[str]
 ) -> list[tuple[object, AnyRecorded]]:
     """Return the last event on each thing or case that bears on a unit, with the thing's name."""
     streams = [kind.stream_id(season, unit) for kind in OF_A_UNIT] + [Guidance.stream_id(season)]
     streams += [PartyRating.stream_id(season, code) for code in organisations]
     last: dict[tuple[object, ...], AnyRecorded] = {}
-    for r in _valid(read, *streams, *map(PartyOrganisation.stream_id, organisations)):
+    for r in _valid(reckoning, *streams, *map(PartyOrganisation.stream_id, organisations)):
         sets = [how for how in r.facts.sets if not (how.adds or how.until or how.name == "closure")]
         things = [thing for how in sets for thing, _ in how.values(r.facts)]
         if not things and {"code", "unit", "units"} & {*r.facts.identity}:

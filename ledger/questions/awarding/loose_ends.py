@@ -58,7 +58,7 @@ def loose_ends(
 
 
 def _ends(
-    ledger: Ledger, read: Reckoning, season: str, papers: Sequence[ReprimandTold]
+    ledger: Ledger, reckoning: Reckoning, season: str, papers: Sequence[ReprimandTold]
 ) -> list[LooseEnd]:
     ends = []
     for paper in papers:
@@ -67,12 +67,12 @@ def _ends(
             what = "đủ điểm" if paper.points_most else "điểm"
             says = f"chưa trừ {what} theo văn bản phê bình, nhắc nhở «{paper.document.printed}»"
             ends.append(LooseEnd(paper.unit, "UNAPPLIED_REPRIMAND", says))
-    for row in dispute_rows(ledger, read, season):
+    for row in dispute_rows(ledger, reckoning, season):
         if row.is_unresolved:
             about = f" về tiêu chí {row.criterion}" if row.criterion else ""
             says = f"còn ý kiến khác nhau{about} chưa giải quyết"
             ends.append(LooseEnd(row.unit or row.raised_by, UNDECIDED, says))
-    owed = debts(read, season, ledger.today())
+    owed = debts(reckoning, season, ledger.today())
     return [*dict.fromkeys(ends), *(LooseEnd(d.unit, d.code, d.says, d) for d in owed)]
 
 

@@ -56,10 +56,10 @@ class CostlyPaper(NamedTuple):
 
 
 def costly_papers(
-    read: Reckoning, season: str, cluster: str, unit: str, obstacles: Sequence[Obstacle]
+    reckoning: Reckoning, season: str, cluster: str, unit: str, obstacles: Sequence[Obstacle]
 ) -> list[tuple[CostlyPaper, CauseClaim]]:
     """Return each paper without which the unit would get more, and what it would then have."""
-    now = Contender(cluster_result(read, season, cluster).as_asked, unit)
+    now = Contender(cluster_result(reckoning, season, cluster).as_asked, unit)
     ranks = now.placing.ranks
     lacks_place = any(one.kind == "POINTS" or one.fact == "quota" for one in obstacles)
     if unit not in ranks or not (lacks_place or now.placing.may_give(unit)):
@@ -74,7 +74,7 @@ def costly_papers(
         gone = frozenset(chain(*named))
         trims = frozenset(chain(*(paper.later for paper in papers))) - gone
         for later in dict.fromkeys((frozenset[int](), trims)):
-            supposed = effect(read, season, cluster, gone | later, ()).after
+            supposed = effect(reckoning, season, cluster, gone | later, ()).after
             if is_gain(supposed):
                 states = StatePair(unit, award_state(now.result, unit), award_state(supposed, unit))
                 return cause_claim(named, states, now.rules, supposed.rules, later=later)
@@ -94,7 +94,7 @@ def costly_papers(
 
     rivals = {other for other, rank in ranks.items() if rank <= ranks[unit] and other != unit}
     rivals = rivals if now.result.is_placed else set()
-    every = _papers(read, season, cluster)
+    every = _papers(reckoning, season, cluster)
     harms = [p for p in every if (p.points < 0 if p.unit == unit else p.points > 0)]
     harms = [paper for paper in harms if paper.unit == unit or paper.unit in rivals]
     facts = [paper for paper in every if not paper.points and paper.unit in {None, *rivals}]
@@ -108,10 +108,12 @@ def _gets_more(now: Contender, supposed: Contender) -> bool:
     """Return whether a unit would get a higher rung or be tied for one, and holds none above it."""
     unit, ladder = now.unit, [*now.ladder]
 
-    def reach(among: Contender) -> tuple[int, bool]:
+    def reach(contender: Contender) -> tuple[int, bool]:
         """Return the index of the unit's highest rung, and whether it is only tied for it."""
-        tied = ((ladder.index(c), True) for c in among.placing.may_give(unit) if c in ladder)
-        return min([(ladder.index(sure) if (sure := among.sure) else len(ladder), False), *tied])
+        tied = ((ladder.index(c), True) for c in contender.placing.may_give(unit) if c in ladder)
+        return min(
+            [(ladder.index(sure) if (sure := contender.sure) else len(ladder), False), *tied]
+        )
 
     index, is_tied = reach(supposed)
     holds_more = {*ladder[:index]} & {*now.result.units[unit].entrant.facts.holds}
@@ -119,12 +121,12 @@ def _gets_more(now: Contender, supposed: Contender) -> bool:
 
 
 @reckoned
-def _papers(read: Reckoning, season: str, cluster: str) -> Sequence[CostlyPaper]:
+def _papers(reckoning: Reckoning, season: str, cluster: str) -> Sequence[CostlyPaper]:
     """Return by day the valid papers that changed a member's points, or revised a fact."""
-    result, papers = cluster_result(read, season, cluster), list[CostlyPaper]()
+    result, papers = cluster_result(reckoning, season, cluster), list[CostlyPaper]()
     for member in result.staying:
         papers += _changes_of_points(member.unit, member.card_events)
-    for stream, history in histories_of(read, season, cluster, result.members).items():
+    for stream, history in histories_of(reckoning, season, cluster, result.members).items():
         if Scorecard.owns(stream):
             papers += _corrections_of_self_score(Scorecard.part(stream, "unit"), history)
         if any(kind.owns(stream) for kind in (Scorecard, Award, UnitGrade, Season)):

@@ -260,14 +260,14 @@ def outcome_changes(
 
 
 def _as_in_standings(
-    read: Reckoning, season: str, cluster: str, on: date
+    reckoning: Reckoning, season: str, cluster: str, on: date
 ) -> Iterator[OutcomeHistory]:
     """Yield the histories, also with the acts that moved a place only in the standings of the time.
 
     Places shift when an award that nobody asked for lapses. That is no gain or loss, but is shown.
     """
-    shown = moves_in_standings(read, season, cluster, on)
-    for unit, history in compared_outcomes(read, season, cluster, on).items():
+    shown = moves_in_standings(reckoning, season, cluster, on)
+    for unit, history in compared_outcomes(reckoning, season, cluster, on).items():
         moved = (step for step in history.steps if step.moved)
         steps = {step.position: step for step in (*history.steps, *shown.get(unit, ()), *moved)}
         yield replace(history, steps=[steps[position] for position in sorted(steps)])
@@ -374,8 +374,8 @@ class SeasonOutcomes:
             return False
 
         def places_on(on: date) -> set[str]:
-            read = self._ledger.reckoning(Cut(self.read.cut.position, on))
-            result = cluster_result(read, self.season, history.cluster).as_asked
+            reckoning = self._ledger.reckoning(Cut(self.read.cut.position, on))
+            result = cluster_result(reckoning, self.season, history.cluster).as_asked
             return {*result.placing.gives(history.unit)} if result.has_places else set()
 
         before, after = places_on(day - timedelta(days=1)), places_on(day)
@@ -391,21 +391,21 @@ class SeasonOutcomes:
 
 
 @reckoned
-def _moved(read: Reckoning, season: str, cluster: str, on: date) -> list[MovedUnit]:
+def _moved(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[MovedUnit]:
     return [
         MovedUnit((_rank(history), unit), history, baseline)
-        for unit, history in compared_outcomes(read, season, cluster, on).items()
+        for unit, history in compared_outcomes(reckoning, season, cluster, on).items()
         for baseline in map(history.baseline, get_args(BaselineKind))
         if baseline and changed_traits(baseline.outcome, history.outcome)
     ]
 
 
 @reckoned
-def _undone(read: Reckoning, season: str, cluster: str, on: date) -> list[str]:
-    moved = _moved(read, season, cluster, on)
+def _undone(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[str]:
+    moved = _moved(reckoning, season, cluster, on)
     return [
         unit
-        for unit, history in cluster_outcomes(read, season, cluster, on).items()
+        for unit, history in cluster_outcomes(reckoning, season, cluster, on).items()
         if (notice := history.baseline("NOTICE"))
         and not changed_traits(notice.outcome, history.outcome)
         and any(changed_traits(notice.outcome, step.after) for step in history.since(notice))

@@ -282,7 +282,7 @@ class ReplayedYear:
 
 
 def cluster_outcomes(
-    read: Reckoning,
+    reckoning: Reckoning,
     season: str,
     cluster: str,
     on: date,
@@ -294,34 +294,36 @@ def cluster_outcomes(
     before the cluster's first notice, agreement or replaced card; the position of FIRST_SCORE then
     means nothing.
     """
-    return replayed_year(read, season, cluster, on, reviews).histories
+    return replayed_year(reckoning, season, cluster, on, reviews).histories
 
 
 @reckoned
 def replayed_year(
-    read: Reckoning,
+    reckoning: Reckoning,
     season: str,
     cluster: str,
     on: date,
     reviews: bool,  # noqa: FBT001
 ) -> ReplayedYear:
     """Return the same with what it came from."""
-    named = dict(_neighbours(read, cluster))
+    named = dict(_neighbours(reckoning, cluster))
     streams = {
         unit: [kind.stream_id(season, unit) for kind in OF_A_UNIT]
         for units in named.values()
         for unit in units
     }
-    ratings = {s for c in named for s in bearing_on(read, c, PartyRating.stream_prefix(season))}
-    for stream, history in read.histories(sorted(ratings)).items():
+    ratings = {
+        s for c in named for s in bearing_on(reckoning, c, PartyRating.stream_prefix(season))
+    }
+    for stream, history in reckoning.histories(sorted(ratings)).items():
         for unit in streams.keys() & {unit for r in history for unit in r.facts.concerns()}:
             streams[unit].append(stream)
     shared = Season.stream_id(season), Guidance.stream_id(season), *map(Cluster.stream_id, named)
-    stored = read.histories(sorted({*shared}.union(*streams.values())))
+    stored = reckoning.histories(sorted({*shared}.union(*streams.values())))
     events = sorted((r for past in stored.values() for r in past), key=attrgetter("position"))
 
     of_cards = [r for r in events if Scorecard.owns(r.stream)]
-    known = KnownYear(season, on, read.regulations, streams)
+    known = KnownYear(season, on, reckoning.regulations, streams)
     if awards := {s: past for s, past in stored.items() if past and Award.owns(s)}:
         today = known.after({s: stored[s] for s in shared} | awards).results
         known = replace(known, ceilings={r.cluster: r.as_asked.ceilings for r in today})
@@ -347,7 +349,7 @@ def replayed_year(
 
 @reckoned
 def compared_outcomes(
-    read: Reckoning, season: str, cluster: str, on: date
+    reckoning: Reckoning, season: str, cluster: str, on: date
 ) -> Mapping[str, OutcomeHistory]:
     """Return the histories with the baselines against which gains and losses are counted.
 
@@ -355,14 +357,16 @@ def compared_outcomes(
     typed. A self-score that was corrected before any review counts as corrected, unless the unit
     had a place with either figure.
     """
-    year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003 — with reviews
+    year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003 — with reviews
     ratings, rated = first_ratings(year.events), dict[int, KnownYear]()
 
-    def as_rated(baseline: Baseline, known: KnownYear, unit: str) -> tuple[Baseline, KnownYear]:
-        if id(known) not in rated:  # Many baselines share one moment.
-            missing = {r.stream: (r,) for r in ratings if not known.histories.get(r.stream)}
-            rated[id(known)] = known.after(missing) if missing else known
-        total, then = known.units[unit].score.figure, rated[id(known)]
+    def as_rated(
+        baseline: Baseline, year_state: KnownYear, unit: str
+    ) -> tuple[Baseline, KnownYear]:
+        if id(year_state) not in rated:  # Many baselines share one moment.
+            missing = {r.stream: (r,) for r in ratings if not year_state.histories.get(r.stream)}
+            rated[id(year_state)] = year_state.after(missing) if missing else year_state
+        total, then = year_state.units[unit].score.figure, rated[id(year_state)]
         return baseline._replace(outcome=then.outcome(unit), total=total), then
 
     def compared(history: OutcomeHistory) -> OutcomeHistory:
@@ -401,44 +405,46 @@ def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, scored: date) 
     A replacement, correction or declaration of error stays an act of its own, as does all after it.
     """
 
-    def is_older(r: AnyRecorded) -> bool:
-        is_first = type(r.facts) is AnnualGuidanceIssued and not (r.corrects or r.facts.replaces)
-        return is_first and r.on < scored
+    def is_older(event: AnyRecorded) -> bool:
+        is_first = type(event.facts) is AnnualGuidanceIssued and not (
+            event.corrects or event.facts.replaces
+        )
+        return is_first and event.on < scored
 
     return {r.position for r in takewhile(is_older, (r for r in guidance if r.position >= begins))}
 
 
 @reckoned
 def moves_in_standings(
-    read: Reckoning, season: str, cluster: str, on: date
+    reckoning: Reckoning, season: str, cluster: str, on: date
 ) -> Mapping[str, Sequence[OutcomeStep]]:
     """Return by unit the steps that changed its outcome under the ceilings of their own moment.
 
     Nothing is returned without slots, or before an award is asked for: the histories then have
     every such step.
     """
-    year = replayed_year(read, season, cluster, on, True)  # noqa: FBT003 — with reviews
+    year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003 — with reviews
     if not (year.had_slots and any(past for s, past in year.events.items() if Award.owns(s))):
         return {}
-    replay = _Replay(KnownYear(season, on, read.regulations, year.now.streams, ceilings=None))
+    replay = _Replay(KnownYear(season, on, reckoning.regulations, year.now.streams, ceilings=None))
     for act in (year.start, *year.acts):
         replay.take(act)
     return {unit: [s for s in h.steps if s.moved] for unit, h in replay.histories.items()}
 
 
 @reckoned
-def _neighbours(read: Reckoning, cluster: str) -> tuple[tuple[str, list[str]], ...]:
+def _neighbours(reckoning: Reckoning, cluster: str) -> tuple[tuple[str, list[str]], ...]:
     """Return a cluster and those in which its units had rivals too, each with its units."""
-    named = _ever_named(read)
+    named = _ever_named(reckoning)
     own = named.get(cluster, set())
     return tuple((code, sorted(units)) for code, units in named.items() if units & own)
 
 
 @reckoned
-def _ever_named(read: Reckoning) -> Mapping[str, set[str]]:
+def _ever_named(reckoning: Reckoning) -> Mapping[str, set[str]]:
     return {
         Cluster.part(stream, "cluster"): {unit for r in history for unit in r.facts.concerns()}
-        for stream, history in read.below(Cluster.stream_prefix()).items()
+        for stream, history in reckoning.below(Cluster.stream_prefix()).items()
     }
 
 
@@ -467,14 +473,14 @@ def telling_events(act: ActEvents) -> ActEvents:
 class _Replay:
     """The histories of some units after the acts taken so far."""
 
-    def __init__(self, known: KnownYear) -> None:
-        self.known = known
+    def __init__(self, year_state: KnownYear) -> None:
+        self.known = year_state
         self.seen: dict[str, ActEvents] = defaultdict(tuple)
         self.cards: dict[str, CardDraft] = {}
         self.figures: dict[str, tuple[dict[str, Decimal], object]] = {}
         self.applied: dict[str, Regulation] = {}
         self.histories = {
-            unit: OutcomeHistory(unit, self.applied) for unit in sorted(known.streams)
+            unit: OutcomeHistory(unit, self.applied) for unit in sorted(year_state.streams)
         }
         self.untouched = {*self.histories}
         self.had_slots = False

@@ -19,7 +19,7 @@ def placing_of(
     without: Sequence[AnyRecorded] = (),
 ) -> Placing:
     """Return a cluster's placing, by default now; that of another council's has no units."""
-    read = ledger.reckoning(cut).supposing(without=without)
-    result = cluster_result(read, season, cluster)
-    takes_part = cluster in rosters(read, season, read.valid_on)
+    reckoning = ledger.reckoning(cut).supposing(without=without)
+    result = cluster_result(reckoning, season, cluster)
+    takes_part = cluster in rosters(reckoning, season, reckoning.valid_on)
     return (result if takes_part else replace(result, members=())).placing

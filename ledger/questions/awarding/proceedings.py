@@ -27,9 +27,9 @@ class Proceedings:
     cite the same document.
     """
 
-    def __init__(self, read: Reckoning, season: str) -> None:
+    def __init__(self, reckoning: Reckoning, season: str) -> None:
         """Read nothing yet."""
-        self._read, self._season = read, season
+        self._read, self._season = reckoning, season
 
     @cached_property
     def _events(self) -> list[AnyRecorded]:

@@ -57,7 +57,7 @@ class ResultStep:
 
 def result_steps(
     ledger: Ledger,
-    read: Reckoning,
+    reckoning: Reckoning,
     card: Explanation,
     cluster: str | None,
     obstacles: Sequence[Obstacle],
@@ -72,11 +72,11 @@ def result_steps(
     decisive = set() if any(one.kind == "POINTS" for one in obstacles) else {*bars}
     costly: Sequence[tuple[CostlyPaper, CauseClaim]] = ()
     if cluster:
-        result = cluster_result(read, card.season, cluster)
+        result = cluster_result(reckoning, card.season, cluster)
         if bars and result.rules.awards:
             decisive = bars & {*_costly(result.placing, card.unit)}
         others = {**_barred_above(result.as_asked.placing, card.unit)}
-        costly = costly_papers(read, card.season, cluster, card.unit, obstacles)
+        costly = costly_papers(reckoning, card.season, cluster, card.unit, obstacles)
     own = {
         at: (p.positions, claim) for p, claim in costly if p.unit == card.unit for at in p.positions
     }
@@ -86,12 +86,12 @@ def result_steps(
     }
     others |= {position: paper.unit for position, (paper, _) in apart.items()}
     moves = [*_moves(card, own)]
-    positions = {*bars, *background, *others, *_decisions(read, card.season, card.unit)}
+    positions = {*bars, *background, *others, *_decisions(reckoning, card.season, card.unit)}
     positions |= {e.position for p in card.postings for e in (*p.withdrawals, *p.amendments)}
     positions -= {step.event.position for step in moves}
-    chosen = sorted(read.chosen(positions) if positions else (), key=lambda r: (r.on, r.order))
+    chosen = sorted(reckoning.chosen(positions) if positions else (), key=lambda r: (r.on, r.order))
     decisions, steps = [r for r in chosen if r.topic in _DECISIONS], []
-    for r, event in zip(chosen, views_at(ledger, chosen, read.cut), strict=True):
+    for r, event in zip(chosen, views_at(ledger, chosen, reckoning.cut), strict=True):
         paper, claim = apart.get(r.position, (None, None))
         more = (row.facts.words() for row in paper.events[1:]) if paper else ()
         says = (paper and paper.says) or "; ".join([_in_brief(r.facts) or event.says, *more])
@@ -184,16 +184,16 @@ def _moved(rows: Sequence[PostingView]) -> str:
 
 
 @reckoned
-def _decisions(read: Reckoning, season: str, unit: str) -> list[int]:
+def _decisions(reckoning: Reckoning, season: str, unit: str) -> list[int]:
     """Return the positions of the unit's nomination, lost ballots, and decisions about it."""
-    award, last = read.state(Award, season, unit), {}
+    award, last = reckoning.state(Award, season, unit), {}
     for recorded in award.past:
         if type(recorded.facts) in {AwardBallotRecorded, AwardDecided, AwardCancelled}:
             last[recorded.topic, recorded.facts.level] = recorded
     told = [r for r in last.values() if not getattr(r.facts, "met", False)]
     told += [r for r in award.past if type(r.facts) is AwardNominated][-1:]
     told += [r for r in award.past if type(r.facts) is NominationEnded][-1:]
-    return [r.position for r in (*told, *read.state(UnitGrade, season, unit).past[-1:])]
+    return [r.position for r in (*told, *reckoning.state(UnitGrade, season, unit).past[-1:])]
 
 
 def _costly(placing: Placing, unit: str) -> Iterator[int]:

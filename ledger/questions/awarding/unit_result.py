@@ -129,47 +129,51 @@ def unit_result(
         card = explanation(ledger, season, unit, as_of=as_of, valid_on=valid_on)
     except Unknown:
         at = eligibility(ledger, season, unit, as_of=as_of, valid_on=valid_on).as_of
-        read = ledger.reckoning(Cut(at.position, valid_on))
-        owed = _owed(ledger, read, season, unit)
-        return UnitResult(as_of=at, valid_on=valid_on, owed=owed, **_fields(read, season, unit))
+        reckoning = ledger.reckoning(Cut(at.position, valid_on))
+        owed = _owed(ledger, reckoning, season, unit)
+        return UnitResult(
+            as_of=at, valid_on=valid_on, owed=owed, **_fields(reckoning, season, unit)
+        )
     return result_on_card(ledger, card)
 
 
-def result_in(read: Reckoning, at: CutTold, season: str, unit: str) -> UnitResult:
+def result_in(reckoning: Reckoning, at: CutTold, season: str, unit: str) -> UnitResult:
     """Return the same from a reckoning, without the steps and debts."""
-    return UnitResult(as_of=at, valid_on=read.valid_on, **_fields(read, season, unit))
+    return UnitResult(as_of=at, valid_on=reckoning.valid_on, **_fields(reckoning, season, unit))
 
 
 def result_on_card(ledger: Ledger, card: Explanation) -> UnitResult:
     """Return the same for the point in time of a whole card that is at hand."""
-    read = ledger.reckoning(Cut(card.as_of.position, card.valid_on))
-    fields = _fields(read, card.season, card.unit)
+    reckoning = ledger.reckoning(Cut(card.as_of.position, card.valid_on))
+    fields = _fields(reckoning, card.season, card.unit)
     obstacles, behind = fields.get("obstacles", ()), fields.get("background", ())
-    steps = result_steps(ledger, read, card, fields["cluster"], obstacles, behind)
-    owed = _owed(ledger, read, card.season, card.unit)
+    steps = result_steps(ledger, reckoning, card, fields["cluster"], obstacles, behind)
+    owed = _owed(ledger, reckoning, card.season, card.unit)
     return UnitResult(as_of=card.as_of, valid_on=card.valid_on, steps=steps, owed=owed, **fields)
 
 
-def _owed(ledger: Ledger, read: Reckoning, season: str, unit: str) -> tuple[Debt, ...]:
-    return tuple(d for d in debts_around(read, season, ledger.today(), unit) if d.unit == unit)
+def _owed(ledger: Ledger, reckoning: Reckoning, season: str, unit: str) -> tuple[Debt, ...]:
+    return tuple(d for d in debts_around(reckoning, season, ledger.today(), unit) if d.unit == unit)
 
 
 @reckoned
-def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
+def _fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     """Return the fields of the answer, but for its steps and its point in time."""
-    year = read.state(Season, season, undated=True)
-    rules = read.regulations.of(year, read.valid_on or date.max)
-    home = result_around(read, season, unit, rules)
-    result = home or result_among(read, season, NO_CLUSTER, [MemberPlace(unit, None)], rules)
-    own = _Standing(Contender(result.as_asked, unit), overruled(read, result.units[unit].award))
+    year = reckoning.state(Season, season, undated=True)
+    rules = reckoning.regulations.of(year, reckoning.valid_on or date.max)
+    home = result_around(reckoning, season, unit, rules)
+    result = home or result_among(reckoning, season, NO_CLUSTER, [MemberPlace(unit, None)], rules)
+    own = _Standing(
+        Contender(result.as_asked, unit), overruled(reckoning, result.units[unit].award)
+    )
     fields = {
         "season": season, "unit": unit, "cluster": result.cluster or None, "regulation": rules.id,
         "total": result.scores[unit].figure, "granted": bool(own.granted),
-        "conflicts": conflicts_in(read, season, [unit])[unit],
+        "conflicts": conflicts_in(reckoning, season, [unit])[unit],
         "layer": result.scores[unit].layer,
         "unverified": own.member.facts.points_provisional and bool(own.among.placing.holders),
     }  # fmt: skip
-    if not home and unit in departures(read, season):
+    if not home and unit in departures(reckoning, season):
         says = "đã rời cụm, khối nên không được xếp hạng, bình xét"
         return fields | {
             "award": own.granted,
@@ -177,15 +181,15 @@ def _fields(read: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
             "says": says,
             "has": own.has if own.granted else says,
         }
-    streams = bearing_on(read, result.cluster, Dispute.stream_prefix(season)) if home else ()
-    disputes = (Dispute.folded(*one) for one in read.histories(streams).items())
+    streams = bearing_on(reckoning, result.cluster, Dispute.stream_prefix(season)) if home else ()
+    disputes = (Dispute.folded(*one) for one in reckoning.histories(streams).items())
     pending = (d.matter for d in disputes if d.is_with_cluster or d.is_with_council)
     claims = {
         "Ý kiến khác nhau về đơn vị chưa giải quyết xong" for m in pending if m and m.unit == unit
     }
     says, behind = (
         own.says + own.provisional_total,
-        [*background(read, own.among, own.award, own.wanted)],
+        [*background(reckoning, own.among, own.award, own.wanted)],
     )
     return fields | {
         "rank": own.among.placing.ranks.get(unit) if home else None, "award": own.award,
@@ -212,45 +216,47 @@ def _unawarded(negation: str) -> str:
 class _Standing:
     """What the rules give a unit beside what was decided, and the words for both."""
 
-    def __init__(self, among: Contender, upheld: Sequence[Overruled]) -> None:
+    def __init__(self, contender: Contender, upheld: Sequence[Overruled]) -> None:
         self.overruled = {one.level: one.says for one in upheld if one.is_grant}
-        self.among, self.rules, self.unit = among, among.rules, among.unit
-        self.member, self.places = among.result.units[self.unit], among.placing.awards
-        self.grants = among.result.highest_decided
+        self.among, self.rules, self.unit = contender, contender.rules, contender.unit
+        self.member, self.places = contender.result.units[self.unit], contender.placing.awards
+        self.grants = contender.result.highest_decided
         self.proposed = self._proposed()
-        self.granted, self.by_rules = self.grants[self.unit], among.sure
+        self.granted, self.by_rules = self.grants[self.unit], contender.sure
         self.denial = "" if self.granted or not self.by_rules else self._denial(self.by_rules)
         self.award = self.granted or (None if self.denial else self.by_rules)
         self.ties = [c for c, places in self.places.items() if self.unit in places.contending]
         self.provisional = (
-            not (any(self.grants.values()) or self.denial) and among.placing.is_provisional
+            not (any(self.grants.values()) or self.denial) and contender.placing.is_provisional
         )
-        self.is_scored = self.unit in among.placing.ranks
+        self.is_scored = self.unit in contender.placing.ranks
 
         is_passed_over = self.stop(self.by_rules)[0] in {"NOMINATION", "BALLOT"}
-        is_below = self.by_rules and not among.covers(self.award, self.by_rules)
-        wanted = among.above(self.award)
+        is_below = self.by_rules and not contender.covers(self.award, self.by_rules)
+        wanted = contender.above(self.award)
         if is_below or (is_passed_over and not self.granted):
             wanted = self.by_rules
         self.undue = self._undue()
         if self.undue and not (wanted and self.member.is_up_for(wanted)):
             wanted = self.granted
-        tied = next((code for code in among.ladder if code in self.ties), None)
-        self.is_tied = bool(tied and not among.covers(self.award, tied))
+        tied = next((code for code in contender.ladder if code in self.ties), None)
+        self.is_tied = bool(tied and not contender.covers(self.award, tied))
         self.wanted = wanted = tied if self.is_tied else wanted
-        self.is_due = bool(wanted and among.covers(self.by_rules, wanted))
+        self.is_due = bool(wanted and contender.covers(self.by_rules, wanted))
         self.instead = self._instead(wanted) if wanted and self.is_due else ""
         self.otherwise = bool(self.instead)
         self.obstacles: tuple[Obstacle, ...] = ()
-        lowest = next(reversed(among.ladder), None)
-        self.barred = among.unmet(lowest, _CLOSING) if lowest and self.rules.awards else []
+        lowest = next(reversed(contender.ladder), None)
+        self.barred = contender.unmet(lowest, _CLOSING) if lowest and self.rules.awards else []
         if wanted and not (self.is_due or self.is_tied):
-            self.obstacles = (*(self.undue if wanted == self.granted else among.obstacles(wanted)),)
+            self.obstacles = (
+                *(self.undue if wanted == self.granted else contender.obstacles(wanted)),
+            )
         elif not wanted:
             self.obstacles = (*self.barred,)
         self.misses = self.obstacles
         if wanted and self.obstacles and wanted != self.granted and not self.barred:
-            self.misses = (*among.misses(wanted),)
+            self.misses = (*contender.misses(wanted),)
 
     def _instead(self, code: str) -> str:
         """Return what people chose in place of an award that the rules give the unit."""

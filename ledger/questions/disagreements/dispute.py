@@ -147,8 +147,8 @@ def dispute(
     if state.matter is None:
         says = f"không có ý kiến khác nhau {code} trong năm thi đua {season}"
         raise not_found(ledger, stream, cut, says, f"disagreement {code} in the season {season}")
-    read = ledger.reckoning(cut)
-    ending = ending_of(read, state)
+    reckoning = ledger.reckoning(cut)
+    ending = ending_of(reckoning, state)
     return DisputeTold(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -162,7 +162,7 @@ def dispute(
         stage=state.stage.value,
         stage_name=state.stage.viet,
         rounds=_rounds(ledger, stream, FactVersions(history, ledger.journal)),
-        declined=declined_referral(read, state),
+        declined=declined_referral(reckoning, state),
     )
 
 

@@ -165,20 +165,24 @@ def disputes(
 
 
 def dispute_rows(
-    ledger: Ledger, read: Reckoning, season: str, code: str | None = None
+    ledger: Ledger, reckoning: Reckoning, season: str, code: str | None = None
 ) -> list[DisputeRow]:
     """Return their rows from a reckoning, which may suppose events."""
-    if not read.state(Season, season).version:
+    if not reckoning.state(Season, season).version:
         raise unknown_season(ledger, season)
-    on = read.valid_on or ledger.today()
-    rows = _rows(read, season, code, on) if code else reckoned(_rows)(read, season, None, on)
+    on = reckoning.valid_on or ledger.today()
+    rows = (
+        _rows(reckoning, season, code, on) if code else reckoned(_rows)(reckoning, season, None, on)
+    )
     return sorted(rows, key=lambda r: (r.turn is None, r.waiting_since or r.raised_on, r.dispute))
 
 
-def _rows(read: Reckoning, season: str, code: str | None, on: date) -> list[DisputeRow]:
-    clusters = Leaders(read, read.state(Season, season), on)
+def _rows(reckoning: Reckoning, season: str, code: str | None, on: date) -> list[DisputeRow]:
+    clusters = Leaders(reckoning, reckoning.state(Season, season), on)
     prefix = Dispute.stream_prefix(season)
-    histories = read.histories([Dispute.stream_id(season, code)] if code else read.streams(prefix))
+    histories = reckoning.histories(
+        [Dispute.stream_id(season, code)] if code else reckoning.streams(prefix)
+    )
     return [row for stream, events in histories.items() if (row := _row(stream, events, clusters))]
 
 

@@ -68,7 +68,7 @@ class DisputeOptions(Value):
 
 
 def options_in(
-    read: Reckoning, dispute: Dispute, cluster: SupposedCluster, tried: Decimal | None = None
+    reckoning: Reckoning, dispute: Dispute, cluster: SupposedCluster, tried: Decimal | None = None
 ) -> DisputeOptions:
     """Return what follows from the figures spoken of; `tried` is one more. Nothing is recorded."""
     matter = dispute.matter
@@ -84,7 +84,7 @@ def options_in(
             reasons.setdefault(figure, []).append(why)
     counted = {
         (one.unit, one.criterion): one.best
-        for one in (pending_claims(read, dispute, cluster) if dispute.is_with_council else ())
+        for one in (pending_claims(reckoning, dispute, cluster) if dispute.is_with_council else ())
         if one.voted and one.unit and one.criterion and one.best is not None
         if one.best != one.figure and (one.unit, one.criterion) != (unit, criterion)
     }

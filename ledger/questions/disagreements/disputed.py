@@ -82,10 +82,10 @@ def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyReco
     return None if _is_highest(before[-1]) else before[-1]
 
 
-def adverse_facts(read: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
+def adverse_facts(reckoning: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
     """Return the last word on each case of conduct that still counts against some units."""
     facts: list[AnyRecorded] = []
-    for conduct in (read.state(Conduct, season, unit) for unit in units):
+    for conduct in (reckoning.state(Conduct, season, unit) for unit in units):
         grounds = [
             *(one for one in conduct.inspections.values() if one.status in _DEFERRING),
             *(one for one in conduct.prosecutions.values() if not one.ended),
@@ -97,18 +97,18 @@ def adverse_facts(read: Reckoning, season: str, units: Collection[str]) -> list[
     return facts
 
 
-def ratings_of(read: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
+def ratings_of(reckoning: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
     """Return the present party ratings of some units."""
-    histories = read.below(PartyRating.stream_prefix(season)).values()
+    histories = reckoning.below(PartyRating.stream_prefix(season)).values()
     rated = ([r for r in standing(past) if r.topic.startswith(OUTSIDE_FACTS)] for past in histories)
     return [own[-1] for own in rated if own and not {*units}.isdisjoint(units_of(own[-1]))]
 
 
-def only_fact(read: Reckoning, season: str, unit: str, on: date) -> AnyRecorded | None:
+def only_fact(reckoning: Reckoning, season: str, unit: str, on: date) -> AnyRecorded | None:
     """Return the one thing that stood against a unit on a day: a case of conduct, or a rating."""
-    ratings = (r for r in ratings_of(read, season, [unit]) if not _is_highest(r))
-    fitting = [*adverse_facts(read, season, [unit]), *ratings]
-    is_reprimanded = any(p.withdrawal is None for p in reprimands_in(read, season, {unit}))
+    ratings = (r for r in ratings_of(reckoning, season, [unit]) if not _is_highest(r))
+    fitting = [*adverse_facts(reckoning, season, [unit]), *ratings]
+    is_reprimanded = any(p.withdrawal is None for p in reprimands_in(reckoning, season, {unit}))
     return fitting[0] if len(fitting) == 1 and fitting[0].on <= on and not is_reprimanded else None
 
 
@@ -116,12 +116,12 @@ def _is_highest(rating: AnyRecorded) -> bool:
     return "EXCELLENT" in map(vars(rating.facts).get, RATED)
 
 
-def stands_against(read: Reckoning, season: str, unit: str, fact: AnyRecorded) -> bool:
+def stands_against(reckoning: Reckoning, season: str, unit: str, fact: AnyRecorded) -> bool:
     """Tell whether a fact is a reprimand of a unit, or a case of conduct that counts against it."""
     if ReprimandBatch.owns(fact.stream):
-        papers = reprimands_in(read, season, {unit})
+        papers = reprimands_in(reckoning, season, {unit})
         return any(p.forwarded == fact.position and p.withdrawal is None for p in papers)
-    cases = {(r.stream, r.facts.code) for r in adverse_facts(read, season, [unit])}
+    cases = {(r.stream, r.facts.code) for r in adverse_facts(reckoning, season, [unit])}
     return (fact.stream, vars(fact.facts).get("code")) in cases
 
 
@@ -131,11 +131,11 @@ def is_applied(dispute: Dispute) -> bool:
     return any(one.applies_fact for one in decisions[-1:])
 
 
-def is_referred(read: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
+def is_referred(reckoning: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
     """Tell whether a fact's body has neither answered the council's decision, nor changed it."""
     if not (dispute.awaits and dispute.matter) or is_applied(dispute):
         return False
-    code, [history] = vars(fact.facts).get("code"), read.histories([fact.stream]).values()
+    code, [history] = vars(fact.facts).get("code"), reckoning.histories([fact.stream]).values()
     later = (r for r in standing(history) if r.order > fact.order and r.facts.nature != "DERIVED")
     about = (r for r in later if code in {None, vars(r.facts).get("code")})
     is_corrected = fact.position > dispute.result and not carried_from(fact)
@@ -143,19 +143,19 @@ def is_referred(read: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
 
 
 def returned_papers(
-    read: Reckoning, dispute: Dispute, effects: Sequence[Effect]
+    reckoning: Reckoning, dispute: Dispute, effects: Sequence[Effect]
 ) -> Iterator[ReprimandTold]:
     """Yield the reprimands that stand, though a decision gave back all that they cost."""
     season, raised = dispute.code(1), {e.unit for e in effects if (e.before or 0) < e.after}
-    for paper in reprimands_in(read, season, raised) if raised else ():
+    for paper in reprimands_in(reckoning, season, raised) if raised else ():
         if paper.state == "APPLIED" and paper.ended:
-            card = read.state(Scorecard, season, paper.unit)
+            card = reckoning.state(Scorecard, season, paper.unit)
             ends = (r.facts for r in card.past if r.position == paper.ended)
             if any(type(e) is CouncilScoreDetermined and e.dispute == dispute.stream for e in ends):
                 yield paper
 
 
-def declined_referral(read: Reckoning, dispute: Dispute) -> str | None:
+def declined_referral(reckoning: Reckoning, dispute: Dispute) -> str | None:
     """Return in words that a body answered the decision and left its fact as it was.
 
     It continues the outcome's name. Where no fact is named, an answer may as well say that the
@@ -164,11 +164,11 @@ def declined_referral(read: Reckoning, dispute: Dispute) -> str | None:
     decision = dispute.decision
     if not (decision and (body := decision.referred_to)) or dispute.awaits:
         return None
-    if fact := outside_fact(dispute, read.below):
-        kept = [fact] if is_referred(read, dispute.but(awaits=body), fact) else []
+    if fact := outside_fact(dispute, reckoning.below):
+        kept = [fact] if is_referred(reckoning, dispute.but(awaits=body), fact) else []
     else:
-        papers = returned_papers(read, dispute, decision.effects)
-        kept = [r for r in read.chosen([one.forwarded for one in papers]) if r.whose == body]
+        papers = returned_papers(reckoning, dispute, decision.effects)
+        kept = [r for r in reckoning.chosen([one.forwarded for one in papers]) if r.whose == body]
     if not kept:
         return None
     what = _KEPT_FACTS.get(kept[0].topic.partition(".")[0], phrase("việc đã ghi"))
@@ -190,14 +190,14 @@ class KeptLine(NamedTuple):
     positions: tuple[int, ...]
 
 
-def adjusted_after_keeping(read: Reckoning, dispute: Dispute) -> KeptLine | None:
+def adjusted_after_keeping(reckoning: Reckoning, dispute: Dispute) -> KeptLine | None:
     """Return the disputed line, if a decision without points kept it and the cluster moved it."""
     matter, decision = dispute.matter, dispute.decision if dispute.is_decided else None
     if not (decision and matter and matter.unit and (code := matter.criterion)):
         return None
     if matter.kind != "SCORE" or dispute.outcome != "STANDS" or decision.effects:
         return None
-    card = read.state(Scorecard, dispute.code(1), matter.unit)
+    card = reckoning.state(Scorecard, dispute.code(1), matter.unit)
     ending = next(r for r in dispute.past if r.position == dispute.result)
     since = {
         r.position: e.after - e.before
@@ -212,18 +212,20 @@ def adjusted_after_keeping(read: Reckoning, dispute: Dispute) -> KeptLine | None
 
 
 @reckoned
-def keeping_decisions(read: Reckoning, season: str) -> tuple[Dispute, ...]:
+def keeping_decisions(reckoning: Reckoning, season: str) -> tuple[Dispute, ...]:
     """Return a season's disagreements on points that the council decided without naming any."""
-    decided = (d for d in read.states(Dispute, season).values() if d.is_decided)
+    decided = (d for d in reckoning.states(Dispute, season).values() if d.is_decided)
     return tuple(d for d in decided if d.decision and not d.decision.effects)
 
 
-def unapplied_lines(read: Reckoning, dispute: Dispute) -> Iterator[tuple[Scorecard, str, Decimal]]:
+def unapplied_lines(
+    reckoning: Reckoning, dispute: Dispute
+) -> Iterator[tuple[Scorecard, str, Decimal]]:
     """Yield the points that were agreed or decided, unless their line has them or was set anew.
 
     Points that the council kept without naming them are owed again once the cluster adjusts them.
     """
-    if line := adjusted_after_keeping(read, dispute):
+    if line := adjusted_after_keeping(reckoning, dispute):
         yield line.card, line.criterion, line.kept
     for ending in (r for r in dispute.past if dispute.is_closed and r.position == dispute.result):
         match ending.facts:
@@ -236,16 +238,18 @@ def unapplied_lines(read: Reckoning, dispute: Dispute) -> Iterator[tuple[Scoreca
             case _:
                 named = []
         for unit, criterion, points in named:
-            card = with_group(read, read.state(Scorecard, dispute.code(1), unit), criterion)
+            card = with_group(
+                reckoning, reckoning.state(Scorecard, dispute.code(1), unit), criterion
+            )
             has_them = card.figure(criterion, Layer.COUNCIL) == points
             lines = (criterion, *codes_below(card.groups, criterion))
             if not (has_them or any(is_set_after(card, line, ending) for line in lines)):
                 yield card, criterion, points
 
 
-def is_ruled_in_words(read: Reckoning, season: str, unit: str, level: str) -> bool:
+def is_ruled_in_words(reckoning: Reckoning, season: str, unit: str, level: str) -> bool:
     """Tell whether a nomination waits for a decision that only its words can carry out."""
-    decided = (d.decision for d in read.states(Dispute, season).values() if d.awaits)
+    decided = (d.decision for d in reckoning.states(Dispute, season).values() if d.awaits)
     return any(
         (e.matter.unit, e.matter.level, e.outcome, e.chosen) == (unit, level, "OTHERWISE", None)
         for e in decided
@@ -262,13 +266,13 @@ class Referral(Value):
 
 
 @reckoned
-def referrals(read: Reckoning, season: str) -> Mapping[str, tuple[Referral, ...]]:
+def referrals(reckoning: Reckoning, season: str) -> Mapping[str, tuple[Referral, ...]]:
     """Return by unit the referrals that are not answered."""
     found: dict[str, tuple[Referral, ...]] = {}
-    for code, dispute in read.states(Dispute, season).items():
+    for code, dispute in reckoning.states(Dispute, season).items():
         unit, body = dispute.matter and dispute.matter.unit, dispute.awaits
-        fact = outside_fact(dispute, read.below) if body else None
-        if unit and body and fact and is_referred(read, dispute, fact):
+        fact = outside_fact(dispute, reckoning.below) if body else None
+        if unit and body and fact and is_referred(reckoning, dispute, fact):
             referral = Referral(dispute=code, body=body, position=fact.position)
             found[unit] = (*found.get(unit, ()), referral)
     return found

@@ -46,7 +46,7 @@ class DisputeEnding(NamedTuple):
     stood: Decimal | None = None
 
 
-def ending_of(read: Reckoning, state: Dispute) -> DisputeEnding:
+def ending_of(reckoning: Reckoning, state: Dispute) -> DisputeEnding:
     """Return the ending of the present round; one that was reopened or sent back is open."""
     result = next((r for r in state.past if r.position == state.result and state.is_closed), None)
     unit, criterion = (state.matter.unit, state.matter.criterion) if state.matter else (None, None)
@@ -55,10 +55,10 @@ def ending_of(read: Reckoning, state: Dispute) -> DisputeEnding:
             return DisputeEnding(state.outcome, result.on, effect.after, effect.before)
     stood = points = None
     if unit and criterion:
-        card = present = read.state(Scorecard, state.code(1), unit)
+        card = present = reckoning.state(Scorecard, state.code(1), unit)
         if result and card.past and card.past[-1].order > result.order:
             card = Scorecard.folded(card.stream, [r for r in card.past if r.order < result.order])
-        card = with_group(read, card, criterion)
+        card = with_group(reckoning, card, criterion)
         stood = points = card.figure(criterion, Layer.COUNCIL)
         if result and criterion in card.groups:  # a decision on its criteria moves a group too
             later = (r for r in present.past if r.order > result.order)
@@ -77,7 +77,7 @@ def ending_of(read: Reckoning, state: Dispute) -> DisputeEnding:
     return DisputeEnding(code, result.on, points, stood)
 
 
-def points_returned(read: Reckoning, on_one_line: Iterable[Dispute]) -> dict[str, Decimal]:
+def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dict[str, Decimal]:
     """Return by stream what each ended disagreement added to its line, counting no point twice.
 
     Disagreements that were open at the same time share one gain, measured from the figure of the
@@ -86,7 +86,7 @@ def points_returned(read: Reckoning, on_one_line: Iterable[Dispute]) -> dict[str
     ended = [
         _Gain(state.past[0].order, result.order, state.stream, state.figure, points)
         for state in on_one_line
-        if state.figure is not None and (points := ending_of(read, state).points) is not None
+        if state.figure is not None and (points := ending_of(reckoning, state).points) is not None
         for result in state.past
         if result.position == state.result
     ]

@@ -268,26 +268,34 @@ def hearing_sheet(
 
 
 def sheet_in(
-    ledger: Ledger, read: Reckoning, at: AsOf, season: str, code: str, tried: Decimal | None = None
+    ledger: Ledger,
+    reckoning: Reckoning,
+    at: AsOf,
+    season: str,
+    code: str,
+    tried: Decimal | None = None,
 ) -> HearingSheet:
     """Return the same from a reckoning; supposed events count for matter, ballot and decision."""
-    if not (rows := dispute_rows(ledger, read, season, code)):
+    if not (rows := dispute_rows(ledger, reckoning, season, code)):
         raise Unknown(
             both(
                 f"không có ý kiến khác nhau {code} trong năm thi đua {season}",
                 f"There is no disagreement {code} in the season {season}.",
             )
         ).among(Dispute.stream_prefix(season), code)
-    row, cut, valid_on = rows[0], read.cut, read.valid_on
+    row, cut, valid_on = rows[0], reckoning.cut, reckoning.valid_on
     unit = row.unit or row.raised_by
     of_season = Season.stream_id(season)
     card, award = Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
     stream = Dispute.stream_id(season, code)
-    histories = read.histories([stream, card, award, of_season], whole=True)
+    histories = reckoning.histories([stream, card, award, of_season], whole=True)
     state, events = Dispute.folded(stream, histories[stream]), standing(histories[stream])
-    scored = with_group(read, Scorecard.folded(card, histories[card]), row.criterion)
+    scored = with_group(reckoning, Scorecard.folded(card, histories[card]), row.criterion)
     on_card = row.criterion is not None and scored.has(row.criterion)
-    cluster, versions = SupposedCluster(read, season, unit), FactVersions(histories[stream], read)
+    cluster, versions = (
+        SupposedCluster(reckoning, season, unit),
+        FactVersions(histories[stream], reckoning),
+    )
     peers = {u: cluster.figure(u, row.criterion) for u in cluster.result.units}
     year = Season.folded(of_season, histories[of_season])
     head = _head(ledger, year, row, cut)
@@ -296,7 +304,10 @@ def sheet_in(
     sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
     result = cluster.result
     ranked = in_order(result.placing) if row.kind in {"RANKING", "NOMINATION"} else ()
-    stake, ruling = stake_of(read, state, tried, cluster), ruling_of(ledger, read, state, cluster)
+    stake, ruling = (
+        stake_of(reckoning, state, tried, cluster),
+        ruling_of(ledger, reckoning, state, cluster),
+    )
     moved = (shift.unit for shift in (ruling.shifts if ruling else ()) if shift.at_stake)
     touched = [u for u in (*stake.units, *moved) if u in result.units]
     steps = {u: _award(result.units[u].award, rules) for u in touched}
@@ -316,14 +327,14 @@ def sheet_in(
         partly_scored=tuple(peer for peer, member in result.units.items() if member.score.lacking),
         sides=tuple(_sides(row, head, scored, histories[card], events, versions)),
         report=_last(events, DisagreementEscalated),
-        consequences=options_in(read, state, cluster, tried),
+        consequences=options_in(reckoning, state, cluster, tried),
         award=own,
         like=like_cases(ledger, stream, cut),
-        ballot=_ballot(read, state, events),
+        ballot=_ballot(reckoning, state, events),
         decision=_last(events, CouncilDecisionIssued) if state.decision else None,
         session=sessions[-1] if sessions else None,
         sessions=sessions,
-        council_size=council_size(read, season, valid_on or ledger.today()),
+        council_size=council_size(reckoning, season, valid_on or ledger.today()),
         votable=state.votable,
         decidable=state.is_decidable(needs_report=asks_for_report(rules)),
         waits_for=hindrances(rules, row),
@@ -331,7 +342,7 @@ def sheet_in(
         ruling=ruling,
         under_way={of: step for of, step in steps.items() if step},
         course=tuple(sorted((*course, *map(event_view, ties)), key=lambda e: e.order)),
-        fact=event_view(read.chosen([row.fact_at])[0]) if row.fact_at else None,
+        fact=event_view(reckoning.chosen([row.fact_at])[0]) if row.fact_at else None,
         effects=state.decision.effects if state.decision else (),
         orders={
             r.facts.level: r.facts.units
@@ -353,7 +364,7 @@ def sheet_in(
         open_tie=next(iter(open_levels(result, state.matter)), None),
         owed=tuple(
             debt
-            for debt in debts_around(read, season, ledger.today(), row.unit or row.raised_by)
+            for debt in debts_around(reckoning, season, ledger.today(), row.unit or row.raised_by)
             if debt.dispute == row.dispute
             or (state.is_closed and debt.level and debt.unit == row.unit and not debt.dispute)
             or (row.fact_at and (debt.code, debt.unit) == ("WITHDRAWAL_UNANSWERED", row.unit))
@@ -368,9 +379,9 @@ def sheet_in(
 
 def scored_line(ledger: Ledger, season: str, unit: str, code: str, cut: Cut) -> LineTold | None:
     """Return a unit's criterion, group or total; None if its scorecard has no such code."""
-    read = ledger.reckoning(cut)
-    card = with_group(read, read.state(Scorecard, season, unit), code)
-    line = line_or_group(ledger, card, code, read.cut)
+    reckoning = ledger.reckoning(cut)
+    card = with_group(reckoning, reckoning.state(Scorecard, season, unit), code)
+    line = line_or_group(ledger, card, code, reckoning.cut)
     return line if card.has(code) else None
 
 
@@ -499,7 +510,9 @@ def _last(events: Sequence[AnyRecorded], kind: type) -> EventTold | None:
     return event_view(found) if found else None
 
 
-def _ballot(read: Reckoning, state: Dispute, events: Sequence[AnyRecorded]) -> BallotView | None:
+def _ballot(
+    reckoning: Reckoning, state: Dispute, events: Sequence[AnyRecorded]
+) -> BallotView | None:
     """Return the ballot of the present round; a decision without one may hold its count."""
     voted = state.ballot or state.decision
     if voted is None or voted.ballot is None:
@@ -509,7 +522,7 @@ def _ballot(read: Reckoning, state: Dispute, events: Sequence[AnyRecorded]) -> B
         position=recorded.position,
         on=recorded.on,
         ballot=voted.ballot,
-        notes=ballot_notes(read, recorded),
+        notes=ballot_notes(reckoning, recorded),
         votes=state.ballot.votes if state.ballot else (),
         dissent=voted.dissent,
         motion=state.ballot.motion if state.ballot else None,

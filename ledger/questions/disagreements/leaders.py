@@ -28,10 +28,10 @@ class DisputeDeadline(NamedTuple):
 class Leaders:
     """Who acts for the clusters and the council of a season on a day, and their deadlines."""
 
-    def __init__(self, read: Reckoning, season: Season, on: date) -> None:
+    def __init__(self, reckoning: Reckoning, season: Season, on: date) -> None:
         """Read no cluster until one is asked for."""
-        self.read, self._season, self.on = read, season, on
-        self.rules = read.regulations.of(season, season.within(on))
+        self.read, self._season, self.on = reckoning, season, on
+        self.rules = reckoning.regulations.of(season, season.within(on))
         self.has_heads = self.rules.scoring.review
 
     @cached_property

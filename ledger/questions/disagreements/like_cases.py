@@ -50,7 +50,7 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
     if mine.matter is None or mine.matter.criterion is None:
         return ()
     name = _criterion(ledger, stream, mine.matter, cut)
-    found, read = [], ledger.reckoning(cut)
+    found, reckoning = [], ledger.reckoning(cut)
     for other, history in histories.items():
         state = Dispute.folded(other, history)
         matter = state.matter
@@ -74,9 +74,9 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
                 figure=state.figure,
                 claimed=state.claimed,
                 outcome_name=OUTCOMES[decision.outcome] if decision else None,
-                outcome_says=decided_words(read, state),
-                declined=declined_referral(read, state),
-                decided=ending_of(read, state).points if decision else None,
+                outcome_says=decided_words(reckoning, state),
+                declined=declined_referral(reckoning, state),
+                decided=ending_of(reckoning, state).points if decision else None,
                 reasons=decision.reasons if decision else None,
                 position=state.positions[0],
             )

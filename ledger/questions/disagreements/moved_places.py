@@ -94,11 +94,11 @@ def carries_out(  # noqa: PLR0911 — one for each kind of step
     return bool(body) and is_its_fact and body in {step.whose, step.author.body}
 
 
-def answers_referral(read: Reckoning, season: str, step: AnyRecorded) -> bool:
+def answers_referral(reckoning: Reckoning, season: str, step: AnyRecorded) -> bool:
     """Tell whether a step is the first by which a body changes the very fact that was referred."""
     if kind_of(step.stream) not in OUTSIDE or step.corrects:
         return False
-    then, own = read.at((step.act_from or step.position) - 1), vars(step.facts).get("code")
+    then, own = reckoning.at((step.act_from or step.position) - 1), vars(step.facts).get("code")
     return any(
         fact.stream == step.stream
         and vars(fact.facts).get("code") in {None, own}
@@ -111,30 +111,32 @@ def answers_referral(read: Reckoning, season: str, step: AnyRecorded) -> bool:
 
 
 @reckoned
-def decisions_in(read: Reckoning, season: str, cluster: str) -> Sequence[AnyRecorded]:
+def decisions_in(reckoning: Reckoning, season: str, cluster: str) -> Sequence[AnyRecorded]:
     """Return the decisions on a cluster's disagreements that did not let the matter stand."""
-    streams = bearing_on(read, cluster, dispute.Dispute.stream_prefix(season)) if cluster else ()
-    events = (r for history in read.histories(streams).values() for r in standing(history))
+    streams = (
+        bearing_on(reckoning, cluster, dispute.Dispute.stream_prefix(season)) if cluster else ()
+    )
+    events = (r for history in reckoning.histories(streams).values() for r in standing(history))
     decided = (r for r in events if type(r.facts) is dispute.CouncilDecisionIssued)
-    members = {unit for unit, _ in rosters(read, season).get(cluster, ())}
+    members = {unit for unit, _ in rosters(reckoning, season).get(cluster, ())}
     own = (r for r in decided if r.facts.matter.raised_by in members)
     return sorted((r for r in own if r.facts.outcome != "STANDS"), key=lambda r: r.order)
 
 
-def moved_places(read: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
+def moved_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
     """Return, by unit and in order, how decisions changed the places in a cluster."""
-    moves = _moves(read, season, cluster) if decisions_in(read, season, cluster) else ()
+    moves = _moves(reckoning, season, cluster) if decisions_in(reckoning, season, cluster) else ()
     return [move for move in moves if move.decision]
 
 
 @reckoned
-def _moves(read: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
+def _moves(reckoning: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
     """Return every change of a place in a cluster. This replays its year, so ask for it last."""
-    decisions = decisions_in(read, season, cluster)
-    on = read.valid_on or read.state(Season, season).ends_on or date.max
+    decisions = decisions_in(reckoning, season, cluster)
+    on = reckoning.valid_on or reckoning.state(Season, season).ends_on or date.max
     return [
         MovedPlace(unit, step, next(reversed(_causes(decisions, step.events)), None))
-        for unit, history in cluster_outcomes(read, season, cluster, on).items()
+        for unit, history in cluster_outcomes(reckoning, season, cluster, on).items()
         for step in history.steps
         if (step.before.inside, step.before.tied) != (step.after.inside, step.after.tied)
     ]
@@ -160,11 +162,11 @@ def _obeys(decision: AnyRecorded, step: AnyRecorded) -> bool:
 
 
 @reckoned
-def lost_places(read: Reckoning, season: str, cluster: str) -> Sequence[LostPlace]:
+def lost_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[LostPlace]:
     """Return those of a cluster, until the step ends, the place returns or a review keeps it."""
     if not cluster:
         return ()
-    whole = cluster_result(read, season, cluster)
+    whole = cluster_result(reckoning, season, cluster)
     if not any(member.award.past for member in whole.staying):
         return ()
     result = whole.as_asked
@@ -178,7 +180,7 @@ def lost_places(read: Reckoning, season: str, cluster: str) -> Sequence[LostPlac
             ending = dropped.get((member.unit, level))
             is_open = ending == ENDINGS["REPLACED"] and due_instead(whole, member.unit, level)
             if is_open or not ending:
-                losses = [*_losses(read, result, own, level)]
+                losses = [*_losses(reckoning, result, own, level)]
                 lost += [one for at, one in losses[-1:] if at > reviewed]
     return lost
 
@@ -195,21 +197,21 @@ def due_instead(result: ClusterResult, unit: str, lost: str) -> str | None:
 
 
 def _losses(
-    read: Reckoning, result: ClusterResult, own: award.Award, level: str
+    reckoning: Reckoning, result: ClusterResult, own: award.Award, level: str
 ) -> Iterator[tuple[int, LostPlace]]:
     """Yield each time that an award lost its place or its nomination, with the position."""
     (season, unit), steps = (own.code(1), own.code(2)), own.judged(level)
-    if by_rank := _loss_by_rank(read, result, own, level):
+    if by_rank := _loss_by_rank(reckoning, result, own, level):
         yield by_rank
     for ended in () if own.is_nominated(level) else own.past:
         is_ended = type(ended.facts) is award.NominationEnded and ended.facts.level == level
         if is_ended and any(r.order < ended.order for r in steps[1:]):
-            for one in _causes(decisions_in(read, season, result.cluster), [ended]):
+            for one in _causes(decisions_in(reckoning, season, result.cluster), [ended]):
                 yield ended.position, LostPlace(unit, level, steps[-1], one, one, is_by_rank=False)
 
 
 def _loss_by_rank(
-    read: Reckoning, result: ClusterResult, own: award.Award, level: str
+    reckoning: Reckoning, result: ClusterResult, own: award.Award, level: str
 ) -> tuple[int, LostPlace] | None:
     """Return when and how an award lost its place; None if it has it, or never had it."""
     season, unit, cluster = own.code(1), own.code(2), result.cluster
@@ -218,17 +220,17 @@ def _loss_by_rank(
         return None
     is_overtaken, steps = _is_overtaken(result, unit, level), own.judged(level)
     is_unfit = not is_overtaken and _is_unfit(result, unit, level)
-    if not (is_overtaken or is_unfit or decisions_in(read, season, cluster)):
+    if not (is_overtaken or is_unfit or decisions_in(reckoning, season, cluster)):
         return None
     moments = (at for step in reversed(steps) for at in (_typed_at(step), step.on))
-    earlier = (_places_at(read, season, cluster, at).get(level) for at in moments)
+    earlier = (_places_at(reckoning, season, cluster, at).get(level) for at in moments)
     # A tie that was open at the step, and still is, has taken nothing.
     if not any(
         unit in then.inside or unit in {*then.contending} - {*places.contending}
         for then in filter(None, earlier)
     ):
         return None
-    losses = [m for m in _moves(read, season, cluster) if m.unit == unit and level in m.lost]
+    losses = [m for m in _moves(reckoning, season, cluster) if m.unit == unit and level in m.lost]
     # The replay has no loss if the paper that gave the place was typed after the one that took it.
     if not losses:
         lost = LostPlace(unit, level, steps[-1], steps[-1], None, is_by_rank=True)
@@ -263,14 +265,14 @@ def _is_overtaken(result: ClusterResult, unit: str, level: str) -> bool:
 
 @reckoned
 def _places_at(
-    read: Reckoning, season: str, cluster: str, moment: int | date
+    reckoning: Reckoning, season: str, cluster: str, moment: int | date
 ) -> Mapping[str, AwardPlaces]:
     """Return the places as known at a position, or by the papers up to a day.
 
     They have today's members and ceilings, so that only points and facts differ.
     """
-    today = cluster_result(read, season, cluster).as_asked
-    histories, earlier = histories_of(read, season, cluster, today.members), {}
+    today = cluster_result(reckoning, season, cluster).as_asked
+    histories, earlier = histories_of(reckoning, season, cluster, today.members), {}
     for stream, history in histories.items():
         if isinstance(moment, int):
             kept = [r for r in history if r.position <= moment]
@@ -279,7 +281,9 @@ def _places_at(
         if len(kept) < len(history) and not Season.owns(stream):
             earlier[stream] = kept
     result = today
-    if not all(map(award.Award.owns, earlier)) or (earlier and decisions_in(read, season, cluster)):
+    if not all(map(award.Award.owns, earlier)) or (
+        earlier and decisions_in(reckoning, season, cluster)
+    ):
         then = result_of(season, cluster, today.members, today.rules, {**histories, **earlier})
         result = replace(today, units=then.units, guidance=then.guidance)
     return result.placing.awards if result.has_places else {}

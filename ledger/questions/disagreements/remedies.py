@@ -860,9 +860,11 @@ def grantor_of(leaders: Leaders, decision: AnyRecorded) -> tuple[OwedTold, dict[
     return leaders.owes(Role.STANDING_BODY, None), {"on_behalf_of": decision.on_behalf_of or ""}
 
 
-def nominating(read: Reckoning, season: str, cluster: str | None, unit: str, level: str) -> OwedAct:
+def nominating(
+    reckoning: Reckoning, season: str, cluster: str | None, unit: str, level: str
+) -> OwedAct:
     """Return the act that nominates a unit, at the conference of the cluster's last nomination."""
-    members = cluster_result(read, season, cluster).staying if cluster else ()
+    members = cluster_result(reckoning, season, cluster).staying if cluster else ()
     steps = sorted((r for one in members for r in one.award.judged()), key=lambda r: r.order)
     meetings = [stream for r in steps if (stream := vars(r.facts).get("meeting"))]
     at = {"meeting": meetings[-1].rpartition("/")[2]} if meetings else {}

@@ -81,39 +81,43 @@ class RulingView:
 
 
 def remedy_in(
-    read: Reckoning,
+    reckoning: Reckoning,
     state: Dispute,
     matter: DisputeMatter,
     cluster: SupposedCluster,
     on: date | None = None,
 ) -> DisputeRemedy:
     """Return a disagreement's remedy on a day, by default that of its last event."""
-    leaders = Leaders(read, read.state(Season, state.code(1)), on or max(r.on for r in state.past))
+    leaders = Leaders(
+        reckoning, reckoning.state(Season, state.code(1)), on or max(r.on for r in state.past)
+    )
     return remedy_of(leaders, cluster.result.cluster or None, state, matter)
 
 
-def decided_words(read: Reckoning, state: Dispute) -> str | None:
+def decided_words(reckoning: Reckoning, state: Dispute) -> str | None:
     """Return the outcome of a disagreement in words for readers; None if it is not decided."""
     if not (state.decision and state.matter):
         return None
-    leaders = Leaders(read, read.state(Season, state.code(1)), max(r.on for r in state.past))
+    leaders = Leaders(
+        reckoning, reckoning.state(Season, state.code(1)), max(r.on for r in state.past)
+    )
     cluster = leaders.of(state.matter.raised_by, state.past[0].on)
     return remedy_of(leaders, cluster, state, state.matter).outcome_says()
 
 
-def supposed_parts(read: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyRecorded]:
+def supposed_parts(reckoning: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyRecorded]:
     """Return the events that some parts would record; none of a part that would be refused."""
     events: list[tuple[str, Any]] = []
     for part in parts:
         with suppress(LedgerError):
-            [history] = read.histories([part.stream], undated=True).values()
+            [history] = reckoning.histories([part.stream], undated=True).values()
             made = part.decision(part.kind.folded(part.stream, history))
             events += ((part.stream, e) for e in (made if isinstance(made, list) else [made]))
-    return [imagined(*event, at) for at, event in enumerate(events, read.cut.position + 1)]
+    return [imagined(*event, at) for at, event in enumerate(events, reckoning.cut.position + 1)]
 
 
 def ruling_of(
-    ledger: Ledger, read: Reckoning, state: Dispute, cluster: SupposedCluster
+    ledger: Ledger, reckoning: Reckoning, state: Dispute, cluster: SupposedCluster
 ) -> RulingView | None:
     """Return what the decision did, or the carried motion would do; without either, upholding.
 
@@ -121,7 +125,7 @@ def ruling_of(
     """
     if not (matter := state.matter) or (state.is_closed and not state.decision):
         return None
-    remedy = remedy_in(read, state, matter, cluster, read.valid_on or ledger.today())
+    remedy = remedy_in(reckoning, state, matter, cluster, reckoning.valid_on or ledger.today())
     if state.decision:
         return _recorded(ledger, remedy, cluster)
     motion = state.ballot.motion if state.ballot and state.ballot.ballot.carried else None
@@ -135,19 +139,19 @@ def ruling_of(
     ruling = Ruling((motion and motion.outcome) or "ACCEPTED")
     if ruling.outcome == "STANDS" or (matter.kind == "SCORE" and not remedy.fact):
         return None
-    parts = supposed_parts(read, remedy.parts(ruling))
-    after = SupposedCluster(read, remedy.season, remedy.unit, parts) if parts else cluster
-    return _view(remedy, ruling, parts, remedy.referee(ruling, read), (cluster, after.result))
+    parts = supposed_parts(reckoning, remedy.parts(ruling))
+    after = SupposedCluster(reckoning, remedy.season, remedy.unit, parts) if parts else cluster
+    return _view(remedy, ruling, parts, remedy.referee(ruling, reckoning), (cluster, after.result))
 
 
 def decided_ruling(ledger: Ledger, season: str, code: str, cut: Cut) -> RulingView | None:
     """Return what the decision on a disagreement did; None if its present round has none."""
-    read = ledger.reckoning(cut)
-    state = read.state(Dispute, season, code)
+    reckoning = ledger.reckoning(cut)
+    state = reckoning.state(Dispute, season, code)
     if not (state.decision and (matter := state.matter)):
         return None
-    cluster = SupposedCluster(read, season, matter.unit or matter.raised_by)
-    return ruling_of(ledger, read, state, cluster)
+    cluster = SupposedCluster(reckoning, season, matter.unit or matter.raised_by)
+    return ruling_of(ledger, reckoning, state, cluster)
 
 
 def _recorded(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:

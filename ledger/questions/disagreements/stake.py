@@ -132,11 +132,11 @@ def figures_spoken_of(dispute: Dispute, standing: Decimal) -> Iterator[tuple[Dec
 
 
 def pending_claims(
-    read: Reckoning, dispute: Dispute, cluster: SupposedCluster
+    reckoning: Reckoning, dispute: Dispute, cluster: SupposedCluster
 ) -> tuple[PendingClaim, ...]:
     """Return the cluster's other open disagreements, with their best and worst ends for a unit."""
     found, own = [], dispute.matter
-    for code, other in read.states(Dispute, dispute.code(1)).items():
+    for code, other in reckoning.states(Dispute, dispute.code(1)).items():
         matter = other.matter
         if not (matter and own) or other.is_closed or other.stream == dispute.stream:
             continue
@@ -162,7 +162,7 @@ def pending_claims(
 
 
 def stake_of(
-    read: Reckoning,
+    reckoning: Reckoning,
     dispute: Dispute,
     tried: Decimal | None = None,
     cluster: SupposedCluster | None = None,
@@ -171,10 +171,10 @@ def stake_of(
     if (matter := dispute.matter) is None or dispute.is_closed:
         return DisputeStake()
     season, unit = dispute.code(1), matter.unit or matter.raised_by
-    cluster = cluster or SupposedCluster(read, season, unit)
-    claims, criterion = pending_claims(read, dispute, cluster), matter.criterion or ""
+    cluster = cluster or SupposedCluster(reckoning, season, unit)
+    claims, criterion = pending_claims(reckoning, dispute, cluster), matter.criterion or ""
     cases = {case: _lines(claims, case, unit) for case in _CASES}
-    remedy = remedy_in(read, dispute, matter, cluster)
+    remedy = remedy_in(reckoning, dispute, matter, cluster)
     if (standing := cluster.figure(matter.unit, criterion)) is not None:
         named = {points for points, _ in figures_spoken_of(dispute, standing)}
         if len(named) == 1:  # nobody has named another, so any may be decided
@@ -187,7 +187,7 @@ def stake_of(
         bands: Callable[[Lines], Bands] = partial(_bands, cluster, (unit, criterion), figures)
     elif upheld := remedy.upheld():
         unit = upheld.winner or unit
-        bands = _two_ends(read, remedy, upheld, cluster)
+        bands = _two_ends(reckoning, remedy, upheld, cluster)
     else:
         chosen = (matter.unit, matter.instead) if matter.level else ()
         levels = (matter.level,) if matter.level else ()
@@ -207,11 +207,11 @@ def stake_of(
 
 
 def _two_ends(
-    read: Reckoning, remedy: DisputeRemedy, upheld: Upheld, cluster: SupposedCluster
+    reckoning: Reckoning, remedy: DisputeRemedy, upheld: Upheld, cluster: SupposedCluster
 ) -> Callable[[Lines], Bands]:
     """Return the bands of a matter without a figure: it is rejected, or upheld."""
-    unit, coming = remedy.unit, supposed_parts(read, upheld.parts)
-    changed = SupposedCluster(read, remedy.season, unit, coming, upheld.without)
+    unit, coming = remedy.unit, supposed_parts(reckoning, upheld.parts)
+    changed = SupposedCluster(reckoning, remedy.season, unit, coming, upheld.without)
 
     def bands(lines: Lines) -> Bands:
         if winner := upheld.winner:
@@ -268,8 +268,8 @@ def agenda_order(stakes: dict[str, DisputeStake]) -> list[str]:
 _CASES: tuple[Case, ...] = ("BEST", "WORST")
 
 
-def _proposes(r: AnyRecorded) -> bool:
-    return type(r.facts) is PositionStated and r.facts.points is not None
+def _proposes(event: AnyRecorded) -> bool:
+    return type(event.facts) is PositionStated and event.facts.points is not None
 
 
 def _voted_for(dispute: Dispute, figure: Decimal | None) -> Decimal | None:
@@ -409,6 +409,8 @@ def _as_told(supposition: StakeSupposition) -> list[tuple[str, str]]:
     return [(band.label, band.says) for band in supposition.bands]
 
 
-def stakes_of(read: Reckoning, season: str, disputes: Iterable[str]) -> dict[str, DisputeStake]:
+def stakes_of(
+    reckoning: Reckoning, season: str, disputes: Iterable[str]
+) -> dict[str, DisputeStake]:
     """Return what hangs on each of some disagreements, by its code."""
-    return {code: stake_of(read, read.state(Dispute, season, code)) for code in disputes}
+    return {code: stake_of(reckoning, reckoning.state(Dispute, season, code)) for code in disputes}

@@ -32,18 +32,20 @@ class SupposedCluster:
 
     def __init__(
         self,
-        read: Reckoning,
+        reckoning: Reckoning,
         season: str,
         unit: str,
         coming: Sequence[AnyRecorded] = (),
         without: Sequence[AnyRecorded] = (),
     ) -> None:
         """Read the cluster; `coming` and `without` are supposed throughout."""
-        self._read, self._season, self._coming, self._without = read, season, coming, without
-        self.rules = read.regulations.of(read.state(Season, season), read.valid_on or date.max)
-        read = read.supposing(coming, without) if coming or without else read
-        result = result_around(read, season, unit, self.rules) or result_among(
-            read, season, NO_CLUSTER, [MemberPlace(unit, None)], self.rules
+        self._read, self._season, self._coming, self._without = reckoning, season, coming, without
+        self.rules = reckoning.regulations.of(
+            reckoning.state(Season, season), reckoning.valid_on or date.max
+        )
+        reckoning = reckoning.supposing(coming, without) if coming or without else reckoning
+        result = result_around(reckoning, season, unit, self.rules) or result_among(
+            reckoning, season, NO_CLUSTER, [MemberPlace(unit, None)], self.rules
         )
         self.result = result.as_asked
         self._members: dict[object, MemberResult] = {}

@@ -31,16 +31,18 @@ def open_levels(result: ClusterResult | None, matter: DisputeMatter | None) -> l
     return [code for code, places in awards.items() if tied & {*places.contending}]
 
 
-def has_open_tie(read: Reckoning, season: str, code: str) -> bool:
+def has_open_tie(reckoning: Reckoning, season: str, code: str) -> bool:
     """Return whether a disagreement is about a tie that nobody has ordered yet.
 
     Such a tie has no result that could stand, so forms ask for the order instead.
     """
-    matter = read.state(Dispute, season, code).matter
+    matter = reckoning.state(Dispute, season, code).matter
     if matter is None or matter.kind != "RANKING":
         return False
-    rules = read.regulations.of(read.state(Season, season), read.valid_on or date.max)
-    result = result_around(read, season, matter.unit or matter.raised_by, rules)
+    rules = reckoning.regulations.of(
+        reckoning.state(Season, season), reckoning.valid_on or date.max
+    )
+    result = result_around(reckoning, season, matter.unit or matter.raised_by, rules)
     return bool(open_levels(result, matter))
 
 

@@ -55,12 +55,12 @@ _TASK_COMMANDS: dict[type, str] = {
 """The command of each event that can do an owed task. Points are judged by their size instead."""
 
 
-def is_asked_for(read: Reckoning, cluster: str, step: AnyRecorded) -> bool:
+def is_asked_for(reckoning: Reckoning, cluster: str, step: AnyRecorded) -> bool:
     """Tell whether an event does what a vote, decision, flag or withdrawal had left to be done."""
     if isinstance(step.facts, scorecard.ResultNotified) and not step.corrects:
-        card = read.histories([step.stream])[step.stream]
+        card = reckoning.histories([step.stream])[step.stream]
         return _tells_news(step.facts, [r for r in card if r.position < step.position])
-    return not step.corrects and _is_asked_for(read, cluster, step.stream, step.position)
+    return not step.corrects and _is_asked_for(reckoning, cluster, step.stream, step.position)
 
 
 def is_requested_by(heard: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
@@ -83,32 +83,34 @@ def is_requested_by(heard: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
 
 
 @reckoned
-def _is_asked_for(read: Reckoning, cluster: str, own: str, position: int) -> bool:
-    step = next((r for r in read.histories([own])[own] if r.position == position), None)
+def _is_asked_for(reckoning: Reckoning, cluster: str, own: str, position: int) -> bool:
+    step = next((r for r in reckoning.histories([own])[own] if r.position == position), None)
     if step and type(step.facts) is UnitRegistered:  # owed once its first entry is void
         return any(
-            r.facts == step.facts for r in read.histories([own])[own] if r.position < position
+            r.facts == step.facts for r in reckoning.histories([own])[own] if r.position < position
         )
     if step is None or not (season := season_of(own)):
         return False
     facts = step.facts
     # Clusters share the streams of ties and outside facts, and must all get the same answer.
-    near = streams_of(read, season, facts.cluster if type(facts) is QuotaTieDecided else cluster)
+    near = streams_of(
+        reckoning, season, facts.cluster if type(facts) is QuotaTieDecided else cluster
+    )
     if kind_of(step.stream) in OUTSIDE:
-        near = (*read.streams(dispute.Dispute.stream_prefix(season)),)
+        near = (*reckoning.streams(dispute.Dispute.stream_prefix(season)),)
     streams = sorted({step.stream, *(s for s in near if kind_of(s) in _WITH_CAUSES)})
     known = {
         stream: [r for r in history if r.position < step.position]
-        for stream, history in read.histories(streams).items()
+        for stream, history in reckoning.histories(streams).items()
     }
     past = sorted((r for events in known.values() for r in standing(events)), key=lambda r: r.order)
     has_cause = any(_asks(cause, step, past[n + 1 :]) for n, cause in enumerate(past))
     if has_cause or _repeats_council(step, known[step.stream]):
         return True
     if not isinstance(facts, scorecard.CriterionAdjusted | scorecard.CouncilScoreDetermined):
-        follows = award.Award.owns(step.stream) and _follows_place(read, season, cluster, step)
-        return follows or _was_owed(read, season, step)
-    if _deducts_first(read, step, known[step.stream]):
+        follows = award.Award.owns(step.stream) and _follows_place(reckoning, season, cluster, step)
+        return follows or _was_owed(reckoning, season, step)
+    if _deducts_first(reckoning, step, known[step.stream]):
         return True
     due = [*_points_due(step, known[step.stream], past)]
     return bool(due) and all(
@@ -127,12 +129,12 @@ def _repeats_council(step: AnyRecorded, history: Sequence[AnyRecorded]) -> bool:
     return decided.get(facts.criterion) == facts.after
 
 
-def _was_owed(read: Reckoning, season: str, step: AnyRecorded) -> bool:
+def _was_owed(reckoning: Reckoning, season: str, step: AnyRecorded) -> bool:
     """Return whether an event does a task that was listed as owed just before its command."""
     command, units = _TASK_COMMANDS.get(type(step.facts)), units_of(step)
     if not (command and units):
         return False
-    before = read.at((step.act_from or step.position) - 1)
+    before = reckoning.at((step.act_from or step.position) - 1)
     fields = {**vars(step.facts), "shortcoming": vars(step.facts).get("code"), "unit": units[0]}
     for debt in debts_around(before, season, step.on, units[0]):
         for way in debt.ways:
@@ -188,20 +190,20 @@ def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -
     )
 
 
-def _follows_place(read: Reckoning, season: str, cluster: str, step: AnyRecorded) -> bool:
+def _follows_place(reckoning: Reckoning, season: str, cluster: str, step: AnyRecorded) -> bool:
     """Tell whether a step on an award is the first to follow a place that a decision moved."""
     [unit], level = units_of(step), vars(step.facts).get("level")
-    [own] = read.histories([step.stream]).values()
+    [own] = reckoning.histories([step.stream]).values()
     same = (r.position for r in own if r.subject == step.subject and r.position < step.position)
     since = max(same, default=0)
     return any(
         level in (moved.lost if type(step.facts) in _ENDING else moved.won)
-        for moved in moved_places(read, season, cluster)
+        for moved in moved_places(reckoning, season, cluster)
         if moved.unit == unit and since < moved.step.position < step.position
     )
 
 
-def _deducts_first(read: Reckoning, step: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
+def _deducts_first(reckoning: Reckoning, step: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
     """Tell whether the council only deducts for forwarded reprimands, at an ordinary price.
 
     That is the higher of their tariffs; without one, at most a hundredth of the scale.
@@ -209,7 +211,7 @@ def _deducts_first(read: Reckoning, step: AnyRecorded, card: Sequence[AnyRecorde
     facts = step.facts
     if not isinstance(facts, scorecard.CouncilScoreDetermined) or not (facts.reprimands and card):
         return False
-    tariffs = read.regulations.by_id(step.regulation).tariffs
+    tariffs = reckoning.regulations.by_id(step.regulation).tariffs
     scale = scorecard.Scorecard.folded(card[0].stream, card).scale.total
     prices = (abs(row.points) for row in tariffs if row.on in {"REPRIMAND", "REMINDER"})
     price = max(prices, default=scale / 100)

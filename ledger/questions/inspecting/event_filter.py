@@ -54,10 +54,10 @@ class EventFilter(NamedTuple):
         if not any(self):
             return candidates
 
-        def is_wanted(r: AnyRecorded | None) -> bool:
-            while r and not self._matches(r):
-                r = versions.meant(r) if type(r.facts) in AMENDING else None
-            return r is not None
+        def is_wanted(event: AnyRecorded | None) -> bool:
+            while event and not self._matches(event):
+                event = versions.meant(event) if type(event.facts) in AMENDING else None
+            return event is not None
 
         orders = {
             r.position: e.positions for r in candidates if type(e := r.facts) is ErasureOrdered
@@ -66,11 +66,13 @@ class EventFilter(NamedTuple):
         wanted = {r.position for r in erased if is_wanted(r)}
         return [r for r in candidates if is_wanted(r) or wanted & {*orders.get(r.position, ())}]
 
-    def _matches(self, r: AnyRecorded) -> bool:
-        is_of_stream = r.stream in self.stream or r.stream.startswith((*self.stream_prefix,))
+    def _matches(self, event: AnyRecorded) -> bool:
+        is_of_stream = event.stream in self.stream or event.stream.startswith(
+            (*self.stream_prefix,)
+        )
         if (self.stream or self.stream_prefix) and not is_of_stream:
             return False
-        return not self.topic or r.topic in self.topic
+        return not self.topic or event.topic in self.topic
 
 
 EVERY_EVENT = EventFilter()

@@ -210,10 +210,10 @@ def replaces(link: OverrideLink) -> bool:
     return bool(corrects and link.earlier and link.earlier.position in corrects.replaced)
 
 
-def is_statement(r: AnyRecorded) -> bool:
+def is_statement(event: AnyRecorded) -> bool:
     """Tell whether an event has a body's words to others, who may answer or decide on them."""
-    model: type[Event] = type(r.facts)
-    is_addressed = r.topic.startswith(_EXCHANGES) or model is EntryObjected
+    model: type[Event] = type(event.facts)
+    is_addressed = event.topic.startswith(_EXCHANGES) or model is EntryObjected
     return is_addressed and bool(fields_with(model, STATED))
 
 
@@ -224,15 +224,19 @@ def has_day_of_document(event: AnyRecorded) -> bool:
 
 
 def changes_in(
-    read: Reckoning, season: str, streams: Collection[str] | None = None
+    reckoning: Reckoning, season: str, streams: Collection[str] | None = None
 ) -> list[Override]:
     """Return a season's overrides and plain corrections in order.
 
     With `streams`, only those of the clusters that have any of them.
     """
-    found = [o for part in parts_of(read, season, streams) for o in _of_cluster(read, season, part)]
-    found += _of_texts(read, season)
-    joined, council = [], read.state(Season, season).council
+    found = [
+        o
+        for part in parts_of(reckoning, season, streams)
+        for o in _of_cluster(reckoning, season, part)
+    ]
+    found += _of_texts(reckoning, season)
+    joined, council = [], reckoning.state(Season, season).council
     for entry, (*parts,) in groupby(
         sorted(found, key=lambda o: o.event.position), attrgetter("entry")
     ):
@@ -245,7 +249,7 @@ def changes_in(
                 (*first.links, *(links[at] for at in sorted(links))),
                 tuple(span for part in parts for span in part.spans),
                 all(part.is_clerical for part in parts),
-                _objections(read).get(first.event.act, ()),
+                _objections(reckoning).get(first.event.act, ()),
                 council,
                 next((part.undoes for part in parts if part.undoes), None),
                 any(part.is_after_awards for part in parts),
@@ -257,86 +261,88 @@ def changes_in(
 
 
 def overrides_in(
-    read: Reckoning, season: str, streams: Collection[str] | None = None
+    reckoning: Reckoning, season: str, streams: Collection[str] | None = None
 ) -> list[Override]:
     """Return the same without the plain corrections."""
-    return [one for one in changes_in(read, season, streams) if not one.is_plain]
+    return [one for one in changes_in(reckoning, season, streams) if not one.is_plain]
 
 
-def changes_by(read: Reckoning, act: Sequence[AnyRecorded]) -> list[Override]:
+def changes_by(reckoning: Reckoning, act: Sequence[AnyRecorded]) -> list[Override]:
     """Return what an act overrides or corrects, recorded or supposed: one for each such season."""
     streams = {r.stream for r in act if r.facts.nature not in {"DERIVED", "DEED"}}
     named, positions = {*map(season_of, streams)}, {*map(_BY_POSITION, act)}
-    seasons = (code for code in read.states(Season) if named & {code, None})
-    found = (one for season in seasons for one in changes_in(read, season, streams))
+    seasons = (code for code in reckoning.states(Season) if named & {code, None})
+    found = (one for season in seasons for one in changes_in(reckoning, season, streams))
     return [one for one in found if one.event.position in positions]
 
 
-def clerical_acts(read: Reckoning, season: str, cluster: str) -> set[object]:
+def clerical_acts(reckoning: Reckoning, season: str, cluster: str) -> set[object]:
     """Return the acts of a cluster that override only as typing does."""
-    return {one.entry for one in _of_cluster(read, season, cluster) if one.is_clerical}
+    return {one.entry for one in _of_cluster(reckoning, season, cluster) if one.is_clerical}
 
 
 @reckoned
-def _objections(read: Reckoning) -> Mapping[object, tuple[AnyRecorded, ...]]:
+def _objections(reckoning: Reckoning) -> Mapping[object, tuple[AnyRecorded, ...]]:
     """Return the valid objections by the act that they are to."""
-    raised = [r for state in read.states(Objections).values() for r in state.past]
-    acts = {r.position: r.act for r in read.chosen({r.facts.entry for r in raised})}
+    raised = [r for state in reckoning.states(Objections).values() for r in state.past]
+    acts = {r.position: r.act for r in reckoning.chosen({r.facts.entry for r in raised})}
     return {act: tuple(r for r in raised if acts[r.facts.entry] == act) for act in acts.values()}
 
 
 @reckoned
-def _openings(read: Reckoning) -> tuple[tuple[int, str], ...]:
-    seasons = read.states(Season, undated=True).items()
+def _openings(reckoning: Reckoning) -> tuple[tuple[int, str], ...]:
+    seasons = reckoning.states(Season, undated=True).items()
     return tuple(sorted((one.past[0].stands_at, code) for code, one in seasons if one.starts_on))
 
 
-def _latest_season(read: Reckoning, change: AnyRecorded) -> str | None:
+def _latest_season(reckoning: Reckoning, change: AnyRecorded) -> str | None:
     """Return the season that lists a change outside all seasons: the last opened, or the first."""
-    opened = _openings(read)
+    opened = _openings(reckoning)
     before = [code for position, code in opened if position < change.position]
     return before[-1] if before else next((code for _, code in opened), None)
 
 
 @reckoned
-def _of_texts(read: Reckoning, season: str) -> list[Override]:
+def _of_texts(reckoning: Reckoning, season: str) -> list[Override]:
     """Return the erasures of texts, and the changes of persons' names."""
 
-    def season_about(r: AnyRecorded) -> str | None:
-        objected = read.chosen([r.facts.entry]) if type(r.facts) is EntryObjected else ()
-        return season_of(next(iter(objected), r).stream)
+    def season_about(event: AnyRecorded) -> str | None:
+        objected = (
+            reckoning.chosen([event.facts.entry]) if type(event.facts) is EntryObjected else ()
+        )
+        return season_of(next(iter(objected), event).stream)
 
     found = []
-    for order in (r for state in read.states(ErasureRegister).values() for r in state.past):
-        latest, erased = _latest_season(read, order), read.chosen(order.facts.positions)
+    for order in (r for state in reckoning.states(ErasureRegister).values() for r in state.past):
+        latest, erased = _latest_season(reckoning, order), reckoning.chosen(order.facts.positions)
         erased = [r for r in erased if (season_about(r) or latest) == season]
         others = [OverrideLink("OTHERS", order, r) for r in erased if r.whose != order.by.body]
         found.append(others or [OverrideLink("OWN", order, r) for r in erased])
-    registers = read.states(NameRegister).values()
+    registers = reckoning.states(NameRegister).values()
     changes = [r.position for one in registers for r in one.past if getattr(r.facts, "again", True)]
-    disputes = read.states(Dispute, season).values() if changes else ()
-    votes = read.chosen([r.position for one in disputes for r in one.past if _settles(r)])
-    for change in read.chosen(changes):
+    disputes = reckoning.states(Dispute, season).values() if changes else ()
+    votes = reckoning.chosen([r.position for one in disputes for r in one.past if _settles(r)])
+    for change in reckoning.chosen(changes):
         person, earlier = change.facts.person, (r for r in votes if r.position < change.position)
         theirs = (r for r in earlier if person and person in (v for *_, v in values_in(r.facts)))
-        plain = [OverrideLink("OWN", change)] if _latest_season(read, change) == season else []
+        plain = [OverrideLink("OWN", change)] if _latest_season(reckoning, change) == season else []
         found.append([OverrideLink("ANEW", change, None, vote) for vote in theirs] or plain)
     return [Override(season, tuple(links), entry=links[0].event.act) for links in found if links]
 
 
 @reckoned
-def _of_cluster(read: Reckoning, season: str, cluster: str) -> list[Override]:
-    [year] = read.histories([Season.stream_id(season)], undated=True).values()
+def _of_cluster(reckoning: Reckoning, season: str, cluster: str) -> list[Override]:
+    [year] = reckoning.histories([Season.stream_id(season)], undated=True).values()
     if not (opened := [r for r in year if type(r.facts) is SeasonOpened]):
         return []
-    histories = read.histories(streams_of(read, season, cluster)).values()
-    versions = FactVersions((r for history in histories for r in history), read)
-    is_asked = partial(is_asked_for, read, cluster)
-    answers = partial(answers_referral, read, season)
+    histories = reckoning.histories(streams_of(reckoning, season, cluster)).values()
+    versions = FactVersions((r for history in histories for r in history), reckoning)
+    is_asked = partial(is_asked_for, reckoning, cluster)
+    answers = partial(answers_referral, reckoning, season)
     past = _Settled(
-        versions, opened, lambda r: _latest_season(read, r) == season, is_asked, answers
+        versions, opened, lambda r: _latest_season(reckoning, r) == season, is_asked, answers
     )
-    entries = {r.facts.entry for some in _objections(read).values() for r in some}
+    entries = {r.facts.entry for some in _objections(reckoning).values() for r in some}
     found: list[Override] = []
     slips: set[object] = set()
     steps = (r.position for r in versions.events.values() if type(r.facts) in _AWARD_STEPS)
@@ -430,15 +436,15 @@ def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -
     )
 
 
-def _has_paper(r: AnyRecorded) -> bool:
-    return bool(r.source or documents_of(r.facts) or vars(r.facts).get("meeting"))
+def _has_paper(event: AnyRecorded) -> bool:
+    return bool(event.source or documents_of(event.facts) or vars(event.facts).get("meeting"))
 
 
-def _is_no_ground(r: AnyRecorded) -> bool:
+def _is_no_ground(event: AnyRecorded) -> bool:
     """Tell whether an event leaves all points, facts and places as they were."""
-    if type(r.facts) is CriterionAdjusted:
-        return r.facts.before == r.facts.after
-    return Meeting.owns(r.stream) or type(r.facts) in _STEPS
+    if type(event.facts) is CriterionAdjusted:
+        return event.facts.before == event.facts.after
+    return Meeting.owns(event.stream) or type(event.facts) in _STEPS
 
 
 class _Settled:
@@ -541,23 +547,23 @@ class _Settled:
                 found[stream] = weightiest
         return found
 
-    def _late(self, r: AnyRecorded, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
+    def _late(self, event: AnyRecorded, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
         """Return how a late paper changes what was settled, or the size of a later step.
 
         A self-score replaces the claims and the evidence of the last, even if no points move.
         """
-        if _is_no_ground(r):
+        if _is_no_ground(event):
             return []
-        if type(r.facts) is SelfScoreSubmitted and (anew := self._restating(r)):
+        if type(event.facts) is SelfScoreSubmitted and (anew := self._restating(event)):
             return [anew]
-        is_kept = any(one.stream == r.stream and keeps_agreed(one) for one in act)
+        is_kept = any(one.stream == event.stream and keeps_agreed(one) for one in act)
         changed = (
             old
-            for old, new in self._carried(r.stream, act)
+            for old, new in self._carried(event.stream, act)
             if _sizes(old) != _sizes(new) or (is_kept and type(old.facts) is ScoresAgreed)
         )
-        over = self.unsettled_by(act).get(r.stream) or next(changed, None)
-        return [OverrideLink("LATE", r, None, over)] if over else []
+        over = self.unsettled_by(act).get(event.stream) or next(changed, None)
+        return [OverrideLink("LATE", event, None, over)] if over else []
 
     def _carried(
         self, stream: str, act: Sequence[AnyRecorded]
@@ -566,10 +572,14 @@ class _Settled:
         copies = (r for r in act if r.stream == stream and r.facts.nature != "DERIVED")
         return ((old, r) for r in copies if carried_from(r) and (old := self.versions.meant(r)))
 
-    def bears(self, r: AnyRecorded) -> bool:
+    def bears(self, event: AnyRecorded) -> bool:
         """Tell whether an event is of the season, or of a register before the season's end."""
-        r = self.versions.fact(r)
-        return bool(season_of(r.stream)) or Council.owns(r.stream) or _day(r) <= self.ends_on
+        event = self.versions.fact(event)
+        return (
+            bool(season_of(event.stream))
+            or Council.owns(event.stream)
+            or _day(event) <= self.ends_on
+        )
 
     def mends_slip(self, link: OverrideLink) -> bool:
         """Tell whether a body soon changed what it had typed itself, before anything went by it."""
@@ -642,51 +652,59 @@ class _Settled:
         answers = (one for one in later if one.position > since and one.whose != whose)
         return found + [one for one in answers if line in {None, vars(one.facts).get("criterion")}]
 
-    def _restating(self, r: AnyRecorded) -> OverrideLink | None:
-        for earlier in self.versions.restated(r) or self._voided_step(r):
+    def _restating(self, event: AnyRecorded) -> OverrideLink | None:
+        for earlier in self.versions.restated(event) or self._voided_step(event):
             # A register only says something anew for the days that it covers.
-            first_day = date.min if season_of(r.stream) else _day(r)
-            if "reprimand" in r.facts.identity:  # it is news, unless it claims to have come before
-                first_day = r.on + timedelta(days=1)
-            rested = (one for one in self._rested(r, self._since(earlier)) if one.on >= first_day)
-            link = OverrideLink("ANEW", r, earlier, _weightiest(rested))
-            if _displaces(r, earlier) and self._stands(earlier):
+            first_day = date.min if season_of(event.stream) else _day(event)
+            if (
+                "reprimand" in event.facts.identity
+            ):  # it is news, unless it claims to have come before
+                first_day = event.on + timedelta(days=1)
+            rested = (
+                one for one in self._rested(event, self._since(earlier)) if one.on >= first_day
+            )
+            link = OverrideLink("ANEW", event, earlier, _weightiest(rested))
+            if _displaces(event, earlier) and self._stands(earlier):
                 return link._replace(kind="OTHERS")
             if link.rested:
                 return link
-        return self._resized(r) if Meeting.owns(r.stream) else None
+        return self._resized(event) if Meeting.owns(event.stream) else None
 
-    def _voided_step(self, r: AnyRecorded) -> list[AnyRecorded]:
-        """Return the void opening or completion of a review that `r` repeats; it set no value."""
-        if type(r.facts) not in {ReviewOpened, ReviewCompleted} or r.corrects or r.facts.implied:
+    def _voided_step(self, event: AnyRecorded) -> list[AnyRecorded]:
+        """Return the void opening or completion of a review that `event` repeats; it set no value."""
+        if (
+            type(event.facts) not in {ReviewOpened, ReviewCompleted}
+            or event.corrects
+            or event.facts.implied
+        ):
             return []
         voided = filter(None, map(self.at.get, sorted(mistaken(self.mending))))
-        same = (one for one in voided if (one.stream, one.topic) == (r.stream, r.topic))
+        same = (one for one in voided if (one.stream, one.topic) == (event.stream, event.topic))
         return [one for one in same if not one.facts.implied][-1:]
 
-    def _stands(self, r: AnyRecorded) -> bool:
+    def _stands(self, event: AnyRecorded) -> bool:
         """Tell whether an event is valid, or a version of it that an undoing has brought back."""
-        versions = {one.position for one in self.versions.of(r) if one.subject == r.subject}
+        versions = {one.position for one in self.versions.of(event) if one.subject == event.subject}
         return bool(versions - mistaken(self.mending))
 
-    def _resized(self, r: AnyRecorded) -> OverrideLink | None:
+    def _resized(self, event: AnyRecorded) -> OverrideLink | None:
         """Return how a roll call gives the council another size for days on which it has voted."""
-        roll = head_count(r)
-        if not (roll and (rested := [one for one in self._rested(r, 0) if one.on >= roll.on])):
+        roll = head_count(event)
+        if not (roll and (rested := [one for one in self._rested(event, 0) if one.on >= roll.on])):
             return None
-        counts = (head_count(one) for at, one in self.at.items() if at < r.position)
+        counts = (head_count(one) for at, one in self.at.items() if at < event.position)
         earlier = next((c.event for c in counts if c and c.members != roll.members), None)
-        return OverrideLink("ANEW", r, earlier, rested[0]) if earlier else None
+        return OverrideLink("ANEW", event, earlier, rested[0]) if earlier else None
 
-    def _backdated(self, r: AnyRecorded, day: date) -> OverrideLink | None:
+    def _backdated(self, event: AnyRecorded, day: date) -> OverrideLink | None:
         if self.decided_on == date.min or day > self.decided_on:
             return None
         void = mistaken(self.mending)
-        for one in self._rested(r, 0):
-            is_before = day < one.on or (day == one.on and r.dated and not is_soon(r, one))
+        for one in self._rested(event, 0):
+            is_before = day < one.on or (day == one.on and event.dated and not is_soon(event, one))
             is_decision = one.facts.nature == "DECISION" and one.position not in void
-            if is_before and is_decision and not self._is_requested(r, one, void):
-                return OverrideLink("BACKDATED", r, None, one)
+            if is_before and is_decision and not self._is_requested(event, one, void):
+                return OverrideLink("BACKDATED", event, None, one)
         return None
 
     def _is_requested(self, r: AnyRecorded, decision: AnyRecorded, void: Collection[int]) -> bool:
@@ -695,17 +713,23 @@ class _Settled:
         heard = [one for one in self.exchanges.get(stream, ()) if one.position not in void]
         return not r.corrects and _has_paper(r) and is_requested_by(heard, r)
 
-    def _since(self, r: AnyRecorded) -> int:
+    def _since(self, event: AnyRecorded) -> int:
         """Return from where on something can have rested on what an event is about."""
-        return 0 if r.stands_at in self.overriding or r.facts.nature == "DERIVED" else r.stands_at
+        return (
+            0
+            if event.stands_at in self.overriding or event.facts.nature == "DERIVED"
+            else event.stands_at
+        )
 
-    def _rested(self, r: AnyRecorded, since: int) -> list[AnyRecorded]:
+    def _rested(self, event: AnyRecorded, since: int) -> list[AnyRecorded]:
         """Return in order the notices, votes and decisions from a position on that go by it."""
-        kind = "council" if Meeting.owns(r.stream) and head_count(r) else kind_of(r.stream)
-        units = () if kind == "council" else units_of(r)
-        keys = r.stream, kind, *((kind, unit) for unit in units or [None])
+        kind = (
+            "council" if Meeting.owns(event.stream) and head_count(event) else kind_of(event.stream)
+        )
+        units = () if kind == "council" else units_of(event)
+        keys = event.stream, kind, *((kind, unit) for unit in units or [None])
         found = (one for key in keys for one in self.resting.get(key, ()) if one.position >= since)
-        return sorted((one for one in found if not _is_left_open(r, one)), key=_BY_POSITION)
+        return sorted((one for one in found if not _is_left_open(event, one)), key=_BY_POSITION)
 
 
 def _is_left_open(event: AnyRecorded, decision: AnyRecorded) -> bool:
@@ -719,12 +743,12 @@ def _is_left_open(event: AnyRecorded, decision: AnyRecorded) -> bool:
     return bool(is_review) and not sets_same_criterion(facts, decided)
 
 
-def _sizes(r: AnyRecorded) -> list[object]:
-    return [line.after - (line.before or 0) for line in lines_set(r.facts)]
+def _sizes(event: AnyRecorded) -> list[object]:
+    return [line.after - (line.before or 0) for line in lines_set(event.facts)]
 
 
-def _settles(r: AnyRecorded) -> bool:
-    return bool(r.facts.settles or r.facts.nature == "DECISION")
+def _settles(event: AnyRecorded) -> bool:
+    return bool(event.facts.settles or event.facts.nature == "DECISION")
 
 
 def _weightiest(rested: Iterable[AnyRecorded]) -> AnyRecorded | None:
@@ -732,17 +756,17 @@ def _weightiest(rested: Iterable[AnyRecorded]) -> AnyRecorded | None:
     return max(rested, key=lambda r: r.facts.nature == "DECISION", default=None)
 
 
-def _grounds(r: AnyRecorded) -> Iterator[object]:
-    own, of_all = _GROUNDS.get(kind_of(r.stream), ((), ()))
-    yield from (r.stream, vars(r.facts).get("meeting"), *of_all)
-    if of_all and r.facts.nature == "DECISION":  # rivals are put forward for the same places
-        yield kind_of(r.stream)
-    yield from ((kind, unit) for unit in (None, *units_of(r)) for kind in own)
+def _grounds(event: AnyRecorded) -> Iterator[object]:
+    own, of_all = _GROUNDS.get(kind_of(event.stream), ((), ()))
+    yield from (event.stream, vars(event.facts).get("meeting"), *of_all)
+    if of_all and event.facts.nature == "DECISION":  # rivals are put forward for the same places
+        yield kind_of(event.stream)
+    yield from ((kind, unit) for unit in (None, *units_of(event)) for kind in own)
 
 
-def _is_open_to_change(r: AnyRecorded) -> bool:
+def _is_open_to_change(event: AnyRecorded) -> bool:
     """Tell whether somebody can change an event; what the ledger derived only goes along."""
-    return r.facts.nature != "DERIVED" or type(r.facts) is AwardReviewFlagged
+    return event.facts.nature != "DERIVED" or type(event.facts) is AwardReviewFlagged
 
 
 def _displaces(r: AnyRecorded, earlier: AnyRecorded) -> bool:
@@ -753,10 +777,13 @@ def _displaces(r: AnyRecorded, earlier: AnyRecorded) -> bool:
     return bool(season_of(r.stream)) and not (is_review or is_own or next_paper)
 
 
-def _day(r: AnyRecorded) -> date:
+def _day(event: AnyRecorded) -> date:
     """Return the day from which an event claims to count."""
-    fields = vars(r.facts)
+    fields = vars(event.facts)
     named: date = (
-        fields.get("from_day") or fields.get("to_day") or fields.get(r.facts.happened) or r.on
+        fields.get("from_day")
+        or fields.get("to_day")
+        or fields.get(event.facts.happened)
+        or event.on
     )
-    return min(named, r.on) if season_of(r.stream) else named
+    return min(named, event.on) if season_of(event.stream) else named

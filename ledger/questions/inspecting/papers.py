@@ -27,9 +27,9 @@ def noted(ledger: Ledger, cut: Cut) -> tuple[Noted, ...]:
 
 
 @reckoned
-def noted_in(read: Reckoning) -> tuple[Noted, ...]:
+def noted_in(reckoning: Reckoning) -> tuple[Noted, ...]:
     """Return the same from a reckoning."""
-    found = [n for state in read.states(PaperRegister).values() for n in state.noted]
+    found = [n for state in reckoning.states(PaperRegister).values() for n in state.noted]
     return tuple(sorted(found, key=lambda n: n.position))
 
 

@@ -48,44 +48,44 @@ class CountFault(NamedTuple):
     positions: tuple[int, ...]
 
 
-def head_count(r: AnyRecorded) -> HeadCount | None:
+def head_count(event: AnyRecorded) -> HeadCount | None:
     """Return the count in a session or ballot of the council; None for any other event."""
-    e, kind = r.facts, type(r.facts)
+    e, kind = event.facts, type(event.facts)
     if kind is MeetingHeld and e.kind is MeetingKind.COUNCIL:
-        return HeadCount(r, e.held_on, e.members_count, e.present_count)
+        return HeadCount(event, e.held_on, e.members_count, e.present_count)
     if kind is AwardBallotRecorded and e.voters == "COUNCIL":
-        return HeadCount(r, r.on, e.members, e.present)
+        return HeadCount(event, event.on, e.members, e.present)
     if kind in {CouncilBallotRecorded, CouncilDecisionIssued} and e.ballot:
         # These count votes, not heads: a session knows better who came.
         came = e.ballot.members if e.meeting else e.ballot.most_votes
-        return HeadCount(r, r.on, e.ballot.members, came - (e.ballot.in_writing or 0))
+        return HeadCount(event, event.on, e.ballot.members, came - (e.ballot.in_writing or 0))
     return None
 
 
-def council_size(read: Reckoning, season: str, on: date) -> int | None:
+def council_size(reckoning: Reckoning, season: str, on: date) -> int | None:
     """Return how many members the council has on a day; None if nothing says so."""
-    own = _counts(read, season)
+    own = _counts(reckoning, season)
     rolls = [one for one in own if one.is_roll and one.on <= on]
-    entered = _entered(rolls, _carried(read, season, own), _first(own), on)
+    entered = _entered(rolls, _carried(reckoning, season, own), _first(own), on)
     return entered.members if entered else None
 
 
 @reckoned
-def count_faults(read: Reckoning, season: str) -> tuple[CountFault, ...]:
+def count_faults(reckoning: Reckoning, season: str) -> tuple[CountFault, ...]:
     """Return what is wrong with the season's sessions and ballots, replaced ones too."""
-    return tuple(_faults(read, season, own)) if (own := _counts(read, season)) else ()
+    return tuple(_faults(reckoning, season, own)) if (own := _counts(reckoning, season)) else ()
 
 
-def faults_of_count(read: Reckoning, counted: AnyRecorded) -> list[CountFault]:
+def faults_of_count(reckoning: Reckoning, counted: AnyRecorded) -> list[CountFault]:
     """Return what is wrong with one session or ballot."""
-    every = count_faults(read, season_of(counted.stream) or "")
+    every = count_faults(reckoning, season_of(counted.stream) or "")
     return [fault for fault in every if fault.positions[0] == counted.position]
 
 
-def ballot_notes(read: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
+def ballot_notes(reckoning: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
     """Return what must be said beside a ballot's result: its faults, and the ballots before it."""
-    notes = [fault.says for fault in faults_of_count(read, ballot)]
-    for r in standing(read.histories([ballot.stream])[ballot.stream]):
+    notes = [fault.says for fault in faults_of_count(reckoning, ballot)]
+    for r in standing(reckoning.histories([ballot.stream])[ballot.stream]):
         if r.subject == ballot.subject and r.order < ballot.order and (count := head_count(r)):
             votes = r.facts.in_favour if Award.owns(r.stream) else r.facts.ballot.votes_for
             motion = vars(r.facts).get("motion")
@@ -96,11 +96,14 @@ def ballot_notes(read: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
     return tuple(notes)
 
 
-def _faults(read: Reckoning, season: str, own: Sequence[HeadCount]) -> Iterator[CountFault]:
-    sessions, carried = {c.event.stream: c for c in own if c.is_roll}, _carried(read, season, own)
+def _faults(reckoning: Reckoning, season: str, own: Sequence[HeadCount]) -> Iterator[CountFault]:
+    sessions, carried = (
+        {c.event.stream: c for c in own if c.is_roll},
+        _carried(reckoning, season, own),
+    )
     first = _first(own)
     for count in own:
-        r, rules = count.event, read.regulations.by_id(count.event.regulation)
+        r, rules = count.event, reckoning.regulations.by_id(count.event.regulation)
         of = "BALLOT" if Award.owns(r.stream) else "COUNCIL"
         clause = rules.council.clause if rules.council else rules.cite(COLLECTIVE)
         at = sessions.get(vars(r.facts).get("meeting", ""), count)
@@ -149,28 +152,30 @@ def _first(own: Sequence[HeadCount]) -> HeadCount | None:
     return next((c for c in own if c.on < changed), None)
 
 
-def _carried(read: Reckoning, season: str, own: Sequence[HeadCount]) -> list[HeadCount]:
+def _carried(reckoning: Reckoning, season: str, own: Sequence[HeadCount]) -> list[HeadCount]:
     """Return the roll calls that had entered members in other seasons when this one began to count.
 
     Later ones are left out: they would remove findings from outside the season, unseen.
     """
-    seasons, council = read.states(Season), read.state(Season, season).council
+    seasons, council = reckoning.states(Season), reckoning.state(Season, season).council
     return [
         roll
         for code, other in seasons.items()
         if code != season and other.council == council
-        for n, roll in enumerate(_below(read, Meeting.stream_prefix(code)))
+        for n, roll in enumerate(_below(reckoning, Meeting.stream_prefix(code)))
         if (n == 0 or roll.event.facts.appointment)
         and (not own or roll.event.order < own[0].event.order)
     ]
 
 
-def _counts(read: Reckoning, season: str) -> list[HeadCount]:
-    found = (c for k in (Meeting, Dispute, Award) for c in _below(read, k.stream_prefix(season)))
+def _counts(reckoning: Reckoning, season: str) -> list[HeadCount]:
+    found = (
+        c for k in (Meeting, Dispute, Award) for c in _below(reckoning, k.stream_prefix(season))
+    )
     return sorted(found, key=attrgetter("event.order"))
 
 
 @reckoned
-def _below(read: Reckoning, prefix: str) -> tuple[HeadCount, ...]:
-    events = (r for history in read.below(prefix).values() for r in standing(history))
+def _below(reckoning: Reckoning, prefix: str) -> tuple[HeadCount, ...]:
+    events = (r for history in reckoning.below(prefix).values() for r in standing(history))
     return tuple(sorted(filter(None, map(head_count, events)), key=attrgetter("event.order")))

@@ -452,12 +452,12 @@ def councils_served(
     return tuple(sorted({*bound, *(council for council, b in standing.items() if b == body)}))
 
 
-def is_former_standing_body(ledger: Ledger, by: Actor, season: str) -> bool:
+def is_former_standing_body(ledger: Ledger, actor: Actor, season: str) -> bool:
     """Tell whether somebody has that role, but a season's council has another body today."""
-    if by.role is not Role.STANDING_BODY:
+    if actor.role is not Role.STANDING_BODY:
         return False
     council = ledger.state(Council, ledger.state(Season, season).council)
-    return council.standing_body(ledger.today()) != by.body
+    return council.standing_body(ledger.today()) != actor.body
 
 
 def standing_bodies(ledger: Ledger, on: date, until: Cut | None = None) -> dict[str, str]:

@@ -284,9 +284,9 @@ def _names(ledger: Ledger, state: Cluster, cut: Cut) -> dict[str, Names]:
     return {u.code(1): u.names or Names().borne(u.code(1), date.min) for u in known}
 
 
-def term_ahead(ledger: Ledger, by: Actor, place: Mapping[str, str]) -> str:
+def term_ahead(ledger: Ledger, actor: Actor, place: Mapping[str, str]) -> str:
     """Return in Vietnamese when a leader's term at a place begins, if it has not begun yet."""
     terms = ledger.state(Cluster, place.get("cluster")).leadership.terms
-    own = {(by.body, by.role.value, season) for season in (place.get("season"), None)}
+    own = {(actor.body, actor.role.value, season) for season in (place.get("season"), None)}
     ahead = [term.from_day for term in terms if term.what in own and term.from_day > ledger.today()]
     return f": nhiệm kỳ của đơn vị bắt đầu từ ngày {viet_day(min(ahead))}" if ahead else ""

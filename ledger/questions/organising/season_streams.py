@@ -26,9 +26,11 @@ def season_of(stream: str) -> str | None:
     return kind.part(stream, "season") if "season" in kind.stream_key else None
 
 
-def parts_of(read: Reckoning, season: str, streams: Collection[str] | None = None) -> list[str]:
+def parts_of(
+    reckoning: Reckoning, season: str, streams: Collection[str] | None = None
+) -> list[str]:
     """Return the season's clusters and `ELSEWHERE`, or those of them that have some streams."""
-    divided = _divided(read, season)
+    divided = _divided(reckoning, season)
     if streams is None:
         return [*divided, ELSEWHERE]
     having = [cluster for cluster, own in divided.items() if not own.isdisjoint(streams)]
@@ -36,9 +38,9 @@ def parts_of(read: Reckoning, season: str, streams: Collection[str] | None = Non
 
 
 @reckoned
-def streams_of(read: Reckoning, season: str, cluster: str) -> tuple[str, ...]:
+def streams_of(reckoning: Reckoning, season: str, cluster: str) -> tuple[str, ...]:
     """Return the streams that bear on a cluster; some may have no events."""
-    divided = _divided(read, season)
+    divided = _divided(reckoning, season)
     if cluster != ELSEWHERE:
         return tuple(sorted(divided.get(cluster, ())))
     every: set[str] = set()
@@ -47,26 +49,26 @@ def streams_of(read: Reckoning, season: str, cluster: str) -> tuple[str, ...]:
             every.add(kind.stream_id(season))
         else:
             codes = [season] if "season" in kind.stream_key else []
-            every.update(read.streams(kind.stream_prefix(*codes)))
+            every.update(reckoning.streams(kind.stream_prefix(*codes)))
     return tuple(sorted(every.difference(*divided.values())))
 
 
 @reckoned
-def _divided(read: Reckoning, season: str) -> Mapping[str, set[str]]:
+def _divided(reckoning: Reckoning, season: str) -> Mapping[str, set[str]]:
     naming: dict[str | None, set[str]] = defaultdict(set)
     for kind in _NAMING_UNITS:
-        for stream, history in read.below(STREAMS[kind].stream_prefix(season)).items():
+        for stream, history in reckoning.below(STREAMS[kind].stream_prefix(season)).items():
             named: set[str | None] = {*filter(None, map(cluster_of, history))}
             named.update(*(() if Meeting.owns(stream) else map(units_of, history)))
             for code in named or [None]:
                 naming[code].add(stream)
-    for stream in read.streams(CriteriaSet.stream_prefix(season)):
+    for stream in reckoning.streams(CriteriaSet.stream_prefix(season)):
         naming[CriteriaSet.part(stream, "cluster")].add(stream)
 
-    year, divided = read.state(Season, season, undated=True), {}
+    year, divided = reckoning.state(Season, season, undated=True), {}
     council = [Council.stream_id(year.council)] if year.council else []  # none in a void season
     kinds = [k for k in STREAMS.values() if {*k.stream_key} <= {"season", "cluster", "unit"}]
-    for stream, history in read.below(Cluster.stream_prefix(), undated=True).items():
+    for stream, history in reckoning.below(Cluster.stream_prefix(), undated=True).items():
         cluster, state = Cluster.part(stream, "cluster"), Cluster.folded(stream, history)
         units = {u for r in history if type(r.facts) is EnteredInError for u in r.facts.units}
         units.update(unit for unit, _ in places(state, year))

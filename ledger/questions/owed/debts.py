@@ -29,34 +29,38 @@ from ledger.questions.owed.terms import Debt, OwedAct
 
 
 def debts(
-    read: Reckoning, season: str, today: date, clusters: Iterable[str | None] | None = None
+    reckoning: Reckoning, season: str, today: date, clusters: Iterable[str | None] | None = None
 ) -> list[Debt]:
     """Return the debts of some clusters or of all; None stands for the units that are in none."""
-    if not read.state(Season, season).council:
+    if not reckoning.state(Season, season).council:
         return []
-    asked = (*rosters(read, season, read.valid_on), None) if clusters is None else clusters
-    on = read.valid_on or today
-    return [debt for cluster in asked for debt in _of_cluster(read, season, cluster, on)]
+    asked = (
+        (*rosters(reckoning, season, reckoning.valid_on), None) if clusters is None else clusters
+    )
+    on = reckoning.valid_on or today
+    return [debt for cluster in asked for debt in _of_cluster(reckoning, season, cluster, on)]
 
 
-def debts_around(read: Reckoning, season: str, today: date, unit: str) -> list[Debt]:
+def debts_around(reckoning: Reckoning, season: str, today: date, unit: str) -> list[Debt]:
     """Return the debts of a unit's cluster."""
-    return debts(read, season, today, [clusters_by_unit(read, season).get(unit)])
+    return debts(reckoning, season, today, [clusters_by_unit(reckoning, season).get(unit)])
 
 
 @reckoned
-def _of_cluster(read: Reckoning, season: str, cluster: str | None, on: date) -> tuple[Debt, ...]:
-    homes, prefix = clusters_by_unit(read, season), Dispute.stream_prefix(season)
-    leaders = Leaders(read, read.state(Season, season), on)
-    awarded = () if cluster else read.streams(Award.stream_prefix(season))
+def _of_cluster(
+    reckoning: Reckoning, season: str, cluster: str | None, on: date
+) -> tuple[Debt, ...]:
+    homes, prefix = clusters_by_unit(reckoning, season), Dispute.stream_prefix(season)
+    leaders = Leaders(reckoning, reckoning.state(Season, season), on)
+    awarded = () if cluster else reckoning.streams(Award.stream_prefix(season))
     units = [*homes, *(Award.part(stream, "unit") for stream in awarded)]
     units = [unit for unit in units if homes.get(unit) == cluster]
     owed: list[Debt] = []
-    for stream, history in read.histories([Award.stream_id(season, u) for u in units]).items():
+    for stream, history in reckoning.histories([Award.stream_id(season, u) for u in units]).items():
         owed += award_debts(leaders, Award.folded(stream, history))
-    disputes = bearing_on(read, cluster, prefix) if cluster else read.streams(prefix)
+    disputes = bearing_on(reckoning, cluster, prefix) if cluster else reckoning.streams(prefix)
     is_ranking_disputed = False
-    for state in (Dispute.folded(*one) for one in read.histories(disputes).items()):
+    for state in (Dispute.folded(*one) for one in reckoning.histories(disputes).items()):
         if (matter := state.matter) and homes.get(matter.unit or matter.raised_by) == cluster:
             owed += dispute_debts(leaders, cluster, state, matter)
             is_ranking_disputed |= matter.kind == "RANKING" and not state.is_closed
@@ -69,7 +73,7 @@ def _of_cluster(read: Reckoning, season: str, cluster: str | None, on: date) -> 
         reviewed = {debt.level for debt in owed if debt.code == "PLACE_LOST"}
         owed += tie_debts(leaders, season, cluster, reviewed)
     owed += withdrawal_debts(leaders, season, cluster, units)
-    for history in read.histories([Scorecard.stream_id(season, u) for u in units]).values():
+    for history in reckoning.histories([Scorecard.stream_id(season, u) for u in units]).values():
         owed += card_debts(leaders, cluster, history)
     return tuple(replace(_payable(leaders, debt), cluster=cluster) for debt in owed)
 

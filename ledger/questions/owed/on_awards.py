@@ -71,14 +71,14 @@ def overruled_by(complaint: Complaint, award: Award) -> Overruled | None:
 
 
 @reckoned
-def _decided_complaints(read: Reckoning, season: str) -> tuple[Complaint, ...]:
-    every = read.states(Complaint, season).values()
+def _decided_complaints(reckoning: Reckoning, season: str) -> tuple[Complaint, ...]:
+    every = reckoning.states(Complaint, season).values()
     return tuple(one for one in every if any(type(r.facts) is ComplaintDecided for r in one.past))
 
 
-def overruled(read: Reckoning, award: Award) -> list[Overruled]:
+def overruled(reckoning: Reckoning, award: Award) -> list[Overruled]:
     """Return a unit's overruled decisions."""
-    complaints = _decided_complaints(read, award.code(1)) if award.decisions else ()
+    complaints = _decided_complaints(reckoning, award.code(1)) if award.decisions else ()
     return [one for complaint in complaints if (one := overruled_by(complaint, award))]
 
 

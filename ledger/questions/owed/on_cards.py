@@ -141,10 +141,10 @@ def withdrawal_debts(
 
 
 @reckoned
-def _with_withdrawals(read: Reckoning, season: str) -> tuple[str, ...]:
+def _with_withdrawals(reckoning: Reckoning, season: str) -> tuple[str, ...]:
     """Return the units of withdrawn documents that a season brought, or that are dated in it."""
-    year, units = read.state(Season, season, undated=True), set[str]()
-    for batch in read.states(ReprimandBatch).values():
+    year, units = reckoning.state(Season, season, undated=True), set[str]()
+    for batch in reckoning.states(ReprimandBatch).values():
         withdrawn = {*batch.withdrawn, *(code for code, _ in batch.spared)}
         for paper in (one for one in batch.documents.values() if one.code in withdrawn):
             if batch.code(1) == season or (

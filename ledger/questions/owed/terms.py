@@ -34,11 +34,11 @@ class OwedTold:
     role_name: str
     code: str | None = None
 
-    def is_owed_by(self, by: Actor) -> bool:
+    def is_owed_by(self, actor: Actor) -> bool:
         """Tell whether it is a role's. An office is known by its code: old entries name no role."""
         of_units = {Role.HEAD, Role.DEPUTY, Role.MEMBER}
-        is_office = self.role not in of_units and by.role not in {*of_units, Role.ADMIN}
-        return self.code == by.body and (is_office or self.role == by.role)
+        is_office = self.role not in of_units and actor.role not in {*of_units, Role.ADMIN}
+        return self.code == actor.body and (is_office or self.role == actor.role)
 
 
 @dataclass(frozen=True)

@@ -138,10 +138,10 @@ def _duties(
     ledger: Ledger, answer: Findings, names: Mapping[str, str]
 ) -> Iterator[tuple[object, FeedRow]]:
     """Yield the columns of each missed duty by its finding, with and without its cluster."""
-    read = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
-    for of in dossiers_in(ledger, read, answer.season, answer.on):
+    reckoning = ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
+    for of in dossiers_in(ledger, reckoning, answer.season, answer.on):
         cluster = of.cluster.code(1)
-        for duty in cluster_duties(read, answer.season, cluster, answer.on):
+        for duty in cluster_duties(reckoning, answer.season, cluster, answer.on):
             for f in missed([duty]):
                 columns: FeedRow = {
                     "duty_state": duty.state, "duty_name": duty.name,

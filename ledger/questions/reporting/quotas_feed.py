@@ -39,10 +39,10 @@ def quota_rows(
     """Yield the quotas of the rows of the feed `clusters`. Unknown: no such season or cluster."""
     with whole_feed(ledger, "clusters", as_of=as_of, season=season, cluster=cluster) as whole:
         clusters = {(str(r["season"]), r["cluster"]): r for r in whole.rows}
-    read = ledger.reckoning(ledger.cut(whole.at.position, valid_on)[0])
+    reckoning = ledger.reckoning(ledger.cut(whole.at.position, valid_on)[0])
     for code in sorted({code for code, _ in clusters}):
-        rules = ledger.regulations.of(read.state(Season, code), valid_on or ledger.today())
-        for quota in quotas_and_awards(read, code, rules.id)[0]:
+        rules = ledger.regulations.of(reckoning.state(Season, code), valid_on or ledger.today())
+        for quota in quotas_and_awards(reckoning, code, rules.id)[0]:
             if names := clusters.get((code, quota.cluster)):
                 row = names | vars(quota)
                 yield {column: row[column] for column in QUOTAS.columns}

@@ -57,10 +57,10 @@ def result_rows(
     """Yield a row for each row of the feed `units`. Unknown: no such season or cluster."""
     with whole_feed(ledger, "units", as_of=as_of, season=season, cluster=cluster) as whole:
         units = {(str(r["season"]), str(r["unit"])): r for r in whole.rows}
-    read = ledger.reckoning(ledger.cut(whole.at.position, valid_on)[0])
+    reckoning = ledger.reckoning(ledger.cut(whole.at.position, valid_on)[0])
     names = cache(lambda code: names_in_season(ledger, code, whole.at.position, valid_on))
     for codes, unit in sorted(units.items()):
-        result = result_in(read, cut_view(whole.at), *codes)
+        result = result_in(reckoning, cut_view(whole.at), *codes)
         kinds = {obstacle.kind for obstacle in result.obstacles}
         yield {
             "season": result.season, "unit": result.unit,

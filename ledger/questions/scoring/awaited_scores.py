@@ -35,20 +35,20 @@ def cards_in(ledger: Ledger, season: str, cluster: str) -> list[Scorecard]:
 
 
 @reckoned
-def stages_in(read: Reckoning, season: str, cluster: str) -> Mapping[str, CardStage]:
+def stages_in(reckoning: Reckoning, season: str, cluster: str) -> Mapping[str, CardStage]:
     """Return by unit the stages of the cards of a cluster's members."""
-    scores = cluster_result(read, season, cluster).scores
+    scores = cluster_result(reckoning, season, cluster).scores
     return {unit: CardStage(score.stage) for unit, score in scores.items()}
 
 
 def awaited_scores(
-    cards: Iterable[Scorecard], by: Actor, rules: Regulation | None = None
+    cards: Iterable[Scorecard], actor: Actor, rules: Regulation | None = None
 ) -> list[AwaitedScore]:
     """Return what somebody has to score on some cards, criterion by criterion."""
     awaited = [
         AwaitedScore(card.code(2), code, card.own.get(code), card.leaves[code].rule is not None)
         for card in cards
-        for code in card.awaits(scores_as(by, rules or regulation()))
+        for code in card.awaits(scores_as(actor, rules or regulation()))
     ]
     order = {code: n for n, code in enumerate(dict.fromkeys(a.criterion for a in awaited))}
     return sorted(awaited, key=lambda a: order[a.criterion])
@@ -60,9 +60,9 @@ def stages_after(ledger: Ledger, events: Iterable[AnyRecorded]) -> set[CardStage
     return {card.stage for card in ledger.states_of(Scorecard, cards)}
 
 
-def clusters_with_criteria(read: Reckoning, season: str) -> list[str]:
+def clusters_with_criteria(reckoning: Reckoning, season: str) -> list[str]:
     """Return the clusters that have issued criteria in a season."""
-    sets = read.states(CriteriaSet, season).values()
+    sets = reckoning.states(CriteriaSet, season).values()
     return [*dict.fromkeys(one.code(2) for one in sets if one.latest)]
 
 

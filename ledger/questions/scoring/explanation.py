@@ -262,7 +262,7 @@ def explanation(
 
 def explained(
     ledger: Ledger,
-    of: CardHistory,
+    card_history: CardHistory,
     season: str,
     unit: str,
     criterion: str | None = None,
@@ -275,18 +275,18 @@ def explained(
     `around` holds any already loaded histories of the season's disagreements and reprimand batches.
     Raises `Unknown` if the scorecard has no such criterion.
     """
-    plain = with_scale(ledger, scorecard_view(of, season, unit, valid_on))
+    plain = with_scale(ledger, scorecard_view(card_history, season, unit, valid_on))
     criterion = criterion and (group_of_rest(criterion) or criterion)
-    versions = FactVersions(of.history, ledger.journal)
-    of = of._replace(history=(*versions.listed(),))
-    causes = _causes(ledger, of, around or {})
-    handed = _evidence(FactVersions(of.evidence, ledger.journal))
-    papers, notes = _named_by_unit(of.history)
+    versions = FactVersions(card_history.history, ledger.journal)
+    card_history = card_history._replace(history=(*versions.listed(),))
+    causes = _causes(ledger, card_history, around or {})
+    handed = _evidence(FactVersions(card_history.evidence, ledger.journal))
+    papers, notes = _named_by_unit(card_history.history)
     steps: defaultdict[str, list[FigureStep]] = defaultdict(list)
     other: list[EventTold] = []
     views: dict[int, FigureStep] = {}
     decided: dict[str, int] = {}  # the council's early decisions, which outlast the cluster's steps
-    for recorded, moves in movements(Scorecard.stream_id(season, unit), of.history):
+    for recorded, moves in movements(Scorecard.stream_id(season, unit), card_history.history):
         position = recorded.position
         shown = version_fields(recorded, versions)
         if not moves:
@@ -325,13 +325,13 @@ def explained(
                 f"The scorecard of {unit} has no criterion {criterion}.",
             )
         )
-    postings = [*statement([r for r in of.history if r.position not in versions.voiders])]
+    postings = [*statement([r for r in card_history.history if r.position not in versions.voiders])]
     names = {TOTAL_LINE: stated_name(TOTAL_LINE, {})} | names_of_lines(plain.lines)
     on_card = {line.stated_as for line in plain.lines if not line.heading}
     cites = papers or any(step.documents for step in views.values())
-    fates = _fates(ledger, of.cut, unit) if cites else ()
+    fates = _fates(ledger, card_history.cut, unit) if cites else ()
     return Explanation(
-        as_of=cut_view(of.at),
+        as_of=cut_view(card_history.at),
         valid_on=valid_on,
         **{name: getattr(plain, name) for name in _SHARED},
         lines=lines,
@@ -339,7 +339,7 @@ def explained(
         postings=tuple(_posted(p, views[p.event.position], names, fates) for p in postings),
         off_the_card=tuple(step for step in views.values() if step.criterion not in on_card),
         other=tuple(other),
-        proof=proof_view(ledger, of.cut.position),
+        proof=proof_view(ledger, card_history.cut.position),
     )
 
 
@@ -356,12 +356,12 @@ def restated(facts: Event, code: str) -> str | None:
     return vars(facts).get("restates")
 
 
-def in_its_cluster(read: Reckoning, card: Explanation) -> Explanation:
+def in_its_cluster(reckoning: Reckoning, card: Explanation) -> Explanation:
     """Return the explanation with `cluster` set to the cluster in which the unit is ranked.
 
     That can differ from the cluster whose criteria the scorecard uses.
     """
-    cluster = clusters_by_unit(read, card.season).get(card.unit, card.cluster)
+    cluster = clusters_by_unit(reckoning, card.season).get(card.unit, card.cluster)
     return card if cluster == card.cluster else card.model_copy(update={"cluster": cluster})
 
 
@@ -424,12 +424,16 @@ def _fates(ledger: Ledger, cut: Cut, unit: str) -> list[AnyRecorded]:
     try:
         events = ledger.of_kinds(cut, ReprimandBatch, PaperRegister)
     except Damaged:  # these only annotate points, and every result carries the ledger's warning
-        read = ledger.reckoning(cut)
+        reckoning = ledger.reckoning(cut)
         streams = [
-            s for of in (ReprimandBatch, PaperRegister) for s in read.streams(of.stream_prefix())
+            s
+            for of in (ReprimandBatch, PaperRegister)
+            for s in reckoning.streams(of.stream_prefix())
         ]
         events = [
-            r for history in sound_histories(read.histories, streams)[0].values() for r in history
+            r
+            for history in sound_histories(reckoning.histories, streams)[0].values()
+            for r in history
         ]
     return [
         r
@@ -511,13 +515,13 @@ def _named_by_unit(
 
 
 def _causes(
-    ledger: Ledger, of: CardHistory, around: Mapping[str, Sequence[AnyRecorded]]
+    ledger: Ledger, card_history: CardHistory, around: Mapping[str, Sequence[AnyRecorded]]
 ) -> dict[int, tuple[Cause, ...]]:
     """Return the events, from any stream, that caused each change of points, by its position.
 
     A cause is, for example, a council decision, a batch of reprimands or another unit's result.
     """
-    moved = [r for r in of.history if _goes_back(r.facts)]
+    moved = [r for r in card_history.history if _goes_back(r.facts)]
     if not moved:
         return {}
     determined = [r.facts for r in moved if isinstance(r.facts, CouncilScoreDetermined)]
@@ -526,9 +530,9 @@ def _causes(
     batches |= {cited.batch for facts in determined for cited in facts.reprimands}
     streams = sorted(disputes | batches)
     unread = [stream for stream in streams if stream not in around]
-    read = ledger.journal.histories(unread, Cut(of.cut.position)) if unread else {}
+    read = ledger.journal.histories(unread, Cut(card_history.cut.position)) if unread else {}
     elsewhere = {s: as_corrected(read[s] if s in read else around[s]) for s in streams}
-    here = {r.position: r for r in of.history}
+    here = {r.position: r for r in card_history.history}
     movers = [r.facts.because_of for r in moved if isinstance(r.facts, MOVED_BY_OTHERS)]
     moving = {r.position: r for r in ledger.journal.chosen(movers)} if movers else {}
     answered = {p for facts in determined for p in facts.relies_on}
@@ -536,7 +540,8 @@ def _causes(
     withdrawn = {
         r.position: r
         for r in (ledger.journal.chosen(sorted(answered)) if answered else ())
-        if isinstance(r.facts, ReprimandDocumentWithdrawn) and r.position <= of.cut.position
+        if isinstance(r.facts, ReprimandDocumentWithdrawn)
+        and r.position <= card_history.cut.position
     }
     found: dict[int, tuple[Cause, ...]] = {}
     for recorded in moved:

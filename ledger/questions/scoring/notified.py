@@ -23,10 +23,10 @@ class ToldTotal(NamedTuple):
 
 
 @reckoned
-def outdated_notice(read: Reckoning, season: str, unit: str) -> ToldTotal | None:
+def outdated_notice(reckoning: Reckoning, season: str, unit: str) -> ToldTotal | None:
     """Return what a unit was told last, if its total is another now."""
     stream = Scorecard.stream_id(season, unit)
-    card = read.histories([stream])[stream]
+    card = reckoning.histories([stream])[stream]
     told = [r for r in standing(card) if type(r.facts) in {ResultNotified, ScoresAgreed}]
     if not told:
         return None
@@ -45,10 +45,10 @@ def changed_after_notice(card: Sequence[AnyRecorded], dated: Sequence[AnyRecorde
         return []
     versions = FactVersions(dated)
 
-    def is_late(r: AnyRecorded) -> bool:
-        if r.stands_at > notice:
-            return any(line.before not in {None, line.after} for line in lines_set(r.facts))
-        return any(one.position > notice for one in _corrections(r, versions))
+    def is_late(event: AnyRecorded) -> bool:
+        if event.stands_at > notice:
+            return any(line.before not in {None, line.after} for line in lines_set(event.facts))
+        return any(one.position > notice for one in _corrections(event, versions))
 
     return [r.position for r in versions.listed() if is_late(r)]
 
@@ -76,8 +76,8 @@ def corrected_after(notice: AnyRecorded, card: Sequence[AnyRecorded]) -> list[An
 def _corrections(step: AnyRecorded, versions: FactVersions) -> list[AnyRecorded]:
     """Return the versions that gave a step's lines other points on its card, or took them away."""
 
-    def points(r: AnyRecorded | None) -> dict[str, Decimal]:
-        return {line.criterion: line.after for line in lines_set(r.facts)} if r else {}
+    def points(event: AnyRecorded | None) -> dict[str, Decimal]:
+        return {line.criterion: line.after for line in lines_set(event.facts)} if event else {}
 
     own = versions.of(step)
     pairs = [*zip((None, *own), own, strict=False)][0 if own[0].corrects else 1 :]

@@ -102,15 +102,15 @@ def own_disagreements(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> tuple[OwnDisagreement, ...]:
     """Return the disagreements that a unit raised or that are about it, those that wait first."""
-    read = ledger.reckoning(ledger.cut(as_of, valid_on)[0])
+    reckoning = ledger.reckoning(ledger.cut(as_of, valid_on)[0])
     waits = {
-        d.dispute: f"; còn {d.waits}" for d in debts_around(read, season, ledger.today(), unit)
+        d.dispute: f"; còn {d.waits}" for d in debts_around(reckoning, season, ledger.today(), unit)
     }
     return tuple(
         OwnDisagreement(
             row=row, about=_about(row, unit), became=_became(row, waits.get(row.dispute, ""))
         )
-        for row in dispute_rows(ledger, read, season)
+        for row in dispute_rows(ledger, reckoning, season)
         if unit in {row.raised_by, row.unit}
     )
 

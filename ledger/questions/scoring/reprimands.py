@@ -73,23 +73,23 @@ def unapplied_reprimands(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> list[ReprimandTold]:
     """Return the reprimands of a unit that its points in a season do not count yet."""
-    read = ledger.reckoning(ledger.cut(as_of, valid_on)[0])
-    papers = reprimands_in(read, season, {unit})
+    reckoning = ledger.reckoning(ledger.cut(as_of, valid_on)[0])
+    papers = reprimands_in(reckoning, season, {unit})
     return [p for p in papers if p.state == "UNAPPLIED" and (p.belongs_to or p.season) == season]
 
 
 def reprimands_in(
-    read: Reckoning, season: str, among: Collection[str] | None = None
+    reckoning: Reckoning, season: str, among: Collection[str] | None = None
 ) -> tuple[ReprimandTold, ...]:
     """Return the documents of a season that exists, on some units or on all."""
-    seasons = read.states(Season, undated=True)
+    seasons = reckoning.states(Season, undated=True)
     here = {c: s for c, s in seasons.items() if s.council == seasons[season].council}
-    every = read.below(ReprimandBatch.stream_prefix())
+    every = reckoning.below(ReprimandBatch.stream_prefix())
     batches = {s: h for s, h in every.items() if ReprimandBatch.part(s, "season") in here}
     named = {u for h in batches.values() for r in h for u in r.facts.concerns()}
     units = named if among is None else named.intersection(among)
     streams = [Scorecard.stream_id(c, u) for c in here for u in sorted(units)]
-    cards, damages = sound_histories(read.histories, streams)
+    cards, damages = sound_histories(reckoning.histories, streams)
     return _of_season(season, reprimand_states(batches, cards, here, units), damages)
 
 

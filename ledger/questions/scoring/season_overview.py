@@ -73,8 +73,8 @@ def season_overview(
 ) -> SeasonOverview:
     """Return the standings of every cluster. Unknown: there was no such season by then."""
     cut, at = ledger.cut(as_of, valid_on)
-    read = ledger.reckoning(cut)
-    year = read.state(Season, season, undated=True)
+    reckoning = ledger.reckoning(cut)
+    year = reckoning.state(Season, season, undated=True)
     if year.starts_on is None or year.ends_on is None:
         raise unknown_season(ledger, season)
     day = year.within(valid_on or date.max)
@@ -87,24 +87,25 @@ def season_overview(
         starts_on=year.starts_on,
         ends_on=year.ends_on,
         council=year.council,
-        closed=year.closed and read.state(Season, season).closed,
+        closed=year.closed and reckoning.state(Season, season).closed,
         chosen=year.regulation is not None,
         regulation=rules.id,
         regulation_status=ledger.regulations.status(rules, year, day, cut),
         clusters=tuple(
-            cluster_overview(read, season, code) for code in rosters(read, season, valid_on)
+            cluster_overview(reckoning, season, code)
+            for code in rosters(reckoning, season, valid_on)
         ),
     )
 
 
 @reckoned
-def cluster_overview(read: Reckoning, season: str, code: str) -> ClusterOverview:
+def cluster_overview(reckoning: Reckoning, season: str, code: str) -> ClusterOverview:
     """Return the standings of one cluster."""
-    cluster = read.state(Cluster, code, undated=True)
-    year = read.state(Season, season, undated=True)
-    day = year.within(read.valid_on or date.max)
-    rules = read.regulations.of(year, day)
-    result = cluster_result(read, season, code, rules)
+    cluster = reckoning.state(Cluster, code, undated=True)
+    year = reckoning.state(Season, season, undated=True)
+    day = year.within(reckoning.valid_on or date.max)
+    rules = reckoning.regulations.of(year, day)
+    result = cluster_result(reckoning, season, code, rules)
     by_place = result.has_places and any(one.score is not NO_SCORE for one in result.staying)
     return ClusterOverview(
         cluster=code,
@@ -127,24 +128,27 @@ def cluster_overview(read: Reckoning, season: str, code: str) -> ClusterOverview
     )
 
 
-def changes_after_notice(read: Reckoning, season: str) -> int:
+def changes_after_notice(reckoning: Reckoning, season: str) -> int:
     """Return how many events changed points after their card's first notice, as its list has it."""
-    return sum(_after_notice(read, season, cluster) for cluster in _cards_by_cluster(read, season))
+    return sum(
+        _after_notice(reckoning, season, cluster)
+        for cluster in _cards_by_cluster(reckoning, season)
+    )
 
 
 @reckoned
-def _cards_by_cluster(read: Reckoning, season: str) -> Mapping[str | None, list[str]]:
-    homes = {unit: code for code, of in rosters(read, season, None).items() for unit, _ in of}
+def _cards_by_cluster(reckoning: Reckoning, season: str) -> Mapping[str | None, list[str]]:
+    homes = {unit: code for code, of in rosters(reckoning, season, None).items() for unit, _ in of}
     cards: dict[str | None, list[str]] = {}
-    for stream in read.streams(Scorecard.stream_prefix(season)):
+    for stream in reckoning.streams(Scorecard.stream_prefix(season)):
         cards.setdefault(homes.get(Scorecard.part(stream, "unit")), []).append(stream)
     return cards
 
 
 @reckoned
-def _after_notice(read: Reckoning, season: str, cluster: str | None) -> int:
-    cards = _cards_by_cluster(read, season)[cluster]
-    dated, whole = read.histories(cards), read.histories(cards, undated=True)
+def _after_notice(reckoning: Reckoning, season: str, cluster: str | None) -> int:
+    cards = _cards_by_cluster(reckoning, season)[cluster]
+    dated, whole = reckoning.histories(cards), reckoning.histories(cards, undated=True)
     return sum(len(changed_after_notice(whole[stream], dated[stream])) for stream in cards)
 
 

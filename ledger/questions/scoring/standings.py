@@ -120,21 +120,25 @@ def rankings(
         return [standings(ledger, season, cluster, as_of=as_of, valid_on=valid_on)]
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
-    read = ledger.reckoning(cut)
-    clusters = sorted(Cluster.part(s, "cluster") for s in read.streams(Cluster.stream_prefix()))
-    every = (standings_in(ledger, read, at, season, code) for code in clusters)
+    reckoning = ledger.reckoning(cut)
+    clusters = sorted(
+        Cluster.part(s, "cluster") for s in reckoning.streams(Cluster.stream_prefix())
+    )
+    every = (standings_in(ledger, reckoning, at, season, code) for code in clusters)
     return [ranking for ranking in every if ranking.rows]
 
 
-def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster: str) -> Standings:
-    """Return the ranking of a cluster's units, computed from the journal view `read`.
+def standings_in(
+    ledger: Ledger, reckoning: Reckoning, at: AsOf, season: str, cluster: str
+) -> Standings:
+    """Return the ranking of a cluster's units, computed from the journal view `reckoning`.
 
-    `read` may include hypothetical events after `at`. Raises `Unknown` if there is no such season
+    `reckoning` may include hypothetical events after `at`. Raises `Unknown` if there is no such season
     or cluster.
     """
-    read.expect_complete()
+    reckoning.expect_complete()
     streams = [Season.stream_id(season), Cluster.stream_id(cluster), Guidance.stream_id(season)]
-    histories, valid_on = read.histories(streams, undated=True), read.valid_on
+    histories, valid_on = reckoning.histories(streams, undated=True), reckoning.valid_on
     year = Season.folded(streams[0], histories[streams[0]])
     state = Cluster.folded(streams[1], histories[streams[1]])
     if not year.version:
@@ -142,16 +146,18 @@ def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster
     if not state.version:
         raise no_cluster(cluster)
     members, day = places(state, year, valid_on), year.within(valid_on or date.max)
-    rules, placing = read.regulations.of(year, day), None
+    rules, placing = reckoning.regulations.of(year, day), None
     # Award slots come only from a regulation or a quota document; otherwise skip the verdicts.
     if depends_on_cluster(rules) or histories[streams[2]]:
-        result = cluster_result(read, season, cluster, rules)
+        result = cluster_result(reckoning, season, cluster, rules)
         placing = result.as_asked.placing if result.is_placed else None
     units = tuple(unit for unit, _ in members)
-    own = read.histories([k.stream_id(season, unit) for unit in units for k in (Scorecard, Award)])
+    own = reckoning.histories(
+        [k.stream_id(season, unit) for unit in units for k in (Scorecard, Award)]
+    )
     grants = grants_of(Award.folded(s, past) for s, past in own.items() if past and Award.owns(s))
-    scores = unit_scores(read, season, units)
-    rows = ranked(members, scores, member_names(read, members, day), rules, placing, grants)
+    scores = unit_scores(reckoning, season, units)
+    rows = ranked(members, scores, member_names(reckoning, members, day), rules, placing, grants)
     return Standings(
         as_of=cut_view(at),
         valid_on=valid_on,
@@ -159,7 +165,7 @@ def standings_in(ledger: Ledger, read: Reckoning, at: AsOf, season: str, cluster
         cluster=cluster,
         name=state.names.on(day),
         regulation=rules.id,
-        regulation_status=read.regulations.status(rules, year, day, read.cut),
+        regulation_status=reckoning.regulations.status(rules, year, day, reckoning.cut),
         scale=scale_cut(rules) if any(row.uncut is not None for row in rows) else None,
         rows=rows,
         places=places_of_awards(placing, rules) if placing else (),
@@ -222,8 +228,8 @@ def grants_of(awards: Iterable[Award]) -> dict[str, tuple[str, ...]]:
     return {one.code(2): (*filter(one.granted, one.decisions),) for one in awards if one.decisions}
 
 
-def member_names(read: Reckoning, members: Sequence[MemberPlace], day: date) -> dict[str, str]:
+def member_names(reckoning: Reckoning, members: Sequence[MemberPlace], day: date) -> dict[str, str]:
     """Return the members' names on `day`, by unit code, even for units registered later."""
-    histories = read.histories([Unit.stream_id(unit) for unit, _ in members], undated=True)
+    histories = reckoning.histories([Unit.stream_id(unit) for unit, _ in members], undated=True)
     units = (Unit.folded(stream, events) for stream, events in histories.items() if events)
     return {unit.code(1): unit.names.on(day) for unit in units}

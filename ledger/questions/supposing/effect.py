@@ -134,22 +134,24 @@ class ClusterEvents:
 
 @reckoned
 def effect(
-    read: Reckoning, season: str, cluster: str, without: frozenset[int], amounts: Amounts = ()
+    reckoning: Reckoning, season: str, cluster: str, without: frozenset[int], amounts: Amounts = ()
 ) -> ClusterEffect:
     """Return the cluster without some events and those that depend on them, and with `amounts`.
 
     A position of a replaced event means its present version. A position of an error declaration
     that a correction recorded means the whole correction, so that the old version counts again.
     """
-    result = cluster_result(read, season, cluster)
-    return cluster_events(read, season, cluster).effect(result, without, amounts)
+    result = cluster_result(reckoning, season, cluster)
+    return cluster_events(reckoning, season, cluster).effect(result, without, amounts)
 
 
 @reckoned
-def cluster_events(read: Reckoning, season: str, cluster: str) -> ClusterEvents:
+def cluster_events(reckoning: Reckoning, season: str, cluster: str) -> ClusterEvents:
     """Return what `effect` reads, for callers that suppose many things and keep no `Reckoning`."""
-    histories = read.histories(streams_of(read, season, cluster))
+    histories = reckoning.histories(streams_of(reckoning, season, cluster))
     events = sorted(chain(*histories.values()), key=attrgetter("position"))
     present = successors(chain(*map(standing, histories.values())))
-    year = read.state(Season, season, undated=True)
-    return ClusterEvents(year, read.valid_on, histories, events, present, read.regulations)
+    year = reckoning.state(Season, season, undated=True)
+    return ClusterEvents(
+        year, reckoning.valid_on, histories, events, present, reckoning.regulations
+    )

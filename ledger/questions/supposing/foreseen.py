@@ -109,9 +109,9 @@ def awards_moved(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[AwardMo
     both = before_and_after(ledger, events)
     rules = both[1].regulations.of(both[1].state(Season, season), date.max)
 
-    def placing(read: Reckoning, unit: str) -> Placing:
-        result = result_around(read, season, unit, rules) or result_among(
-            read, season, NO_CLUSTER, [MemberPlace(unit, None)], rules
+    def placing(reckoning: Reckoning, unit: str) -> Placing:
+        result = result_around(reckoning, season, unit, rules) or result_among(
+            reckoning, season, NO_CLUSTER, [MemberPlace(unit, None)], rules
         )
         if result.has_places:
             return result.as_asked.placing

@@ -104,18 +104,18 @@ def _joined(caused: Sequence[ForeseenFinding]) -> Iterator[ForeseenFinding]:
         yield one._replace(says="; ".join(units).join(words), units=(*units,))
 
 
-def _seasons(read: Reckoning, events: Sequence[AnyRecorded]) -> Iterator[Season]:
+def _seasons(reckoning: Reckoning, events: Sequence[AnyRecorded]) -> Iterator[Season]:
     """Yield the seasons that the events' streams name, and the open ones that they may concern."""
     named = {event.stream.partition("/")[2].partition("/")[0] for event in events}
     of_any = any(event.stream.startswith(_OF_ANY_SEASON) for event in events)
-    for season in read.states(Season).values():
+    for season in reckoning.states(Season).values():
         if season.starts_on and (season.code(1) in named or (of_any and not season.closed)):
             yield season
 
 
-def _clusters(read: Reckoning, season: Season, events: Sequence[AnyRecorded]) -> list[str]:
+def _clusters(reckoning: Reckoning, season: Season, events: Sequence[AnyRecorded]) -> list[str]:
     """Return the clusters of a season in which the events may cause findings."""
-    members = {c: {unit for unit, _ in of} for c, of in rosters(read, season.code(1)).items()}
+    members = {c: {unit for unit, _ in of} for c, of in rosters(reckoning, season.code(1)).items()}
     concerned = {code for event in events for code in _concerned(event, members)}
     return [code for code in members if code in concerned]
 
@@ -187,17 +187,17 @@ def _is_past(finding: Finding, last_recorded: int) -> bool:
     )
 
 
-def _needs_warning(read: Reckoning, finding: Finding) -> bool:
+def _needs_warning(reckoning: Reckoning, finding: Finding) -> bool:
     """Return False for a decision's missing notice, and for a head that lowers its own score."""
     if finding.code == "OWN_UNIT":
-        return not all(lowers_points(event.facts) for event in read.chosen(finding.positions))
+        return not all(lowers_points(event.facts) for event in reckoning.chosen(finding.positions))
     return finding.code != "DECISION_NOT_TOLD"  # no notice can come before its decision
 
 
 @reckoned
-def _of_cluster(read: Reckoning, season: str, cluster: str, today: date) -> Sequence[Finding]:
+def _of_cluster(reckoning: Reckoning, season: str, cluster: str, today: date) -> Sequence[Finding]:
     try:
-        found = findings(cluster_dossier(read, season, cluster, today))
+        found = findings(cluster_dossier(reckoning, season, cluster, today))
     except Unknown:
         return ()  # the act itself begins the season or the cluster
     return [replace(f, detail="") if f.detail else f for f in found]  # it makes none a new one

@@ -185,20 +185,20 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
                 "The scenario supposes nothing: give «without», «decisions» or «regulation».",
             )
         )
-    read = ledger.reckoning(cut)
-    season = read.state(Season, scenario.season, undated=True)
+    reckoning = ledger.reckoning(cut)
+    season = reckoning.state(Season, scenario.season, undated=True)
     if season.starts_on is None or season.ends_on is None:
         raise unknown_season(ledger, scenario.season)
     other = ledger.regulations.by_id(scenario.regulation) if scenario.regulation else None
-    scenario = _with_total_lines(read, scenario)
+    scenario = _with_total_lines(reckoning, scenario)
     without = left_out(ledger.journal, scenario, cut)
-    units = _units(read, scenario, without.events)
+    units = _units(reckoning, scenario, without.events)
     on = scenario.valid_on or season.ends_on
-    supposed = _supposed(read, scenario, without.events)
-    rosters, would_be = _rosters((read, supposed), units, season, on)
+    supposed = _supposed(reckoning, scenario, without.events)
+    rosters, would_be = _rosters((reckoning, supposed), units, season, on)
     for cluster in rosters if without.events else ():
         check_formulas(
-            [read.state(Scorecard, scenario.season, unit) for unit, _ in rosters[cluster]],
+            [reckoning.state(Scorecard, scenario.season, unit) for unit, _ in rosters[cluster]],
             [supposed.state(Scorecard, scenario.season, unit) for unit, _ in would_be[cluster]],
         )
     members = (place.unit for c in rosters for place in (*rosters[c], *would_be[c]))
@@ -206,7 +206,7 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     rules = ledger.regulations.of(season, on)
     successor = ledger.regulations.successor(rules, season.council, cut)
     status = status_on(rules, season.within(on), successor)
-    was = _outcomes(read, scenario.season, everyone, rosters, rules, status, {})
+    was = _outcomes(reckoning, scenario.season, everyone, rosters, rules, status, {})
     if other:  # a supposed regulation counts as in force
         rules, status = other, status_on(other, None, successor)
     ceilings = {} if other else was.ceilings  # a scenario requests no further award
@@ -264,7 +264,7 @@ def _memberships(clusters: Mapping[str, Cluster], unit: str, season: Season) -> 
     return sorted(found, key=attrgetter("from_day"))
 
 
-def _units(read: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded]) -> list[str]:
+def _units(reckoning: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded]) -> list[str]:
     """Return the units that a scenario names."""
     units = [*scenario.units, *units_concerned(left_out)]
     for decision in scenario.decisions:
@@ -272,14 +272,14 @@ def _units(read: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded])
             case SetLine() | DeductReprimand() | RateParty() | FindShortcoming():
                 units.append(decision.unit)
             case UpholdDisagreement(disagreement=code):
-                matter = _dispute(read, scenario.season, code).matter
+                matter = _dispute(reckoning, scenario.season, code).matter
                 units += matter.parties if matter else ()
             case WithdrawReprimand(batch=batch):
                 stream = ReprimandBatch.stream_id(scenario.season, batch)
-                for recorded in read.histories([stream], undated=True)[stream]:
+                for recorded in reckoning.histories([stream], undated=True)[stream]:
                     units += recorded.facts.concerns()
     if not units and (scenario.regulation or any(Guidance.owns(r.stream) for r in left_out)):
-        cards = read.streams(Scorecard.stream_prefix(scenario.season))
+        cards = reckoning.streams(Scorecard.stream_prefix(scenario.season))
         units = [Scorecard.part(stream, "unit") for stream in cards]
     elif not units:
         raise Unknown(
@@ -291,21 +291,21 @@ def _units(read: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded])
     return list(dict.fromkeys(units))
 
 
-def _with_total_lines(read: Reckoning, scenario: Scenario) -> Scenario:
+def _with_total_lines(reckoning: Reckoning, scenario: Scenario) -> Scenario:
     """Return a scenario in which `TOTAL` names the total, unless a card has such a criterion."""
     decisions = [
         decision.model_copy(update={"criterion": TOTAL_LINE})
         if isinstance(decision, SetLine | DeductReprimand)
         and decision.criterion == "TOTAL"
-        and not read.state(Scorecard, scenario.season, decision.unit).has("TOTAL")
+        and not reckoning.state(Scorecard, scenario.season, decision.unit).has("TOTAL")
         else decision
         for decision in scenario.decisions
     ]
     return scenario.model_copy(update={"decisions": tuple(decisions)})
 
 
-def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
-    dispute = read.state(Dispute, season, code, undated=True)
+def _dispute(reckoning: Reckoning, season: str, code: str) -> Dispute:
+    dispute = reckoning.state(Dispute, season, code, undated=True)
     if not dispute.version:
         raise Unknown(phrase("không có ý kiến khác nhau mang mã {code}", code=code)).among(
             Dispute.stream_prefix(season), code
@@ -313,15 +313,17 @@ def _dispute(read: Reckoning, season: str, code: str) -> Dispute:
     return dispute
 
 
-def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]) -> Reckoning:
+def _supposed(
+    reckoning: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
+) -> Reckoning:
     """Return the remaining events, followed by the supposed decisions."""
     coming: list[AnyRecorded] = []
     gone = {r.position for r in without}
-    supposed, groups = _points(read, scenario, without)
+    supposed, groups = _points(reckoning, scenario, without)
     for stream, points in supposed.items():
-        history, after = read.histories([stream])[stream], read.cut.position + len(coming)
+        history, after = reckoning.histories([stream])[stream], reckoning.cut.position + len(coming)
         coming += settings(history, gone, points, after, groups.get(stream), exact=True)
-    remaining, cards = read.supposing(coming, without), dict[str, Scorecard]()
+    remaining, cards = reckoning.supposing(coming, without), dict[str, Scorecard]()
 
     def card_of(unit: str) -> Scorecard:
         stream = Scorecard.stream_id(scenario.season, unit)
@@ -330,16 +332,16 @@ def _supposed(read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded
         return cards[stream]
 
     for n, decision in enumerate(scenario.decisions, start=len(coming) + 1):
-        stream, facts = _event(read, scenario.season, decision, card_of)
+        stream, facts = _event(reckoning, scenario.season, decision, card_of)
         if facts is not None:
-            coming.append(event := imagined(stream, facts, read.cut.position + n))
+            coming.append(event := imagined(stream, facts, reckoning.cut.position + n))
             if stream in cards:
                 cards[stream] = cards[stream].after(event)
-    return read.supposing(coming, without)
+    return reckoning.supposing(coming, without)
 
 
 def _points(
-    read: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
+    reckoning: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
 ) -> tuple[dict[str, dict[str, Decimal]], dict[str, Groups]]:
     """Return the points of the scorecards that lose events, or whose reprimands cost otherwise.
 
@@ -347,25 +349,28 @@ def _points(
     """
     gone = {r.position for r in without}
     named = [r for r in without if r.position in scenario.without]
-    costs = _withdrawn_costs(read.supposing((), named), scenario)
+    costs = _withdrawn_costs(reckoning.supposing((), named), scenario)
     cards = {r.stream for r in without if Scorecard.owns(r.stream)} | costs.keys()
     deductions = [d for d in scenario.decisions if type(d) is DeductReprimand]
     cards.update(Scorecard.stream_id(scenario.season, d.unit) for d in deductions)
     supposed = {}
-    for stream, history in read.histories(sorted(cards)).items():
+    for stream, history in reckoning.histories(sorted(cards)).items():
         points = supposed[stream] = points_without(history, gone)
         if stream in costs:
             base = points_without(history, {r.position for r in named})
             _give_back(
-                read.state(Scorecard, scenario.season, Scorecard.part(stream, "unit")),
+                reckoning.state(Scorecard, scenario.season, Scorecard.part(stream, "unit")),
                 points,
                 base,
                 costs[stream],
             )
     groups: dict[str, Groups] = {}
     for deduction in deductions:
-        code, card = deduction.criterion, read.state(Scorecard, scenario.season, deduction.unit)
-        card, points = with_group(read, card, code), supposed[card.stream]
+        code, card = (
+            deduction.criterion,
+            reckoning.state(Scorecard, scenario.season, deduction.unit),
+        )
+        card, points = with_group(reckoning, card, code), supposed[card.stream]
         if not points.keys() >= {*card.groups.get(code, [code])} or not card.has(code):
             raise _no_criterion(deduction.unit, code)
         known = groups[card.stream] = {**groups.get(card.stream, {}), **card.groups}
@@ -394,11 +399,13 @@ def _give_back(
             points[line] = min(max(now, base[line] + least), base[line] + most)
 
 
-def _withdrawn_costs(read: Reckoning, scenario: Scenario) -> dict[str, dict[str, list[LineCost]]]:
+def _withdrawn_costs(
+    reckoning: Reckoning, scenario: Scenario
+) -> dict[str, dict[str, list[LineCost]]]:
     """Return by scorecard and criterion what the withdrawn documents cost, in any copy."""
     season, decisions = scenario.season, scenario.decisions
     named = {(season, d.batch, d.document) for d in decisions if type(d) is WithdrawReprimand}
-    papers = reprimands_in(read, season) if named else ()
+    papers = reprimands_in(reckoning, season) if named else ()
     own = {
         (p.unit, p.duplicate_of or p.place) for p in papers if (p.season, p.batch, p.code) in named
     }
@@ -419,12 +426,12 @@ def _no_criterion(unit: str, criterion: str) -> Unknown:
 
 
 def _event(
-    read: Reckoning, season: str, decision: Supposed, card_of: Callable[[str], Scorecard]
+    reckoning: Reckoning, season: str, decision: Supposed, card_of: Callable[[str], Scorecard]
 ) -> tuple[str, Event | None]:
     """Return the event that a supposed decision would record, and its stream."""
     match decision:
         case UpholdDisagreement(disagreement=code):
-            dispute = _dispute(read, season, code)
+            dispute = _dispute(reckoning, season, code)
             matter = dispute.matter
             if matter is None or not matter.unit or not matter.criterion or dispute.claimed is None:
                 raise Refused(
@@ -439,9 +446,9 @@ def _event(
                 criterion=matter.criterion,
                 points=dispute.claimed,
             )
-            return _event(read, season, line, card_of)
+            return _event(reckoning, season, line, card_of)
         case SetLine(unit=unit, criterion=criterion, points=points):
-            card = with_group(read, card_of(unit), criterion)
+            card = with_group(reckoning, card_of(unit), criterion)
             if not card.has(criterion):
                 raise _no_criterion(unit, criterion)
             card.check_points(criterion, points)
@@ -482,7 +489,7 @@ def _unit(unit: str, was: _Case, would: _Case) -> UnitSupposed:
 
 
 def _outcomes(
-    read: Reckoning,
+    reckoning: Reckoning,
     season: str,
     units: Sequence[str],
     rosters: Mapping[str, list[MemberPlace]],
@@ -492,7 +499,10 @@ def _outcomes(
 ) -> _Outcomes:
     """Return the verdicts, grades and places of units and clusters, recorded or supposed."""
     is_adopted = (
-        rules.id == read.regulations.of(read.state(Season, season), read.valid_on or date.max).id
+        rules.id
+        == reckoning.regulations.of(
+            reckoning.state(Season, season), reckoning.valid_on or date.max
+        ).id
     )
 
     def graded(facts: Facts) -> Facts:
@@ -524,9 +534,9 @@ def _outcomes(
         return _Case(outcome, has, (outcome.layer, own, grade), state)
 
     cases, clusters, ceilings = {}, {}, {**given_ceilings}
-    day = read.state(Season, season, undated=True).within(read.valid_on or date.max)
+    day = reckoning.state(Season, season, undated=True).within(reckoning.valid_on or date.max)
     for cluster, members in rosters.items():
-        histories = histories_of(read, season, cluster, members)
+        histories = histories_of(reckoning, season, cluster, members)
         if not is_adopted:
             histories = {s: past for s, past in histories.items() if not UnitGrade.owns(s)}
         result = result_of(season, cluster, members, rules, histories)
@@ -535,7 +545,7 @@ def _outcomes(
         capped = replace(result, ceilings=ceilings[cluster])
         placing, full = capped.placing, result.placing if result.is_placed else None
         names, grants = (
-            member_names(read, members, day),
+            member_names(reckoning, members, day),
             grants_of(one.award for one in result.units.values()),
         )
         rows = ranked(members, result.scores, names, rules, placing, grants)
@@ -543,7 +553,7 @@ def _outcomes(
         for row in (row for row in rows if not row.left_on):
             has, state = allotment(placing, row.unit), award_state(capped, row.unit)
             cases[row.unit] = case(result.units[row.unit], has, state, row, full)
-    others = own_results(read, season, (unit for unit in units if unit not in cases), rules)
+    others = own_results(reckoning, season, (unit for unit in units if unit not in cases), rules)
     for unit, one in others.items():
         cases[unit] = case(one, Allotment(total=one.score.figure), state_outside_clusters(one))
     return _Outcomes(cases, clusters, ceilings)

@@ -99,10 +99,10 @@ class Board(Answer):
 
 
 def board(
-    ledger: Ledger, season: str, by: Actor, *, as_of: Moment = None, valid_on: date | None = None
+    ledger: Ledger, season: str, actor: Actor, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Board:
     """Return the board of a role in a season. Unknown: there was no such season by then."""
-    return boards(ledger, season, [by], as_of=as_of, valid_on=valid_on)[0]
+    return boards(ledger, season, [actor], as_of=as_of, valid_on=valid_on)[0]
 
 
 def boards(
@@ -121,8 +121,8 @@ def boards(
     on = ledger.day_asked(as_of, valid_on)
     upto, at = ledger.cut(as_of)
     season_at(ledger, season, upto)
-    read = ledger.reckoning(Cut(upto.position, valid_on))
-    years = dossiers_in(ledger, read, season, on)
+    reckoning = ledger.reckoning(Cut(upto.position, valid_on))
+    years = dossiers_in(ledger, reckoning, season, on)
     clusters = tuple(of.cluster.code(1) for of in years)
     unnamed = [
         UnnamedConference(cluster=of.cluster.code(1), latest=latest)
@@ -131,14 +131,14 @@ def boards(
     ]
     present = ledger.reckoning().states(Cluster) if any(by.role in LEADS for by in roles) else {}
 
-    def board_of(by: Actor) -> Board:
+    def board_of(actor: Actor) -> Board:
         own = clusters
-        if leads := LEADS.get(by.role):
-            own = tuple(c for c in clusters if present[c].holder(leads, on, season) == by.body)
-        owes, is_owed = _work(read, season, own, by, on, before_ledger)
+        if leads := LEADS.get(actor.role):
+            own = tuple(c for c in clusters if present[c].holder(leads, on, season) == actor.body)
+        owes, is_owed = _work(reckoning, season, own, actor, on, before_ledger)
         return Board(
             as_of=cut_view(at), valid_on=valid_on, season=season, on=on, own=owes, others=is_owed,
-            unnamed=tuple(one for one in unnamed if one.cluster in own and by.role in _OVERSEE),
+            unnamed=tuple(one for one in unnamed if one.cluster in own and actor.role in _OVERSEE),
         )  # fmt: skip
 
     return tuple(map(board_of, roles))
@@ -146,10 +146,10 @@ def boards(
 
 @reckoned
 def _work(
-    read: Reckoning,
+    reckoning: Reckoning,
     season: str,
     clusters: tuple[str, ...],
-    by: Actor,
+    actor: Actor,
     on: date,
     before_ledger: bool,  # noqa: FBT001
 ) -> tuple[tuple[WorkView, ...], tuple[WorkView, ...]]:
@@ -159,12 +159,12 @@ def _work(
     """
     own, others = [], []
     for cluster in clusters:
-        for duty in cluster_duties(read, season, cluster, on):
+        for duty in cluster_duties(reckoning, season, cluster, on):
             if not _is_near(duty, on) or (duty.state == "BEFORE_LEDGER" and not before_ledger):
                 continue
-            if by.role in LEADS if duty.owed.role is Role.HEAD else _is_owed_by(duty, by):
+            if actor.role in LEADS if duty.owed.role is Role.HEAD else _is_owed_by(duty, actor):
                 own.append((cluster, duty))
-            elif duty.state in _PASSED and by.role in _OVERSEE:
+            elif duty.state in _PASSED and actor.role in _OVERSEE:
                 others.append((cluster, duty))
     return tuple(_together(own)), tuple(_together(others))
 
@@ -181,15 +181,15 @@ def _is_near(duty: Duty, on: date) -> bool:
     return duty.state in _PASSED or (duty.due is not None and on <= duty.last <= on + SOON)
 
 
-def _is_owed_by(duty: Duty, by: Actor) -> bool:
+def _is_owed_by(duty: Duty, actor: Actor) -> bool:
     """Tell whether a duty is a role's; the standing body works for the council that is named.
 
     A party committee's organisation board works for the committee.
     """
-    if (duty.owed.role, by.role) == (Role.PARTY_COMMITTEE, Role.PARTY_ORG_COMMITTEE):
+    if (duty.owed.role, actor.role) == (Role.PARTY_COMMITTEE, Role.PARTY_ORG_COMMITTEE):
         return True
-    ours = by.role is Role.STANDING_BODY or duty.owed.code in {None, by.body}
-    return duty.owed.role is by.role and ours
+    ours = actor.role is Role.STANDING_BODY or duty.owed.code in {None, actor.body}
+    return duty.owed.role is actor.role and ours
 
 
 def _together(found: Iterable[tuple[str, Duty]]) -> Iterator[WorkView]:

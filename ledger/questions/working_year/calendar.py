@@ -191,9 +191,11 @@ def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyTold]], unit: str | 
 
 
 @reckoned
-def _before_ledger(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyTold, ...]:
-    rules = cluster_dossier(read, season, cluster, on).rules
-    owed = cluster_duties(read, season, cluster, on)
+def _before_ledger(
+    reckoning: Reckoning, season: str, cluster: str, on: date
+) -> tuple[DutyTold, ...]:
+    rules = cluster_dossier(reckoning, season, cluster, on).rules
+    owed = cluster_duties(reckoning, season, cluster, on)
     return tuple(_duty_view(duty, rules) for duty in owed if duty.before_ledger)
 
 
@@ -250,16 +252,16 @@ class _Noting:
         return found
 
 
-def _calendar(at: AsOf, of: Dossier, valid_on: date | None) -> Calendar:
-    found, successor = duties(of), of.successors.get(of.rules.id)
+def _calendar(at: AsOf, dossier: Dossier, valid_on: date | None) -> Calendar:
+    found, successor = duties(dossier), dossier.successors.get(dossier.rules.id)
     at_latest = {duty.key for duty in found if duty.at_latest and duty.done_on is None}
     return Calendar(
-        as_of=cut_view(at), valid_on=valid_on, season=of.code, cluster=of.cluster.code(1),
-        name=of.cluster.names.last, on=of.on, regulation=of.rules.id,
-        regulation_status=status_on(of.rules, of.season.within(of.on), successor),
-        conference_on=of.conference.day if of.conference else None,
-        conference_latest=of.unnamed_until, at_latest=tuple(sorted(at_latest)),
-        ended_on=of.cluster.to_day, duties=tuple(_duty_view(one, of.rules) for one in found),
+        as_of=cut_view(at), valid_on=valid_on, season=dossier.code, cluster=dossier.cluster.code(1),
+        name=dossier.cluster.names.last, on=dossier.on, regulation=dossier.rules.id,
+        regulation_status=status_on(dossier.rules, dossier.season.within(dossier.on), successor),
+        conference_on=dossier.conference.day if dossier.conference else None,
+        conference_latest=dossier.unnamed_until, at_latest=tuple(sorted(at_latest)),
+        ended_on=dossier.cluster.to_day, duties=tuple(_duty_view(one, dossier.rules) for one in found),
     )  # fmt: skip
 
 
@@ -269,12 +271,15 @@ def findings_of_cluster(
     """Return the findings of a cluster's year. Unknown: no such season or cluster by then."""
     cut, at = ledger.cut(as_of, valid_on)
     season_at(ledger, season, cut)
-    read = ledger.reckoning(cut)
-    of = cluster_dossier(read, season, cluster, ledger.day_asked(as_of, valid_on))
+    reckoning = ledger.reckoning(cut)
+    of = cluster_dossier(reckoning, season, cluster, ledger.day_asked(as_of, valid_on))
     of_papers = (_finding_view(f, cluster) for _, f in of_signed_papers(ledger, cut, [of]))
-    found = [*_missed(read, season, cluster, of.on), *_faults(read, season, cluster, of.on)]
+    found = [
+        *_missed(reckoning, season, cluster, of.on),
+        *_faults(reckoning, season, cluster, of.on),
+    ]
     found = sorted([*found, *of_papers], key=_order)
-    return _answer(ledger, at, read, [of], of.season, of.on, tuple(found), cluster=cluster)
+    return _answer(ledger, at, reckoning, [of], of.season, of.on, tuple(found), cluster=cluster)
 
 
 def findings_of_unit(
@@ -285,8 +290,8 @@ def findings_of_unit(
     Unknown: it was in none by then.
     """
     cut, at = ledger.cut(as_of, valid_on)
-    read = ledger.reckoning(cut)
-    known = dossiers_in(ledger, read, season, ledger.day_asked(as_of, valid_on), unit)
+    reckoning = ledger.reckoning(cut)
+    known = dossiers_in(ledger, reckoning, season, ledger.day_asked(as_of, valid_on), unit)
     if not known:
         if ledger.journal.history(Season.stream_id(season)):  # it may have been recorded later
             season_at(ledger, season, Cut(cut.position))
@@ -297,9 +302,9 @@ def findings_of_unit(
                 season=season,
             )
         ).among(Unit.stream_prefix(), unit)
-    found = tuple(f for f in findings_in(ledger, read, known) if f.unit == unit)
+    found = tuple(f for f in findings_in(ledger, reckoning, known) if f.unit == unit)
     last = known[-1]
-    return _answer(ledger, at, read, known, last.season, last.on, found, unit=unit)
+    return _answer(ledger, at, reckoning, known, last.season, last.on, found, unit=unit)
 
 
 def findings_of_season(
@@ -308,58 +313,64 @@ def findings_of_season(
     """Return the findings of every cluster of a season. Unknown: there is no such season."""
     cut, at = ledger.cut(as_of, valid_on)
     of_season = season_at(ledger, season, cut)
-    read, on = ledger.reckoning(cut), ledger.day_asked(as_of, valid_on)
-    years = dossiers_in(ledger, read, season, on)
-    return _answer(ledger, at, read, years, of_season, on, findings_in(ledger, read, years))
+    reckoning, on = ledger.reckoning(cut), ledger.day_asked(as_of, valid_on)
+    years = dossiers_in(ledger, reckoning, season, on)
+    return _answer(
+        ledger, at, reckoning, years, of_season, on, findings_in(ledger, reckoning, years)
+    )
 
 
 def findings_in(
-    ledger: Ledger, read: Reckoning, dossiers: Sequence[Dossier]
+    ledger: Ledger, reckoning: Reckoning, dossiers: Sequence[Dossier]
 ) -> tuple[DutyFinding, ...]:
     """Return the findings of several clusters without duplicates, by the day they arose."""
     if not dossiers:
         return ()
     season, on, clusters = dossiers[0].code, dossiers[0].on, [d.cluster.code(1) for d in dossiers]
-    found = _of_clusters(read, season, (*clusters,), on)
-    of_papers = of_signed_papers(ledger, read.cut, dossiers)
-    more = _once(read, season, (_finding_view(f, of.cluster.code(1)) for of, f in of_papers))
+    found = _of_clusters(reckoning, season, (*clusters,), on)
+    of_papers = of_signed_papers(ledger, reckoning.cut, dossiers)
+    more = _once(reckoning, season, (_finding_view(f, of.cluster.code(1)) for of, f in of_papers))
     return tuple(sorted((*found, *more), key=_order)) if more else found
 
 
 @reckoned
 def _of_clusters(
-    read: Reckoning, season: str, clusters: tuple[str, ...], on: date
+    reckoning: Reckoning, season: str, clusters: tuple[str, ...], on: date
 ) -> tuple[DutyFinding, ...]:
     parts = (_missed, _faults)
-    found = (f for cluster in clusters for part in parts for f in part(read, season, cluster, on))
-    return tuple(sorted(_once(read, season, found), key=_order))
+    found = (
+        f for cluster in clusters for part in parts for f in part(reckoning, season, cluster, on)
+    )
+    return tuple(sorted(_once(reckoning, season, found), key=_order))
 
 
 @reckoned
-def _missed(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
-    owed = cluster_duties(read, season, cluster, on)
-    of = cluster_dossier(read, season, cluster, on)
+def _missed(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
+    owed = cluster_duties(reckoning, season, cluster, on)
+    of = cluster_dossier(reckoning, season, cluster, on)
     found = (*missed(owed), *voided_before_ledger(of, owed))
     return tuple(_finding_view(finding, cluster) for finding in as_of_its_day(of, found))
 
 
 @reckoned
-def _faults(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
-    of = cluster_dossier(read, season, cluster, on)
-    found = (*findings(of, ()), *impossible_streams(of), *conflicting_grounds(read, of))
-    return tuple(_finding_view(finding, cluster) for finding in (*found, *decided_below(read, of)))
+def _faults(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
+    of = cluster_dossier(reckoning, season, cluster, on)
+    found = (*findings(of, ()), *impossible_streams(of), *conflicting_grounds(reckoning, of))
+    return tuple(
+        _finding_view(finding, cluster) for finding in (*found, *decided_below(reckoning, of))
+    )
 
 
-def _once(read: Reckoning, season: str, found: Iterable[DutyFinding]) -> list[DutyFinding]:
+def _once(reckoning: Reckoning, season: str, found: Iterable[DutyFinding]) -> list[DutyFinding]:
     """Return one finding in the place of equal ones of several clusters.
 
     One about a unit that changed its cluster is told where the unit was on that day. One about no
     unit names no cluster.
     """
-    year = read.state(Season, season)
+    year = reckoning.state(Season, season)
 
     def was_there(f: DutyFinding) -> bool:
-        return f.unit in read.state(Cluster, f.cluster or "").roster(year.within(f.arose_on))
+        return f.unit in reckoning.state(Cluster, f.cluster or "").roster(year.within(f.arose_on))
 
     told: dict[tuple[object, ...], DutyFinding] = {}
     for f in found:
@@ -378,13 +389,13 @@ def _order(f: DutyFinding) -> tuple[date, str, str, str, tuple[int, ...]]:
 
 
 def dossiers_in(
-    ledger: Ledger, read: Reckoning, season: str, on: date, unit: str | None = None
+    ledger: Ledger, reckoning: Reckoning, season: str, on: date, unit: str | None = None
 ) -> list[Dossier]:
     """Return the year of each cluster of the season, or of those a unit was in, as of a day."""
     years = []
     for cluster in clusters_of(ledger, season, unit):
         with suppress(Unknown):  # it was recorded after the point in time
-            years.append(cluster_dossier(read, season, cluster, on))
+            years.append(cluster_dossier(reckoning, season, cluster, on))
     return [of for of in years if unit is None or unit in dict(of.members)]
 
 
@@ -396,25 +407,25 @@ def dossiers_of_season(
 
 
 @reckoned
-def cluster_duties(read: Reckoning, season: str, cluster: str, on: date) -> tuple[Duty, ...]:
+def cluster_duties(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[Duty, ...]:
     """Return the duties of a cluster's year as of a day."""
-    return duties(cluster_dossier(read, season, cluster, on))
+    return duties(cluster_dossier(reckoning, season, cluster, on))
 
 
 @reckoned
-def duty_views(read: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyTold, ...]:
+def duty_views(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyTold, ...]:
     """Return the same as answers show them."""
-    rules = read.regulations.of(read.state(Season, season), on)
-    return tuple(_duty_view(one, rules) for one in cluster_duties(read, season, cluster, on))
+    rules = reckoning.regulations.of(reckoning.state(Season, season), on)
+    return tuple(_duty_view(one, rules) for one in cluster_duties(reckoning, season, cluster, on))
 
 
 def duties_by_cluster(
     ledger: Ledger, season: str, cut: Cut, on: date
 ) -> Iterator[tuple[str, str, tuple[DutyTold, ...]]]:
     """Yield each cluster of the season with the regulation and the duties in force on a day."""
-    read = ledger.reckoning(cut)
-    for of in dossiers_in(ledger, read, season, on):
-        yield of.cluster.code(1), of.rules.id, duty_views(read, season, of.cluster.code(1), on)
+    reckoning = ledger.reckoning(cut)
+    for of in dossiers_in(ledger, reckoning, season, on):
+        yield of.cluster.code(1), of.rules.id, duty_views(reckoning, season, of.cluster.code(1), on)
 
 
 def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[str, ...]:
@@ -438,7 +449,7 @@ def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[s
 def _answer(  # noqa: PLR0913 — the parts of the answer
     ledger: Ledger,
     at: AsOf,
-    read: Reckoning,
+    reckoning: Reckoning,
     years: Sequence[Dossier],
     season: Season,
     on: date,
@@ -447,9 +458,9 @@ def _answer(  # noqa: PLR0913 — the parts of the answer
     cluster: str | None = None,
     unit: str | None = None,
 ) -> Findings:
-    rules, valid_on = ledger.regulations.of(season, on), read.valid_on
+    rules, valid_on = ledger.regulations.of(season, on), reckoning.valid_on
     clusters = (of.cluster.code(1) for of in years)
-    earlier = {code: _before_ledger(read, season.code(1), code, on) for code in clusters}
+    earlier = {code: _before_ledger(reckoning, season.code(1), code, on) for code in clusters}
     return Findings(
         as_of=cut_view(at), valid_on=valid_on, season=season.code(1), cluster=cluster, unit=unit,
         on=on, regulation=rules.id, findings=found,

@@ -190,7 +190,7 @@ def _nominated(award: Award) -> str | None:
     )
 
 
-def meeting_kinds(read: Reckoning, streams: Sequence[str]) -> dict[str, MeetingKind | None]:
+def meeting_kinds(reckoning: Reckoning, streams: Sequence[str]) -> dict[str, MeetingKind | None]:
     """Return the kind of each of some meetings, by its stream."""
-    histories = read.histories(streams)
+    histories = reckoning.histories(streams)
     return {stream: Meeting.folded(stream, past).kind for stream, past in histories.items()}

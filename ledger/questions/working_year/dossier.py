@@ -439,17 +439,19 @@ def dossier(
 
 
 @reckoned
-def cluster_dossier(read: Reckoning, season: str, cluster: str, on: date) -> Dossier:
+def cluster_dossier(reckoning: Reckoning, season: str, cluster: str, on: date) -> Dossier:
     """Return the same without the streams of other clusters alone. Unknown: like `dossier`."""
-    of = dossier(_Narrowed(read, cluster), season, cluster, on, regulations=read.regulations)
-    return replace(of, count_faults=count_faults(read, season))
+    of = dossier(
+        _Narrowed(reckoning, cluster), season, cluster, on, regulations=reckoning.regulations
+    )
+    return replace(of, count_faults=count_faults(reckoning, season))
 
 
 @reckoned
-def meeting_days(read: Reckoning, season: str, cluster: str, on: date) -> Dossier:
+def meeting_days(reckoning: Reckoning, season: str, cluster: str, on: date) -> Dossier:
     """Return a dossier that can only be asked for its meetings and due days."""
-    sources = _Narrowed(read, cluster, _OF_DAYS)
-    return dossier(sources, season, cluster, on, regulations=read.regulations)
+    sources = _Narrowed(reckoning, cluster, _OF_DAYS)
+    return dossier(sources, season, cluster, on, regulations=reckoning.regulations)
 
 
 class _Narrowed(NamedTuple):

@@ -144,8 +144,8 @@ def _together(same: list[tuple[str, DutyTold]], due: date) -> DutyOfMany:
 
 @reckoned
 def duties_to_watch(
-    read: Reckoning, season: str, clusters: tuple[str, ...], day: date, ends_on: date
+    reckoning: Reckoning, season: str, clusters: tuple[str, ...], day: date, ends_on: date
 ) -> tuple[Sequence[DutyOfMany], int]:
     """Return what is late or still due by a season's end, and how many duties are unrecorded."""
-    owed = {cluster: duty_views(read, season, cluster, day) for cluster in clusters}
+    owed = {cluster: duty_views(reckoning, season, cluster, day) for cluster in clusters}
     return not_in_time(owed, day, max(ends_on, day)), unrecorded_duties(owed)

@@ -101,11 +101,11 @@ class Turn:
     """The day that the law on complaints sets, or the council."""
 
 
-def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
+def turns(ledger: Ledger, season: str, actor: Actor) -> tuple[Turn, ...]:
     """Return what waits for a role in a season now."""
-    if is_former_standing_body(ledger, by, season):
+    if is_former_standing_body(ledger, actor, season):
         return ()
-    alone, in_clusters = (ledger, season, by), (ledger, ledger.reckoning(), season, by)
+    alone, in_clusters = (ledger, season, actor), (ledger, ledger.reckoning(), season, actor)
     return (
         *_criteria(*in_clusters), *_self_score(*in_clusters), *_explanations(*alone),
         *_changed_points(*alone), *_debts(*in_clusters), *_disputes(*alone),
@@ -116,11 +116,11 @@ def turns(ledger: Ledger, season: str, by: Actor) -> tuple[Turn, ...]:
     )  # fmt: skip
 
 
-def _criteria(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _criteria(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield a head's clusters without criteria."""
-    if by.role is not Role.HEAD or _has_day(ledger, season, "CRITERIA"):
+    if actor.role is not Role.HEAD or _has_day(ledger, season, "CRITERIA"):
         return
-    for cluster in _of_role(ledger, read, season, by):
+    for cluster in _of_role(ledger, reckoning, season, actor):
         if not _has_criteria(ledger, season, cluster):
             says = "Đưa bộ tiêu chí vào sổ, để các đơn vị chấm điểm"
             yield Turn(says=says, cluster=cluster, act="criteria.issue")
@@ -139,17 +139,17 @@ def _has_day(ledger: Ledger, season: str, duty: str) -> bool:
     return (rules.is_shipped or duty in dated) and not started_by_page(ledger)
 
 
-def _self_score(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _self_score(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield a unit's self-score, from the day that there are criteria until it is sent."""
-    if by.role is not Role.MEMBER or _has_day(ledger, season, "SELF_SCORE"):
+    if actor.role is not Role.MEMBER or _has_day(ledger, season, "SELF_SCORE"):
         return
-    stage = ledger.state(Scorecard, season, by.body).stage
+    stage = ledger.state(Scorecard, season, actor.body).stage
     if rules_at_hand(ledger, season).scoring.self and stage in _UNSENT:
-        for cluster in _of_role(ledger, read, season, by):
+        for cluster in _of_role(ledger, reckoning, season, actor):
             if _has_criteria(ledger, season, cluster):
                 yield Turn(
-                    says="Gửi điểm tự chấm", cluster=cluster, units=(by.body,),
-                    act="scorecard.submit", asked={"unit": by.body},
+                    says="Gửi điểm tự chấm", cluster=cluster, units=(actor.body,),
+                    act="scorecard.submit", asked={"unit": actor.body},
                 )  # fmt: skip
 
 
@@ -160,16 +160,16 @@ _CLOSING: tuple[tuple[ClusterMeeting, str, str], ...] = (
 )
 
 
-def _closing(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _closing(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the next of a head's two closing meetings, once the cluster's cards are reviewed."""
     rules = rules_at_hand(ledger, season)
-    if by.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
+    if actor.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
         return
     if all(_has_day(ledger, season, kind) for kind, *_ in _CLOSING):
         return
-    ready, meetings = before_agreement(rules), [*read.states(Meeting, season).values()]
-    for cluster in _of_role(ledger, read, season, by):
-        stages = {*stages_in(read, season, cluster).values()}
+    ready, meetings = before_agreement(rules), [*reckoning.states(Meeting, season).values()]
+    for cluster in _of_role(ledger, reckoning, season, actor):
+        stages = {*stages_in(reckoning, season, cluster).values()}
         if stages & (TAKES - ready) or stages <= _UNSENT:
             continue
         held = {m.kind.value for m in meetings if m.cluster == cluster and m.held_on and m.kind}
@@ -182,21 +182,21 @@ def _closing(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterato
                 yield Turn(says=says, cluster=cluster, act=act)
 
 
-def _explanations(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _explanations(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield what the unit was asked to explain and has not explained yet."""
-    card = _card_in_review(ledger, season, by)
+    card = _card_in_review(ledger, season, actor)
     if card is None:
         return
     for position, criterion in card.open_requests.items():
         yield Turn(
-            says=f"Giải trình tiêu chí {criterion}", units=(by.body,), act="scorecard.explain",
-            asked={"unit": by.body, "criterion": criterion, "request": position},
+            says=f"Giải trình tiêu chí {criterion}", units=(actor.body,), act="scorecard.explain",
+            asked={"unit": actor.body, "criterion": criterion, "request": position},
         )  # fmt: skip
 
 
-def _changed_points(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _changed_points(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the unit's points that others changed, as long as it can answer before the meeting."""
-    card = _card_in_review(ledger, season, by)
+    card = _card_in_review(ledger, season, actor)
     now = {code: card.figure(code, Layer.COUNCIL) for code in card.leaves} if card else {}
     changed = [c for c, points in now.items() if card and points not in {None, card.own.get(c)}]
     if card and card.groups:
@@ -206,24 +206,27 @@ def _changed_points(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
         first = first_points(rules_at_hand(ledger, season).scoring)
         says = f"Xem điểm khác điểm {first} ({len(changed)} tiêu chí), giải trình hoặc nêu ý kiến"
         says = "Xem điểm cụm, khối đã chấm, giải trình hoặc nêu ý kiến" if is_unsent else says
-        yield Turn(says=says, units=(by.body,), own_card=True)
+        yield Turn(says=says, units=(actor.body,), own_card=True)
 
 
-def _card_in_review(ledger: Ledger, season: str, by: Actor) -> Scorecard | None:
+def _card_in_review(ledger: Ledger, season: str, actor: Actor) -> Scorecard | None:
     """Return the card of a member's unit while it is reviewed, or waits for the meeting."""
-    if by.role is not Role.MEMBER:
+    if actor.role is not Role.MEMBER:
         return None
-    card = ledger.state(Scorecard, season, by.body)
+    card = ledger.state(Scorecard, season, actor.body)
     return card if card.stage in _IN_REVIEW else None
 
 
-def _meetings(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _meetings(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the meetings that wait for the council's word, or that their head must report again."""
     asked = rules_at_hand(ledger, season).asks_for("meeting.concurrence")
-    if by.role not in {Role.STANDING_BODY, Role.HEAD} or not asked:
+    if actor.role not in {Role.STANDING_BODY, Role.HEAD} or not asked:
         return
-    clusters, wanted, says, act = _of_role(ledger, read, season, by), *_WORDS_ON_MEETINGS[by.role]
-    for meeting in _not_held(read, season):
+    clusters, wanted, says, act = (
+        _of_role(ledger, reckoning, season, actor),
+        *_WORDS_ON_MEETINGS[actor.role],
+    )
+    for meeting in _not_held(reckoning, season):
         if (
             isinstance(meeting.past[-1].facts, wanted)
             and meeting.kind
@@ -236,8 +239,8 @@ def _meetings(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterat
 
 
 @reckoned
-def _not_held(read: Reckoning, season: str) -> list[Meeting]:
-    return [m for m in read.states(Meeting, season).values() if m.past and m.held_on is None]
+def _not_held(reckoning: Reckoning, season: str) -> list[Meeting]:
+    return [m for m in reckoning.states(Meeting, season).values() if m.past and m.held_on is None]
 
 
 _WORDS_ON_MEETINGS: Mapping[Role, tuple[type[Event], str, str]] = {
@@ -251,15 +254,15 @@ _WORDS_ON_MEETINGS: Mapping[Role, tuple[type[Event], str, str]] = {
 """The last word on a meeting after which a role has to act, what that is, and by which act."""
 
 
-def _reviews(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _reviews(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the reviews in which something waits for the head and the deputy."""
     scoring = rules_at_hand(ledger, season).scoring
-    if by.role not in ({Role.HEAD, Role.DEPUTY} if scoring.review else {Role.STANDING_BODY}):
+    if actor.role not in ({Role.HEAD, Role.DEPUTY} if scoring.review else {Role.STANDING_BODY}):
         return
     begun = _TO_REVIEW if scoring.self else {CardStage.EMPTY, *_TO_REVIEW}
     needless = () if scoring.review else ("cluster.open-reviews", "cluster.complete-reviews")
-    for cluster in _of_role(ledger, read, season, by):
-        if begun.isdisjoint(stages_in(read, season, cluster).values()):
+    for cluster in _of_role(ledger, reckoning, season, actor):
+        if begun.isdisjoint(stages_in(reckoning, season, cluster).values()):
             continue
         awaited = cluster_review(ledger, season, cluster).awaited
         waiting = [one for one in awaited if one.act not in {None, *_SHOWN_ELSEWHERE, *needless}]
@@ -277,11 +280,11 @@ _SHOWN_ELSEWHERE = frozenset(
 """Acts for which the board has lines of their own."""
 
 
-def _changes(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _changes(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the clusters in which the head changed points that the deputy has not confirmed."""
-    asked = by.role is Role.DEPUTY and rules_at_hand(ledger, season).asks_for("score.review")
-    for cluster in _of_role(ledger, read, season, by) if asked else ():
-        members = cluster_result(read, season, cluster).units.values()
+    asked = actor.role is Role.DEPUTY and rules_at_hand(ledger, season).asks_for("score.review")
+    for cluster in _of_role(ledger, reckoning, season, actor) if asked else ():
+        members = cluster_result(reckoning, season, cluster).units.values()
         waiting = {one.unit: head_alone(one.card.past).waiting for one in members}
         if changes := [_moved(r.facts) for found in waiting.values() for r in found]:
             units = tuple(unit for unit, found in waiting.items() if found)
@@ -302,9 +305,9 @@ def _moved(change: Event) -> str:
     return f"{what} từ {viet(change.before)} thành {viet(change.after)}"
 
 
-def _guidance(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _guidance(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the annual guidance on awards, until it is issued, if the numbers are left to it."""
-    if by.role is not Role.DISTRICT:
+    if actor.role is not Role.DISTRICT:
         return
     rules = rules_at_hand(ledger, season)
     asked = rules.asks_for("award.quota") and not any(award.is_limited for award in rules.awards)
@@ -312,38 +315,38 @@ def _guidance(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
         yield Turn(says="Ban hành hướng dẫn khen thưởng hằng năm", act="guidance.issue")
 
 
-def _of_role(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Sequence[str]:
+def _of_role(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Sequence[str]:
     """Return the clusters in which a role works: a unit's own, or all of the season."""
-    if by.role not in _OF_UNITS:
-        return [*rosters(read, season, None)]
-    held = roles_of_unit(ledger, by.body, ledger.today(), season)
-    return [r.cluster for r in held if r.role is by.role and r.cluster]
+    if actor.role not in _OF_UNITS:
+        return [*rosters(reckoning, season, None)]
+    held = roles_of_unit(ledger, actor.body, ledger.today(), season)
+    return [r.cluster for r in held if r.role is actor.role and r.cluster]
 
 
-def _disputes(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _disputes(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the disagreements in which a role has a step, the longest waiting first."""
     for row in disputes(ledger, season).disputes:
-        signs = row.voted and by.role in {Role.COUNCIL, Role.STANDING_BODY}
-        if step := _step_of(row, by) or _unowed_notice(ledger, season, row, by):
+        signs = row.voted and actor.role in {Role.COUNCIL, Role.STANDING_BODY}
+        if step := _step_of(row, actor) or _unowed_notice(ledger, season, row, actor):
             says = f"Ý kiến khác nhau về {row.subject}: {step}"
             yield Turn(
                 says=says, cluster=row.cluster, dispute=row.dispute,
                 units=tuple(dict.fromkeys((row.raised_by, row.unit or row.raised_by))),
                 voted=signs and not has_open_tie(ledger.reckoning(), season, row.dispute),
-                due=row.due if row.sent_back and _has_turn(row, by) else None,
+                due=row.due if row.sent_back and _has_turn(row, actor) else None,
             )  # fmt: skip
 
 
-def _unowed_notice(ledger: Ledger, season: str, row: DisputeRow, by: Actor) -> str | None:
+def _unowed_notice(ledger: Ledger, season: str, row: DisputeRow, actor: Actor) -> str | None:
     """Return the head's step after a decision where no clause makes the notice a duty.
 
     The members still have to learn of it, so it is listed while the season is at work.
     """
-    if by.role is not Role.HEAD or row.turn or row.stage != DisputeStage.DECIDED:
+    if actor.role is not Role.HEAD or row.turn or row.stage != DisputeStage.DECIDED:
         return None
     if ledger.state(Season, season).closed or season in bygone_seasons(ledger, ledger.today()):
         return None
-    is_own = row.cluster in _of_role(ledger, ledger.reckoning(), season, by)
+    is_own = row.cluster in _of_role(ledger, ledger.reckoning(), season, actor)
     return "thông báo quyết định cho các thành viên" if is_own else None
 
 
@@ -351,28 +354,28 @@ def _is_headless(row: DisputeRow) -> bool:
     return row.turn is not None and row.turn.role == Role.HEAD and row.turn.code is None
 
 
-def _has_turn(row: DisputeRow, by: Actor) -> bool:
+def _has_turn(row: DisputeRow, actor: Actor) -> bool:
     """Tell whether a role owes the next step; the standing body stands in for a missing head."""
-    stands_in = by.role is Role.STANDING_BODY and _is_headless(row)
-    return stands_in or bool(row.turn and row.turn.is_owed_by(by))
+    stands_in = actor.role is Role.STANDING_BODY and _is_headless(row)
+    return stands_in or bool(row.turn and row.turn.is_owed_by(actor))
 
 
-def _step_of(row: DisputeRow, by: Actor) -> str | None:
+def _step_of(row: DisputeRow, actor: Actor) -> str | None:
     """Return what a role has to do. After the vote, the standing body has the decision signed."""
-    if row.voted and by.role is Role.STANDING_BODY:
+    if row.voted and actor.role is Role.STANDING_BODY:
         return "trình ký và ghi quyết định"
-    if _has_turn(row, by):
+    if _has_turn(row, actor):
         return row.next_step
-    if _is_headless(row) and by.role is Role.COUNCIL:
+    if _is_headless(row) and actor.role is Role.COUNCIL:
         return "chưa có cụm, khối trưởng để giải quyết; cần phân công"
-    is_unheard = any(party.is_owed_by(by) for party in row.unheard)
+    is_unheard = any(party.is_owed_by(actor) for party in row.unheard)
     return "trình bày quan điểm, nếu có" if is_unheard else None
 
 
-def _debts(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _debts(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield what a role owes; those above also see what nobody can do, or what they prepare."""
-    clusters = _of_role(ledger, read, season, by) if by.role in _OF_UNITS else None
-    for debt in debts(read, season, ledger.today(), clusters):
+    clusters = _of_role(ledger, reckoning, season, actor) if actor.role in _OF_UNITS else None
+    for debt in debts(reckoning, season, ledger.today(), clusters):
         is_on_place = debt.code in {"PLACE_LOST", "TIE_UNORDERED"}
         named = names_now(ledger).within if is_on_place else str  # it names rivals
         is_prepared = (debt.dispute or is_on_place) and debt.debtor.role == Role.COUNCIL
@@ -381,32 +384,34 @@ def _debts(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[
             Turn, cluster=debt.cluster, units=(debt.unit,), dispute=debt.dispute, debt=debt,
             reviews=debt.code == "MOVED_AFTER_AWARD",
         )  # fmt: skip
-        if debt.debtor.is_owed_by(by):
+        if debt.debtor.is_owed_by(actor):
             yield turn(says=f"{says}: {debt.step}", act=way.act, asked=way.asked)
-        elif own := next((w for w in debt.ways if w.step and w.by and w.by.is_owed_by(by)), None):
+        elif own := next(
+            (w for w in debt.ways if w.step and w.by and w.by.is_owed_by(actor)), None
+        ):
             yield turn(says=f"{says}: {named(own.step or '')}", act=own.act, asked=own.asked)
-        elif not debt.debtor.code and by.role in {Role.COUNCIL, Role.STANDING_BODY}:
+        elif not debt.debtor.code and actor.role in {Role.COUNCIL, Role.STANDING_BODY}:
             yield turn(says=f"{says}: cần phân công {debt.debtor.role_name}")
-        elif by.role is Role.STANDING_BODY and is_prepared:
+        elif actor.role is Role.STANDING_BODY and is_prepared:
             yield turn(says=f"{says}: trình Hội đồng")
 
 
-def _complaints(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _complaints(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the complaints whose next step the law asks for, each with its last day.
 
     The standing body has all; an authority those on its decisions, and the City the second ones.
     """
-    if by.role not in {Role.STANDING_BODY, *_AUTHORITIES}:
+    if actor.role not in {Role.STANDING_BODY, *_AUTHORITIES}:
         return
-    for code, state in read.states(Complaint, season).items():
+    for code, state in reckoning.states(Complaint, season).items():
         if state.matter is None or state.stage not in _COMPLAINT_STEPS:
             continue
         [against], (kind, act, step) = (
-            read.chosen([state.matter.against]),
+            reckoning.chosen([state.matter.against]),
             _COMPLAINT_STEPS[state.stage],
         )
-        is_first, is_theirs = state.instance == "FIRST", against.whose == by.body
-        if by.role is Role.STANDING_BODY or (is_theirs if is_first else by.role is Role.CITY):
+        is_first, is_theirs = state.instance == "FIRST", against.whose == actor.body
+        if actor.role is Role.STANDING_BODY or (is_theirs if is_first else actor.role is Role.CITY):
             known_on = state.known_on  # none if its receipt was declared an error
             running = clocks(known_on, state.courses, on=ledger.today()) if known_on else ()
             due = (one.due for one in running if (one.kind, one.instance) == (kind, state.instance))
@@ -424,20 +429,22 @@ _COMPLAINT_STEPS = {
 """By stage: the clock that runs, the act that stops it, and that act in words."""
 
 
-def _cards(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _cards(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the clusters in which criteria wait for the role's points, or cards for its check."""
     rules = rules_at_hand(ledger, season)
-    if by.role not in _SCORERS and (rules.is_shipped or by.role not in _ALSO_SCORERS):
+    if actor.role not in _SCORERS and (rules.is_shipped or actor.role not in _ALSO_SCORERS):
         return
-    anywhere = by.role is Role.MEMBER  # a unit may be given lines of any cluster
+    anywhere = actor.role is Role.MEMBER  # a unit may be given lines of any cluster
     for cluster in (
-        [*rosters(read, season, None)] if anywhere else _of_role(ledger, read, season, by)
+        [*rosters(reckoning, season, None)]
+        if anywhere
+        else _of_role(ledger, reckoning, season, actor)
     ):
-        agreed, cards, scorers = _open_cards(read, season, cluster, rules.id)
-        if agreed and by.role is Role.STANDING_BODY:
+        agreed, cards, scorers = _open_cards(reckoning, season, cluster, rules.id)
+        if agreed and actor.role is Role.STANDING_BODY:
             says = "Thẩm định điểm đã thống nhất" if rules.scoring.agreed else "Thẩm định điểm"
             yield Turn(says=says, cluster=cluster, units=agreed, act="cluster.verify-scores")
-        if scorers & scores_as(by, rules) and (awaited := awaited_scores(cards, by, rules)):
+        if scorers & scores_as(actor, rules) and (awaited := awaited_scores(cards, actor, rules)):
             units = tuple(dict.fromkeys(one.unit for one in awaited))
             says = f"Chấm tiêu chí được giao ({len(awaited)} mục)"
             yield Turn(says=says, cluster=cluster, units=units, act="cluster.score")
@@ -445,11 +452,11 @@ def _cards(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[
 
 @reckoned
 def _open_cards(
-    read: Reckoning, season: str, cluster: str, regulation: str
+    reckoning: Reckoning, season: str, cluster: str, regulation: str
 ) -> tuple[tuple[str, ...], list[Scorecard], set[str]]:
     """Return the units that wait for the council, the cards that take points, and their scorers."""
-    rules, stages = read.regulations.by_id(regulation), stages_in(read, season, cluster)
-    result = cluster_result(read, season, cluster)
+    rules, stages = reckoning.regulations.by_id(regulation), stages_in(reckoning, season, cluster)
+    result = cluster_result(reckoning, season, cluster)
     members = result.units
     cards = {unit: members[unit].card for unit in stages if stages[unit] in TAKES}
     ahead = (unit for unit in stages if unit in cards or stages[unit] is CardStage.AGREED)
@@ -458,20 +465,20 @@ def _open_cards(
     return () if result.went_unverified else agreed, [*cards.values()], scorers
 
 
-def _conditions(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _conditions(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the units whose conditions a person has to confirm before awards are decided.
 
     Until a cluster's first decision that is each unit with final points, as any may move up.
     """
     asked = {condition.code for condition in to_confirm(rules_at_hand(ledger, season))}
-    if by.role not in {Role.COUNCIL, Role.STANDING_BODY} or not asked:
+    if actor.role not in {Role.COUNCIL, Role.STANDING_BODY} or not asked:
         return
-    for cluster in _of_role(ledger, read, season, by):
-        members = cluster_result(read, season, cluster).units
+    for cluster in _of_role(ledger, reckoning, season, actor):
+        members = cluster_result(reckoning, season, cluster).units
         is_open = not any(member.award.decisions for member in members.values())
         units = tuple(
             unit
-            for unit, stage in stages_in(read, season, cluster).items()
+            for unit, stage in stages_in(reckoning, season, cluster).items()
             if not (award := members[unit].award).decisions
             and (award.proposals or (is_open and (award.nominated or stage is CardStage.VERIFIED)))
             and asked - {answer.code for answer in members[unit].facts.confirmed}
@@ -483,16 +490,18 @@ def _conditions(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iter
             )  # fmt: skip
 
 
-def _grades(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _grades(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the clusters in which units have the council's points, and no grade yet."""
     if (
-        by.role not in {Role.COUNCIL, Role.STANDING_BODY}
+        actor.role not in {Role.COUNCIL, Role.STANDING_BODY}
         or not rules_at_hand(ledger, season).grades
     ):
         return
-    for cluster in _of_role(ledger, read, season, by):
-        done = [u for u, stage in stages_in(read, season, cluster).items() if stage in _TO_GRADE]
-        members = cluster_result(read, season, cluster).units
+    for cluster in _of_role(ledger, reckoning, season, actor):
+        done = [
+            u for u, stage in stages_in(reckoning, season, cluster).items() if stage in _TO_GRADE
+        ]
+        members = cluster_result(reckoning, season, cluster).units
         if units := tuple(unit for unit in done if not members[unit].facts.grade):
             says = "Quyết định xếp loại"
             yield Turn(says=says, cluster=cluster, units=units, act="grade.decide-all")
@@ -501,47 +510,49 @@ def _grades(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator
 _TO_GRADE = frozenset({CardStage.VERIFIED, CardStage.MISSING})
 
 
-def _nominations(ledger: Ledger, read: Reckoning, season: str, by: Actor) -> Iterator[Turn]:
+def _nominations(ledger: Ledger, reckoning: Reckoning, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the nominations for the places of cancelled grants, returned proposals and ties."""
     rules = rules_at_hand(ledger, season)
-    if by.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
+    if actor.role is not (Role.HEAD if rules.scoring.review else Role.STANDING_BODY):
         return
-    for cluster in _of_role(ledger, read, season, by):
-        due = {(unit, level): why for unit, level, why in unclaimed_places(read, season, cluster)}
+    for cluster in _of_role(ledger, reckoning, season, actor):
+        due = {
+            (unit, level): why for unit, level, why in unclaimed_places(reckoning, season, cluster)
+        }
         due |= dict.fromkeys(
-            vacated_places(read, season, cluster), "thay cho quyết định tặng đã hủy"
+            vacated_places(reckoning, season, cluster), "thay cho quyết định tặng đã hủy"
         )
         for (unit, level), why in due.items():
             if (rule := rules.award(level)) and "NOMINATED" in rule.before:
-                way = nominating(read, season, cluster, unit, level)
+                way = nominating(reckoning, season, cluster, unit, level)
                 yield Turn(
                     says=f"Suy tôn {rules.award_name(level)} {why}",
                     cluster=cluster, units=(unit,), act=way.act, asked=way.asked,
                 )  # fmt: skip
 
 
-def _awards(ledger: Ledger, season: str, by: Actor) -> Iterator[Turn]:
+def _awards(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
     """Yield the proposed awards that the role decides, or the steps that it takes towards them."""
     rules = rules_at_hand(ledger, season)
-    if authority := _AUTHORITIES.get(by.role):
+    if authority := _AUTHORITIES.get(actor.role):
         proposed = [a for a in award_register(ledger, season).awards if a.status == "PROPOSED"]
         for level in rules.rank:
             units = tuple(award.unit for award in proposed if award.level == level)
             if units and rules.grantor(level) == authority:
                 says = f"Quyết định {rules.award_name(level)}"
                 yield Turn(says=says, units=units, act="award.decide-all")
-        upward = (a for a in proposed if a.goes_upward and by.role is Role.DISTRICT)
+        upward = (a for a in proposed if a.goes_upward and actor.role is Role.DISTRICT)
         if units := tuple(dict.fromkeys(a.unit for a in upward if not _is_lost(ledger, season, a))):
             says = "Trình cấp trên khen thưởng"
             yield Turn(says=says, units=units, act="award.propose-all", asked={UPWARD: 1})
-    elif by.role in {Role.STANDING_BODY, Role.COUNCIL}:
+    elif actor.role in {Role.STANDING_BODY, Role.COUNCIL}:
         register = award_register(ledger, season)
         nominated = before_council(ledger, season, register)
-        if by.role is Role.STANDING_BODY:
+        if actor.role is Role.STANDING_BODY:
             yield from _on_the_way(nominated, rules, files=asks_for_files(register, rules))
         if units := tuple(dict.fromkeys(a.unit for a in nominated if a.ballot_met is not False)):
             council = ledger.state(Season, season).council
-            may_be_own = by.role is Role.COUNCIL or not rules.is_shipped
+            may_be_own = actor.role is Role.COUNCIL or not rules.is_shipped
             asked = {} if may_be_own else {"on_behalf_of": council}
             yield Turn(
                 says="Đề nghị khen thưởng", units=units, act="award.propose-all", asked=asked
@@ -568,7 +579,7 @@ def before_council(
     the awards that need none: in each cluster whose sent cards the council has verified, and in
     the place of a cancelled grant.
     """
-    rules, read = rules_at_hand(ledger, season), ledger.reckoning()
+    rules, reckoning = rules_at_hand(ledger, season), ledger.reckoning()
     awards = (register or award_register(ledger, season)).awards
     nominated = _undecided(awards, rules)
     awaited = awaited_awards(ledger, season) if nominated else {}
@@ -589,8 +600,8 @@ def before_council(
         for a in awards
         if a.status == "PREPARED" and a.ballot_met and not a.ended and a.unit not in settled
     )
-    for cluster in () if rules.is_shipped else rosters(read, season, None):
-        if {*stages_in(read, season, cluster).values()} <= _TO_GRADE | _UNSENT:
+    for cluster in () if rules.is_shipped else rosters(reckoning, season, None):
+        if {*stages_in(reckoning, season, cluster).values()} <= _TO_GRADE | _UNSENT:
             waiting += (
                 award
                 for award in placed_awards(ledger, season, cluster, awards)

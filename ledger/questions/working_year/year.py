@@ -224,16 +224,16 @@ def _outcomes(
 
 
 def meetings_in(
-    read: Reckoning,
+    reckoning: Reckoning,
     season: str,
     cluster: str,
     outcomes: Mapping[str, list[EventTold]],
     rules: Regulation,
 ) -> tuple[MeetingTold, ...]:
     """Return the cluster's meetings, in the order in which they were first mentioned."""
-    streams = read.streams(Meeting.stream_prefix(season))
+    streams = reckoning.streams(Meeting.stream_prefix(season))
     found = []
-    for stream, recorded in read.histories(streams, whole=True).items():
+    for stream, recorded in reckoning.histories(streams, whole=True).items():
         history = as_corrected(recorded)
         kind = _kind(history, cluster)
         if kind is not None:

@@ -116,8 +116,10 @@ def headings(
     def row(paper: DocumentRef | None, day: date | None, author: str | None) -> dict[str, object]:
         return {PAPER: paper, DAY_LABEL: day, _AUTHOR: names.get(author or "", author) or None}
 
-    def of(r: AnyRecorded, events: Sequence[AnyRecorded]) -> Values:
-        return row(paper_of(r), r.on if r.dated else None, r.on_behalf_of) | {**entered(events)}
+    def of(event: AnyRecorded, events: Sequence[AnyRecorded]) -> Values:
+        return row(paper_of(event), event.on if event.dated else None, event.on_behalf_of) | {
+            **entered(events)
+        }
 
     def former(entry: PaperEntry) -> Iterator[Values]:
         for act in {r.act for r in entry.void}:  # what a correction kept is in both versions

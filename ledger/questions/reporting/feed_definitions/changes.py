@@ -185,11 +185,11 @@ def _add_changes(
                 _name_reprimands(row, shares.get((row["event"], row["criterion"]), {}))
 
 
-def _shares(read: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[int, str], Shares]:
+def _shares(reckoning: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[int, str], Shares]:
     """Return each reprimand's deduction or refund on a scorecard, by (position, criterion)."""
     card = Scorecard.folded(history[0].stream, history)
     season, shares = card.code(1), defaultdict[tuple[int, str], Shares](dict)
-    papers = _reprimands(read, season).get(card.code(2), [])
+    papers = _reprimands(reckoning, season).get(card.code(2), [])
     places = {p.on(season): (p.view.batch, p.view.code) for p in papers if not p.view.duplicate_of}
     for ground, account in accounts_on(card, papers).items():
         batch, code = places.get(ground) or ground.places[0]
@@ -201,9 +201,9 @@ def _shares(read: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[int, 
 
 
 @reckoned
-def _reprimands(read: Reckoning, season: str) -> dict[str, list[Listed]]:
+def _reprimands(reckoning: Reckoning, season: str) -> dict[str, list[Listed]]:
     """Return the reprimand documents by unit, from all seasons of this season's council."""
-    seasons, every = read.states(Season), read.below(ReprimandBatch.stream_prefix())
+    seasons, every = reckoning.states(Season), reckoning.below(ReprimandBatch.stream_prefix())
     here = {code: s for code, s in seasons.items() if s.council == seasons[season].council}
     return listed(
         {s: h for s, h in every.items() if ReprimandBatch.part(s, "season") in here}, here

@@ -28,8 +28,8 @@ def reckoning_on(ledger: Ledger, connection: Connection[Any], among: Stood) -> R
 class _Snapshot:
     """The methods of `Journal` that a reckoning calls."""
 
-    def __init__(self, connection: Connection[Any], checked: CheckedReads, head: int) -> None:
-        self._connection, self._checked, self._head = connection, checked, head
+    def __init__(self, connection: Connection[Any], checked_reads: CheckedReads, head: int) -> None:
+        self._connection, self._checked, self._head = connection, checked_reads, head
 
     def streams(self, prefix: str, _until: Cut) -> tuple[str, ...]:
         return self._checked.stream_ids(self._connection, prefix, self._head)

@@ -117,7 +117,7 @@ class Fulfilment:
 
 
 def duty(  # noqa: PLR0913 — each is a fact of the duty
-    of: Dossier,
+    dossier: Dossier,
     code: str,
     name: str,
     clause: str | None,
@@ -135,14 +135,14 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
     An assumed day is neither in time nor late, unless it corrects a day that was late.
     """
     if done and done.undated and when:
-        stated = (day for r in done.undated if (day := _day_removed(of, r)))
+        stated = (day for r in done.undated if (day := _day_removed(dossier, r)))
         late = [day for day in stated if day > when.boundary]
         done = Fulfilment(max(late), done.by) if late else done
     day_assumed = bool(done and done.undated)
-    state, days = _state(of.on, None if day_assumed else when, done, cutoff=cutoff)
-    is_earlier = when is not None and when.boundary < of.knows_from
+    state, days = _state(dossier.on, None if day_assumed else when, done, cutoff=cutoff)
+    is_earlier = when is not None and when.boundary < dossier.knows_from
     before_ledger = is_earlier and state == "MISSING" and not begun
-    if before_ledger and of.kept_from:
+    if before_ledger and dossier.kept_from:
         state, days = "BEFORE_LEDGER", 0
     return Duty(
         code=code, name=name, clause=clause, owed=owed, due=when, state=state, days=days,
@@ -151,14 +151,14 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
     )  # fmt: skip
 
 
-def _day_removed(of: Dossier, step: AnyRecorded) -> date | None:
+def _day_removed(dossier: Dossier, step: AnyRecorded) -> date | None:
     """Return the day that a step stated before a correction removed it."""
     replaced = step.corrects.replaced if step.corrects else ()
-    for old in (r for history in of.with_errors.values() for r in history if replaced):
+    for old in (r for history in dossier.with_errors.values() for r in history if replaced):
         if old.position in replaced and old.topic == step.topic:
             e = old.facts
             if e.is_day_assumed or (type(e) is ReprimandBatchForwarded and is_undated(old)):
-                return _day_removed(of, old)
+                return _day_removed(dossier, old)
             day: date = getattr(e, e.happened) if e.happened else old.on
             return day
     return None

@@ -41,13 +41,13 @@ class LackingStep(NamedTuple):
     is_recorded: Callable[[Dossier], bool]
 
 
-def _own(of: Dossier, kind: str, *classes: type[Event]) -> Iterator[Event]:
+def _own(dossier: Dossier, kind: str, *classes: type[Event]) -> Iterator[Event]:
     """Yield some facts, without those of other clusters' meetings and disagreements."""
-    for recorded in of.of(classes, kind):
-        first = of.streams[recorded.stream][0]
-        if isinstance(first.facts, DisagreementRaised) and not of.is_ours(first):
+    for recorded in dossier.of(classes, kind):
+        first = dossier.streams[recorded.stream][0]
+        if isinstance(first.facts, DisagreementRaised) and not dossier.is_ours(first):
             continue
-        if kind != "meeting" or cluster_of(first) in {None, of.cluster.code(1)}:
+        if kind != "meeting" or cluster_of(first) in {None, dossier.cluster.code(1)}:
             yield recorded.facts
 
 
@@ -55,25 +55,25 @@ def _any(kind: str, *classes: type[Event]) -> Callable[[Dossier], bool]:
     return lambda of: next(_own(of, kind, *classes), None) is not None
 
 
-def _has_deputy(of: Dossier) -> bool:
+def _has_deputy(dossier: Dossier) -> bool:
     return any(
         vars(r.facts).get("with_deputy") or isinstance(r.facts, ChangesConfirmed)
-        for r in of.of(Event, "scorecard")
+        for r in dossier.of(Event, "scorecard")
     )
 
 
-def _has_council_vote(of: Dossier) -> bool:
-    steps = [*map(vars, _own(of, "dispute", CouncilBallotRecorded, CouncilDecisionIssued))]
+def _has_council_vote(dossier: Dossier) -> bool:
+    steps = [*map(vars, _own(dossier, "dispute", CouncilBallotRecorded, CouncilDecisionIssued))]
     return all(any(step.get(part) for step in steps) for part in ("ballot", "meeting"))
 
 
-def _has_observer(of: Dossier) -> bool:
-    return any(vars(e)["council_observer"] for e in _own(of, "meeting", AttendanceDetailed))
+def _has_observer(dossier: Dossier) -> bool:
+    return any(vars(e)["council_observer"] for e in _own(dossier, "meeting", AttendanceDetailed))
 
 
-def _has_next_cluster(of: Dossier) -> bool:
-    last = of.cluster.to_day or of.ends_on
-    admitted = (r.facts for r in of.elsewhere if isinstance(r.facts, MemberAdmitted))
+def _has_next_cluster(dossier: Dossier) -> bool:
+    last = dossier.cluster.to_day or dossier.ends_on
+    admitted = (r.facts for r in dossier.elsewhere if isinstance(r.facts, MemberAdmitted))
     return any(e.to_day is None or e.to_day > last for e in admitted)
 
 
@@ -108,9 +108,9 @@ def rests_on_absence(finding: Finding) -> bool:
     return finding.is_absence or basis_of(finding.code) == ABSENCE
 
 
-def shared_marked(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
+def shared_marked(dossier: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
     """Yield findings; an open one on a step that the cluster has nowhere is `only_unrecorded`."""
-    is_recorded = cache(lambda step: step.is_recorded(of))
+    is_recorded = cache(lambda step: step.is_recorded(dossier))
     for one in found:
         is_open = not (one.cured_on or one.before_ledger)
         step = LACKING.get(one.code) if is_open and rests_on_absence(one) else None

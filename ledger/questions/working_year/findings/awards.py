@@ -49,31 +49,31 @@ _Gap = tuple[AnyRecorded, AwardCase, str]
 """The event with which a contradiction arose, the award's case then, and the code."""
 
 
-def awards(of: Dossier) -> Iterator[Finding]:
+def awards(dossier: Dossier) -> Iterator[Finding]:
     """Awards against what the rules say, and granted ones whose ground has moved (R-26, R-27)."""
     steps: list[AnyRecorded] = [
-        *of.of(AwardNominated, "award"),
-        *of.of(AwardProposed, "award"),
-        *of.of(AwardDecided, "award"),
+        *dossier.of(AwardNominated, "award"),
+        *dossier.of(AwardProposed, "award"),
+        *dossier.of(AwardDecided, "award"),
     ]
     for recorded in steps:
         if recorded.facts.against_rules:
-            void = void_grounds(p for p in recorded.facts.verdict.positions if p in of.void)
+            void = void_grounds(p for p in recorded.facts.verdict.positions if p in dossier.void)
             yield Finding(
                 code="AGAINST_RULES",
-                clause=clause_of(recorded, of.rules) or clause_about("award.conditions"),
+                clause=clause_of(recorded, dossier.rules) or clause_about("award.conditions"),
                 rule="R-26", says=phrase("{step}{void}", step=_against_rules(recorded), void=void),
                 unit=Award.part(recorded.stream, "unit"),
                 positions=(recorded.position, *recorded.facts.verdict.positions),
-                arose_on=recorded.on, **cured(_cancelled(of, recorded)),
+                arose_on=recorded.on, **cured(_cancelled(dossier, recorded)),
             )  # fmt: skip
-    flagged_in = dict.fromkeys(r.stream for r in of.of(AwardReviewFlagged, "award"))
-    states = (Award.folded(stream, of.streams[stream]) for stream in flagged_in)
+    flagged_in = dict.fromkeys(r.stream for r in dossier.of(AwardReviewFlagged, "award"))
+    states = (Award.folded(stream, dossier.streams[stream]) for stream in flagged_in)
     for flagged, closed_by in (review for award in states for review in award.reviews):
-        cures = filter(None, (closed_by, *_cancelled(of, flagged)))
+        cures = filter(None, (closed_by, *_cancelled(dossier, flagged)))
         yield Finding(
             code="MOVED_AFTER_AWARD",
-            clause=clause_of(flagged, of.rules) or clause_about("award.decide"),
+            clause=clause_of(flagged, dossier.rules) or clause_about("award.decide"),
             rule="R-27", says=_to_review(flagged.facts), unit=Award.part(flagged.stream, "unit"),
             positions=(flagged.facts.decided, flagged.facts.because_of, flagged.position),
             arose_on=flagged.on, **cured(cures),
@@ -96,7 +96,7 @@ def _to_review(flag: AwardReviewFlagged) -> str:
     )
 
 
-def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
+def by_their_days(dossier: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
     """Yield findings, but no step is against the rules for facts that happened after its day.
 
     Older releases recorded such verdicts. A grant then has to be reviewed instead. Nor is a step
@@ -106,21 +106,21 @@ def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
         if one.code != "AGAINST_RULES" or not one.unit:
             yield one
             continue
-        stream = Award.stream_id(of.code, one.unit)
-        step = next(r for r in of.streams[stream] if r.position == one.positions[0])
-        if is_lowered_twice(of, step):
+        stream = Award.stream_id(dossier.code, one.unit)
+        step = next(r for r in dossier.streams[stream] if r.position == one.positions[0])
+        if is_lowered_twice(dossier, step):
             continue
-        later = facts_after(of.streams, one.unit, step.on) if step.dated else []
+        later = facts_after(dossier.streams, one.unit, step.on) if step.dated else []
         if not (later := [r for r in later if r.order < step.order]):
             yield one
             continue
-        known = {s: [r for r in h if r.order < step.order] for s, h in of.streams.items()}
+        known = {s: [r for r in h if r.order < step.order] for s, h in dossier.streams.items()}
         award, e = Award.folded(stream, known[stream]), step.facts
-        rules = of.by_id(e.verdict.regulation) if e.verdict.regulation else of.rules
+        rules = dossier.by_id(e.verdict.regulation) if e.verdict.regulation else dossier.rules
         then = relied(case_without(known, award, step.on, later), e.level, award, rules)
         judged = {"verdict": then, "contradicts": contradicts(e.level, then, rules)}
         grounds = {*one.positions} - {r.stands_at for r in later}  # those were only corrected
-        if e.model_copy(update=judged).against_rules or of.void & grounds:
+        if e.model_copy(update=judged).against_rules or dossier.void & grounds:
             yield one
         elif type(e) is AwardDecided:
             says = phrase(
@@ -131,34 +131,34 @@ def by_their_days(of: Dossier, found: Iterable[Finding]) -> Iterator[Finding]:
             yield replace(one, code="MOVED_AFTER_AWARD", rule=one.rule and "R-27", says=says)
 
 
-def is_lowered_twice(of: Dossier, step: AnyRecorded) -> bool:
+def is_lowered_twice(dossier: Dossier, step: AnyRecorded) -> bool:
     """Tell whether a stored step is against the rules only by a second lowering."""
-    steps = _lowered_once(of, step.stream).judged()
+    steps = _lowered_once(dossier, step.stream).judged()
     return any(r.position == step.position and not r.facts.against_rules for r in steps)
 
 
-def _lowered_once(of: Dossier, stream: str) -> Award:
-    award = Award.folded(stream, of.streams[stream])
-    return lowered_once(award, of.cluster, lambda: of.streams, of.by_id)
+def _lowered_once(dossier: Dossier, stream: str) -> Award:
+    award = Award.folded(stream, dossier.streams[stream])
+    return lowered_once(award, dossier.cluster, lambda: dossier.streams, dossier.by_id)
 
 
-def unflagged(of: Dossier) -> Iterator[Finding]:
+def unflagged(dossier: Dossier) -> Iterator[Finding]:
     """Granted awards whose total has moved, though no flag was recorded (R-27)."""
-    for unit, history in _awards(of).items():
+    for unit, history in _awards(dossier).items():
         decided = {r.facts.level: r for r in history if isinstance(r.facts, AwardDecided)}
-        card = of.streams.get(Scorecard.stream_id(of.code, unit), ())
+        card = dossier.streams.get(Scorecard.stream_id(dossier.code, unit), ())
         for level, grant in decided.items():
             if grant.facts.outcome != "GRANTED" or not card or card[-1].position < grant.position:
                 continue
-            grounds = AwardGrounds(of.result.units[unit], grant)
+            grounds = AwardGrounds(dossier.result.units[unit], grant)
             if (cause := grounds.unflagged) is None or (now := grounds.now) is None:
                 continue
-            if not (grounds.flags or needs_review(level, grounds.then, now, of.rules)):
+            if not (grounds.flags or needs_review(level, grounds.then, now, dossier.rules)):
                 continue
-            stored = (r.facts for r in of.with_errors.get(grant.stream, ()))
+            stored = (r.facts for r in dossier.with_errors.get(grant.stream, ()))
             if any(type(e) is AwardReviewFlagged and e.after.points == now.points for e in stored):
                 continue  # it had its flag, which was declared an error
-            cancelled = [*_cancelled(of, grant)]
+            cancelled = [*_cancelled(dossier, grant)]
             if cancelled and cancelled[0].position < cause.position:
                 continue
             yield Finding(
@@ -174,19 +174,19 @@ def unflagged(of: Dossier) -> Iterator[Finding]:
             )  # fmt: skip
 
 
-def _cancelled(of: Dossier, recorded: AnyRecorded) -> Iterator[AnyRecorded]:
+def _cancelled(dossier: Dossier, recorded: AnyRecorded) -> Iterator[AnyRecorded]:
     return (
-        r for r in of.of(AwardCancelled, recorded.stream)
+        r for r in dossier.of(AwardCancelled, recorded.stream)
         if r.position > recorded.position and r.facts.level == recorded.facts.level
     )  # fmt: skip
 
 
-def steps_left_out(of: Dossier) -> Iterator[Finding]:
+def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
     """Standards, ballot, publication, nomination, proposal and file, as far as they are lacking.
 
     By B.III.1.1, A.II.2.1.c, B.II.3 and B.III.3.
     """
-    guided, histories = guidance_of(of), _awards(of)
+    guided, histories = guidance_of(dossier), _awards(dossier)
     firsts: dict[str, AnyRecorded] = {}
     for r in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
         for step in steps_in([r]):
@@ -201,23 +201,26 @@ def steps_left_out(of: Dossier) -> Iterator[Finding]:
             for step, r in firsts.items()
             if not cure or (r.order < cure.order and r.act != cure.act)
         )
-        unknown = unrecorded(known, of.with_errors.get(since.stream, ()), case.level)
-        found = contradictions(case._replace(unrecorded=unknown), of.rules)
+        unknown = unrecorded(known, dossier.with_errors.get(since.stream, ()), case.level)
+        found = contradictions(case._replace(unrecorded=unknown), dossier.rules)
         name = recorded_names(histories[unit])[case.level]
         return _finding(unit, name, next(c for c in found if c.code == code), since, cure)
 
     for unit, history in histories.items():
-        state = Award(stream=Award.stream_id(of.code, unit))
+        state = Award(stream=Award.stream_id(dossier.code, unit))
         open_: dict[tuple[Level, str], _Gap] = {}
         for n, recorded in enumerate(history, start=1):
             state = state.after(recorded)
-            cases = (case_of_award(state, lv, guided) for lv in of.rules.in_order(state.levels))
+            cases = (
+                case_of_award(state, lv, guided) for lv in dossier.rules.in_order(state.levels)
+            )
             now = {
                 (case.level, c.code): (recorded, case, c.code)
                 for case in cases
-                for c in contradictions(case, of.rules)
+                for c in contradictions(case, dossier.rules)
                 if c.code not in _TOLD_APART
-                if c.code != "NOT_NOMINATED" or not was_nominated(history[:n], case.level, of.rules)
+                if c.code != "NOT_NOMINATED"
+                or not was_nominated(history[:n], case.level, dossier.rules)
             }
             for key in [k for k in open_ if k not in now]:
                 yield told(open_.pop(key), recorded)
@@ -226,18 +229,18 @@ def steps_left_out(of: Dossier) -> Iterator[Finding]:
         yield from (told(gap, None) for gap in open_.values())
 
 
-def over_quota(of: Dossier) -> Iterator[Finding]:
+def over_quota(dossier: Dossier) -> Iterator[Finding]:
     """More units up for an award than guidance or regulation give, and units outside the places."""
-    cluster = of.cluster.code(1)
-    guided = {lv: n for (c, lv), n in guidance_of(of).quotas.items() if c == cluster}
-    quotas = {level: n for level, n in guided.items() if level in of.rules.rank}
-    histories = _awards(of)
+    cluster = dossier.cluster.code(1)
+    guided = {lv: n for (c, lv), n in guidance_of(dossier).quotas.items() if c == cluster}
+    quotas = {level: n for level, n in guided.items() if level in dossier.rules.rank}
+    histories = _awards(dossier)
     placing = None
-    if any(histories.values()) and depends_on_cluster(of.rules):
-        placing = of.result.placing
+    if any(histories.values()) and depends_on_cluster(dossier.rules):
+        placing = dossier.result.placing
         quotas = {level: p.limit for level, p in placing.awards.items() if p.limit is not None}
-    dropped = dropped_in(of.result) if any(histories.values()) and (quotas or placing) else {}
-    states = {unit: Award(stream=Award.stream_id(of.code, unit)) for unit in histories}
+    dropped = dropped_in(dossier.result) if any(histories.values()) and (quotas or placing) else {}
+    states = {unit: Award(stream=Award.stream_id(dossier.code, unit)) for unit in histories}
     since: dict[Level, AnyRecorded] = {}
     details: dict[Level, str] = {}
     for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
@@ -245,14 +248,14 @@ def over_quota(of: Dossier) -> Iterator[Finding]:
         states[unit] = states[unit].after(recorded)
         for level, quota in quotas.items():
             live = {one: state for one, state in states.items() if (one, level) not in dropped}
-            if excess := _excess(of, live, level, quota):
+            if excess := _excess(dossier, live, level, quota):
                 since.setdefault(level, recorded)
                 details[level] = excess
             elif (first := since.pop(level, None)) and not _is_one_nomination(first, recorded):
-                yield replace(_over(of, level, quota, first, recorded), detail=details[level])
+                yield replace(_over(dossier, level, quota, first, recorded), detail=details[level])
     for level, first in since.items():
-        yield replace(_over(of, level, quotas[level], first, None), detail=details[level])
-    yield from _outside(of, placing, dropped)
+        yield replace(_over(dossier, level, quotas[level], first, None), detail=details[level])
+    yield from _outside(dossier, placing, dropped)
 
 
 def _is_one_nomination(first: AnyRecorded, last: AnyRecorded) -> bool:
@@ -260,14 +263,14 @@ def _is_one_nomination(first: AnyRecorded, last: AnyRecorded) -> bool:
     return first.on == last.on and type(first.facts) is type(last.facts) is AwardNominated
 
 
-def _excess(of: Dossier, states: Mapping[str, Award], level: Level, quota: int) -> str:
+def _excess(dossier: Dossier, states: Mapping[str, Award], level: Level, quota: int) -> str:
     """Return who is at the furthest step that has too many units; empty if no step has."""
     taking = {unit: state.stages_in_quota(level) for unit, state in states.items()}
     for stage, verb in _STAGES.items():
         if len(units := [unit for unit in taking if stage in taking[unit]]) <= quota:
             continue
         decided = {states[unit].decisions[level].position for unit in units if stage == "GRANTED"}
-        grants = (r.facts for r in of.of(AwardDecided, "award") if r.position in decided)
+        grants = (r.facts for r in dossier.of(AwardDecided, "award") if r.position in decided)
         papers = "; ".join(dict.fromkeys(grant.document.printed for grant in grants))
         return phrase(
             ": số suất là {quota}, nhưng {count} đơn vị {stage} là {units}{papers}",
@@ -277,28 +280,30 @@ def _excess(of: Dossier, states: Mapping[str, Award], level: Level, quota: int) 
     return ""
 
 
-def _outside(of: Dossier, placing: Placing | None, dropped: Dropped) -> Iterator[Finding]:
+def _outside(dossier: Dossier, placing: Placing | None, dropped: Dropped) -> Iterator[Finding]:
     """Yield the awards that a unit is up for although its present place does not give them."""
-    histories = _awards(of)
-    states = {unit: _lowered_once(of, Award.stream_id(of.code, unit)) for unit in histories}
+    histories = _awards(dossier)
+    states = {
+        unit: _lowered_once(dossier, Award.stream_id(dossier.code, unit)) for unit in histories
+    }
     for unit, history in histories.items():
         state = states[unit]
-        for award in (award for award in of.rules.awards if state.stages(award.code)):
+        for award in (award for award in dossier.rules.awards if state.stages(award.code)):
             if (unit, award.code) in dropped:
                 continue
-            says = outside_places(placing, of.rules, unit, award.code) if placing else None
-            if says := says or lost_place(state, award.code, of.rules, lambda: of.result):
+            says = outside_places(placing, dossier.rules, unit, award.code) if placing else None
+            if says := says or lost_place(state, award.code, dossier.rules, lambda: dossier.result):
                 since = next(r for r in history if r.facts.level == award.code)
                 outside = Contradiction("OUTSIDE_PLACES", award.clause, says)
                 yield _finding(unit, award.name, outside, since, None)
 
 
-def unequal_ties(of: Dossier) -> Iterator[Finding]:
+def unequal_ties(dossier: Dossier) -> Iterator[Finding]:
     """Orders that the council set between units that were not tied (B.III.2, R-25)."""
-    cluster = of.cluster.code(1)
-    decided = [r for r in of.of(QuotaTieDecided, "guidance") if r.facts.cluster == cluster]
+    cluster = dossier.cluster.code(1)
+    decided = [r for r in dossier.of(QuotaTieDecided, "guidance") if r.facts.cluster == cluster]
     for n, recorded in enumerate(decided, start=1):
-        cards = {unit: _card_before(of, unit, recorded) for unit in recorded.facts.units}
+        cards = {unit: _card_before(dossier, unit, recorded) for unit in recorded.facts.units}
         totals = {unit: card.total for unit, card in cards.items()}
         figures, _ = comparable({u: (totals[u], card.scale.total) for u, card in cards.items()})
         if len({figures.get(unit) for unit in cards}) < 2:  # noqa: PLR2004 — alike means one total
@@ -316,22 +321,22 @@ def unequal_ties(of: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def _card_before(of: Dossier, unit: str, decided: AnyRecorded) -> Scorecard:
+def _card_before(dossier: Dossier, unit: str, decided: AnyRecorded) -> Scorecard:
     """Return a unit's card as it was when something was decided."""
-    stream = Scorecard.stream_id(of.code, unit)
-    known = [r for r in of.streams.get(stream, ()) if r.order < decided.order]
+    stream = Scorecard.stream_id(dossier.code, unit)
+    known = [r for r in dossier.streams.get(stream, ()) if r.order < decided.order]
     return Scorecard.folded(stream, known)
 
 
-def guidance_of(of: Dossier) -> Guidance:
+def guidance_of(dossier: Dossier) -> Guidance:
     """Return the annual guidance of the season as it stands."""
-    stream = Guidance.stream_id(of.code)
-    return Guidance.folded(stream, of.streams.get(stream, ()))
+    stream = Guidance.stream_id(dossier.code)
+    return Guidance.folded(stream, dossier.streams.get(stream, ()))
 
 
-def _awards(of: Dossier) -> Mapping[str, tuple[AnyRecorded, ...]]:
-    streams = {m.unit: Award.stream_id(of.code, m.unit) for m in of.members}
-    return {unit: tuple(of.streams[s]) for unit, s in streams.items() if s in of.streams}
+def _awards(dossier: Dossier) -> Mapping[str, tuple[AnyRecorded, ...]]:
+    streams = {m.unit: Award.stream_id(dossier.code, m.unit) for m in dossier.members}
+    return {unit: tuple(dossier.streams[s]) for unit, s in streams.items() if s in dossier.streams}
 
 
 def _finding(
@@ -353,16 +358,16 @@ def _finding(
 
 
 def _over(
-    of: Dossier, level: Level, quota: int, since: AnyRecorded, by: AnyRecorded | None
+    dossier: Dossier, level: Level, quota: int, since: AnyRecorded, by: AnyRecorded | None
 ) -> Finding:
-    guided = guidance_of(of).quotas.get((of.cluster.code(1), level)) == quota
-    award = of.rules.awards[of.rules.rank[level]]
+    guided = guidance_of(dossier).quotas.get((dossier.cluster.code(1), level)) == quota
+    award = dossier.rules.awards[dossier.rules.rank[level]]
     return Finding(
         code="OVER_QUOTA", clause=clause_about("award.quota") if guided else award.clause,
         says=phrase(
             "Cụm, khối có nhiều hơn {quota} đơn vị cho {award} theo hướng dẫn hằng năm" if guided
             else "Cụm, khối có nhiều hơn {quota} đơn vị cho {award} theo quy định",
-            quota=quota, award=award_named(of.rules.award_name(level)),
+            quota=quota, award=award_named(dossier.rules.award_name(level)),
         ),
         rule="R-25", positions=(since.position,), arose_on=since.on, **cured([by] if by else []),
     )  # fmt: skip

@@ -103,9 +103,9 @@ class ChargedCard:
     undecided: tuple[Charge, ...] = ()
 
 
-def off_tariff(of: Dossier) -> Iterator[Finding]:
+def off_tariff(dossier: Dossier) -> Iterator[Finding]:
     """Cards whose deductions are not those that the tariffs propose."""
-    for card in charged_cards(of):
+    for card in charged_cards(dossier):
         if card.differs and card.since:
             yield Finding(
                 code="OFF_TARIFF", clause=card.charges[0].clause, rule="",
@@ -118,52 +118,54 @@ def off_tariff(of: Dossier) -> Iterator[Finding]:
             )  # fmt: skip
 
 
-def charged_cards(of: Dossier) -> Iterator[ChargedCard]:
+def charged_cards(dossier: Dossier) -> Iterator[ChargedCard]:
     """Yield the members against which a tariff has anything."""
-    if not of.rules.tariffs:
+    if not dossier.rules.tariffs:
         return
-    streams = {place.unit: Scorecard.stream_id(of.code, place.unit) for place in of.members}
-    cards = {unit: Scorecard.folded(s, of.streams.get(s, ())) for unit, s in streams.items()}
-    found = [*_reprimands(of), *_disciplines(of, cards), *_late_reports(of)]
+    streams = {
+        place.unit: Scorecard.stream_id(dossier.code, place.unit) for place in dossier.members
+    }
+    cards = {unit: Scorecard.folded(s, dossier.streams.get(s, ())) for unit, s in streams.items()}
+    found = [*_reprimands(dossier), *_disciplines(dossier, cards), *_late_reports(dossier)]
     known = {(one.positions, one.points) for _, one in found}
     if_chiefs = [
         (unit, one)
-        for unit, one in _disciplines(of, cards, if_chief=True)
+        for unit, one in _disciplines(dossier, cards, if_chief=True)
         if (one.positions, one.points) not in known
     ]
     for unit, card in cards.items():
         own = [charge for whose, charge in found if whose == unit]
         undecided = tuple(charge for whose, charge in if_chiefs if whose == unit)
         if own or undecided:
-            yield replace(_against(of, unit, card, own), undecided=undecided)
+            yield replace(_against(dossier, unit, card, own), undecided=undecided)
 
 
-def _reprimands(of: Dossier) -> Iterator[tuple[str, Charge]]:
-    if for_reprimand(of.rules, "NHAC_NHO"):  # any tariff for these documents prices a reminder
-        for paper in papers_of(of):
-            tariff = for_reprimand(of.rules, paper.kind)
+def _reprimands(dossier: Dossier) -> Iterator[tuple[str, Charge]]:
+    if for_reprimand(dossier.rules, "NHAC_NHO"):  # any tariff for these documents prices a reminder
+        for paper in papers_of(dossier):
+            tariff = for_reprimand(dossier.rules, paper.kind)
             if tariff and paper.state in {"UNAPPLIED", "APPLIED"}:
                 known = paper.document.date if paper.day_assumed else paper.sent_on
                 yield paper.unit, Charge(
                     says=paper.document.printed, points=abs(tariff.points), clause=tariff.clause,
-                    on=known or of.starts_on, positions=(paper.forwarded,), paper=paper,
+                    on=known or dossier.starts_on, positions=(paper.forwarded,), paper=paper,
                     application=paper.application, lines=paper.lines, relieved=paper.relieved,
                 )  # fmt: skip
 
 
 def _disciplines(
-    of: Dossier, cards: dict[str, Scorecard], *, if_chief: bool = False
+    dossier: Dossier, cards: dict[str, Scorecard], *, if_chief: bool = False
 ) -> Iterator[tuple[str, Charge]]:
     """Yield the charges for disciplines; `if_chief` takes a leader of unknown post for a chief."""
     found: dict[str, list[tuple[ScoreGround, Charge]]] = defaultdict(list)
-    for stream, history in of.streams.items():
+    for stream, history in dossier.streams.items():
         if not Conduct.owns(stream):
             continue
         conduct, events = Conduct.folded(stream, history), {r.position: r for r in history}
         for one in conduct.disciplines.values():
             unit = one.counts_for or conduct.unit
             chief = one.post == "CHIEF" or (if_chief and one.leader and one.post is None)
-            tariff = for_discipline(of.rules, one.form, leader=one.leader, chief=chief)
+            tariff = for_discipline(dossier.rules, one.form, leader=one.leader, chief=chief)
             if tariff is None or one.withdrawn or unit not in cards:
                 continue
             recorded = events[one.positions[0]]
@@ -189,12 +191,12 @@ def _disciplines(
             )  # fmt: skip
 
 
-def _late_reports(of: Dossier) -> Iterator[tuple[str, Charge]]:
-    if not any(tariff.on == "LATE_REPORT" for tariff in of.rules.tariffs):
+def _late_reports(dossier: Dossier) -> Iterator[tuple[str, Charge]]:
+    if not any(tariff.on == "LATE_REPORT" for tariff in dossier.rules.tariffs):
         return
-    for duty in duties(of):
+    for duty in duties(dossier):
         late = duty.code in REPORTS and duty.state in {"LATE", "MISSING"}
-        tariff = for_late_report(of.rules, duty.days) if late else None
+        tariff = for_late_report(dossier.rules, duty.days) if late else None
         if tariff and duty.unit and duty.owed.role is Role.MEMBER:
             yield duty.unit, Charge(
                 says=phrase(
@@ -207,14 +209,16 @@ def _late_reports(of: Dossier) -> Iterator[tuple[str, Charge]]:
             )  # fmt: skip
 
 
-def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge]) -> ChargedCard:
+def _against(
+    dossier: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge]
+) -> ChargedCard:
     """Return charges against a card. Too little is a difference only once its review is over."""
     # A reprimand's account knows no discipline, so one cut for both is whole in each of the two.
     made = [(one.application.position, bool(one.paper), one) for one in charges if one.application]
     kinds = {(position, is_paper) for position, is_paper, _ in made}
     mixed = [one for position, is_paper, one in made if (position, not is_paper) in kinds]
     counted_once = [one for one in charges if one.paper or one not in mixed]
-    limit, deducted = of.rules.scale.penalty_highest, _deducted(card, counted_once)
+    limit, deducted = dossier.rules.scale.penalty_highest, _deducted(card, counted_once)
 
     def in_all(some: Sequence[Charge]) -> Decimal:
         points = sum((one.due for one in some), _NOTHING)
@@ -237,7 +241,7 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
                 else "{charge} đã trừ từ {least} đến {most} điểm, mức là {tariff} điểm",
                 charge=one.says, least=least, most=most, tariff=one.points,
             )  # fmt: skip
-            differences.append((days.get(one.application.position, of.on), says))
+            differences.append((days.get(one.application.position, dossier.on), says))
     if to_apply and not differences and card.stage in _PAST_REVIEW:
         ends = (r for r in card.past if isinstance(r.facts, _ENDS_REVIEW))
         ended = min(r.on for r in ends if not is_early(r.facts))
@@ -248,7 +252,7 @@ def _against(of: Dossier, unit: str, card: Scorecard, charges: Sequence[Charge])
         )  # fmt: skip
         differences.append((max(ended, *(one.on for one in due)), says))
     return ChargedCard(
-        unit=unit, regulation=of.rules.id, charges=tuple(charges), proposed=in_all(charges),
+        unit=unit, regulation=dossier.rules.id, charges=tuple(charges), proposed=in_all(charges),
         deducted=deducted, to_apply=to_apply, limit=limit, room=room,
         differs=joined("; ", (says for _, says in differences)) or None,
         since=min((day for day, _ in differences), default=None),

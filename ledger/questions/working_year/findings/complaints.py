@@ -35,16 +35,22 @@ def beyond_authority(read: Reckoning | Ledger, by: str, award: AnyRecorded) -> s
     )
 
 
-def decided_below(read: Reckoning, of: Dossier) -> Iterator[Finding]:
+def decided_below(reckoning: Reckoning, dossier: Dossier) -> Iterator[Finding]:
     """Yield such decisions on the members' awards; one of a body that is high enough cures them."""
-    streams = [*filter(Complaint.owns, streams_of(read, of.code, of.cluster.code(1)))]
-    members = {member.unit for member in of.members}
+    streams = [
+        *filter(Complaint.owns, streams_of(reckoning, dossier.code, dossier.cluster.code(1)))
+    ]
+    members = {member.unit for member in dossier.members}
 
     def fault(decided: ComplaintDecided) -> str | None:
-        return beyond_authority(read, decided.settled_by, *read.chosen([decided.matter.against]))
+        return beyond_authority(
+            reckoning, decided.settled_by, *reckoning.chosen([decided.matter.against])
+        )
 
-    for history in read.histories(streams).values() if streams else ():
-        made = [r for r in standing(history) if type(r.facts) is ComplaintDecided and r.on <= of.on]
+    for history in reckoning.histories(streams).values() if streams else ():
+        made = [
+            r for r in standing(history) if type(r.facts) is ComplaintDecided and r.on <= dossier.on
+        ]
         for n, r in enumerate(made):
             if r.facts.matter.unit in members and (says := fault(r.facts)):
                 yield Finding(

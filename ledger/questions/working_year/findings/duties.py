@@ -49,21 +49,21 @@ def missed(known: Iterable[Duty]) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def voided_before_ledger(of: Dossier, known: Iterable[Duty]) -> Iterator[Finding]:
+def voided_before_ledger(dossier: Dossier, known: Iterable[Duty]) -> Iterator[Finding]:
     """Yield the duties from before the ledger that only void entries meet. Never sealed.
 
     Without this, declaring a late entry an error would leave no finding at all.
     """
     excused = {duty.key: duty for duty in known if duty.state == "BEFORE_LEDGER"}
-    if not (excused and of.void):
+    if not (excused and dossier.void):
         return
     entered = {
         stream: [r for r in history if not isinstance(r.facts, EnteredInError)]
-        for stream, history in of.with_errors.items()
-        if stream in of.streams
+        for stream, history in dossier.with_errors.items()
+        if stream in dossier.streams
     }
-    for met in duties(replace(of, streams={**of.streams, **entered}, by_class={})):
-        duty, void = excused.get(met.key), of.void.intersection(met.done_by)
+    for met in duties(replace(dossier, streams={**dossier.streams, **entered}, by_class={})):
+        duty, void = excused.get(met.key), dossier.void.intersection(met.done_by)
         if duty and duty.due and met.done_on and void:
             yield Finding(
                 code=f"VOIDED_{duty.code}", clause=duty.clause, rule=_RULES.get(duty.code, "R-06"),

@@ -10,21 +10,21 @@ from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, clause_of, cured
 
 
-def grades(of: Dossier) -> Iterator[Finding]:
+def grades(dossier: Dossier) -> Iterator[Finding]:
     """Grades against what the rules gave at the time; a later decision cures the finding.
 
     Where only too many tied units got a grade, the decision that ends the excess cures it for all.
     """
-    decided = [*of.of(GradeDecided, "grade")]
+    decided = [*dossier.of(GradeDecided, "grade")]
     for recorded in (r for r in decided if r.facts.contradicts):
         later = [r for r in decided if r.order > recorded.order]
         cures = [r for r in later if r.stream == recorded.stream]
         if recorded.facts.grade == recorded.facts.by_rules.grade:
-            if not _are_too_many(of, recorded, decided, recorded):
+            if not _are_too_many(dossier, recorded, decided, recorded):
                 continue  # the others' grades were declared errors
-            cures += [r for r in later if not _are_too_many(of, recorded, decided, r)]
+            cures += [r for r in later if not _are_too_many(dossier, recorded, decided, r)]
         yield Finding(
-            code="GRADE_AGAINST_RULES", clause=clause_of(recorded, of.rules), rule="",
+            code="GRADE_AGAINST_RULES", clause=clause_of(recorded, dossier.rules), rule="",
             says=_against_rules(recorded.facts), unit=recorded.stream.split("/")[2],
             positions=(recorded.position, *recorded.facts.by_rules.positions),
             arose_on=recorded.on, **cured(cures),
@@ -44,10 +44,10 @@ def _against_rules(decision: GradeDecided) -> str:
 
 
 def _are_too_many(
-    of: Dossier, tied: AnyRecorded, decided: Sequence[AnyRecorded], upto: AnyRecorded
+    dossier: Dossier, tied: AnyRecorded, decided: Sequence[AnyRecorded], upto: AnyRecorded
 ) -> bool:
     """Tell whether more units had a tied unit's grade than may, once an act was recorded."""
-    grade, units = tied.facts.grade, of.result.placing.grounds.values()
+    grade, units = tied.facts.grade, dossier.result.placing.grounds.values()
     known = sorted(
         (r for r in decided if r.first_recorded_at <= upto.first_recorded_at),
         key=attrgetter("order"),

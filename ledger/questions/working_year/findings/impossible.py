@@ -25,20 +25,20 @@ from ledger.rulebook.regulation import Regulation
 History = Sequence[AnyRecorded]
 
 
-def impossible_streams(of: Dossier) -> Iterator[Finding]:
+def impossible_streams(dossier: Dossier) -> Iterator[Finding]:
     """Yield for each stream the first event that could not be recorded where it now stands."""
-    members = {member.unit for member in of.members}
-    for stream, history in of.with_errors.items():
+    members = {member.unit for member in dossier.members}
+    for stream, history in dossier.with_errors.items():
         valid = standing(history)
         for n, step in enumerate(valid):
             then = standing([r for r in history if r.position < step.position])
-            if step.facts.nature == "DERIVED" or then == valid[:n] or step.on > of.on:
+            if step.facts.nature == "DERIVED" or then == valid[:n] or step.on > dossier.on:
                 continue
-            rules = of.by_id(step.regulation) if step.regulation else of.rules
+            rules = dossier.by_id(step.regulation) if step.regulation else dossier.rules
             if why := _refusal(step, then, valid[:n], rules) or _groundless(step, then, valid):
                 units = units_of(step)
                 unit = next((unit for unit in units if unit in members), None)
-                if unit or (not units and cluster_of(step) in {None, of.cluster.code(1)}):
+                if unit or (not units and cluster_of(step) in {None, dossier.cluster.code(1)}):
                     yield Finding(
                         code="IMPOSSIBLE_STREAM", clause=None, rule="", unit=unit,
                         says=phrase(

@@ -53,11 +53,11 @@ def quorum(of: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def against_concurrence(of: Dossier) -> Iterator[Finding]:
+def against_concurrence(dossier: Dossier) -> Iterator[Finding]:
     """Meetings held though the council had not agreed to content or day (A.II.3.N-3, R-07)."""
-    for sitting, held in _held(of) if of.asked("meeting.concurrence") else ():
+    for sitting, held in _held(dossier) if dossier.asked("meeting.concurrence") else ():
         withheld = [
-            r for r in of.of(ConcurrenceWithheld, sitting.stream) if r.on <= held.facts.held_on
+            r for r in dossier.of(ConcurrenceWithheld, sitting.stream) if r.on <= held.facts.held_on
         ]
         if not withheld:
             continue
@@ -76,16 +76,16 @@ def against_concurrence(of: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def absences(of: Dossier) -> Iterator[Finding]:
+def absences(dossier: Dossier) -> Iterator[Finding]:
     """Members that stayed away, until they say why (A.II.2.3.d)."""
-    if of.asked("meeting.attendance"):
-        yield from stayed_away(of)
+    if dossier.asked("meeting.attendance"):
+        yield from stayed_away(dossier)
 
 
-def stayed_away(of: Dossier) -> Iterator[Finding]:
+def stayed_away(dossier: Dossier) -> Iterator[Finding]:
     """The same, whether or not the regulation asks members to attend."""
-    for sitting, held in _held(of):
-        why = list(of.of(AbsenceExplained, sitting.stream))
+    for sitting, held in _held(dossier):
+        why = list(dossier.of(AbsenceExplained, sitting.stream))
         for unit in held.facts.members:
             if unit in {*held.facts.present, *held.facts.absent_in_writing}:
                 continue
@@ -98,15 +98,17 @@ def stayed_away(of: Dossier) -> Iterator[Finding]:
             )  # fmt: skip
 
 
-def composition(of: Dossier) -> Iterator[Finding]:
+def composition(dossier: Dossier) -> Iterator[Finding]:
     """Meetings without the delegates or the council's observer that the guidance requires.
 
     See A.II.3.1.c, A.II.3.2.c, A.II.3.3.c, B.II.4. The latest record of who came counts.
     """
-    for sitting, held in _held(of):
-        detailed = list(of.of(AttendanceDetailed, sitting.stream))
+    for sitting, held in _held(dossier):
+        detailed = list(dossier.of(AttendanceDetailed, sitting.stream))
         last = {d.unit: (d, r) for r in detailed for d in r.facts.delegates}
-        asked = names_delegates(sitting.kind.value, of.rules) or of.asked("meeting.attendance")
+        asked = names_delegates(sitting.kind.value, dossier.rules) or dossier.asked(
+            "meeting.attendance"
+        )
         for unit, (delegates, recorded) in last.items() if asked else ():
             if delegates.came and (delegates.lacking or delegates.right is False):
                 lacking = ", ".join(english(VIET_PART[part]) for part in delegates.lacking)
@@ -116,7 +118,7 @@ def composition(of: Dossier) -> Iterator[Finding]:
                     says=joined(": ", [_name(sitting, held), both(delegates.words(), wrong)]),
                     unit=unit, positions=(recorded.position,), arose_on=held.facts.held_on,
                 )  # fmt: skip
-        clause = observer_clause(sitting.kind.value, of.rules)
+        clause = observer_clause(sitting.kind.value, dossier.rules)
         if detailed and clause and not any(r.facts.council_observer for r in detailed):
             yield Finding(
                 code="NO_OBSERVER", clause=clause, rule="R-06",
@@ -128,14 +130,14 @@ def composition(of: Dossier) -> Iterator[Finding]:
             )  # fmt: skip
 
 
-def contents(of: Dossier) -> Iterator[Finding]:
+def contents(dossier: Dossier) -> Iterator[Finding]:
     """What a conference was to treat and was not recorded to have (A.II.3.1.b, .2.b, .3.b)."""
-    for sitting, held in _held(of):
+    for sitting, held in _held(dossier):
         kind = sitting.kind.value
         if kind not in CONTENTS:
             continue
-        records = list(of.of(ContentRecorded, sitting.stream))
-        left = untreated(kind, [item for r in records for item in r.facts.items], of.rules)
+        records = list(dossier.of(ContentRecorded, sitting.stream))
+        left = untreated(kind, [item for r in records for item in r.facts.items], dossier.rules)
         if not left:
             continue
         yield Finding(
@@ -148,11 +150,11 @@ def contents(of: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def without_session(of: Dossier) -> Iterator[Finding]:
+def without_session(dossier: Dossier) -> Iterator[Finding]:
     """What came out of a meeting that, by what was declared since, was never held (A.I.3)."""
-    held = {r.stream for r in of.of(MeetingHeld, "meeting")}
-    own = Meeting.stream_prefix(of.code)
-    for recorded in (r for s in _OUTCOMES for r in of.of(Event, s)):
+    held = {r.stream for r in dossier.of(MeetingHeld, "meeting")}
+    own = Meeting.stream_prefix(dossier.code)
+    for recorded in (r for s in _OUTCOMES for r in dossier.of(Event, s)):
         kind, *codes = recorded.stream.split("/")
         meeting = recorded.facts.__dict__.get("meeting")
         if not meeting or not meeting.startswith(own) or meeting in held:
@@ -173,8 +175,8 @@ _OUTCOMES = ("cluster", "year", "scorecard", "award")
 """The streams of the cluster and its members in which events name the meeting they came out of."""
 
 
-def _held(of: Dossier) -> Iterator[tuple[Sitting, AnyRecorded]]:
-    return ((s, s.held) for s in of.sittings if s.held)
+def _held(dossier: Dossier) -> Iterator[tuple[Sitting, AnyRecorded]]:
+    return ((s, s.held) for s in dossier.sittings if s.held)
 
 
 def _name(sitting: Sitting, held: AnyRecorded, *, low: bool = False) -> str:

@@ -26,29 +26,33 @@ _UNAPPLIED = frozenset({"UNAPPLIED", "APPLIED"})
 _WITHDRAWN = frozenset({"WITHDRAWN_UNANSWERED", "WITHDRAWN_ANSWERED"})
 
 
-def papers_of(of: Dossier) -> Iterator[ReprimandTold]:
+def papers_of(dossier: Dossier) -> Iterator[ReprimandTold]:
     """Yield the documents of the season that name the cluster's units."""
-    members = {m.unit for m in of.members}
+    members = {m.unit for m in dossier.members}
     # Points may rest on a document whose first batch is void.
-    batches = {s: h for s, h in {**of.streams, **of.with_errors}.items() if ReprimandBatch.owns(s)}
-    cards = {s: h for s, h in of.streams.items() if Scorecard.owns(s)}
-    for paper in reprimand_states(batches, cards, of.seasons, members):
-        if (paper.belongs_to or paper.season) == of.code:
+    batches = {
+        s: h
+        for s, h in {**dossier.streams, **dossier.with_errors}.items()
+        if ReprimandBatch.owns(s)
+    }
+    cards = {s: h for s, h in dossier.streams.items() if Scorecard.owns(s)}
+    for paper in reprimand_states(batches, cards, dossier.seasons, members):
+        if (paper.belongs_to or paper.season) == dossier.code:
             yield paper
 
 
-def reprimands(of: Dossier) -> Iterator[Finding]:
+def reprimands(dossier: Dossier) -> Iterator[Finding]:
     """Documents of the season on the cluster's units that are not dealt with, or were too late."""
     histories = (
         h
-        for s, h in of.streams.items()
+        for s, h in dossier.streams.items()
         if s.startswith((ReprimandBatch.stream_prefix(), Scorecard.stream_prefix()))
     )
     known = {r.position: r for history in histories for r in history}
     twice: dict[tuple[int, ...], Finding] = {}  # two batches may have brought the document
-    costs = of.rules.windows or of.asked("reprimand.batch")
-    for paper in papers_of(of):
-        if paper.state in _UNAPPLIED and (costs or for_reprimand(of.rules, paper.kind)):
+    costs = dossier.rules.windows or dossier.asked("reprimand.batch")
+    for paper in papers_of(dossier):
+        if paper.state in _UNAPPLIED and (costs or for_reprimand(dossier.rules, paper.kind)):
             yield from _unapplied(paper, known)
         elif paper.state in _WITHDRAWN and paper.withdrawal is not None:
             yield from _unanswered(paper, known)
@@ -57,24 +61,26 @@ def reprimands(of: Dossier) -> Iterator[Finding]:
     yield from twice.values()
 
 
-def resized(of: Dossier) -> Iterator[Finding]:
+def resized(dossier: Dossier) -> Iterator[Finding]:
     """Applications that got another size when an earlier step was corrected. Never sealed.
 
     Only stored ledgers have them. Correcting the application ends the finding; it is cured once
     the council decides the line, or the document costs nothing any more.
     """
-    for unit in (member.unit for member in of.members):
-        stream = Scorecard.stream_id(of.code, unit)
-        for r in of.of(ReprimandApplied, stream) if stream in of.with_errors else ():
-            e, versions = r.facts, FactVersions(of.with_errors[stream]).of(r)
+    for unit in (member.unit for member in dossier.members):
+        stream = Scorecard.stream_id(dossier.code, unit)
+        for r in dossier.of(ReprimandApplied, stream) if stream in dossier.with_errors else ():
+            e, versions = r.facts, FactVersions(dossier.with_errors[stream]).of(r)
             typed = next((one for one in reversed(versions) if not carried_from(one)), r).facts
             if e.keeps_figure or typed.size in {None, e.size}:
                 continue
             *_, copy = (new for old, new in pairwise(versions) if old.facts.size != e.size)
-            ended = {p.ended for p in papers_of(of) if (p.unit, p.document) == (unit, e.document)}
+            ended = {
+                p.ended for p in papers_of(dossier) if (p.unit, p.document) == (unit, e.document)
+            }
             mending = (
                 later
-                for later in of.streams[stream]
+                for later in dossier.streams[stream]
                 if later.order > r.order
                 if later.position in ended
                 or (
@@ -93,7 +99,7 @@ def resized(of: Dossier) -> Iterator[Finding]:
                     event=r.position,
                 ),
                 unit=unit, positions=(r.position,),
-                arose_on=min(copy.recorded_at.astimezone(VIETNAM).date(), of.on), **cured(mending),
+                arose_on=min(copy.recorded_at.astimezone(VIETNAM).date(), dossier.on), **cured(mending),
             )  # fmt: skip
 
 

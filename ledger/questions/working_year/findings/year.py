@@ -93,16 +93,18 @@ or other texts. Findings that a hearing file froze under an earlier version are 
 """
 
 
-def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
+def findings(dossier: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
     """Return the findings, without the flags that bring a verdict back or have no decision."""
-    decided = {(r.stream, r.facts.level) for r in of.of(AwardDecided, "award")}
-    flags = of.of(AwardReviewFlagged, "award")
+    decided = {(r.stream, r.facts.level) for r in dossier.of(AwardDecided, "award")}
+    flags = dossier.of(AwardReviewFlagged, "award")
     idle = {r.position for r in flags if (r.stream, r.facts.level) not in decided}
-    never_sealed = (f for f in miscounted(of) if f.arose_on <= of.on)
+    never_sealed = (f for f in miscounted(dossier) if f.arose_on <= dossier.on)
     found = (
-        *shared_marked(of, by_their_days(of, findings_to_seal(of, known))),
+        *shared_marked(dossier, by_their_days(dossier, findings_to_seal(dossier, known))),
         *never_sealed,
-        *as_of_its_day(of, [*unflagged(of), *corrected_notices(of), *resized(of)]),
+        *as_of_its_day(
+            dossier, [*unflagged(dossier), *corrected_notices(dossier), *resized(dossier)]
+        ),
     )
     return tuple(
         one
@@ -111,17 +113,19 @@ def findings(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding,
     )
 
 
-def findings_to_seal(of: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
+def findings_to_seal(dossier: Dossier, known: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
     """Return the findings of a cluster's year on the dossier's day, by the day they arose."""
-    owed = duties(of) if known is None else known
-    return as_of_its_day(of, [*missed(owed), *(finding for part in PARTS for finding in part(of))])
+    owed = duties(dossier) if known is None else known
+    return as_of_its_day(
+        dossier, [*missed(owed), *(finding for part in PARTS for finding in part(dossier))]
+    )
 
 
-def as_of_its_day(of: Dossier, found: Iterable[Finding]) -> tuple[Finding, ...]:
+def as_of_its_day(dossier: Dossier, found: Iterable[Finding]) -> tuple[Finding, ...]:
     """Return in order those that had arisen by a dossier's day, with its regulation's clauses."""
-    seen = [f for f in found if f.arose_on <= of.on]
-    if not of.rules.is_shipped:
-        seen = [replace(f, clause=of.rules.cite(f.clause), rule="") for f in seen]
+    seen = [f for f in found if f.arose_on <= dossier.on]
+    if not dossier.rules.is_shipped:
+        seen = [replace(f, clause=dossier.rules.cite(f.clause), rule="") for f in seen]
     return tuple(sorted(seen, key=_order))
 
 
@@ -129,16 +133,16 @@ def _order(f: Finding) -> tuple[date, str, str, tuple[int, ...]]:
     return f.arose_on, f.code, f.unit or "", f.positions
 
 
-def miscounted(of: Dossier) -> Iterator[Finding]:
+def miscounted(dossier: Dossier) -> Iterator[Finding]:
     """Sessions and ballots of the council with another size than its own, or without a quorum.
 
     A later ballot without a fault cures an earlier one. Hearing files do not seal these findings,
     which depend on other clusters and seasons.
     """
-    events = of.of(Event, "meeting", "award", "dispute") if of.count_faults else ()
-    counts = {r.position: count for r in events if (count := head_count(r)) and of.is_ours(r)}
-    faulty = {fault.positions[0] for fault in of.count_faults}
-    for fault in (fault for fault in of.count_faults if fault.positions[0] in counts):
+    events = dossier.of(Event, "meeting", "award", "dispute") if dossier.count_faults else ()
+    counts = {r.position: count for r in events if (count := head_count(r)) and dossier.is_ours(r)}
+    faulty = {fault.positions[0] for fault in dossier.count_faults}
+    for fault in (fault for fault in dossier.count_faults if fault.positions[0] in counts):
         r, on, *_ = counts[fault.positions[0]]
         unit, what = None, phrase("Phiên họp ngày {day}", day=on)
         if Award.owns(r.stream):
@@ -147,29 +151,31 @@ def miscounted(of: Dossier) -> Iterator[Finding]:
         elif Dispute.owns(r.stream):
             unit, code = r.facts.matter.raised_by, r.stream.split("/")[2]
             what = both(f"Biểu quyết về {r.facts.matter.words()}", f"Vote on disagreement {code}")
-        later = (n for n in of.streams[r.stream] if n.subject == r.subject and n.order > r.order)
+        later = (
+            n for n in dossier.streams[r.stream] if n.subject == r.subject and n.order > r.order
+        )
         yield Finding(
             **fault._replace(says=joined(": ", [what, fault.says]))._asdict(), unit=unit,
-            arose_on=on, rule="R-05" if of.rules.is_shipped else "",
+            arose_on=on, rule="R-05" if dossier.rules.is_shipped else "",
             **cured(n for n in later if n.position in counts.keys() - faulty),
         )  # fmt: skip
 
 
-def own_unit(of: Dossier) -> Iterator[Finding]:
+def own_unit(dossier: Dossier) -> Iterator[Finding]:
     """Acts by which a unit decided on its own matter: accepted, always shown (R-12)."""
-    clause = of.asked("score.own-unit")
-    for stream, history in of.streams.items() if clause else ():
+    clause = dossier.asked("score.own-unit")
+    for stream, history in dossier.streams.items() if clause else ():
         kind = stream.partition("/")[0]
         if kind not in {"scorecard", "award", "dispute"}:
             continue
         for recorded in history:
-            if not getattr(recorded.facts, "conflict", None) or not of.is_ours(recorded):
+            if not getattr(recorded.facts, "conflict", None) or not dossier.is_ours(recorded):
                 continue
             if isinstance(recorded.facts, DisagreementEscalated):  # it asks others to decide
                 continue
             by = recorded.author
             yield Finding(
-                code="OWN_UNIT", clause=clause_of(recorded, of.rules) or clause, rule="R-12",
+                code="OWN_UNIT", clause=clause_of(recorded, dossier.rules) or clause, rule="R-12",
                 says=phrase(
                     "{unit} ({role}) quyết định việc của chính mình: {event}",
                     unit=by.body, role=phrase(by.role.viet), event=event_quoted(recorded.facts),
@@ -178,25 +184,25 @@ def own_unit(of: Dossier) -> Iterator[Finding]:
             )  # fmt: skip
 
 
-def without_deputy(of: Dossier) -> Iterator[Finding]:
+def without_deputy(dossier: Dossier) -> Iterator[Finding]:
     """Cards moved in the review by the Head without the Deputy (B.II.2, R-03).
 
     Cured when the Deputy confirms the changes, or closes the review together with the Head.
     """
-    if not (of.rules.scoring.review and of.asked("score.review")):
+    if not (dossier.rules.scoring.review and dossier.asked("score.review")):
         return
-    for unit in of.members:
-        stream = Scorecard.stream_id(of.code, unit.unit)
+    for unit in dossier.members:
+        stream = Scorecard.stream_id(dossier.code, unit.unit)
         alone, joined_by, _ = head_alone(
             [
-                *of.of(CriterionAdjusted, stream),
-                *of.of(ReprimandApplied, stream),
-                *of.of(ReviewCompleted, stream),
-                *of.of(ChangesConfirmed, stream),
+                *dossier.of(CriterionAdjusted, stream),
+                *dossier.of(ReprimandApplied, stream),
+                *dossier.of(ReviewCompleted, stream),
+                *dossier.of(ChangesConfirmed, stream),
             ]
         )
-        if not of.rules.is_shipped:  # there a cluster may do without a Deputy
-            alone = tuple(r for r in alone if of.cluster.holder("DEPUTY", r.on, of.code))
+        if not dossier.rules.is_shipped:  # there a cluster may do without a Deputy
+            alone = tuple(r for r in alone if dossier.cluster.holder("DEPUTY", r.on, dossier.code))
         if not alone:
             continue
         yield Finding(
@@ -211,84 +217,84 @@ def without_deputy(of: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def moved_after_notice(of: Dossier) -> Iterator[Finding]:
+def moved_after_notice(dossier: Dossier) -> Iterator[Finding]:
     """Points that the cluster changed after the notice, without a new notice (B.II.2, R-13)."""
-    for unit in of.members if of.notice_clause else ():
-        stream = Scorecard.stream_id(of.code, unit.unit)
-        notices = list(of.of(ResultNotified, stream))
+    for unit in dossier.members if dossier.notice_clause else ():
+        stream = Scorecard.stream_id(dossier.code, unit.unit)
+        notices = list(dossier.of(ResultNotified, stream))
         if not notices:
             continue
         first = notices[0].facts.told
         moves: list[AnyRecorded] = [
-            *of.of(CriterionAdjusted, stream),
-            *of.of(ReprimandApplied, stream),
+            *dossier.of(CriterionAdjusted, stream),
+            *dossier.of(ReprimandApplied, stream),
         ]
         moves = [r for r in moves if not (is_forestalled(r) or keeps_stated(r.facts))]
         after = sorted((r for r in moves if r.position > first), key=lambda r: r.position)
         if not after:
             continue
         anew = [r for r in notices if r.facts.told >= after[-1].position]
-        agreed = [r for r in of.of(ScoresAgreed, stream) if r.position > after[-1].position]
+        agreed = [r for r in dossier.of(ScoresAgreed, stream) if r.position > after[-1].position]
         yield Finding(
-            code="MOVED_AFTER_NOTICE", clause=of.notice_clause, rule="R-13",
+            code="MOVED_AFTER_NOTICE", clause=dossier.notice_clause, rule="R-13",
             says=phrase("Điểm của {unit} thay đổi sau khi đã thông báo kết quả", unit=unit.unit),
             unit=unit.unit, positions=tuple(r.position for r in after), arose_on=after[0].on,
             **cured([*anew, *agreed]),
         )  # fmt: skip
 
 
-def corrected_notices(of: Dossier) -> Iterator[Finding]:
+def corrected_notices(dossier: Dossier) -> Iterator[Finding]:
     """Notified totals that a correction in place made others, without a new notice."""
-    for unit in of.members if of.notice_clause else ():
-        stream = Scorecard.stream_id(of.code, unit.unit)
-        card, notices = of.with_errors.get(stream, ()), [*of.of(ResultNotified, stream)]
+    for unit in dossier.members if dossier.notice_clause else ():
+        stream = Scorecard.stream_id(dossier.code, unit.unit)
+        card, notices = dossier.with_errors.get(stream, ()), [*dossier.of(ResultNotified, stream)]
         for notice in reversed(notices) if card else ():
             if not (changes := corrected_after(notice, card)):
                 continue
             told = (FactVersions(card).first_told(notice) or notice).facts.total
-            anew: list[AnyRecorded] = [*notices, *of.of(ScoresAgreed, stream)]
+            anew: list[AnyRecorded] = [*notices, *dossier.of(ScoresAgreed, stream)]
             yield Finding(
-                code="MOVED_AFTER_NOTICE", clause=of.notice_clause, rule="R-13", unit=unit.unit,
+                code="MOVED_AFTER_NOTICE", clause=dossier.notice_clause, rule="R-13", unit=unit.unit,
                 says=phrase(
                     "Điểm của {unit} được sửa sau khi đã thông báo kết quả: đã thông báo {told}, "
                     "sửa thành {total} điểm",
                     unit=unit.unit, told=told, total=notice.facts.total,
                 ),
                 positions=(*(r.position for r in changes), notice.position),
-                arose_on=min(changes[0].recorded_at.astimezone(VIETNAM).date(), of.on),
+                arose_on=min(changes[0].recorded_at.astimezone(VIETNAM).date(), dossier.on),
                 **cured(r for r in anew if r.stands_at > changes[-1].position),
             )  # fmt: skip
             break
 
 
-def missing_cards(of: Dossier) -> Iterator[Finding]:
+def missing_cards(dossier: Dossier) -> Iterator[Finding]:
     """Units that sent no self-score, as the cluster recorded it (B.II.1, R-11)."""
-    for recorded in of.of(SelfScoreMissing, "scorecard") if of.self_score_clause else ():
+    for recorded in dossier.of(SelfScoreMissing, "scorecard") if dossier.self_score_clause else ():
         unit = recorded.stream.split("/")[2]
-        sent = [r for r in of.of(SelfScoreSubmitted, recorded.stream) if not r.facts.unsent]
+        sent = [r for r in dossier.of(SelfScoreSubmitted, recorded.stream) if not r.facts.unsent]
         yield Finding(
-            code="NO_SELF_SCORE", clause=of.self_score_clause, rule="R-11",
+            code="NO_SELF_SCORE", clause=dossier.self_score_clause, rule="R-11",
             says=phrase("{unit} không gửi điểm tự chấm", unit=unit),
             unit=unit, positions=(recorded.position,), arose_on=recorded.on,
             **cured(r for r in sent if r.order > recorded.order),
         )  # fmt: skip
 
 
-def not_agreed(of: Dossier) -> Iterator[Finding]:
+def not_agreed(dossier: Dossier) -> Iterator[Finding]:
     """Cards that the conference was held on without their scores being agreed (B.II.4, R-14)."""
-    conference = of.conference
+    conference = dossier.conference
     held = conference.held if conference else None
-    if held is None or not of.agreement_clause:
+    if held is None or not dossier.agreement_clause:
         return
     day = held.facts.held_on
-    for unit in of.members_on(day):
-        if unit in of.without_card:
+    for unit in dossier.members_on(day):
+        if unit in dossier.without_card:
             continue
-        agreed = list(of.of(ScoresAgreed, Scorecard.stream_id(of.code, unit)))
+        agreed = list(dossier.of(ScoresAgreed, Scorecard.stream_id(dossier.code, unit)))
         if any(r.on <= day for r in agreed):
             continue
         yield Finding(
-            code="NOT_AGREED", clause=of.agreement_clause, rule="R-14",
+            code="NOT_AGREED", clause=dossier.agreement_clause, rule="R-14",
             says=phrase(
                 "Hội nghị tổng kết họp ngày {day} khi điểm của {unit} chưa được thống nhất",
                 day=day, unit=unit,
@@ -297,36 +303,36 @@ def not_agreed(of: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def no_preparatory(of: Dossier) -> Iterator[Finding]:
+def no_preparatory(dossier: Dossier) -> Iterator[Finding]:
     """Scores that the conference agreed, where a preparatory meeting was to (B.II.4, R-14)."""
-    if has_meeting(of.rules, "PREPARATORY") and of.skipped_preparatory:
-        day = min(r.on for r in of.agreed_at_conference)
+    if has_meeting(dossier.rules, "PREPARATORY") and dossier.skipped_preparatory:
+        day = min(r.on for r in dossier.agreed_at_conference)
         yield Finding(
-            code="NO_PREPARATORY", clause=of.agreement_clause, rule="R-14",
+            code="NO_PREPARATORY", clause=dossier.agreement_clause, rule="R-14",
             says=phrase(
                 "Điểm được thống nhất tại hội nghị tổng kết ngày {day}, không qua họp trừ bị",
                 day=day,
             ),
-            positions=tuple(sorted(r.position for r in of.agreed_at_conference)), arose_on=day,
+            positions=tuple(sorted(r.position for r in dossier.agreed_at_conference)), arose_on=day,
         )  # fmt: skip
 
 
-def disagreements(of: Dossier) -> Iterator[Finding]:
+def disagreements(dossier: Dossier) -> Iterator[Finding]:
     """Disagreements not reported to the council in time, or decided without notice (A.I.3)."""
-    conference = of.conference
+    conference = dossier.conference
     held = conference.held if conference else None
-    for stream, history in of.streams.items():
+    for stream, history in dossier.streams.items():
         if not Dispute.owns(stream):
             continue
         raised = next((r for r in history if isinstance(r.facts, DisagreementRaised)), None)
-        if raised is None or not of.is_ours(raised):
+        if raised is None or not dossier.is_ours(raised):
             continue
         code = stream.split("/")[2]
-        if held is not None and of.asked("dispute.council"):
+        if held is not None and dossier.asked("dispute.council"):
             yield from _not_escalated(code, raised, history, held)
-        if of.asked("dispute.notice"):
+        if dossier.asked("dispute.notice"):
             yield from _not_notified(code, history)
-        yield from _flawed(of, code, history)
+        yield from _flawed(dossier, code, history)
 
 
 def _not_escalated(
@@ -379,13 +385,13 @@ def _not_notified(code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding
         )  # fmt: skip
 
 
-def _flawed(of: Dossier, code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
+def _flawed(dossier: Dossier, code: str, history: Sequence[AnyRecorded]) -> Iterator[Finding]:
     """Find decisions of the council with something against how they were made (A.I.3, R-04).
 
     One that departs from the vote is found under every regulation, whichever was recorded first.
     """
-    asked = of.asked("dispute.council")
-    quorum_clause = of.rules.council.clause if of.rules.council else None
+    asked = dossier.asked("dispute.council")
+    quorum_clause = dossier.rules.council.clause if dossier.rules.council else None
     ballot: CouncilBallotRecorded | None = None
     decided: CouncilDecisionIssued | None = None
     for recorded in history:
@@ -419,15 +425,17 @@ def _flawed(of: Dossier, code: str, history: Sequence[AnyRecorded]) -> Iterator[
             )  # fmt: skip
 
 
-def ended_members(of: Dossier) -> Iterator[Finding]:
+def ended_members(dossier: Dossier) -> Iterator[Finding]:
     """Units that ended and are members still, so that every quorum counts them (A.I.1, R-01).
 
     Cured when the City lets them leave; from the first day on where that is their last day.
     """
-    for ended in of.of(UnitDissolved, "unit"):
+    for ended in dossier.of(UnitDissolved, "unit"):
         unit, after = ended.stream.split("/")[1], ended.facts.to_day + ONE_DAY
-        beyond = [b for b in of.cluster.memberships if b.what == unit and b.overlaps(after, None)]
-        if not beyond or not of.starts_on <= after <= of.ends_on:
+        beyond = [
+            b for b in dossier.cluster.memberships if b.what == unit and b.overlaps(after, None)
+        ]
+        if not beyond or not dossier.starts_on <= after <= dossier.ends_on:
             continue
         yield Finding(
             code="ENDED_MEMBER", clause=clause_about("cluster.members"), rule="R-01",
@@ -438,67 +446,71 @@ def ended_members(of: Dossier) -> Iterator[Finding]:
             ),
             unit=unit, positions=(ended.position,), arose_on=after,
             **cured(
-                r for r in of.of(MemberLeft, "cluster")
+                r for r in dossier.of(MemberLeft, "cluster")
                 if r.facts.unit == unit and r.facts.to_day >= after
             ),
         )  # fmt: skip
 
 
-def without_cluster(of: Dossier) -> Iterator[Finding]:
+def without_cluster(dossier: Dossier) -> Iterator[Finding]:
     """Members of a cluster that ended, which go on and were put into no other (A.I.1, R-01)."""
-    last = of.cluster.to_day
-    if last is None or not of.asked("cluster.members"):
+    last = dossier.cluster.to_day
+    if last is None or not dossier.asked("cluster.members"):
         return
     after = last + ONE_DAY
-    (ended,) = of.of(ClusterDissolved, "cluster")
-    gone = {r.stream.split("/")[1]: r.facts.to_day for r in of.of(UnitDissolved, "unit")}
-    for unit in of.cluster.roster(last):
+    (ended,) = dossier.of(ClusterDissolved, "cluster")
+    gone = {r.stream.split("/")[1]: r.facts.to_day for r in dossier.of(UnitDissolved, "unit")}
+    for unit in dossier.cluster.roster(last):
         joined = [
-            r for r in of.elsewhere
+            r for r in dossier.elsewhere
             if isinstance(r.facts, MemberAdmitted) and r.facts.unit == unit
             and (r.facts.to_day is None or r.facts.to_day >= after)
         ]  # fmt: skip
         at_once = any(r.facts.from_day <= after for r in joined)
-        if at_once or gone.get(unit, after) < after or not of.starts_on <= after <= of.ends_on:
+        if (
+            at_once
+            or gone.get(unit, after) < after
+            or not dossier.starts_on <= after <= dossier.ends_on
+        ):
             continue
         yield Finding(
             code="WITHOUT_CLUSTER", clause=clause_about("cluster.members"), rule="R-01",
             says=phrase(
                 "{unit} không thuộc cụm, khối nào từ ngày {day}, sau khi {cluster} giải thể",
-                unit=unit, day=after, cluster=of.cluster.names.last,
+                unit=unit, day=after, cluster=dossier.cluster.names.last,
             ),
             unit=unit, positions=(ended.position,), arose_on=after,
             **cured(joined, lambda r: r.facts.from_day),
         )  # fmt: skip
 
 
-def long_terms(of: Dossier) -> Iterator[Finding]:
+def long_terms(dossier: Dossier) -> Iterator[Finding]:
     """Heads and Deputies assigned for longer than a term (A.I.2, R-02).
 
     A term may run from one year-end conference to the next, at which the next ones are introduced
     (A.II.3.3.b): what begins after the conference lasts to the end of the next year at most. Cured
     when it is ended early enough.
     """
-    if of.rules.leadership is None:
+    if dossier.rules.leadership is None:
         return
-    years = of.rules.leadership.term_years
-    conference = of.conference.day if of.conference else None
-    closing = conference or of.ends_on.replace(day=1)
-    for assigned in of.of(LeadershipAssigned, "cluster"):
+    years = dossier.rules.leadership.term_years
+    conference = dossier.conference.day if dossier.conference else None
+    closing = conference or dossier.ends_on.replace(day=1)
+    for assigned in dossier.of(LeadershipAssigned, "cluster"):
         unit, role, term = assigned.facts.unit, assigned.facts.role, assigned.facts
-        if not of.starts_on <= term.from_day <= of.ends_on:
+        if not dossier.starts_on <= term.from_day <= dossier.ends_on:
             continue
-        begins = of.ends_on + ONE_DAY if term.from_day >= closing else term.from_day
+        begins = dossier.ends_on + ONE_DAY if term.from_day >= closing else term.from_day
         last = years_later(begins, years) - ONE_DAY
         if term.to_day <= last:
             continue
         ended = [
-            r for r in of.of(LeadershipEnded, "cluster")
+            r for r in dossier.of(LeadershipEnded, "cluster")
             if (r.facts.unit, r.facts.role, r.facts.season) == (unit, role, term.season)
             and r.order > assigned.order and term.from_day <= r.facts.to_day <= last
         ]  # fmt: skip
         yield Finding(
-            code="LONG_TERM", clause=of.rules.leadership.clause, rule="R-02",
+            code="LONG_TERM", clause=dossier.rules.leadership.clause, rule="R-02",
             says=phrase(
                 "{unit} được phân công làm {role} từ ngày {first} đến hết ngày {last}, dài hơn "
                 "nhiệm kỳ {years} năm (đến hết ngày {limit})",
@@ -509,13 +521,13 @@ def long_terms(of: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def regulation_out_of_date(of: Dossier) -> Iterator[Finding]:
+def regulation_out_of_date(dossier: Dossier) -> Iterator[Finding]:
     """Days of the season on which its regulation is out of force (C.2, R-32).
 
     The finding ends when the season adopts another regulation from the first such day on.
     """
-    adopted = list(of.of(RegulationAdopted, "season"))
-    for stretch in out_of_date_in(of.season, of.by_id, of.successors):
+    adopted = list(dossier.of(RegulationAdopted, "season"))
+    for stretch in out_of_date_in(dossier.season, dossier.by_id, dossier.successors):
         by = [r for r in adopted if r.facts.from_day == stretch.adopted_from]
         yield Finding(
             code="REGULATION_OUT_OF_DATE",
@@ -525,37 +537,37 @@ def regulation_out_of_date(of: Dossier) -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def days_of_another_year(of: Dossier) -> Iterator[Finding]:
+def days_of_another_year(dossier: Dossier) -> Iterator[Finding]:
     """Rules of the cluster whose last day for self-scores is of another year (B.II.1, R-11)."""
-    adopted = [r for r in of.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
+    adopted = [r for r in dossier.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
     for n, recorded in enumerate(adopted, start=1):
         last_day = recorded.facts.self_score_due
-        if last_day is None or of.starts_on <= last_day <= of.ends_on:
+        if last_day is None or dossier.starts_on <= last_day <= dossier.ends_on:
             continue
-        day = yearly_day(last_day, of.starts_on, of.ends_on)
+        day = yearly_day(last_day, dossier.starts_on, dossier.ends_on)
         counted = phrase("tính là ngày {day}" if day else "lịch chưa có hạn này", day=day)
         yield Finding(
             code="DAY_OUTSIDE_SEASON", clause=clause_about("score.self"), rule="R-11",
             says=phrase(
                 "Quy chế ghi hạn gửi điểm tự chấm ngày {day}, ngoài năm thi đua từ ngày {first} "
                 "đến hết ngày {last}; {counted}",
-                day=last_day, first=of.starts_on, last=of.ends_on, counted=counted,
+                day=last_day, first=dossier.starts_on, last=dossier.ends_on, counted=counted,
             ),
             positions=(recorded.position,), arose_on=recorded.on, **cured(adopted[n:]),
         )  # fmt: skip
 
 
-def rotation(of: Dossier) -> Iterator[Finding]:
+def rotation(dossier: Dossier) -> Iterator[Finding]:
     """The same unit leading again, where the guidance has units take turns (A.I.2, R-02)."""
-    if not of.asked("cluster.rotation"):
+    if not dossier.asked("cluster.rotation"):
         return
-    remark = phrase(" ({remark})", remark=AGAIN) if of.rules.is_shipped else ""
-    terms = sorted(of.of(LeadershipAssigned, "cluster"), key=lambda r: r.facts.from_day)
+    remark = phrase(" ({remark})", remark=AGAIN) if dossier.rules.is_shipped else ""
+    terms = sorted(dossier.of(LeadershipAssigned, "cluster"), key=lambda r: r.facts.from_day)
     for role, name in VIET_LEADS.items():
         of_role = [r for r in terms if r.facts.role == role]
         for before, after in pairwise(of_role):
             same = before.facts.unit == after.facts.unit
-            if same and of.starts_on <= after.facts.from_day <= of.ends_on:
+            if same and dossier.starts_on <= after.facts.from_day <= dossier.ends_on:
                 yield Finding(
                     code="SAME_LEADER", clause=clause_about("cluster.rotation"), rule="R-02",
                     says=phrase(
@@ -567,35 +579,35 @@ def rotation(of: Dossier) -> Iterator[Finding]:
                 )  # fmt: skip
 
 
-def sessions(of: Dossier) -> Iterator[Finding]:
+def sessions(dossier: Dossier) -> Iterator[Finding]:
     """Fewer sessions in the year than the guidance asks for (A.II.3), each with its quorum (A.I.3).
 
     Not asked for is one that was due when there was no cluster, or before the ledger began and with
     nothing recorded. Thematic conferences count where the regulation asks for more sessions than it
     sets days for; they are due by the year's end.
     """
-    rule = of.rules.sessions
+    rule = dossier.rules.sessions
     if rule is None:
         return
-    due = {kind: of.due(code) for code, kind in CONFERENCES.items() if of.deadline(code)}
-    recorded = {s.kind for s in of.sittings if s.held}
+    due = {kind: dossier.due(code) for code, kind in CONFERENCES.items() if dossier.deadline(code)}
+    recorded = {s.kind for s in dossier.sittings if s.held}
 
     def asked_from(day: date) -> int:
-        in_all = rule.per_year if day <= of.ends_on else min(rule.per_year, len(due))
+        in_all = rule.per_year if day <= dossier.ends_on else min(rule.per_year, len(due))
         return in_all - sum(
             when is None
-            or not of.cluster.stood(when.last)
+            or not dossier.cluster.stood(when.last)
             or (when.boundary < day and kind not in recorded)
             for kind, when in due.items()
         )
 
-    asked = asked_from(of.kept_from or date.min)
-    held = [s for s in of.sittings if s.kind in CONFERENCES.values() and s.valid]
-    thematic = [s for s in of.sittings if s.kind is MeetingKind.THEMATIC and s.valid]
+    asked = asked_from(dossier.kept_from or date.min)
+    held = [s for s in dossier.sittings if s.kind in CONFERENCES.values() and s.valid]
+    thematic = [s for s in dossier.sittings if s.kind is MeetingKind.THEMATIC and s.valid]
     thematic = thematic[: max(rule.per_year - len(due), 0)]
     count = len({s.kind for s in held}) + len(thematic)  # held again is not another one
-    last = max([of.ends_on, *(when.special or when.boundary for when in due.values() if when)])
-    if of.on > last and count < asked:
+    last = max([dossier.ends_on, *(when.special or when.boundary for when in due.values() if when)])
+    if dossier.on > last and count < asked:
         yield Finding(
             code="FEW_SESSIONS", clause=rule.clause, rule="R-06",
             says=phrase(
@@ -603,7 +615,7 @@ def sessions(of: Dossier) -> Iterator[Finding]:
                 count=count, asked=asked,
             ),
             positions=tuple(s.held.position for s in (*held, *thematic) if s.held),
-            arose_on=last + ONE_DAY, before_ledger=count >= asked_from(of.knows_from),
+            arose_on=last + ONE_DAY, before_ledger=count >= asked_from(dossier.knows_from),
         )  # fmt: skip
 
 
