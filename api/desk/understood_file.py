@@ -72,7 +72,7 @@ class UnderstoodFile(UnderstoodTable, FileFlow):
 
     @property
     def _draft_holds_one_file(self) -> bool:
-        """Tell whether its draft records one paper; a sheet of scores gathers several tables."""
+        """Return whether its draft records one paper; a sheet of scores gathers several tables."""
         if self.file.act == reviews.ACT:
             return self.choices.only_enters and not self.is_typed
         if self.file.act in {self_scores.ONE, self_scores.MANY}:

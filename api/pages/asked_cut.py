@@ -60,7 +60,7 @@ def asked_cut(request: Request, problem: Problem) -> AskedCut | None:
 
 
 def _unreadable(typed: str) -> bool:
-    """Tell whether a text is neither an event's number, nor a day, nor an instant."""
+    """Return whether a text is neither an event's number, nor a day, nor an instant."""
     if position_written(typed.strip()) is not None or _day(typed.strip()):
         return False
     try:

@@ -91,11 +91,11 @@ class Hat(NamedTuple):
         return rights_among(self.scopes, act)
 
     def may(self, act: str) -> bool:
-        """Tell whether this role is one of those that may submit an act here."""
+        """Return whether this role is one of those that may submit an act here."""
         return any(right.role is self.actor.role for right in self.rights(act))
 
     def enters(self, act: str) -> bool:
-        """Tell whether this role can enter an act here for others, from their paper."""
+        """Return whether this role can enter an act here for others, from their paper."""
         is_clerk = self.actor.role is Role.STANDING_BODY and not self.is_former
         return is_clerk and bool(entered_rights(TABLE[act], self.rights(act)))
 

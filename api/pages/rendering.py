@@ -355,7 +355,7 @@ def _with_verdicts(ledger: Ledger, body: str) -> str:
 
 
 def _is_invented(request: Request) -> bool:
-    """Tell whether the ledger holds the demo and nothing else."""
+    """Return whether the ledger holds the demo and nothing else."""
     ledger: Ledger = request.app.state.ledger
     invented = request.app.state.identity.choosing.is_invented
     return ledger.kept.cached("invented", lambda: bool(invented(ledger)))
@@ -609,7 +609,7 @@ def official_said(person: str, *, apart: bool = False) -> str:
 
 
 def reader_inspects() -> bool:
-    """Tell whether the page's reader has case files."""
+    """Return whether the page's reader has case files."""
     drawing = _DRAWN.get(None)
     return bool(drawing and drawing.caller and inspecting_as(drawing.ledger, drawing.caller.person))
 

@@ -60,7 +60,7 @@ class Choosing(NamedTuple):
     """From where any other ledger takes the demo's tokens, which choose a person too."""
 
     def takes_token(self, request: Request, ledger: Ledger) -> bool:
-        """Tell whether a token of the demo's issuer counts in a request."""
+        """Return whether a token of the demo's issuer counts in a request."""
         is_direct = not proxied(request)
         return {
             "ANYWHERE": True,

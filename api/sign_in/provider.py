@@ -276,7 +276,7 @@ _AWAY = "chưa liên lạc được với nơi cấp danh tính của cơ quan; 
 
 
 def _refuses_client(error: Exception) -> bool:
-    """Tell whether the client was refused, also by a web server in front that knows no OAuth."""
+    """Return whether the client was refused, also by a web server in front that knows no OAuth."""
     if isinstance(error, httpx2.HTTPStatusError):
         return error.response.status_code == httpx2.codes.UNAUTHORIZED
     says = str(getattr(error, "error", "")).lower()

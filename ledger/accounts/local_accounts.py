@@ -434,7 +434,7 @@ def known_as(name: str) -> str:
 
 
 def is_email(text: str) -> bool:
-    """Tell whether a text is an address that letters from another machine can reach."""
+    """Return whether a text is an address that letters from another machine can reach."""
     return mail_addresses.is_mail_address(text) and "." in text.partition("@")[2]
 
 

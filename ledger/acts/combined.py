@@ -144,7 +144,7 @@ class Combined:
 
     @property
     def is_empty(self) -> bool:
-        """Tell whether no part has decided anything."""
+        """Return whether no part has decided anything."""
         return not self._journal.acts
 
     def record(self) -> Receipt:

@@ -128,7 +128,7 @@ class BehindLaterStep(Exception):  # noqa: N818 — it is no error: the act may 
 
 
 def is_later(step: AnyRecorded, day: date) -> bool:
-    """Tell whether somebody dated a step after a day."""
+    """Return whether somebody dated a step after a day."""
     return step.facts.nature != "DERIVED" and (stated_day(step) or day) > day
 
 
@@ -323,5 +323,5 @@ def _day(event: Event, on: date, *, dated: bool) -> date | None:
 
 
 def _alike(one: Event, other: Event) -> bool:
-    """Tell whether two events are about the same thing, as far as both name it."""
+    """Return whether two events are about the same thing, as far as both name it."""
     return all(getattr(one, n) == getattr(other, n) for n in other.identity if n in one.identity)

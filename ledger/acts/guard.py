@@ -62,7 +62,7 @@ MATTERS: Mapping[str, MatterKind] = {
 
 
 def allows(ledger: Ledger, actor: Actor, act: str, place: GuardedPlace) -> bool:
-    """Tell whether somebody can put an act today, or enter it for the place's `on_behalf_of`."""
+    """Return whether somebody can put an act today, or enter it for the place's `on_behalf_of`."""
     action, today = ACTIONS[act], ledger.today()
     if (scope := _scope(ledger, action, place)) is None:
         return False
@@ -86,7 +86,7 @@ def allows(ledger: Ledger, actor: Actor, act: str, place: GuardedPlace) -> bool:
 
 
 def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
-    """Tell whether regulation, season and stage allow an act today, whoever puts it."""
+    """Return whether regulation, season and stage allow an act today, whoever puts it."""
     action, offer = ACTIONS[act], ACTIONS[act].offer
     if (scope := _scope(ledger, action, place)) is None or action.barred(ledger, scope):
         return False
@@ -125,13 +125,13 @@ def _cards_take(
 
 
 def card_takes(act: str, card: Scorecard, rules: Regulation) -> bool:
-    """Tell whether a card is ready for an act."""
+    """Return whether a card is ready for an act."""
     stages, is_ready = stages_in(rules, act, ACTIONS[act].stages), ACTIONS[act].offer.cards
     return (not stages or card.stage in stages) and bool(not is_ready or is_ready(card, rules))
 
 
 def matter_takes(action: Action, matter: object, rules: Regulation) -> bool:
-    """Tell whether the stage of the matter with which an act's path ends allows the act."""
+    """Return whether the stage of the matter with which an act's path ends allows the act."""
     offer, name = action.offer, action.parameters[-1]
     if offer.when_under:
         return bool(offer.when_under(matter, rules))

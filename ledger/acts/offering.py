@@ -93,11 +93,11 @@ class Offering(NamedTuple):
 
     @property
     def follows_award(self) -> bool:
-        """Tell whether it needs an earlier step on an award, such as a file or a grant."""
+        """Return whether it needs an earlier step on an award, such as a file or a grant."""
         return self.levels not in {None, Award.is_open}
 
     def has_level(self, award: Award) -> bool:
-        """Tell whether it is possible for one of the awards on which a unit has a step."""
+        """Return whether it is possible for one of the awards on which a unit has a step."""
         return any(self.levels and self.levels(award, step.facts.level) for step in award.past)
 
 

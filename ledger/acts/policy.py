@@ -149,7 +149,7 @@ def fitting(
 
 
 def _elsewhere(scope: Scope, serves: Collection[str]) -> bool:
-    """Tell whether the act concerns a council that is not among those that the body serves."""
+    """Return whether the act concerns a council that is not among those that the body serves."""
     return scope.council is not None and bool(serves) and scope.council not in serves
 
 
@@ -159,7 +159,7 @@ def _on_council(scope: Scope) -> bool:
 
 
 def _leads_if_so(actor: Actor, on: date, scope: Scope) -> bool:
-    """Tell whether the body leads the act's cluster, if the role is one of leading it."""
+    """Return whether the body leads the act's cluster, if the role is one of leading it."""
     if (lead := LEADS.get(actor.role)) is None:
         return True
     cluster = scope.cluster_state
@@ -167,7 +167,7 @@ def _leads_if_so(actor: Actor, on: date, scope: Scope) -> bool:
 
 
 def _fits(right: Right, actor: Actor, on: date, scope: Scope, standing: Mapping[str, str]) -> bool:
-    """Tell whether a right is for the author's role and covers what the act concerns."""
+    """Return whether a right is for the author's role and covers what the act concerns."""
     if right.of == "recorder":
         recorded = scope.recorded
         typist = recorded and (recorded.by.body, recorded.by.role)
@@ -196,12 +196,12 @@ def _fits(right: Right, actor: Actor, on: date, scope: Scope, standing: Mapping[
 
 
 def _of_roles(scope: Scope) -> bool:
-    """Tell whether the act is about an event on roles, which only administrators handle."""
+    """Return whether the act is about an event on roles, which only administrators handle."""
     return scope.recorded is not None and RoleBinding.owns(scope.recorded.stream)
 
 
 def _in_cluster(right: Right, actor: Actor, on: date, scope: Scope) -> bool:
-    """Tell whether the body belongs to the act's cluster as the right requires.
+    """Return whether the body belongs to the act's cluster as the right requires.
 
     Whether a Head or Deputy leads the cluster has been checked before.
     """
@@ -297,7 +297,7 @@ def require(
 
 
 def _was_an_error(ledger: Ledger, body: str) -> bool:
-    """Tell whether a code was only registered in error.
+    """Return whether a code was only registered in error.
 
     This is not checked for standing bodies, because only they can register themselves again.
     """
@@ -442,12 +442,12 @@ def must_work_there(ledger: Ledger, actor: Actor) -> None:
 
 
 def may_read(ledger: Ledger, person: str, on: date) -> bool:
-    """Tell whether a person may read: anyone who has any role on that day may."""
+    """Return whether a person may read: anyone who has any role on that day may."""
     return bool(roles_of(ledger, person).held(on))
 
 
 def acts_as(ledger: Ledger, actor: Actor, on: date) -> bool:
-    """Tell whether a person holds a role on a day in which acts can be submitted for a body.
+    """Return whether a person holds a role on a day in which acts can be submitted for a body.
 
     This is for what concerns no season and no cluster, such as storing a document. A HEAD or DEPUTY
     then only needs to be a member of the unit.
@@ -456,7 +456,7 @@ def acts_as(ledger: Ledger, actor: Actor, on: date) -> bool:
 
 
 def holds_role(ledger: Ledger, actor: Actor, on: date) -> bool:
-    """Tell whether a person holds a role for a body on a day, also one that almost only reads.
+    """Return whether a person holds a role for a body on a day, also one that almost only reads.
 
     A HEAD or DEPUTY then only needs to be a member of the unit.
     """

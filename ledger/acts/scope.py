@@ -52,7 +52,7 @@ class Scope:
 
     @property
     def founds_clusters(self) -> bool:
-        """Tell whether the office founds its clusters itself; otherwise the City does."""
+        """Return whether the office founds its clusters itself; otherwise the City does."""
         return self.of_commune or not self.rules.is_shipped
 
     @property
@@ -149,7 +149,7 @@ def taken_away(ledger: Ledger, declaration: AnyRecorded) -> AnyRecorded | None:
 
 
 def is_author(body: str, role: Role, event: AnyRecorded | None) -> bool:
-    """Tell whether an event is a role's own act, whoever typed it; some entries name no role."""
+    """Return whether an event is a role's own act, whoever typed it; some entries name no role."""
     if event and event.entered_for and not event.represented:
         return body == event.entered_for and role not in {Role.ADMIN, Role.FEED_CONSUMER}
     return event is not None and (event.author.body, event.author.role) == (body, role)
@@ -278,7 +278,7 @@ _STANDS = dict(_REGISTERED.values())
 
 
 def stands(stream: str, history: Sequence[AnyRecorded]) -> bool:
-    """Tell whether a stream of the registers has a valid registration."""
+    """Return whether a stream of the registers has a valid registration."""
     return bool(_STANDS[stream.partition("/")[0]](stream, history))
 
 

@@ -50,13 +50,13 @@ def lacks(rules: Regulation, act: str) -> str | None:
 
 
 def is_asked(rules: Regulation, act: str) -> bool:
-    """Tell whether an act is a step of a regulation, to which people are led."""
+    """Return whether an act is a step of a regulation, to which people are led."""
     asked = offer_of(act).asked
     return not lacks(rules, act) and (rules.is_shipped or asked is None or bool(asked(rules)))
 
 
 def needs_first_points(scope: Scope, act: str) -> bool:
-    """Tell whether an act is on a card that the reviewer, not the unit, must have begun."""
+    """Return whether an act is on a card that the reviewer, not the unit, must have begun."""
     on_card = act.startswith("scorecard.") and act not in {"scorecard.enter", "scorecard.close"}
     return on_card and not scope.rules.scoring.self
 

@@ -226,7 +226,7 @@ def session(t: DemoSeeder) -> None:
 
 
 def is_told(ledger: Ledger) -> bool:
-    """Tell whether the last act is recorded."""
+    """Return whether the last act is recorded."""
     return bool(ledger.journal.history(Meeting.stream_id(RUNNING, SESSION)))
 
 

@@ -160,7 +160,7 @@ def _loaded_on(ledger: Ledger) -> date | None:
 
 
 def _is_unsigned(ledger: Ledger) -> bool:
-    """Tell whether the log has taken nothing yet; of one on another machine that is unknown."""
+    """Return whether the log has taken nothing yet; of one on another machine that is unknown."""
     log = ledger.log
     return log is None or not (log.policy_text() is None or log.integrated() or log.published())
 

@@ -132,7 +132,7 @@ def _parts(value: ValueMismatch) -> Iterator[ValueMismatch]:
 
 
 def same_issuer(one: DocumentRef, other: DocumentRef) -> bool:
-    """Tell whether two documents may be of one body, however its name is spelt or shortened."""
+    """Return whether two documents may be of one body, however its name is spelt or shortened."""
     return same_paper(*(DocumentRef(printed="?", issuer=paper.issuer) for paper in (one, other)))
 
 

@@ -67,7 +67,7 @@ def begin_entries(
 
 
 def wanting(recorder: LedgerRecorder) -> bool:
-    """Tell whether the ledger has events and none of them has an entry."""
+    """Return whether the ledger has events and none of them has an entry."""
     with recorder.connection() as connection:
         cursor = connection.cursor(row_factory=tuple_row)
         cursor.execute(

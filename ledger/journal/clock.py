@@ -101,11 +101,11 @@ class Clocks(NamedTuple):
         return self.last - self.now > LEEWAY
 
     def are_apart(self, minutes: int = 0) -> bool:
-        """Tell whether the service's clock is not so many minutes ahead of the database's."""
+        """Return whether the service's clock is not so many minutes ahead of the database's."""
         return abs(self.service - self.now - timedelta(minutes=minutes)) > LEEWAY
 
     def has_jumped(self, anchor: float | None) -> bool:
-        """Tell whether the database's clock was set since it had this anchor."""
+        """Return whether the database's clock was set since it had this anchor."""
         return anchor is not None and abs(self.anchor - anchor) > LEEWAY.total_seconds()
 
     def settling(self) -> Write:

@@ -38,7 +38,7 @@ def mark_at(connection: Connection[Any], position: int) -> bytes | None:
 
 
 def same_history(connection: Connection[Any], position: int, mark: bytes) -> bool:
-    """Tell whether the ledger still has the event for which `mark_at` once gave this mark."""
+    """Return whether the ledger still has the event for which `mark_at` once gave this mark."""
     return mark in _marks(connection, position)
 
 

@@ -252,7 +252,7 @@ class Reckoning:
         return result
 
     def _is_of_the_cut(self, result: _Result) -> bool:
-        """Tell whether a result is what the recorded events give, so that others may have it."""
+        """Return whether a result is what the recorded events give, so that others may have it."""
         if self._until is None:
             return not self._supposed
         shared = ((self._results.get(call, _NOTHING), mark) for call, mark in result.calls)

@@ -83,7 +83,7 @@ class _Door:
     """How the time of its last cosignature differed from ours; empty if it did not."""
 
     def is_due(self, now: int) -> bool:
-        """Tell whether its pause is over, or began before the clock was set back."""
+        """Return whether its pause is over, or began before the clock was set back."""
         return not now < self.not_before <= now + _LONGEST_PAUSE_SECONDS
 
 

@@ -239,7 +239,7 @@ class LedgerHealth:
         return None
 
     def _runs_log(self) -> bool:
-        """Tell whether the log is sure to run on this machine."""
+        """Return whether the log is sure to run on this machine."""
         return self._shared is not None or self._settings.database_url is None
 
 

@@ -199,7 +199,7 @@ def role_at(title: str, place: str) -> str:
 
 
 def is_clusters_choice(event: EventTold) -> bool:
-    """Tell whether an event is a nomination that cites a meeting or a paper."""
+    """Return whether an event is a nomination that cites a meeting or a paper."""
     is_nomination = event.topic.startswith("award.nominated.")
     return is_nomination and (bool(event.documents) or event.by_meeting)
 

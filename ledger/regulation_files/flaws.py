@@ -52,11 +52,11 @@ class FaultList:
             raise TooManyFaultsError
 
     def covers(self, *path: str | int) -> bool:
-        """Tell whether there is a fault at this place, or at one that contains it."""
+        """Return whether there is a fault at this place, or at one that contains it."""
         return any(path[:n] in self._places for n in range(1, len(path) + 1))
 
     def touches(self, *path: str | int) -> bool:
-        """Tell whether there is a fault at this place, or inside it."""
+        """Return whether there is a fault at this place, or inside it."""
         return any(place[: len(path)] == path for place in self._places)
 
 

@@ -26,7 +26,7 @@ def votes_needed(
 
 
 def is_unregulated(level: str, rules: Regulation | None, *, of_cluster: bool = False) -> bool:
-    """Tell whether an office's own regulation neither asks for a ballot nor names its share."""
+    """Return whether an office's own regulation neither asks for a ballot nor names its share."""
     if rules is None or rules.is_shipped or not (award := rules.award(level)):
         return False
     if of_cluster:

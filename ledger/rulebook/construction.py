@@ -49,7 +49,7 @@ class SourcePaper(Value):
 
     @property
     def is_real(self) -> bool:
-        """Tell whether such a paper exists."""
+        """Return whether such a paper exists."""
         return not (self.example or self.unwritten)
 
     @property

@@ -146,7 +146,7 @@ def reprimand_window(month: date, regulation: Regulation) -> Due | None:
 
 
 def in_batch_of(month: str, issued: date, regulation: Regulation) -> bool:
-    """Tell whether a document is due in the batch of a month, such as 2024-11 (C.3-2).
+    """Return whether a document is due in the batch of a month, such as 2024-11 (C.3-2).
 
     It is of that month, or too late for the batch before: issued once that could be sent. Where no
     days are set for batches, any batch may bring any document.

@@ -143,12 +143,12 @@ def points_may_change(facts: Facts) -> bool:
 
 
 def has_places(rules: Regulation, quotas: Collection[str] = ()) -> bool:
-    """Tell whether a regulation or a quota paper gives any award by place or in a set number."""
+    """Return whether a regulation or a quota paper gives any award by place or in a set number."""
     return any(a.by_place or a.is_limited or a.code in quotas for a in rules.awards)
 
 
 def depends_on_cluster(rules: Regulation) -> bool:
-    """Tell whether a unit's grade or awards may depend on more than its own case."""
+    """Return whether a unit's grade or awards may depend on more than its own case."""
     return not rules.is_shipped and (
         has_places(rules) or bool(rules.grades) or any(award.needs for award in rules.awards)
     )
@@ -416,7 +416,7 @@ class _Cluster:
                 yield from (unit for unit in holders if unit in granted or not is_full)
 
     def _open(self, unit: str, award: AwardRule, falls_to: Mapping[str, str | None]) -> bool:
-        """Tell whether a unit takes part in the filling of an award."""
+        """Return whether a unit takes part in the filling of an award."""
         grounds, rank = self.grounds[unit], self.rules.rank
         if unit not in self.requests.get(award.code, self.ranks):
             return False

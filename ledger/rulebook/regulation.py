@@ -634,7 +634,7 @@ class Regulation(Value):
         return self.name_of("CHAIR" if grantor == "DISTRICT" and "CHAIR" in self.names else grantor)
 
     def asks_for(self, topic: str) -> bool:
-        """Tell whether a clause names this very topic; only then is it anybody's duty."""
+        """Return whether a clause names this very topic; only then is it anybody's duty."""
         return self.is_shipped or topic in self._about
 
     @cached_property

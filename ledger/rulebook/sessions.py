@@ -111,7 +111,7 @@ def _asked(clause: str | None, rules: Regulation | None) -> bool:
 
 
 def names_delegates(meeting: str, rules: Regulation | None) -> bool:
-    """Tell whether the regulation says whom the units send to a kind of meeting.
+    """Return whether the regulation says whom the units send to a kind of meeting.
 
     A clause on agreeing scores does so only together with one on attendance.
     """

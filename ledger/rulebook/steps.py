@@ -24,7 +24,7 @@ def agreeing_meeting(rules: Regulation) -> ClusterMeeting | None:
 
 
 def agrees_at_conference(rules: Regulation) -> bool:
-    """Tell whether the year-end conference agrees the scores."""
+    """Return whether the year-end conference agrees the scores."""
     return agreeing_meeting(rules) == "YEAREND"
 
 
@@ -39,19 +39,19 @@ def scoring_meeting(rules: Regulation, held: str | None = None) -> ClusterMeetin
 
 
 def has_meeting(rules: Regulation, kind: ClusterMeeting) -> bool:
-    """Tell whether clusters agree their scores, or nominate, at a meeting of this kind."""
+    """Return whether clusters agree their scores, or nominate, at a meeting of this kind."""
     if (agrees := kind == agreeing_meeting(rules)) or kind == "PREPARATORY":
         return agrees
     return any(day.code == kind for day in rules.deadlines) or rules.asks_for("meeting.yearend")
 
 
 def asks_for_award_files(rules: Regulation) -> bool:
-    """Tell whether a regulation asks for award files, or has a day for them."""
+    """Return whether a regulation asks for award files, or has a day for them."""
     return rules.asks_for("award.file") or any(day.code == "FILE" for day in rules.deadlines)
 
 
 def asks_for_report(rules: Regulation) -> bool:
-    """Tell whether a disagreement must be reported before the council decides it."""
+    """Return whether a disagreement must be reported before the council decides it."""
     return rules.asks_for("dispute.council")
 
 

@@ -25,5 +25,5 @@ def before_name(code: str, sign: str = " ") -> str:
 
 
 def is_total_only(codes: Collection[str]) -> bool:
-    """Tell whether the codes of a card's lines are those of such a card."""
+    """Return whether the codes of a card's lines are those of such a card."""
     return len(codes) == 1 and TOTAL_LINE in codes

@@ -105,11 +105,11 @@ class FileRow:
 
     @property
     def sound(self) -> bool:
-        """Tell whether every cell could be read."""
+        """Return whether every cell could be read."""
         return not self.broken
 
     def reads(self, *columns: str) -> bool:
-        """Tell whether the cells in some columns could be read, empty or not."""
+        """Return whether the cells in some columns could be read, empty or not."""
         return self.broken.isdisjoint(columns)
 
     def __getitem__(self, column: str) -> Any:  # noqa: ANN401 — each column has its own type
@@ -170,11 +170,11 @@ class FileTable:
         return self._found[column]  # type: ignore[no-any-return]
 
     def knows_all(self, column: str) -> bool:
-        """Tell whether the cells of all rows in a column could be read."""
+        """Return whether the cells of all rows in a column could be read."""
         return self.readable and None not in self.rows_by(column)
 
     def reads(self, *columns: str) -> bool:
-        """Tell whether the cells of all rows in some columns could be read, empty or not."""
+        """Return whether the cells of all rows in some columns could be read, empty or not."""
         if columns not in self._found:
             self._found[columns] = all(row.reads(*columns) for row in self.rows)
         return self.readable and bool(self._found[columns])

@@ -91,7 +91,7 @@ def plain(cell: Cell) -> str:
 
 
 def is_foot(cells: Sequence[Cell]) -> bool:
-    """Tell whether a row belongs to the signatures under a table.
+    """Return whether a row belongs to the signatures under a table.
 
     >>> is_foot(["", "NGƯỜI LẬP BIỂU", "", "CHỦ TỊCH"]), is_foot(["1", "Thu ngân sách"])
     (True, False)
@@ -100,7 +100,7 @@ def is_foot(cells: Sequence[Cell]) -> bool:
 
 
 def is_stationery(cells: Sequence[Cell]) -> bool:
-    """Tell whether cells are of a letterhead, of the signatures or of «Nơi nhận».
+    """Return whether cells are of a letterhead, of the signatures or of «Nơi nhận».
 
     >>> is_stationery(["UBND XÃ MẪU", "CỘNG HÒA XÃ HỘI CHỦ NGHĨA"]), is_stationery(["Số", "Tên"])
     (True, False)
@@ -118,7 +118,7 @@ def without_closing(lines: Sequence[str]) -> Sequence[str]:
 
 
 def is_figure(cell: Cell) -> bool:
-    """Tell whether a cell has a number and no other words.
+    """Return whether a cell has a number and no other words.
 
     >>> is_figure(-5), is_figure("98/100"), is_figure("+ 10 điểm"), is_figure("ngày 5 tháng 12")
     (True, True, True, False)
@@ -169,7 +169,7 @@ def numbered(cell: Cell) -> str:
 
 
 def is_number(cell: Cell) -> bool:
-    """Tell whether a cell has the number of a row, and nothing else.
+    """Return whether a cell has the number of a row, and nothing else.
 
     >>> is_number("II."), is_number("a1.1"), is_number(1.2), is_number("STT"), is_number(250)
     (True, True, True, False, False)
@@ -190,7 +190,7 @@ def number_and_words(number: Cell, name: Cell) -> tuple[str, str]:
 
 
 def is_total(cell: Cell) -> bool:
-    """Tell whether a cell says «total» and nothing else.
+    """Return whether a cell says «total» and nothing else.
 
     >>> is_total("Tổng điểm (I+II)"), is_total("Công tác thi đua"), is_total("Tổng hợp báo cáo")
     (True, False, False)
@@ -200,7 +200,7 @@ def is_total(cell: Cell) -> bool:
 
 
 def is_average(cell: Cell) -> bool:
-    """Tell whether a cell says «average» and nothing else.
+    """Return whether a cell says «average» and nothing else.
 
     >>> is_average("Average score"), is_average("Điểm bình quân"), is_average("Average wage")
     (True, True, False)
@@ -209,7 +209,7 @@ def is_average(cell: Cell) -> bool:
 
 
 def is_rank(cell: Cell) -> bool:
-    """Tell whether a cell says «rank» and nothing else.
+    """Return whether a cell says «rank» and nothing else.
 
     >>> is_rank("Xếp thứ"), is_rank("Thứ hạng trong khối"), is_rank("Xếp hạng cải cách hành chính")
     (True, True, False)
@@ -268,7 +268,7 @@ class Header(NamedTuple):
         return joined(" ", [both("cột", "column"), letters(at), name])
 
     def again(self, cells: Sequence[Cell]) -> Literal["same", "moved"] | None:
-        """Tell whether a row is the header once more, and whether its columns have moved."""
+        """Return whether a row is the header once more, and whether its columns have moved."""
         if _filled(cells) in self.printed or ("max" in self.places and _counts(self, cells)):
             return "same"
         headings = [heading.casefold() for heading in self.headings]
@@ -452,7 +452,7 @@ def with_numbers(header: Header, rows: Sequence[SheetRow]) -> Header:
 
 
 def _counts(header: Header, cells: Sequence[Cell]) -> bool:
-    """Tell whether a row numbers the columns, as in A, B, 1, 2. Spreadsheets keep (1) as -1."""
+    """Return whether a row numbers the columns, as in A, B, 1, 2. Spreadsheets keep (1) as -1."""
     texts = _filled(cells).values()
     given = [text.partition("=")[0].removeprefix("cột").strip(" ()[]-") for text in texts]
     letters = sum(not text.isdigit() for text in given)

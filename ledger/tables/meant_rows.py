@@ -177,7 +177,7 @@ def _is_of(
     *,
     first: bool,
 ) -> bool:
-    """Tell whether a table is to be read; ask if its title or sheet's name has another year."""
+    """Return whether a table is to be read; ask if its title or sheet's name has another year."""
     places = [
         (row.number, f"{letters(at)}{row.number}", words(cell), years_in(words(cell)))
         for row in titles
@@ -196,7 +196,7 @@ def _is_of(
 def _are_columns_of(
     years: Sequence[int], reading: FileReading, sheet: Sheet, header: Header
 ) -> bool:
-    """Tell whether a table is to be read; ask if only columns of other years have its figures."""
+    """Return whether a table is to be read; ask if only columns of other years have its figures."""
     for name in filter(header.places.__contains__, YEARLY):
         places = header.rivals.get(name, (header.places[name],))
         headings = {at: f"{header.blocks.get(at, '')} {header.heading(at)}" for at in places}

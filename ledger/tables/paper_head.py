@@ -99,7 +99,7 @@ class TableHead(NamedTuple):
         return unit_in_head(self.lines, "", names)
 
     def says_more(self, names: Mapping[str, str]) -> bool:
-        """Tell whether its owner has a name only as a part, as «Công đoàn phường Mẫu» does."""
+        """Return whether its owner has a name only as a part, as «Công đoàn phường Mẫu» does."""
         owner = _first(_OWNER, self.lines[::-1]) or self.issuer
         parts = (owner, *re.split(r"(?i)[,;]| [-–] | (?:quận|huyện|thành phố|tỉnh) ", owner))
         is_whole = any(unit_named(part, names, whole=True) for part in parts)
@@ -141,7 +141,7 @@ def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
 
 
 def _heads_names(row: SheetRow) -> bool:
-    """Tell whether a row is the header of a list of bodies."""
+    """Return whether a row is the header of a list of bodies."""
     texts = _texts([row])
     is_label = ":" in "".join(texts) or any(map(_ISSUER.match, texts[1:]))
     return not is_label and any(_NAMES_BELOW.fullmatch(plain(text)) for text in texts)
@@ -181,7 +181,7 @@ def prose_of(sheet: Sheet) -> list[str]:
 
 
 def is_signing(cells: Sequence[Cell]) -> bool:
-    """Tell whether a row has nothing but a dateline, or the titles of those who sign."""
+    """Return whether a row has nothing but a dateline, or the titles of those who sign."""
     return all(_SIGNER.match(t) or _first(_DATELINE, [t]) for t in _texts([SheetRow(0, cells)]))
 
 

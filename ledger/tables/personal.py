@@ -20,7 +20,7 @@ _ASIDE = re.compile(r"[(,:;]| [-–] ")
 
 
 def looks_personal(text: str) -> bool:
-    """Tell whether a text seems to have a person's name, e-mail address or phone number.
+    """Return whether a text seems to have a person's name, e-mail address or phone number.
 
     >>> [*map(looks_personal, ("Lê Một", "Xã Mẫu (ông Một)", "mot@example.vn", "0900 000 001"))]
     [True, True, True, True]

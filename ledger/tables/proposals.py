@@ -274,7 +274,7 @@ class _List:
             self._heading(row, name or " ".join(texts))
 
     def _is_listed(self, row: RowReading, name: str) -> bool:
-        """Tell whether a row without an award is somebody's, and no heading."""
+        """Return whether a row without an award is somebody's, and no heading."""
         if unit_named(name, self.units):
             return True
         if _SECTION.match(plain(name)) or self._names_award(name):
@@ -416,7 +416,7 @@ def award_named(award: str, above: str = "", awards: Mapping[str, str] = AWARDS)
 
 
 def says_more(written: str, name: str) -> bool:
-    """Tell whether words may name another body's award. A committee's own place is no such word.
+    """Return whether words may name another body's award. A committee's own place is no such word.
 
     >>> [says_more(f"Giấy khen của {by}", "Giấy khen") for by in ("Quận ủy", "UBND quận Mẫu")]
     [True, False]

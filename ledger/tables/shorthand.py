@@ -19,7 +19,7 @@ AWARD_BEGINS = (
 
 
 def is_ditto(cell: Cell) -> bool:
-    """Tell whether a cell says «as above».
+    """Return whether a cell says «as above».
 
     >>> [is_ditto(cell) for cell in ("-nt-", "Như trên", '"', "-//-", "-", 1)]
     [True, True, True, True, False, False]
@@ -28,7 +28,7 @@ def is_ditto(cell: Cell) -> bool:
 
 
 def is_none(text: str) -> bool:
-    """Tell whether a cell is blank, or says that there is nothing.
+    """Return whether a cell is blank, or says that there is nothing.
 
     >>> [is_none(text) for text in ("", "–", "Chưa có.", "Không hoàn thành")]
     [True, True, True, False]

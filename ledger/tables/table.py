@@ -191,11 +191,11 @@ class RowReading(NamedTuple):
         return self.table.row(self.number, given, self.part.placed)[column]
 
     def fails(self, column: str) -> bool:
-        """Tell whether a cell says something that cannot be read; if so, add the error."""
+        """Return whether a cell says something that cannot be read; if so, add the error."""
         return bool(self.said(column)) and self.value(column) is None
 
     def is_signing(self) -> bool:
-        """Tell whether it belongs to the signatures, unless a person has said otherwise."""
+        """Return whether it belongs to the signatures, unless a person has said otherwise."""
         return not self.ruled and is_signing(self.cells)
 
     def is_usable(self) -> bool:
@@ -576,7 +576,7 @@ class TableReading:
         )
 
     def _is_other(self, cells: Sequence[Cell], part: TablePart) -> bool:
-        """Tell whether a row looks like a group's name, a total or a signature.
+        """Return whether a row looks like a group's name, a total or a signature.
 
         Its first needed cell holds no code, and less than half of the needed cells are filled.
         """
@@ -807,7 +807,7 @@ def _unread_as_before(part: SheetLayout, meanings: Mapping[str, str]) -> Iterato
 
 
 def _has_values(row: RowReading, columns: Iterable[tuple[Column, int]]) -> bool:
-    """Tell whether a row has points or a day, and so is no heading and no signature."""
+    """Return whether a row has points or a day, and so is no heading and no signature."""
     return any(
         (column.reader in {points, scored} and (is_figure(text) or no_value(text)))
         or (column.reader is a_day and _DAY.fullmatch(text))

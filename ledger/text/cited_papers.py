@@ -69,7 +69,7 @@ class Mention:
         return not _NO_REPRIMAND.search(self.number)
 
     def may_cost(self, cut: Decimal) -> bool:
-        """Tell whether a cut can be for it; words that spare it may be about something else."""
+        """Return whether a cut can be for it; words that spare it may be about something else."""
         is_stated = (
             self.amount and self.amount <= cut and _DEDUCTED.search(fold_marks(self.sentence))
         )

@@ -108,7 +108,7 @@ def damage_typed(text: str) -> str | None:
 
 
 def _lost(text: str) -> bool:
-    """Tell whether question marks stand for letters: in a word, or after no whole syllable."""
+    """Return whether question marks stand for letters: in a word, or after no whole syllable."""
     text = _QUERY.sub(" ", text)
     within = (found[0] for found in _WITHIN.finditer(text))
     return any(not (f[0].islower() and f[-1].isupper()) for f in within) or any(

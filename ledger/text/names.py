@@ -129,7 +129,7 @@ def _abbreviable(name: str) -> frozenset[_Reading]:
 
 
 def numbers_differ(name: str, other: str) -> bool:
-    """Tell whether two names both have numbers, and not the same: «số 5» is not «số 6»."""
+    """Return whether two names both have numbers, and not the same: «số 5» is not «số 6»."""
     own, others = (re.findall(r"0*(\d+)", one) for one in (name, other))
     return bool(own and others) and own != others
 
@@ -264,7 +264,7 @@ def near_names(name: str, units: Mapping[str, str]) -> list[tuple[str, str]]:
 
 
 def is_collective(name: str) -> bool:
-    """Tell whether a name begins as that of a body does, and no person's.
+    """Return whether a name begins as that of a body does, and no person's.
 
     >>> is_collective("Trường THCS Mẫu"), is_collective("UBND xã Mẫu"), is_collective("Trương Mẫu")
     (True, True, False)

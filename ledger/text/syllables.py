@@ -21,7 +21,7 @@ _TONES = {ord(mark): None for mark in "\u0300\u0301\u0303\u0309\u0323"}
 
 
 def is_syllable(word: str) -> bool:
-    """Tell whether a word can be Vietnamese.
+    """Return whether a word can be Vietnamese.
 
     >>> [word for word in ("phường", "Mẫu", "NGUYỄN", "quyết", "MÉu", "phÆ") if is_syllable(word)]
     ['phường', 'Mẫu', 'NGUYỄN', 'quyết']

@@ -40,7 +40,7 @@ class AccountRow(NamedTuple):
 
     @property
     def waits(self) -> bool:
-        """Tell whether the person has a role and is still to set a password."""
+        """Return whether the person has a role and is still to set a password."""
         return bool(self.roles) and (
             not self.account.ready if self.account else self.needs_password
         )

@@ -228,13 +228,13 @@ def draw(
 
 
 def _is_awaited(step: AwardSheetStep, row: AwardRow, choices: Choices, filled: Filled) -> bool:
-    """Tell whether a row waits for the step: a new sheet has its award filled in."""
+    """Return whether a row waits for the step: a new sheet has its award filled in."""
     new = _suggested(filled, row.name, step, row.candidate, row.about, choices)
     return not step.chooses_level or bool(row.question or new.value(f"{row.name}level"))
 
 
 def _is_asked(step: AwardSheetStep, register: AwardRegister, rules: Regulation) -> bool:
-    """Tell whether any award of the regulation needs a step."""
+    """Return whether any award of the regulation needs a step."""
     if step is STEPS[0]:
         return asks_for_files(register, rules)
     return step.step is None or any(step.step in steps_asked(rules, code) for code in rules.rank)

@@ -142,7 +142,7 @@ def _session(
 
 
 def _sits(ledger: Ledger, actor: Actor, council: str) -> bool:
-    """Tell whether a role is that of a council, or of its standing body today."""
+    """Return whether a role is that of a council, or of its standing body today."""
     standing = standing_bodies(ledger, ledger.today()).get(council)
     return (actor.role, actor.body) in {(Role.COUNCIL, council), (Role.STANDING_BODY, standing)}
 

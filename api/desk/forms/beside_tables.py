@@ -79,7 +79,7 @@ def letter_in(ledger: Ledger, hat: Hat, given: Mapping[str, str]) -> list[SentFi
 
 
 def is_of_letter(ledger: Ledger, hat: Hat, sent: Sent) -> bool:
-    """Tell whether a slip began from a waiting file. It then stays out of any shared draft."""
+    """Return whether a slip began from a waiting file. It then stays out of any shared draft."""
     if not (id_ := sent.own.get("_form")):
         return LETTER in sent.own
     begun = forms.form(ledger, id_, hat.actor.person)
@@ -87,7 +87,7 @@ def is_of_letter(ledger: Ledger, hat: Hat, sent: Sent) -> bool:
 
 
 def has_letter(ledger: Ledger, form: Form, letter: SentFile) -> bool:
-    """Tell whether a form holds a file."""
+    """Return whether a form holds a file."""
     return any(kept.sha256 == letter.sha256 for kept in uploads.listed(ledger, form))
 
 

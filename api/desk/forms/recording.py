@@ -603,7 +603,7 @@ def _next_steps(ledger: Ledger, hat: Hat, form: Form, listed: Sequence[str]) -> 
 
 
 def _can_be_applied(ledger: Ledger, hat: Hat, form: Form) -> bool:
-    """Tell whether a form has brought a reprimand that its unit's card can take as it stands."""
+    """Return whether a form has brought a reprimand that its unit's card can take as it stands."""
     choices = Choices(ledger, hat.actor, action_of(_APPLY), {"season": form.place["season"]})
     own = {event.position for event in already_recorded(ledger, form.by, form.command)}
     return any(p.forwarded in own and choices.takes(p.unit) for p in choices.unapplied_reprimands())

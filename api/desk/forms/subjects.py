@@ -173,7 +173,7 @@ def _hindered(
 
 
 def _is_in_turn(ledger: Ledger, act: Action, season: str, clusters: Sequence[str]) -> bool:
-    """Tell whether some card or matter of a season is at a stage that allows an act."""
+    """Return whether some card or matter of a season is at a stage that allows an act."""
     places = [{"season": season, "cluster": cluster} for cluster in clusters or [""]]
     if not any(is_open(ledger, act.name, place) for place in places):
         return False

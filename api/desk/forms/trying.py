@@ -253,7 +253,7 @@ def _attempt(
 
 
 def _is_for_nobody(ledger: Ledger, form: Form, body: BaseModel) -> bool:
-    """Tell whether a form names no body, although its author can only enter the act for one."""
+    """Return whether a form names no body, although its author can only enter the act for one."""
     choices = Choices(ledger, form.by, ACTIONS[form.act], form.place)
     return not dict(body).get("on_behalf_of") and choices.only_enters
 

@@ -29,7 +29,7 @@ ONLY_TAKEN = frozenset({"taken_from", "own_names", "digest"})
 
 
 def is_taken(typed: Typed) -> bool:
-    """Tell whether a form takes a regulation over, instead of drafting one."""
+    """Return whether a form takes a regulation over, instead of drafting one."""
     return any(name == "digest" for name, _ in typed)
 
 

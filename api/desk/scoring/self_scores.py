@@ -156,7 +156,7 @@ def correction_rows(ledger: Ledger, hat: Hat, form: Form, filled: Filled) -> lis
 
 
 def _is_owed(row: ScoredRow) -> bool:
-    """Tell whether a row's points are blank and may not be."""
+    """Return whether a row's points are blank and may not be."""
     is_blank = row.points is not None and not row.points.value.strip()
     return is_blank and not (row.leaf and row.leaf.may_be_blank)
 

@@ -338,7 +338,7 @@ def _steps(
 
 
 def _is_outdated(ledger: Ledger, paper: IssuedPaper, form: Form | None) -> bool:
-    """Tell whether an issued paper would say something else now, by the ledger or by a form."""
+    """Return whether an issued paper would say something else now, by the ledger or by a form."""
     draft = draft_of(ledger, form, paper.typed.date) if form and paper.drafted else None
     if isinstance(draft, Drafted):
         return paper.drafted != papers.digest_of(ledger, paper.season, *draft)

@@ -101,7 +101,7 @@ class TimelineRow(NamedTuple):
 
     @property
     def is_unsent(self) -> bool:
-        """Tell whether it has the cluster's points in place of a self-score."""
+        """Return whether it has the cluster's points in place of a self-score."""
         return self.mark is _UNSENT
 
 

@@ -79,7 +79,7 @@ class UnitCourse(NamedTuple):
 
     @property
     def has_moved(self) -> bool:
-        """Tell whether the total was ever another than the first."""
+        """Return whether the total was ever another than the first."""
         return any(row.move for month in self.months for row in (*month.rows, *month.smaller))
 
     @property

@@ -59,7 +59,7 @@ class MatterFilter:
     event: int = 0
 
     def has(self, matter: SeasonMatter, cluster: str) -> bool:
-        """Tell whether a matter is of the place, the fold and the author asked for."""
+        """Return whether a matter is of the place, the fold and the author asked for."""
         return (
             (not cluster or matter.concerns(cluster))
             and self.part in {"", "all", matter.part}
@@ -68,7 +68,7 @@ class MatterFilter:
         )
 
     def means(self, remark: CheckRemark, asked: Narrowed, on: date) -> bool:
-        """Tell whether a remark is of the check and the kind asked for."""
+        """Return whether a remark is of the check and the kind asked for."""
         one = remark.item
         if remark.label not in (self.why or TAGS):
             return False

@@ -79,7 +79,7 @@ def awaited(ledger: Ledger, hat: Hat, season: str) -> dict[str | None, list[Awai
 
 
 def keeps_small_office(ledger: Ledger, hat: Hat, season: str) -> bool:
-    """Tell whether a role is the clerk of an office whose work fits into one list."""
+    """Return whether a role is the clerk of an office whose work fits into one list."""
     is_clerk = hat.actor.role is Role.STANDING_BODY and not hat.is_former
     return (
         is_clerk and started_by_page(ledger) and len(clusters_of(ledger, season)) <= _FEW_CLUSTERS

@@ -63,7 +63,7 @@ def preparations(ledger: Ledger, roles: Sequence[PresentRole]) -> list[Checklist
 
 
 def is_under_way(ledger: Ledger, lines: Sequence[ChecklistLine]) -> bool:
-    """Tell whether scoring has begun, and the checklist lacks nothing that scores need."""
+    """Return whether scoring has begun, and the checklist lacks nothing that scores need."""
     is_ready = bool(lines) and not any(line.missing for line in lines if line.code in _FIRST)
     return is_ready and has_scoring_begun(ledger)
 

@@ -21,7 +21,7 @@ from ledger.questions.organising.present_roles import at_work
 
 
 def has_lapsed(ledger: Ledger, issued: Recorded[PassIssued]) -> bool:
-    """Tell whether an acting pass has lost its role, an account of its person, or its trial."""
+    """Return whether an acting pass has lost its role, an account of its person, or its trial."""
     if not issued.facts.acting:
         return False
     accounts = ledger.journal.history(Accounts.stream_id(issued.by.person))
@@ -33,7 +33,7 @@ def has_lapsed(ledger: Ledger, issued: Recorded[PassIssued]) -> bool:
 
 
 def held_since(ledger: Ledger, actor: Actor, first_day: date, position: int) -> bool:
-    """Tell whether a role was held without a break from a day until today.
+    """Return whether a role was held without a break from a day until today.
 
     Every version of the person's roles since `position` must say so. Thus neither a backdated grant
     nor an ending that is taken back revives a pass.

@@ -208,7 +208,7 @@ def _ballot(
 
 
 def _nominated_after(award: Award, day: date) -> bool:
-    """Tell whether a unit was first nominated after a day; the council may vote on it before."""
+    """Return whether a unit was first nominated after a day; the council may vote on it before."""
     first = next((r for r in award.past if isinstance(r.facts, AwardNominated)), None)
     return first is not None and first.on > day
 

@@ -89,7 +89,7 @@ class ResultList:
 
 
 def _decides(rules: Regulation, kind: ResultKind, name: str | None) -> bool:
-    """Tell whether a season under a regulation decides such a result."""
+    """Return whether a season under a regulation decides such a result."""
     has = {"GRADE": rules.grades, "PARTY_RATING": rules.party_levels, "NOTHING": rules.awards}
     if kind != "AWARD":
         return bool(has[kind])
@@ -97,7 +97,7 @@ def _decides(rules: Regulation, kind: ResultKind, name: str | None) -> bool:
 
 
 def _may_mean(award: str, name: str | None) -> bool:
-    """Tell whether a name is an award's without who grants it, or with more of that body's name.
+    """Return whether a name is an award's without who grants it, or with more of that body's name.
 
     >>> [_may_mean("Giấy khen của UBND xã", n) for n in ("giấy khen", "Giấy khen của UBND xã Mẫu")]
     [True, True]

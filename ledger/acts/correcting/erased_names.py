@@ -97,7 +97,7 @@ def mail_addresses(ledger: Ledger, person: str) -> list[str]:
 
 
 def names_in(ledger: Ledger, text: str, name: str) -> bool:
-    """Tell whether a text has a whole name, in any case and with or without its marks."""
+    """Return whether a text has a whole name, in any case and with or without its marks."""
     [(found,)] = ledger.rows("select desk.names_in(%s, %s)", (text, name))
     return bool(found)
 

@@ -171,7 +171,7 @@ def _purpose(event: AnyRecorded) -> object:
 
 
 def is_single_adjustment(ledger: Ledger, step: AnyRecorded) -> bool:
-    """Tell whether a step is an adjustment whose figure no table, minutes or formula gave."""
+    """Return whether a step is an adjustment whose figure no table, minutes or formula gave."""
     if not isinstance(e := step.facts, CriterionAdjusted) or e.by_meeting or e.computed:
         return False
     if keeps_stated(e):
@@ -318,7 +318,7 @@ def _must_keep_the_order(ledger: Ledger, past: Past) -> None:
 
 
 def _by_meeting(wrong: Steps, *, whole: bool) -> bool | None:
-    """Tell whether an entry's figures stay a meeting's; None if the corrected table is to say."""
+    """Return whether an entry's figures stay a meeting's; None if the corrected table is to say."""
     facts = [r.facts for r in wrong if r.author.role is not Role.MEMBER]
     marking = [one for one in facts if hasattr(one, "by_meeting")]
     marks = [one.by_meeting for one in marking if one.by_meeting or not one.settles]
@@ -595,7 +595,7 @@ class Rewriting:
         return acts
 
     def _is_carried(self, old: AnyRecorded) -> bool:
-        """Tell whether a void step lives on in a new event."""
+        """Return whether a void step lives on in a new event."""
         return any(r.position == old.position for r in self.new)
 
     def _again(self, step: AnyRecorded) -> Event | None:
@@ -645,7 +645,7 @@ class Rewriting:
         return facts
 
     def _meets_the_lock(self, changed: AnyRecorded) -> bool:
-        """Tell whether the correction meets a lock. Refused: it does, and leaves the paper."""
+        """Return whether the correction meets a lock. Refused: it does, and leaves the paper."""
         if not self._is_locked and _is_locked(self._desk, changed):
             self._is_locked = True
             for wrong, right in self._mended:
@@ -675,7 +675,7 @@ class Rewriting:
             yield from (one for one in lines_due(desk, criteria) if only in {"", one[0].stream})
 
     def _goes_along(self, step: AnyRecorded) -> bool:
-        """Tell whether a step must be recorded anew only because another's position changes."""
+        """Return whether a step must be recorded anew only because another's position changes."""
         if step.facts.nature in {"DERIVED", "DEED"} or STREAMS[kind_of(step.stream)].final:
             return False
         if any(_is_read_after(step, old) for old in (*self.void, *self.new)):
@@ -746,7 +746,7 @@ def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, An
 
 
 def _is_read_after(step: AnyRecorded, other: AnyRecorded) -> bool:
-    """Tell whether readers go by the stored order of two events, though their streams differ.
+    """Return whether readers go by the stored order of two events, though their streams differ.
 
     A card has the criteria that were stored before it, and a unit its last stored rating.
     """
@@ -758,7 +758,7 @@ def _is_read_after(step: AnyRecorded, other: AnyRecorded) -> bool:
 
 
 def _is_locked(desk: Desk, recorded: AnyRecorded) -> bool:
-    """Tell whether an event is locked: by its season, its card, or a card agreed at it."""
+    """Return whether an event is locked: by its season, its card, or a card agreed at it."""
     season = desk.scope.season_state
     if (
         season

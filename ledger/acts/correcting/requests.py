@@ -174,7 +174,7 @@ def _known(recorded: AnyRecorded) -> Known:
 
 
 def _has_derived_outcome(ledger: Ledger, recorded: AnyRecorded) -> bool:
-    """Tell whether a decision's outcome follows from its points: it must change with them."""
+    """Return whether a decision's outcome follows from its points: it must change with them."""
     e = recorded.facts
     if not isinstance(e, CouncilDecisionIssued) or not e.effects:
         return False
@@ -191,7 +191,7 @@ def _of_tie(events: Sequence[AnyRecorded]) -> Known:
 
 
 def is_table(events: Sequence[AnyRecorded]) -> bool:
-    """Tell whether events are steps of a cluster's table that no simpler act records together."""
+    """Return whether events are steps of a cluster's table that no simpler act records together."""
     steps = [_IN_TABLE.get(r.topic.rpartition(".")[0]) for r in _typed(events)]
     is_entry = steps == ["first", "opened"] and events[0].facts.entered_by
     is_repeated = len(steps) > 1 and steps[0] in _REPEATED
@@ -199,7 +199,7 @@ def is_table(events: Sequence[AnyRecorded]) -> bool:
 
 
 def _is_verification(events: Sequence[AnyRecorded]) -> bool:
-    """Tell whether events begin with a line that a verification changed."""
+    """Return whether events begin with a line that a verification changed."""
     e = events[0].facts
     is_line = isinstance(e, CouncilScoreDetermined) and not e.dispute
     return is_line and bool(e.by_standing_body or events[1:])

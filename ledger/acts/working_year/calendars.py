@@ -69,5 +69,5 @@ def revoke_address(
 
 
 def may_revoke(actor: Actor, issued_to: str) -> bool:
-    """Tell whether somebody may revoke an address that was issued to a body."""
+    """Return whether somebody may revoke an address that was issued to a body."""
     return issued_to == actor.body or actor.role in {Role.HEAD, Role.STANDING_BODY}

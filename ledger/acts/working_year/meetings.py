@@ -57,7 +57,7 @@ def _recorder(kind: MeetingKind, rules: Regulation) -> Role:
 
 
 def is_theirs(meeting: Meeting, _body: str, role: str, rules: Regulation) -> bool:
-    """Tell whether a role records a meeting; one that is new may be anybody's."""
+    """Return whether a role records a meeting; one that is new may be anybody's."""
     return not meeting.kind or (_recorder(meeting.kind, rules) is _STANDING) == (role == _STANDING)
 
 

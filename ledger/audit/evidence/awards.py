@@ -38,7 +38,7 @@ def rules_name(regulation: str) -> str:
 def is_issued(
     regulation: str, parts: dict[str, bytes], events: Sequence[Shown], findings: BundleFindings
 ) -> bool:
-    """Tell whether an office issued a regulation; the included text must be the one it issued."""
+    """Return whether an office issued a regulation; the included text must be the one it issued."""
     name, stream = rules_name(regulation), f"regulation/{regulation}"
     issues = [event for event in events if (event.stream, event.topic) == (stream, ISSUED)]
     if not issues:
@@ -257,7 +257,7 @@ class _Judge:
         self.known = _all_of(*self._party(), *self._conduct(), *self._conditions())
 
     def lowered_only(self, award: Ground) -> bool:
-        """Tell whether only lowering reaches an award; shipped files give it no threshold."""
+        """Return whether only lowering reaches an award; shipped files give it no threshold."""
         return bool(award.get("lowered_only")) if self.issued else "threshold" not in award
 
     def verdict(self, requested: int) -> dict[str, str]:
@@ -317,7 +317,7 @@ class _Judge:
         return None, None
 
     def _meets(self, award: Ground, bar: _Bar, asking: tuple[str, ...] = ()) -> bool:
-        """Tell whether the unit has the points, party rating, grade and titles an award needs."""
+        """Return whether the unit has the points, party rating, grade and titles an award needs."""
         if "party_least" in award and bar.party > _LEVELS.index(award["party_least"]):
             return False
         needs, asking = award.get("needs", ()), (*asking, award["code"])
@@ -343,7 +343,7 @@ class _Judge:
         return next(earned, len(self.grades))
 
     def _reaches(self, rule: Ground, bar: _Bar) -> bool:
-        """Tell whether the points reach a threshold; on another scale, the same share of it."""
+        """Return whether the points reach a threshold; on another scale, the same share of it."""
         percent, least = (Decimal(str(rule.get(n, 0))) for n in ("threshold_percent", "threshold"))
         if self.case.points is None:
             return not (bar.no_points and (percent > 0 or least > 0))

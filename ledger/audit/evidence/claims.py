@@ -96,7 +96,7 @@ def check_erased(events: list[Shown], manifest: Manifest, findings: BundleFindin
 
 
 def _by_one(ordered: Shown) -> bool:
-    """Tell whether one person both issued and approved an erasure order."""
+    """Return whether one person both issued and approved an erasure order."""
     approver = ordered.facts.get("approver")
     by = ordered.envelope["by"].get("person")
     return not isinstance(approver, dict) or approver.get("person") in {None, by}

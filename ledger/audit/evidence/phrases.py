@@ -96,7 +96,7 @@ class Phrases:
         return (codes or {}).get(text) or self._text(text, form)
 
     def _is_near(self, value: object, form: str) -> bool:
-        """Tell whether an item of a list is more than a body that the bundle does not name."""
+        """Return whether an item of a list is more than a body that the bundle does not name."""
         if isinstance(value, dict):
             forms = {name: field[1] for name, field in self.words["records"].get(form, {}).items()}
             places = [self._is_near(value[n], forms[n]) for n in value if forms.get(n) in REGISTERS]

@@ -158,7 +158,7 @@ def _bodies(event: AnyRecorded) -> Iterator[str | None]:
 
 
 def is_of_season(stream: str, season: str) -> bool:
-    """Tell whether a stream belongs to a season, so that a bundle of that season may show it.
+    """Return whether a stream belongs to a season, so that a bundle of that season may show it.
 
     >>> is_of_season("year/2024/C1", "2024"), is_of_season("unit/2024", "2024")
     (True, False)

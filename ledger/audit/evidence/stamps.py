@@ -225,7 +225,7 @@ def _leads_to(
     trusted: Sequence[x509.Certificate],
     at: int,
 ) -> bool:
-    """Tell whether a chain valid at that time leads from a certificate to a trusted one."""
+    """Return whether a chain valid at that time leads from a certificate to a trusted one."""
     when = datetime.fromtimestamp(at, UTC)
     for _ in range(_CHAIN):
         if not certificate.not_valid_before_utc <= when <= certificate.not_valid_after_utc:

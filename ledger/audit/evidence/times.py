@@ -43,7 +43,7 @@ class ClockSteps(NamedTuple):
     doubtful: Mapping[int, range]
 
     def doubts(self, position: int) -> bool:
-        """Tell whether an event bears a doubtful time; no step can say so of a later one."""
+        """Return whether an event bears a doubtful time; no step can say so of a later one."""
         return any(position < step and position in named for step, named in self.doubtful.items())
 
     def standing(self, bounds: Sequence[Bound]) -> list[Bound]:

@@ -62,7 +62,7 @@ def live_checksums(connection: Connection[TupleRow]) -> dict[str, int]:
 
 
 def _has_its_columns(connection: Connection[TupleRow], table: Table) -> bool:
-    """Tell whether a live table has only the declared columns; a checksum would miss others."""
+    """Return whether a live table has only the declared columns; a checksum would miss others."""
     columns = connection.execute(SQL("table {} limit 0").format(LIVE.of(table))).description
     return [column.name for column in columns or ()] == [*table.names]
 

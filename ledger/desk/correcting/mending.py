@@ -119,7 +119,7 @@ def role_to_mend(
 
 
 def may_only_void(ledger: Ledger, person: str, stream: str, by: Author) -> bool:
-    """Tell whether an event in a season is another body's, which alone may change its content."""
+    """Return whether an event in a season is another body's, which alone may change its content."""
     held = role_to_mend(ledger, person, stream, by, in_place=True)
     return "season" in named_by_stream(stream) and (held is None or held.body != by.body)
 
@@ -133,7 +133,7 @@ def role_to_restore(ledger: Ledger, person: str, declaration: int) -> PresentRol
 
 
 def is_locked_for(ledger: Ledger, role: Role, stream: str, topic: str) -> bool:
-    """Tell whether a lock keeps a role from correcting, voiding or restoring an event."""
+    """Return whether a lock keeps a role from correcting, voiding or restoring an event."""
 
     def is_locked() -> bool:
         if topic == MeetingHeld.topic:

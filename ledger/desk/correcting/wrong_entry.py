@@ -30,7 +30,7 @@ def corrected_position(typed: Typed) -> int | None:
 
 
 def is_correction(typed: Typed) -> bool:
-    """Tell whether a form is recorded in the place of a wrong entry."""
+    """Return whether a form is recorded in the place of a wrong entry."""
     return bool(corrected_position(typed))
 
 
@@ -54,14 +54,14 @@ class WrongEntry(NamedTuple):
 
     @property
     def is_units_own(self) -> bool:
-        """Tell whether it was entered for the unit that it is about, whichever that is."""
+        """Return whether it was entered for the unit that it is about, whichever that is."""
         first = self.events[0]
         unit = named_by_stream(first.stream).get("unit")
         return first.represented is Role.MEMBER and first.on_behalf_of == unit
 
     @property
     def has_own_day(self) -> bool:
-        """Tell whether its day is not simply that of the meeting which it records."""
+        """Return whether its day is not simply that of the meeting which it records."""
         return self.events[0].on != getattr(self.events[0].facts, "held_on", None)
 
     def completed(self, typed: Typed, place: Mapping[str, str]) -> Typed:

@@ -232,7 +232,7 @@ def remember_content(ledger: Ledger, form: Form) -> None:
 
 
 def was_recorded_with(ledger: Ledger, form: Form, typed: Typed) -> bool:
-    """Tell whether a form was recorded with just this content, so that saving it adds nothing."""
+    """Return whether a form was recorded with just this content, so that saving it adds nothing."""
     return bool(ledger.row(_REMEMBERED, (form.id, [_digest(typed)])))
 
 

@@ -77,7 +77,7 @@ class SentFile(NamedTuple):
 
 
 def is_of_kind(body: bytes, kind: str) -> bool:
-    """Tell whether a file's content is of one of `KINDS`, as far as its beginning shows."""
+    """Return whether a file's content is of one of `KINDS`, as far as its beginning shows."""
     if kind == "text/csv":  # in whichever encoding a spreadsheet saved it
         return b"\0" not in body or body.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
     body = from_header(body) if kind == "application/pdf" else body

@@ -48,7 +48,7 @@ def last_issue(ledger: Ledger, act: str, place: Mapping[str, str]) -> int:
 
 @cache
 def _names_criteria(act: str) -> bool:
-    """Tell whether the form of an act has a field for a criterion, also in a row."""
+    """Return whether the form of an act has a field for a criterion, also in a row."""
     if act not in ACTIONS:
         return False
     schema = ACTIONS[act].body.model_json_schema()

@@ -161,7 +161,7 @@ def begun(ledger: Ledger, actor: Actor) -> list[Form]:
 
 
 def is_open_to(ledger: Ledger, form: Form, actor: Actor) -> bool:
-    """Tell whether a role may open a form; next year's leaders have no part in this year's."""
+    """Return whether a role may open a form; next year's leaders have no part in this year's."""
     if form.owner is None:
         return form.by == actor
     return form.owner in owners(ledger, actor, form.place.get("season"))
@@ -409,7 +409,7 @@ def _of_whole_rows(changes: _Changes, sent: Typed, stored: Typed, shown: Typed) 
 
 
 def _same(field: str, one: Sequence[str], other: Sequence[str]) -> bool:
-    """Tell whether two texts of a field are equal; an empty field is like none.
+    """Return whether two texts of a field are equal; an empty field is like none.
 
     But the hidden field of a row, whose name ends with `_`, is there as long as the row is.
     """

@@ -131,7 +131,7 @@ class Choices(KnownPlace):
         return self._found[kinds]
 
     def span_all_clusters(self, named: Collection[str]) -> bool:
-        """Tell whether several clusters have cards, and each has one of some units."""
+        """Return whether several clusters have cards, and each has one of some units."""
         homes = {unit: one.clusters[:1] for unit, one in self._members[1].items()}
         scored = {cluster for unit in self._stages for cluster in homes.get(unit, ())}
         return len(scored) > 1 and scored <= {c for unit in named for c in homes.get(unit, ())}
@@ -535,7 +535,7 @@ class Choices(KnownPlace):
 
     @property
     def _is_on_members(self) -> bool:
-        """Tell whether the act is on a cluster, and refuses units that are not its members."""
+        """Return whether the act is on a cluster, and refuses units that are not its members."""
         return "cluster" in self._action.parameters and not self._action.offer.outsiders
 
     @cached_property

@@ -64,7 +64,7 @@ def without_days_derived(act: str, typed: Typed) -> Typed:
 
 
 def _same(stored: str, read: str) -> bool:
-    """Tell whether two details agree; a line may write a day without its leading zeros."""
+    """Return whether two details agree; a line may write a day without its leading zeros."""
     return [p.lstrip("0") for p in stored.split("/")] == [p.lstrip("0") for p in read.split("/")]
 
 
@@ -106,7 +106,7 @@ def overdue(ledger: Ledger, form: Form) -> date | None:
 
 
 def is_dated_by_paper(act: str, fields: Sequence[FormField]) -> bool:
-    """Tell whether a blank day is that of a paper. A reprimand does not date its points."""
+    """Return whether a blank day is that of a paper. A reprimand does not date its points."""
     if act.endswith("-reprimand"):
         return any(field.name == "source" for field in fields)
     return bool(recorded_papers(act))

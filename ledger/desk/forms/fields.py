@@ -501,7 +501,7 @@ def _short(field: FormField) -> FormField:
 
 
 def _is_item(name: str, of: str) -> bool:
-    """Tell whether a name is that of an item in a list of plain values.
+    """Return whether a name is that of an item in a list of plain values.
 
     >>> _is_item("units.3", "units"), _is_item("units.3.code", "units")
     (True, False)

@@ -61,7 +61,7 @@ class FormField:
 
     @property
     def is_optional(self) -> bool:
-        """Tell whether its label says «nếu có». Every act has a day."""
+        """Return whether its label says «nếu có». Every act has a day."""
         return not (self.required or self.sometimes) and self.name != "on"
 
     def within(self, form: str) -> FormField:
@@ -70,12 +70,12 @@ class FormField:
 
     @property
     def filled(self) -> bool:
-        """Tell whether something was typed or is wrong in it, so that its fold must be open."""
+        """Return whether something was typed or is wrong in it, so that its fold must be open."""
         return any(one.value or any(one.values) or one.faults for one in every([self]))
 
     @property
     def is_wrong(self) -> bool:
-        """Tell whether something in it must be corrected."""
+        """Return whether something in it must be corrected."""
         return any(one.faults for one in every([self]))
 
     @property
@@ -99,7 +99,7 @@ class FormField:
 
     @property
     def is_idle(self) -> bool:
-        """Tell whether nothing can be chosen in it, and nothing has to be."""
+        """Return whether nothing can be chosen in it, and nothing has to be."""
         chosen = self.kind in {"select", "checks", "ordered"} and not self.choices
         return chosen and not (self.required or self.filled)
 
@@ -124,19 +124,19 @@ class FormRow(NamedTuple):
 
     @property
     def is_wrong(self) -> bool:
-        """Tell whether something in the row must be corrected."""
+        """Return whether something in the row must be corrected."""
         return bool(self.faults) or any(field.faults for field in every(self.fields))
 
     @property
     def is_line(self) -> bool:
-        """Tell whether its fields fit side by side, as a line of a table."""
+        """Return whether its fields fit side by side, as a line of a table."""
         is_paper = any(field.kind == "upload" for field in self.fields)
         cells = sum(field.kind in _IN_A_CELL for field in self.fields)
         return not (self.title or is_paper) and cells in _COLUMNS
 
     @property
     def is_scored(self) -> bool:
-        """Tell whether the row has a score."""
+        """Return whether the row has a score."""
         return any(field.value for field in self.fields if field.name.endswith(SCORED))
 
 
@@ -184,7 +184,7 @@ class Filled:
         return sorted(int(n) for n in found if n.isdecimal()) or [0]
 
     def is_filled(self, begins: str) -> bool:
-        """Tell whether a person typed something in a row; `begins` is how its names begin."""
+        """Return whether a person typed something in a row; `begins` is how its names begin."""
         given = {
             name.removesuffix(GIVEN) + part
             for name in self.below(begins)

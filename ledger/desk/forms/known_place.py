@@ -121,7 +121,7 @@ class KnownPlace:
         return self._ledger
 
     def takes(self, unit: str) -> bool:
-        """Tell whether the act is possible at the present stage of a unit's scorecard."""
+        """Return whether the act is possible at the present stage of a unit's scorecard."""
         return self._stages.get(unit, "EMPTY") in self.stages
 
     @cached_property
@@ -151,7 +151,7 @@ class KnownPlace:
 
     @property
     def only_enters(self) -> bool:
-        """Tell whether the act is never the role's own at the place."""
+        """Return whether the act is never the role's own at the place."""
         is_own = any(right.role is self._by.role for right in self.rights)
         return bool(self.entered) and (not is_own or self._is_of_cluster_meeting)
 
@@ -163,7 +163,7 @@ class KnownPlace:
 
     @property
     def file_needed(self) -> bool:
-        """Tell whether that paper needs its signed copy, for whomever the act is entered."""
+        """Return whether that paper needs its signed copy, for whomever the act is entered."""
         row = TABLE[self._action.name]
         roles = {right.role for right in entered_rights(row, self.rights)}
         return self.only_enters and (row.entering == "FILE" or roles == {Role.COUNCIL})
@@ -323,7 +323,7 @@ class KnownPlace:
         return {code: found[code] for code in led or mine if code in found}
 
     def _leads(self, cluster: str) -> bool:
-        """Tell whether the unit leads a cluster in a term of its own or of the season."""
+        """Return whether the unit leads a cluster in a term of its own or of the season."""
         state = self._ledger.state(Cluster, cluster)
         lead, today = LEADS[self._by.role], self._ledger.today()
         seasons = [self.season] if "season" in self._place else [*self._seasons, None]
@@ -403,7 +403,7 @@ class KnownPlace:
 
     @property
     def numbers_itself(self) -> bool:
-        """Tell whether what the act begins gets its code from the desk, and no person chooses it.
+        """Return whether what the act begins gets its code from the desk, and no person chooses it.
 
         Codes in the registers stay for years and are on documents, so people choose those.
         """
@@ -525,7 +525,7 @@ class KnownPlace:
         return [e.in_favour for e in ballots if e.voters == "COUNCIL"][-1:] == [in_favour]
 
     def is_granted(self, unit: str, level: Level) -> bool:
-        """Tell whether a unit has an award of the season."""
+        """Return whether a unit has an award of the season."""
         return unit in self._awards and self._awards[unit].granted(level)
 
     @cached_property
@@ -550,14 +550,14 @@ class KnownPlace:
 
     @property
     def records_session(self) -> bool:
-        """Tell whether the act is on a session of the council, which is of no cluster."""
+        """Return whether the act is on a session of the council, which is of no cluster."""
         is_meeting = self._action.name.startswith("meeting.")
         is_own = self._by.role is Role.STANDING_BODY and not self.entered
         return is_meeting and self._is_heads and is_own
 
     @property
     def _is_heads(self) -> bool:
-        """Tell whether cluster heads submit it; others then do so for their own meetings only."""
+        """Return whether cluster heads submit it; others then do so for their own meetings only."""
         return any(right.role is Role.HEAD for right in self.rights)
 
     @property
@@ -808,7 +808,7 @@ class KnownPlace:
         return card
 
     def is_nominated(self, unit: str, level: str) -> bool:
-        """Tell whether a unit is nominated for an award already."""
+        """Return whether a unit is nominated for an award already."""
         return self._ledger.state(Award, self.season, unit).is_nominated(level)
 
     def figures_of(self, unit: str) -> Mapping[str, Decimal]:

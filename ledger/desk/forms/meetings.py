@@ -9,7 +9,7 @@ from ledger.rulebook.steps import scoring_meeting
 
 
 def offered(act: str, meeting: Meeting, rules: Regulation | None = None) -> bool:
-    """Tell whether a meeting can be named in the form of an act.
+    """Return whether a meeting can be named in the form of an act.
 
     >>> signing = Meeting(stream="meeting/2024/HOP-01", kind=MeetingKind.SIGNING)
     >>> offered("meeting.hold", signing), offered("award.nominate", signing)
@@ -37,6 +37,6 @@ def kinds_for(role: Role) -> frozenset[MeetingKind]:
 def is_anothers_meeting(
     ledger: Ledger, season: str, meeting: str | None, cluster: str | None
 ) -> bool:
-    """Tell whether the council, or another cluster than this one, has taken a meeting's code."""
+    """Return whether the council, or another cluster than this one, has taken a meeting's code."""
     taken = ledger.state(Meeting, season, meeting)
     return bool(taken.past) and taken.cluster != cluster

@@ -56,7 +56,7 @@ def open_within(ledger: Ledger, act: str, season: str) -> frozenset[str] | None:
 
 
 def takes_any(ledger: Ledger, act: str, season: str, kind: str) -> bool:
-    """Tell whether an act is still usual on any of a season's matters of one kind."""
+    """Return whether an act is still usual on any of a season's matters of one kind."""
     streams = ledger.journal.streams(STREAMS[kind].format(season=season))
     codes = (stream.rpartition("/")[2] for stream in streams)
     return any(takes(ledger, act, {"season": season, kind: code}) for code in codes)

@@ -137,7 +137,7 @@ def ticked_in_vain(filled: Filled) -> dict[str, list[str]]:
 
 
 def has_ticks(filled: Filled) -> bool:
-    """Tell whether a form offers papers by the boxes of `whose_points`."""
+    """Return whether a form offers papers by the boxes of `whose_points`."""
     return any(_KNOWN in values for values in filled.typed.values())
 
 
@@ -276,7 +276,7 @@ def _fitted(
 
 
 def _has_own_rows(filled: Filled, begins: str, papers: Sequence[ReprimandTold]) -> bool:
-    """Tell whether a form names papers in other rows than `whose_points` draws now."""
+    """Return whether a form names papers in other rows than `whose_points` draws now."""
     batches = dict(enumerate(paper.batch for paper in _movable(papers)))
     rows = {n: f"{begins}reprimands.{n}." for n in filled.rows(f"{begins}reprimands")}
     return any(
@@ -307,7 +307,7 @@ def _movable(papers: Sequence[ReprimandTold]) -> list[ReprimandTold]:
 
 
 def _holds(paper: ReprimandTold, criterion: str) -> bool:
-    """Tell whether a paper may hold points of a line; without a criterion, of any."""
+    """Return whether a paper may hold points of a line; without a criterion, of any."""
     return any(line.most and criterion in {"", line.criterion} for line in paper.lines)
 
 

@@ -68,7 +68,7 @@ def clause_id(citation: str) -> str:
 
 
 def is_below(id: str, above: str) -> bool:  # noqa: A002 — the word that fits
-    """Tell whether a clause is a paragraph or point of another, by their ids in lower case.
+    """Return whether a clause is a paragraph or point of another, by their ids in lower case.
 
     >>> is_below("1.2.a", "1"), is_below("1.quyet.dinh", "1")
     (True, False)
@@ -130,7 +130,7 @@ def _cleaned(line: str) -> str:
 
 
 def _is_open(line: str) -> bool:
-    """Tell whether the next line may go on with this one's sentence."""
+    """Return whether the next line may go on with this one's sentence."""
     return bool(line) and not (_ENDED.search(line) or line.isupper())
 
 
@@ -185,7 +185,7 @@ def _levels(lines: Sequence[str], *, has_articles: bool) -> _Levels:
 
 
 def _follows(number: str, last: str | None) -> bool:
-    """Tell whether a number or letter is the next after another, or the first after None."""
+    """Return whether a number or letter is the next after another, or the first after None."""
     own = number.rpartition(".")[2]
     if last is None:
         return own in {"1", "a", "A", "I"}
@@ -258,7 +258,7 @@ class _Splitter:
         self.letter.clauses.append(PastedClause(cited, mark["label"].strip(), own))
 
     def _is_between(self, line: str, *, before_article: bool) -> bool:
-        """Tell whether a line begins what belongs to no clause: a heading, or the signature."""
+        """Return whether a line begins what belongs to no clause: a heading, or the signature."""
         if _SIGNED.match(line) or (line.isupper() and before_article and not _ENDED.search(line)):
             return True
         heading = _HEADING.match(line)

@@ -194,7 +194,7 @@ class Draft:
         self.set(f"{row}.rest", to_toml(rest))
 
     def is_on(self, topic: FormTopic) -> bool:
-        """Tell whether a topic applies."""
+        """Return whether a topic applies."""
         return not topic.optional or bool(self.value(f"{topic.name}.on"))
 
     def rows(self, topic: FormTopic) -> list[str]:

@@ -53,7 +53,7 @@ class FormTopic:
     marked_by: str = ""
 
     def has(self, row: Mapping[str, Any]) -> bool:
-        """Tell whether a row of a list that several topics share belongs to this one."""
+        """Return whether a row of a list that several topics share belongs to this one."""
         return self.marked_by in row or (self.marked_by == "figures" and "criteria" in row)
 
 

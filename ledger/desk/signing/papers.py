@@ -375,7 +375,7 @@ def _signed_in(ledger: Ledger, files: Collection[str]) -> list[IssuedPaper]:
 
 
 def is_outdated(ledger: Ledger, paper: IssuedPaper, *, as_of: Moment = None) -> bool:
-    """Tell whether the paper would say something else, or nothing, if it were made later.
+    """Return whether the paper would say something else, or nothing, if it were made later.
 
     `as_of` is the later point in time, by default now. One that was drawn from an act's body is
     compared with that act only, by `departures`.

@@ -56,7 +56,7 @@ def in_full(name: str) -> str:
 
 
 def is_committee(name: str) -> bool:
-    """Tell whether a body is a people's committee."""
+    """Return whether a body is a people's committee."""
     return in_full(name).startswith(COMMITTEE)
 
 

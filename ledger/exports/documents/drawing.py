@@ -285,7 +285,7 @@ class Drawing:
                 return wanted.about
 
     def _is_councils(self, paper_request: WantedPaper) -> bool:
-        """Tell whether the council issues a paper of proceedings. Unknown: no such subject."""
+        """Return whether the council issues a paper of proceedings. Unknown: no such subject."""
         if paper_request.kind is PaperKind.GRADE_DECISION:
             self._known(paper_request.about)
             return by_council(

@@ -31,7 +31,7 @@ def last_grades(year: CouncilYear, cluster: str) -> Grades:
 
 
 def by_council(grades: Grades, council: str) -> bool:
-    """Tell whether the council decided some grades, and not the body that it works for."""
+    """Return whether the council decided some grades, and not the body that it works for."""
     if not grades:
         return False
     last = grades[-1]

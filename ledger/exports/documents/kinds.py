@@ -34,7 +34,7 @@ class PaperKind(StrEnum):
     YEAR_REPORT = "year-report"
 
     def exists_under(self, rules: Regulation) -> bool:
-        """Tell whether a regulation has the step that the paper belongs to."""
+        """Return whether a regulation has the step that the paper belongs to."""
         grantors = {award.granted_by for award in rules.awards}
         needs = {
             PaperKind.SELF_SCORE: rules.scoring.self,

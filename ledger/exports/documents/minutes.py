@@ -52,7 +52,7 @@ class MinutedMeeting:
     signed: DocumentRef | None = None
 
     def left_open(self, unit: str, criterion: str) -> bool:
-        """Tell whether a figure was not agreed."""
+        """Return whether a figure was not agreed."""
         return any((d.unit, d.criterion) == (unit, criterion) for d in self.disputes)
 
 

@@ -184,5 +184,5 @@ def _work(ledger: Ledger, worked: YearTold, until: date) -> Iterator[Event]:
 
 
 def _is_reported(duty: DutyTold, period: Period) -> bool:
-    """Tell whether a duty is of the cluster or its units, and is not this very report."""
+    """Return whether a duty is of the cluster or its units, and is not this very report."""
     return duty.owed_by.role in _OF_THE_CLUSTER and duty.duty != f"REPORT_{period}"

@@ -74,7 +74,7 @@ def titled(heads: Sequence[TableHead], last: date | None) -> str | None:
 
 
 def _brings(sent: date, days: Sequence[date], rules: Regulation) -> bool:
-    """Tell whether a list is for the month in which it was sent, not late for the one before."""
+    """Return whether a list is for the month in which it was sent, not late for the one before."""
     window = reprimand_window(sent, rules)
     if window is None or not all(in_batch_of(f"{sent:%Y-%m}", day, rules) for day in days):
         return False

@@ -145,7 +145,7 @@ def _dropped(ledger: Ledger, actor: Actor) -> list[DroppedFile]:
 
 
 def _is_typed(ledger: Ledger, actor: Actor, table: DroppedFile) -> bool:
-    """Tell whether a table was recorded by hand. Clusters number their papers alike."""
+    """Return whether a table was recorded by hand. Clusters number their papers alike."""
     for form in forms_typed_for(ledger, actor, table.id, table.glance):
         if "cluster" not in form.place or table.glance.typed_as:
             return True
@@ -194,7 +194,7 @@ def paragraphs(file: OfficeFile) -> list[str]:
 
 
 def needs_confirming(ledger: Ledger, actor: Actor, letter: DroppedFile) -> bool:
-    """Tell whether a letter that seems to blame one unit is to be read as a list.
+    """Return whether a letter that seems to blame one unit is to be read as a list.
 
     It is if it may mean other units too, or if the ledger has a reprimand of its number.
     """

@@ -89,7 +89,7 @@ def forms_typed_for(ledger: Ledger, actor: Actor, id_: str, table: FileGlance) -
 
 
 def _may_be_read(ledger: Ledger, form: Form, table: str) -> bool:
-    """Tell whether a file filled a form, or the table has gone on to a later form since."""
+    """Return whether a file filled a form, or the table has gone on to a later form since."""
     if any(file.content for file in files_in(ledger, form.id, (FORM, PLANNED))):
         return True
     file = office_file(ledger, table, form.by)
@@ -99,7 +99,7 @@ def _may_be_read(ledger: Ledger, form: Form, table: str) -> bool:
 
 
 def is_cited(letter: FileGlance, printed: str, act: str) -> bool:
-    """Tell whether a typed line names a letter: by its number, or else by its kind and day.
+    """Return whether a typed line names a letter: by its number, or else by its kind and day.
 
     Bodies share numbers, so a number without a day counts only in the letter's own kind of act.
     """

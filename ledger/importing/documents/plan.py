@@ -198,7 +198,7 @@ class FilePlan:
 
     @property
     def corrects(self) -> bool:
-        """Tell whether the changed and the dropped rows are to be corrected."""
+        """Return whether the changed and the dropped rows are to be corrected."""
         return self._needs_reason and bool(self.reason)
 
     @property
@@ -233,11 +233,11 @@ class FilePlan:
 
     @property
     def has_rows(self) -> bool:
-        """Tell whether the ledger has or had a row of the file, from the same paper."""
+        """Return whether the ledger has or had a row of the file, from the same paper."""
         return self.answer != NEW and bool(self.same or self.changed or self.replaced)
 
     def takes(self, key: Key) -> bool:
-        """Tell whether a row goes into the act's own form."""
+        """Return whether a row goes into the act's own form."""
         return self.answer == NEW or key in self.added
 
 
@@ -246,7 +246,7 @@ def _has(value: str) -> str:
 
 
 def _is_surely(one: object, other: object) -> bool:
-    """Tell whether a number and a day leave no doubt that two references mean one paper."""
+    """Return whether a number and a day leave no doubt that two references mean one paper."""
     if not (isinstance(one, DocumentRef) and isinstance(other, DocumentRef)):
         return False
     return is_one_paper(one, other) and len({day_of(one), day_of(other)} - {None}) <= 1

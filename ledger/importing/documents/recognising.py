@@ -194,7 +194,7 @@ def _guessed(sheet: Sheet, head: TableHead, file: str) -> str:
 
 
 def _is_of_grades(sheet: Sheet) -> bool:
-    """Tell whether a sheet grades units in emulation, whose levels are named as the party's are.
+    """Return whether a sheet grades units in emulation, whose levels are named as the party's are.
 
     The citations and the recipients of such a decision may name the party's committee.
     """
@@ -207,7 +207,7 @@ def _is_of_grades(sheet: Sheet) -> bool:
 
 
 def _may_have_scores(sheet: Sheet, head: TableHead) -> bool:
-    """Tell whether a sheet is minutes, or has a table or a sentence that gives points."""
+    """Return whether a sheet is minutes, or has a table or a sentence that gives points."""
     rows = [[text for cell in row.cells or () if (text := words(cell))] for row in sheet.rows]
     has_table = not sheet.marks.is_prose and any(
         len(cells) > _LETTERHEAD_CELLS or any(map(is_figure, cells)) for cells in rows
@@ -217,7 +217,7 @@ def _may_have_scores(sheet: Sheet, head: TableHead) -> bool:
 
 
 def _is_of_cluster_meeting(head: TableHead) -> bool:
-    """Tell whether a paper is a cluster's minutes on scores, or of its year's end."""
+    """Return whether a paper is a cluster's minutes on scores, or of its year's end."""
     says = plain(" ".join(head.lines))
     on_scores = re.search("bien ban .*(?:thong nhat|(?<!tu )cham|dieu chinh(?: cac)?) diem", says)
     ends_year = re.search("bien ban (?:cuoc |hop |hoi nghi )*(?:tong ket|binh xet)", says)

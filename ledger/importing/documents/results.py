@@ -196,7 +196,7 @@ def _is_personal(row: RowReading, *, is_unit: bool) -> bool:
 
 
 def _is_signer(row: RowReading) -> bool:
-    """Tell whether a row stands below the titles of those who sign, at the end of its sheet."""
+    """Return whether a row stands below the titles of those who sign, at the end of its sheet."""
     above = (r.cells or () for r in row.part.sheet.rows[-10:] if r.number < row.number)
     return any(map(is_signing, [*filter(any, above)][-1:]))
 

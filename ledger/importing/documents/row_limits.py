@@ -18,7 +18,7 @@ def check_row_limits(table: TableReading, form: FilledForm, action: Action) -> N
 
 
 def refuse_if_too_long(table: TableReading, rows: int, most: int = LIST_ENTRIES) -> bool:
-    """Tell whether a file has too many rows to record; if so, add the error."""
+    """Return whether a file has too many rows to record; if so, add the error."""
     if rows > most:
         says = f"có {rows} dòng cần ghi, mỗi lần chỉ ghi được {most}; hãy chia nhỏ tệp"
         table.add(FileFault(table.file, 0, "", says))

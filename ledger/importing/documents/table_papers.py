@@ -64,7 +64,7 @@ def _only(texts: Iterable[str]) -> str:
 
 
 def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
-    """Tell whether an act has its day from the fields beside its table, or from all its rows."""
+    """Return whether an act has its day from the fields beside its table, or from all its rows."""
     lines = [one.value for one in fields if one.name.endswith(".printed")]
     lines += [one.values[1] for one in fields if one.kind == "upload"]
     if ACTIONS[act].offer.done_now or any(one.name == DAY and one.value for one in fields):

@@ -95,7 +95,7 @@ class UnderstoodTable:
 
     @property
     def is_typed(self) -> bool:
-        """Tell whether the table was typed from its paper."""
+        """Return whether the table was typed from its paper."""
         return CELLS in self.file.answers
 
     @property
@@ -110,7 +110,7 @@ class UnderstoodTable:
         return is_clusters and self.file.act == reviews.ACT
 
     def _is_on_organisers_form(self, issuer: str) -> bool:
-        """Tell whether a review's title names a cluster, below the organiser's letterhead."""
+        """Return whether a review's title names a cluster, below the organiser's letterhead."""
         is_titled = any(_OF_CLUSTER.search(plain(head.title)) for head in self.heads)
         own = self.choices.rules.name_of("DISTRICT"), *self.choices.bodies_of(BodyKind.DISTRICT)
         return self.file.act == reviews.ACT and is_titled and plain(issuer) in map(plain, own)

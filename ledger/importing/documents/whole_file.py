@@ -353,7 +353,7 @@ class WholeFile(UnderstoodTable):
                 yield f"tệp này không có lựa chọn {name}={value}"
 
     def _keeps_file(self) -> bool:
-        """Tell whether to keep the file. Invalid: it has unread parts, and nobody has decided."""
+        """Return whether to keep the file. Invalid: it has unread parts, and nobody has decided."""
         offer = self.keeping
         if not offer.value and KEEPS not in self._answers and as_paper(self.file):
             self._refuse(self._stray_answers(), [offer])

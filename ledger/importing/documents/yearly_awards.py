@@ -30,7 +30,7 @@ _KEY = "khen-thuong"
 
 
 def is_early(season: Season | None, day: date | None) -> bool:
-    """Tell whether a day is too early to sum up a season; schools do that before the summer."""
+    """Return whether a day is too early to sum up a season; schools do that before the summer."""
     if not (day and season and season.ends_on):
         return False
     return day <= season.ends_on - timedelta(days=123 if season.kind == "SCHOOL" else 92)

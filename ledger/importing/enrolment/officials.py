@@ -181,7 +181,7 @@ class Enrolling:
         return self.plan.state(RoleBinding, RoleBinding.stream_id(person))
 
     def has_left(self, name: str, body: str) -> bool:
-        """Tell whether somebody of this name worked at a place, and does so no more."""
+        """Return whether somebody of this name worked at a place, and does so no more."""
         namesakes = [p for p, known in self._names.items() if spelling(known) == spelling(name)]
         there = [b for p in namesakes for b in self.roles(p).bindings if b.what.body == body]
         return bool(there) and not any(b.overlaps(self._today, None) for b in there)

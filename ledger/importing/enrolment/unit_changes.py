@@ -178,7 +178,7 @@ class UnitChanges:
 
     @property
     def changed(self) -> bool:
-        """Tell whether there is anything to record."""
+        """Return whether there is anything to record."""
         return any(unit.changes for unit in self.units.values())
 
     @property

@@ -457,7 +457,7 @@ def _with_telling_columns(
 
 
 def _names_a_cluster(cells: Mapping[str, str]) -> bool:
-    """Tell whether a row is a cluster's own, as «I. Cụm thi đua 1» is."""
+    """Return whether a row is a cluster's own, as «I. Cụm thi đua 1» is."""
     texts = {cells[column.name] for column in _READ} - {""}
     if len(texts) > 1 or not (group := _GROUP.fullmatch(texts.pop() if texts else cells["number"])):
         return False

@@ -94,7 +94,7 @@ class Check:
 
     @property
     def days_known(self) -> bool:
-        """Tell whether the season's days could be read and are in order."""
+        """Return whether the season's days could be read and are in order."""
         first, last = self.files.season["starts_on"], self.files.season["ends_on"]
         return first is not None and last is not None and first <= last
 
@@ -153,7 +153,7 @@ class Check:
     # Errors, and checks that had to be skipped
 
     def faulty(self, *tables: FileTable) -> bool:
-        """Tell whether some tables have errors; checks that depend on them are skipped."""
+        """Return whether some tables have errors; checks that depend on them are skipped."""
         files = {table.file for table in tables}
         return any(fault.file in files for fault in (*self.files.faults, *self.faults))
 

@@ -229,7 +229,7 @@ class SeasonToml:
 
     @property
     def readable(self) -> bool:
-        """Tell whether any of it could be read."""
+        """Return whether any of it could be read."""
         return self.broken != EVERY_ENTRY
 
 

@@ -27,7 +27,7 @@ class Tables:
         return {group for of, group in (*self.of_group, *self.held) if of == cluster}
 
     def sure(self, cluster: str) -> bool:
-        """Tell whether every row that may belong to a cluster names its group."""
+        """Return whether every row that may belong to a cluster names its group."""
         return self.doubtful.isdisjoint({None, cluster})
 
 

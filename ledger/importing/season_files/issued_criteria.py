@@ -343,7 +343,7 @@ def _heads(name: str, after: str, *, has_points: bool) -> str:
 
 
 def _is_criterion(row: RowReading) -> bool:
-    """Tell whether rows with points and no number are criteria; a person says so once for all."""
+    """Return whether rows with points and no number are criteria; a person says so once for all."""
     table, says = row.table, "có điểm nhưng không ghi số mục"
     asks = "Các dòng có điểm mà không ghi số mục là gì?"
     if any(fault.asked and fault.asked.asks == asks for fault in table.faults):

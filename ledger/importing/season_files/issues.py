@@ -105,7 +105,7 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
 
 
 def _has_units(check: Check, tables: Tables, row: FileRow, draft: CriteriaDraft) -> bool:
-    """Tell whether a group has units, if there are several; a table without units is for all."""
+    """Return whether a group has units, if there are several; a table without units is for all."""
     if draft.units:
         return True
     units, (cluster, group) = check.files.units, group_of(row)

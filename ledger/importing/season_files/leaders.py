@@ -82,7 +82,7 @@ def _whole_term(check: Check, first: date) -> date:
 
 
 def _held(check: Check, row: FileRow) -> bool:
-    """Tell whether the ledger has this term already; add an error if it differs.
+    """Return whether the ledger has this term already; add an error if it differs.
 
     If an act ended the term early after the files were written, that is no error.
     """

@@ -196,7 +196,7 @@ def _stand_in(check: Check, rows: dict[str, FileRow]) -> None:
 
 
 def cluster_stands(check: Check, code: str) -> bool:
-    """Tell whether a cluster exists or is planned; otherwise what needs it is not checked."""
+    """Return whether a cluster exists or is planned; otherwise what needs it is not checked."""
     return check.plan.state(Cluster, Cluster.stream_id(code)).from_day is not None
 
 
@@ -235,12 +235,12 @@ def _same_cluster(check: Check, row: FileRow) -> None:
 
 
 def _names(cell: object, document: DocumentRef | None) -> bool:
-    """Tell whether a cell names a document."""
+    """Return whether a cell names a document."""
     return bool(cell and document and same_paper(DocumentRef(printed=str(cell)), document))
 
 
 def _stated_before(check: Check, stream: str, column: str, value: object) -> bool:
-    """Tell whether another year's files said this about a cluster known from earlier."""
+    """Return whether another year's files said this about a cluster known from earlier."""
 
     def fits(e: ClusterEstablished) -> bool:
         return value == e.from_day if column == "from" else _names(value, e.document)
@@ -266,7 +266,7 @@ def _establish_earlier(check: Check, row: FileRow) -> None:
 
 
 def later_year(check: Check, from_day: date | None) -> bool:
-    """Tell whether the ledger's record begins only after the files' season."""
+    """Return whether the ledger's record begins only after the files' season."""
     return check.days_known and from_day is not None and from_day > check.days[1]
 
 
@@ -307,7 +307,7 @@ def check_units(check: Check) -> set[str]:
 
 
 def in_file(check: Check, at: At, other: FileTable, codes: AbstractSet[object]) -> bool:
-    """Tell whether another file has a code; add an error if not, or record that it is unknown."""
+    """Return whether another file has a code; add an error if not, or record that it is unknown."""
     code = at.row[at.column]
     if code is None or code in codes:
         return code is not None
@@ -478,7 +478,7 @@ def _lives(check: Check, row: FileRow) -> bool:
 
 
 def _same_membership(check: Check, row: FileRow, last: date | None, held: Binding[str]) -> bool:
-    """Tell whether the ledger's membership equals the row's; add an error if not.
+    """Return whether the ledger's membership equals the row's; add an error if not.
 
     If an act ended it after the files were written, that is no error.
     """
@@ -538,7 +538,7 @@ class Days(NamedTuple):
         return cls(row["from"], row["to"])
 
     def meet(self, other: Days) -> bool:
-        """Tell whether two ranges have at least one day in common."""
+        """Return whether two ranges have at least one day in common."""
         return (self.last is None or other.first <= self.last) and (
             other.last is None or self.first <= other.last
         )

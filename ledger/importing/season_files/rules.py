@@ -131,5 +131,5 @@ def of_type(rule: Rule | None, kind: str | None) -> Rule | None:
 
 
 def is_measure(achieved: str) -> bool:
-    """Tell whether a result is a measured value and not a key."""
+    """Return whether a result is a measured value and not a key."""
     return not achieved[:1].isalpha()

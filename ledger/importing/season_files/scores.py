@@ -466,7 +466,7 @@ def _papers(evidence: str | None) -> tuple[DocumentRef, ...]:
 
 
 def _is_sent(check: Check, card: Scorecard, rows: Sequence[FileRow]) -> bool:
-    """Tell whether a returned scorecard already has these lines: then nothing new is sent."""
+    """Return whether a returned scorecard already has these lines: then nothing new is sent."""
     sent = check.recorded(card.stream, SelfScoreSubmitted)
     if sent is None or not card.own:
         return False

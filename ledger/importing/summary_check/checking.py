@@ -117,7 +117,7 @@ def check_summary(
 
 
 def _needs_figure(row: SummaryRow, at: int, *, is_related: bool) -> bool:
-    """Tell whether words in a cell are wrong, and not a way to say that a unit has no score."""
+    """Return whether words in a cell are wrong, and not a way to say that a unit has no score."""
     columns = row.table.columns
     if not columns.sums:
         return (
@@ -134,7 +134,7 @@ def _needs_figure(row: SummaryRow, at: int, *, is_related: bool) -> bool:
 
 
 def _alike(units: set[str], others: set[str]) -> bool:
-    """Tell whether two tables have most of their units in common."""
+    """Return whether two tables have most of their units in common."""
     return len(units & others) * 2 > min(len(units), len(others))
 
 

@@ -99,7 +99,7 @@ class CheckedSummary:
     def accepts(
         self, grounds: RelationGrounds, table: SummaryTable, at: int, says: str, asks: str
     ) -> bool:
-        """Tell whether cells that differ from a relation are wrong; on weak grounds, ask first.
+        """Return whether cells that differ from a relation are wrong; on weak grounds, ask first.
 
         What a person has not confirmed is named as unchecked.
         """

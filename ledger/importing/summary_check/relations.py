@@ -56,7 +56,7 @@ class Formula(NamedTuple):
         return any(weight < 0 and column.kind != "penalty" for column, weight in self.weights)
 
     def is_telling(self, row: SummaryRow) -> bool:
-        """Tell whether a row is evidence: in others the result only repeats one cell."""
+        """Return whether a row is evidence: in others the result only repeats one cell."""
         figures = [figure for c, _ in self.weights if (figure := row.figures.get(c.at))]
         enough = 1 if self.base or not self.weights[1:] else 2
         return len({*figures} if self.mean else figures) >= enough
@@ -297,7 +297,7 @@ class FigureTable:
 
 
 def _is_better(one: Relation, other: Relation | None) -> bool:
-    """Tell whether a relation fits better than another; a sum goes before a mean."""
+    """Return whether a relation fits better than another; a sum goes before a mean."""
     if other is None or (other.right and not one.holds and one.parts < other.parts):
         return other is None
     ours, theirs = ((r.holds, not r.formula.mean, r.right - len(r.wrong)) for r in (one, other))
@@ -307,5 +307,5 @@ def _is_better(one: Relation, other: Relation | None) -> bool:
 def _repeats(
     total: FigureColumn, relation: Relation, found: Mapping[FigureColumn, Relation]
 ) -> bool:
-    """Tell whether a relation only turns round one that was found."""
+    """Return whether a relation only turns round one that was found."""
     return any(total in found[c].parts and found[c].holds for c in relation.parts if c in found)

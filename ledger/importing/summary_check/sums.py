@@ -70,7 +70,7 @@ class Addition(NamedTuple):
         return min(added, self.cut) if added and self.cut else added
 
     def fits(self, row: SummaryRow) -> bool | None:
-        """Tell whether a row has the expected total; None: it cannot be told."""
+        """Return whether a row has the expected total; None: it cannot be told."""
         expected, total = self.expected(row), row.figures.get(self.total.at)
         return None if expected is None or total is None else expected == total
 
@@ -199,7 +199,7 @@ def check_sums(summary: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
 
 
 def _is_other_layer(total: FigureColumn, found: Mapping[FigureColumn, Relation]) -> bool:
-    """Tell whether the parts of a total fit another better: most self-scores equal the review."""
+    """Return whether the parts of a total fit another better: most self-scores equal the review."""
     own = found[total]
     return any(
         one.parts & own.parts

@@ -110,7 +110,7 @@ class PinnedMatter:
 
     @property
     def came_back(self) -> bool:
-        """Tell whether it was closed, and its events have changed since."""
+        """Return whether it was closed, and its events have changed since."""
         now = self.signal_now.positions if self.signal_now else ()
         return bool(self.closings) and self.closings[-1].positions != now
 

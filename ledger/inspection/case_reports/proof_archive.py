@@ -43,7 +43,7 @@ class ProofPlan(NamedTuple):
     why_outside: str
 
     def is_covered(self, ledger: Ledger) -> bool:
-        """Tell whether a published checkpoint covers all the bundles."""
+        """Return whether a published checkpoint covers all the bundles."""
         sizes = published_log(ledger).sizes()
         return max(self.shown.values(), default=0) <= max(sizes, default=0)
 

@@ -79,7 +79,7 @@ def _rewarding(leaves: Sequence[Criterion]) -> Iterator[tuple[Criterion, Rewarde
 
 
 def _is_full(unit: UnitRecord, code: str) -> bool:
-    """Tell whether a line has full points, other than because it does not apply to the unit."""
+    """Return whether a line has full points, other than because it does not apply to the unit."""
     leaf = unit.card.leaves.get(code)
     return bool(leaf and not leaf.full_marks and unit.lines.get(code, NO_POINTS) >= leaf.max > 0)
 

@@ -254,7 +254,7 @@ def _line_figures(
 
 
 def _is_undone(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
-    """Tell whether a step is on the card of a rival whose own outcome is again as it was."""
+    """Return whether a step is on the card of a rival whose own outcome is again as it was."""
     cards = {unit_of(r) if Scorecard.owns(r.stream) else None for r in step.events}
     rivals = [record.outcomes.get(code or "") if code != unit else None for code in cards]
     return all(
@@ -311,7 +311,7 @@ def _lines(steps: Sequence[OutcomeStep]) -> Mapping[str, Decimal]:
 
 
 def _lasts(steps: Sequence[OutcomeStep], since: Baseline, history: OutcomeHistory) -> bool:
-    """Tell whether the steps after a baseline, taken together, made a difference that is left."""
+    """Return whether the steps after a baseline, taken together, made a difference that is left."""
     moved: Counter[tuple[str, str]] = Counter()
     for step in (step for step in steps if step.position > since.position):
         moved.update(_parts(step.after))

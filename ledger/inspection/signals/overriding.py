@@ -345,7 +345,7 @@ def _cleared_by_day(override: Override) -> str:
 
 
 def is_of_others(override: Override) -> bool:
-    """Tell whether `override_deed` ends with an act of another body, whose name may follow."""
+    """Return whether `override_deed` ends with an act of another body, whose name may follow."""
     kind, event, earlier, _ = override.links[0]
     restores = override.undoes or (earlier and type(earlier.facts) is EnteredInError)
     renames = NameRegister.owns(event.stream) and not earlier
@@ -550,7 +550,7 @@ def _moves_no_points(event: AnyRecorded) -> bool:
 
 
 def _is_said_again(reckoning: Reckoning, said: AnyRecorded, until: int) -> bool:
-    """Tell whether an event's words stood again by a position; erased words are not known to."""
+    """Return whether an event's words stood again by a position; erased words are not known to."""
     [history] = reckoning.histories([said.stream], whole=True, undated=True).values()
     words, line = reason_of(history[said.version - 1].facts), vars(said.facts).get("criterion")
     return words is not None and any(

@@ -114,7 +114,7 @@ def _share(unit: UnitRecord) -> Decimal:
 
 
 def _is_left_out(unit: UnitRecord, award: Award, level: str, rules: Regulation) -> bool:
-    """Tell whether a unit may have an award, and is up neither for that nor for a higher one."""
+    """Return whether a unit may have an award, and is up neither for that nor for a higher one."""
     higher = [one.code for one in rules.awards[: rules.rank[level] + 1] if not one.beside]
     proposed = {of for _, of in award.proposals}
     for code in [level] if level in rules.titles else higher:

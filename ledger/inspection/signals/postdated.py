@@ -88,6 +88,6 @@ def postdated(record: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _is_of_sitting(event: AnyRecorded) -> bool:
-    """Tell whether a sitting can have done it: the council, a meeting, or a step of an award."""
+    """Return whether a sitting can have done it: the council, a meeting, or a step of an award."""
     is_decided = event.author.role is Role.COUNCIL or vars(event.facts).get("meeting")
     return bool(is_decided) or Award.owns(event.stream)

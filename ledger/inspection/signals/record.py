@@ -113,7 +113,7 @@ class ClusterRecord:
         return self._versions.present(event).position
 
     def is_refigured(self, event: AnyRecorded, since: AnyRecorded) -> bool:
-        """Tell whether a correction has changed an event's figures after the act of another."""
+        """Return whether a correction has changed an event's figures after the act of another."""
         versions = self._versions.of(self._versions.present(event))
         then = [
             r

@@ -62,7 +62,7 @@ def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
 
 
 def _share(mine: Sequence[DocumentRef], its: Sequence[DocumentRef]) -> bool:
-    """Tell whether two units cite a file as the same document, or under the same title."""
+    """Return whether two units cite a file as the same document, or under the same title."""
     return any(
         same_paper(one, other)
         or fold_marks(one.printed).split() == fold_marks(other.printed).split()

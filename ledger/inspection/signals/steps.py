@@ -87,7 +87,7 @@ def known_from(history: OutcomeHistory, step: OutcomeStep) -> list[Baseline]:
 
 
 def _replaces_card(step: OutcomeStep) -> bool:
-    """Tell whether an act took a unit's own card away, or brought it anew."""
+    """Return whether an act took a unit's own card away, or brought it anew."""
     kinds = {type(r.facts) for r in step.events}
     is_own = bool(step.lines) or step.total_before != step.total_after
     return is_own and (
@@ -111,7 +111,7 @@ def beyond_tariff(record: ClusterRecord, events: Sequence[AnyRecorded]) -> Seque
 
 
 def _is_tariff(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
-    """Tell whether a step took only the tariff: from the unit, or else from its rivals."""
+    """Return whether a step took only the tariff: from the unit, or else from its rivals."""
     own = [r for r in step.events if step.lines and unit_of(r) == unit]
     return not (step.corrector or beyond_tariff(record, own or step.events))
 

@@ -182,7 +182,7 @@ def _shares(points: Decimal, prices: Sequence[Decimal | None]) -> Iterator[Decim
 
 
 def _at_limit(record: ClusterRecord, unit: UnitRecord, lines: Sequence[str]) -> bool:
-    """Tell whether these lines, or else the card's penalty lines, can lose no more."""
+    """Return whether these lines, or else the card's penalty lines, can lose no more."""
     leaves, limit = unit.card.leaves, record.rules.scale.penalty_highest
     penalties = [code for code, leaf in leaves.items() if leaf.type == "penalty"]
     if limit is not None and -sum(unit.lines.get(code, NO_POINTS) for code in penalties) >= limit:

@@ -249,7 +249,7 @@ def wait_replicated(connection: Connection[Any], *, briefly: bool = False) -> No
 
 
 def is_not_replicated(error: BaseException) -> bool:
-    """Tell whether an error is NotReplicated, which the library may have wrapped in its own."""
+    """Return whether an error is NotReplicated, which the library may have wrapped in its own."""
     return isinstance(error, NotReplicated) or isinstance(error.__cause__, NotReplicated)
 
 

@@ -46,7 +46,7 @@ def make_trial_keys(owner: str, settings: Settings) -> None:
 
 
 def has_brought_keys(settings: Settings) -> bool:
-    """Tell whether somebody made the keys on purpose or copied them here, as an office does."""
+    """Return whether somebody made the keys on purpose or copied them here, as an office does."""
     note = settings.data / _MADE_HERE
     return not is_there(note) or note.read_text() != keyring(settings).app().verifier.text()
 

@@ -24,7 +24,7 @@ def new_address(data: Path) -> str:
 
 
 def opens(ledger: Ledger, data: Path, secret: str) -> bool:
-    """Tell whether a secret is that of the one-time address, and the ledger is still empty."""
+    """Return whether a secret is that of the one-time address, and the ledger is still empty."""
     try:
         stored = (data / FIRST_START).read_bytes()
     except FileNotFoundError:
@@ -33,7 +33,7 @@ def opens(ledger: Ledger, data: Path, secret: str) -> bool:
 
 
 def is_awaited(ledger: Ledger, data: Path | None) -> bool:
-    """Tell whether the ledger still waits for somebody to open its one-time address."""
+    """Return whether the ledger still waits for somebody to open its one-time address."""
     return data is not None and (data / FIRST_START).exists() and not ledger.journal.head()[0]
 
 

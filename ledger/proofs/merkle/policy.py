@@ -179,7 +179,7 @@ class _Reading:
                 raise MalformedText(place, f"không phải dòng chính sách: {printable(line)}")
 
     def _skips(self, vkey: str, number: int) -> bool:
-        """Tell whether a key is unsupported, and record that it is skipped."""
+        """Return whether a key is unsupported, and record that it is skipped."""
         key = other_key(vkey, at_line(number))
         if key is not None:
             self.skipped[number] = key

@@ -99,7 +99,7 @@ class PdfRevision:
         return {number for generation, number in read if not generation}
 
     def is_ambiguous_since(self, signed: PdfRevision) -> bool:
-        """Tell whether a viewer may show other pages than were compared; call it after comparing.
+        """Return whether a viewer may show other pages than were compared; call it after comparing.
 
         pypdf ignores `/Count` and kids of an unknown type, and takes the first of repeated keys.
         """
@@ -123,12 +123,12 @@ class PdfRevision:
         return tuple(sorted(changed | {box.page for box in added | removed}))
 
     def has_signatures(self) -> bool:
-        """Tell whether a field of the form is signed."""
+        """Return whether a field of the form is signed."""
         fields = (self._reader.get_fields() or {}).values()
         return any(field.get("/FT") == "/Sig" and field.get("/V") for field in fields)
 
     def has_attachments(self) -> bool:
-        """Tell whether other files are embedded."""
+        """Return whether other files are embedded."""
         return bool(self._reader.attachments)
 
     def covered_pages(self) -> tuple[int, ...]:

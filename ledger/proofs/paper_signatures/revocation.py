@@ -61,7 +61,7 @@ class _Standing(NamedTuple):
     listings: Sequence[_Listing]
 
     def is_revoked(self, at: datetime, *, distrusted: bool = False) -> bool:
-        """Tell whether it was out of force. `distrusted`: and its key may be in other hands."""
+        """Return whether it was out of force. `distrusted`: and its key may be in other hands."""
         return any(
             one.revoked
             and one.since <= at
@@ -71,11 +71,11 @@ class _Standing(NamedTuple):
         )
 
     def is_revoked_in_retrospect(self, at: datetime) -> bool:
-        """Tell whether a later revocation reaches back to a time."""
+        """Return whether a later revocation reaches back to a time."""
         return any(one.since <= at < one.revoked_on for one in self.listings)
 
     async def is_covered(self, at: datetime) -> bool:
-        """Tell whether lists would show a revocation by then. Expired certificates drop off."""
+        """Return whether lists would show a revocation by then. Expired certificates drop off."""
         later = [one for one in self.listings if at <= one.issued <= self.path.last.not_valid_after]
         later = [one for one in later if one.revoked or not one.has_entry]  # a lifted hold has one
         if any(one.revoked is not None for one in later):

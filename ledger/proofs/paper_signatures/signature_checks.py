@@ -110,7 +110,7 @@ def _withdrawn(reader: PdfFileReader, since: int) -> set[int]:
 
 
 def _is_in_place(pdf: bytes, byte_range: Sequence[int]) -> bool:
-    """Tell whether the gap in the signed bytes still holds a signature; saving anew moves it."""
+    """Return whether the gap in the signed bytes still holds a signature; saving anew moves it."""
     return bool(byte_range[2:] and _HEX.fullmatch(pdf[byte_range[1] : byte_range[2]].lower()))
 
 

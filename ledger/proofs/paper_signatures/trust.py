@@ -54,7 +54,7 @@ class TrustItem(NamedTuple):
         )
 
     def has_fingerprint(self, typed: str) -> bool:
-        """Tell whether a text is its fingerprint, in either case and with any separators."""
+        """Return whether a text is its fingerprint, in either case and with any separators."""
         return re.sub(r"[\W_]", "", typed).lower() == self.fingerprint
 
 

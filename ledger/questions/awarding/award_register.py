@@ -359,7 +359,7 @@ def register_in(ledger: Ledger, reckoning: Reckoning, at: AsOf, season: str) -> 
 
 
 def asks_for_files(register: AwardRegister, rules: Regulation) -> bool:
-    """Tell whether the regulation or the annual guidance asks for award files."""
+    """Return whether the regulation or the annual guidance asks for award files."""
     guidance = register.guidance
     guided = guidance and (guidance.dossier_items or guidance.dossier_deadline)
     return bool(guided) or asks_for_award_files(rules)

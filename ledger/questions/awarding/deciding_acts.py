@@ -436,12 +436,12 @@ def _narrowed(paper: ActEvents, unit: str, suffice: Callable[[ActEvents], bool])
 
 
 def is_about(unit: str, recorded: AnyRecorded) -> bool:
-    """Tell whether an event stands in a unit's own record, or names it."""
+    """Return whether an event stands in a unit's own record, or names it."""
     return recorded.stream.endswith(f"/{unit}") or unit in recorded.facts.concerns()
 
 
 def is_change(recorded: AnyRecorded) -> bool:
-    """Tell whether an event changes a figure or a fact, and does not only move a card on."""
+    """Return whether an event changes a figure or a fact, and does not only move a card on."""
     if lines := lines_set(recorded.facts):
         return any(line.before != line.after for line in lines)
     return type(recorded.facts) not in {ReviewOpened, ReviewCompleted, ScoresAgreed, ScoreVerified}

@@ -71,7 +71,7 @@ def ended_by_event(award: Award, level: Level) -> str | None:
 
 
 def was_nominated(past: Sequence[AnyRecorded], level: Level, rules: Regulation) -> bool:
-    """Tell whether an award went on by a nomination that the unit's next nomination replaced.
+    """Return whether an award went on by a nomination that the unit's next nomination replaced.
 
     A grant keeps that nomination. A proposal keeps it only if the cluster now asks for more.
     """
@@ -129,7 +129,7 @@ def _ending(
 def _is_replaced(
     member: MemberResult, nomination: AnyRecorded, units: ClusterResult, placing: Placing | None
 ) -> bool:
-    """Tell whether better nominees fill the quota, one of them since a later day."""
+    """Return whether better nominees fill the quota, one of them since a later day."""
     level = nomination.facts.level
     later = {
         one.unit
@@ -145,7 +145,7 @@ def _is_replaced(
 def _is_hopeless(
     member: MemberResult, level: Level, units: ClusterResult, placing: Placing | None
 ) -> bool:
-    """Tell whether a nominee is lowered or unfit, or better nominees fill the quota."""
+    """Return whether a nominee is lowered or unfit, or better nominees fill the quota."""
     return member.unit not in _fitting(level, units, placing)
 
 
@@ -167,7 +167,7 @@ def _is_fit(member: MemberResult, level: Level) -> bool:
 def is_passed_over(
     award: Award, level: Level, units: ClusterResult, placing: Placing | None
 ) -> bool:
-    """Tell whether a nominee's places are all taken by units that came further than it did."""
+    """Return whether a nominee's places are all taken by units that came further than it did."""
     number = _number(level, units, placing)
     if not number or award.status(level) != "NOMINATED" or _is_chosen(award, level):
         return False
@@ -175,7 +175,7 @@ def is_passed_over(
 
 
 def came_too_late(award: Award, level: Level, units: ClusterResult, number: int) -> bool:
-    """Tell whether a unit was nominated after others were proposed or granted for all places.
+    """Return whether a unit was nominated after others were proposed or granted for all places.
 
     It must also be recorded after them, since its day may be only that on which it was typed.
     """

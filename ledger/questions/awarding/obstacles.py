@@ -73,7 +73,7 @@ class Contender:
         return UnitGrounds(facts._replace(beyond=lost), self.rules).grade().highest
 
     def covers(self, rung: str | None, wanted: str) -> bool:
-        """Tell whether a rung is the wanted one, or a higher."""
+        """Return whether a rung is the wanted one, or a higher."""
         codes = [*self.ladder]
         return rung in codes[: codes.index(wanted) + 1]
 

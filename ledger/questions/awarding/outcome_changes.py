@@ -359,7 +359,7 @@ class SeasonOutcomes:
         return acts.get((history.unit, since.position), ())
 
     def is_due_to_typing_order(self, history: OutcomeHistory, step: OutcomeStep) -> bool:
-        """Tell whether a step moved a place only because the papers were typed out of order.
+        """Return whether a step moved a place only because the papers were typed out of order.
 
         The standings of its day then do not show that move. They cannot tell of a correction, nor
         of several moves in one day.
@@ -537,7 +537,7 @@ def _rank(history: OutcomeHistory) -> int:
 
 
 def _follows(then: AwardOutcome, now: AwardOutcome) -> bool:
-    """Tell whether the unit's chances are the same, and nothing was taken back."""
+    """Return whether the unit's chances are the same, and nothing was taken back."""
     return (
         (then.open, then.inside, then.tied, then.grade, then.outside, then.left)
         == (now.open, now.inside, now.tied, now.grade, now.outside, now.left)

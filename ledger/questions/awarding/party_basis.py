@@ -82,5 +82,5 @@ def units_covered(ledger: Ledger, organisation: str | None, on: date) -> set[str
 
 
 def has_party_ratings(ledger: Ledger, season: str) -> bool:
-    """Tell whether any party organisation is rated in a season."""
+    """Return whether any party organisation is rated in a season."""
     return any(one.rating for one in ledger.states(PartyRating, season).values())

@@ -133,7 +133,7 @@ class DisputeRow:
 
     @property
     def is_unresolved(self) -> bool:
-        """Tell whether it has no result yet; one that only waits for its notice has one."""
+        """Return whether it has no result yet; one that only waits for its notice has one."""
         return self.turn is not None and self.decided_on is None
 
 

@@ -126,13 +126,13 @@ def stands_against(reckoning: Reckoning, season: str, unit: str, fact: AnyRecord
 
 
 def is_applied(dispute: Dispute) -> bool:
-    """Tell whether the last decision, of whichever round, applied the fact that a rival cited."""
+    """Return whether the last decision, of whichever round, applied the fact that a rival cited."""
     decisions = [r.facts for r in dispute.past if type(r.facts) is CouncilDecisionIssued]
     return any(one.applies_fact for one in decisions[-1:])
 
 
 def is_referred(reckoning: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
-    """Tell whether a fact's body has neither answered the council's decision, nor changed it."""
+    """Return whether a fact's body has neither answered the council's decision, nor changed it."""
     if not (dispute.awaits and dispute.matter) or is_applied(dispute):
         return False
     code, [history] = vars(fact.facts).get("code"), reckoning.histories([fact.stream]).values()
@@ -248,7 +248,7 @@ def unapplied_lines(
 
 
 def is_ruled_in_words(reckoning: Reckoning, season: str, unit: str, level: str) -> bool:
-    """Tell whether a nomination waits for a decision that only its words can carry out."""
+    """Return whether a nomination waits for a decision that only its words can carry out."""
     decided = (d.decision for d in reckoning.states(Dispute, season).values() if d.awaits)
     return any(
         (e.matter.unit, e.matter.level, e.outcome, e.chosen) == (unit, level, "OTHERWISE", None)

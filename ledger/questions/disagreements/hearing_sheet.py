@@ -223,7 +223,7 @@ class HearingSheet(Answer):
 
     @property
     def is_in_words(self) -> bool:
-        """Tell whether only a decision's own words can say what it decides."""
+        """Return whether only a decision's own words can say what it decides."""
         return self.matter.kind in {"CRITERION", "ELIGIBILITY", "OTHER"} and not self.fact
 
     @property

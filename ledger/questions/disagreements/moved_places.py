@@ -69,7 +69,7 @@ class LostPlace(NamedTuple):
 def carries_out(  # noqa: PLR0911 — one for each kind of step
     decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecorded
 ) -> bool:
-    """Tell whether a step is of a kind by which the council's decision takes effect."""
+    """Return whether a step is of a kind by which the council's decision takes effect."""
     matter, facts, body = decision.matter, step.facts, decision.referred_to
     if decision.applies_fact and not isinstance(facts, dispute.PositionStated):
         return bool(body) and type(facts) is award.AwardCancelled and matter.unit in units_of(step)
@@ -156,7 +156,7 @@ def _causes(decisions: Sequence[AnyRecorded], act: Sequence[AnyRecorded]) -> lis
 
 
 def _obeys(decision: AnyRecorded, step: AnyRecorded) -> bool:
-    """Tell whether a step carries out a decision, also if a clerk enters it for another body."""
+    """Return whether a step carries out a decision, also if a clerk enters it for another body."""
     clerks = step.model_copy(update={"on_behalf_of": None, "represented": None})
     return any(carries_out(decision.facts, decision.stream, one) for one in (step, clerks))
 
@@ -246,7 +246,7 @@ def _loss_by_rank(
 
 
 def _is_unfit(result: ClusterResult, unit: str, level: str) -> bool:
-    """Tell whether a nomination or proposal no longer qualifies; a grant gets a review flag."""
+    """Return whether a nomination or proposal no longer qualifies; a grant gets a review flag."""
     member = result.units[unit]
     if member.award.status(level) not in {"NOMINATED", "PROPOSED"}:
         return False
@@ -255,7 +255,7 @@ def _is_unfit(result: ClusterResult, unit: str, level: str) -> bool:
 
 
 def _is_overtaken(result: ClusterResult, unit: str, level: str) -> bool:
-    """Tell whether only its rank keeps a unit from an award, and it has no higher one."""
+    """Return whether only its rank keeps a unit from an award, and it has no higher one."""
     placing, rules = result.placing, result.rules
     ladder = {*placing.gives(unit), *placing.may_give(unit)} - {*rules.titles}
     has_risen = level not in rules.titles and any(rules.rank[c] < rules.rank[level] for c in ladder)
@@ -290,7 +290,7 @@ def _places_at(
 
 
 def _is_declaration(event: AnyRecorded) -> bool:
-    """Tell whether an event voids another, which it does from the start, whatever its own day."""
+    """Return whether an event voids another, which it does from the start, whatever its own day."""
     return type(event.facts) is EnteredInError
 
 

@@ -179,7 +179,7 @@ def _roll_call(
 
 
 def is_council_session(ledger: Ledger, season: str, meeting: str) -> bool:
-    """Tell whether a meeting is the council's, and no cluster's."""
+    """Return whether a meeting is the council's, and no cluster's."""
     return not ledger.state(Meeting, season, meeting).cluster
 
 

@@ -147,14 +147,14 @@ def _was_owed(reckoning: Reckoning, season: str, step: AnyRecorded) -> bool:
 
 
 def _tells_news(notice: scorecard.ResultNotified, card: Sequence[AnyRecorded]) -> bool:
-    """Tell whether a notice has an addressee who has not had its figures yet."""
+    """Return whether a notice has an addressee who has not had its figures yet."""
     sent = (r.facts for r in standing(card) if not r.corrects)
     same = (e for e in sent if isinstance(e, scorecard.ResultNotified) and e.told == notice.told)
     return bool({*notice.addressees}.difference(*(earlier.addressees for earlier in same)))
 
 
 def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -> bool:
-    """Tell whether an event asks for a step, and no event `since` has answered or replaced it."""
+    """Return whether an event asks for a step, and no event `since` has answered or replaced it."""
     why, facts = cause.facts, step.facts
     is_asked = False
     if isinstance(why, dispute.DisagreementReopened | dispute.DisagreementSentBack):
@@ -191,7 +191,7 @@ def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -
 
 
 def _follows_place(reckoning: Reckoning, season: str, cluster: str, step: AnyRecorded) -> bool:
-    """Tell whether a step on an award is the first to follow a place that a decision moved."""
+    """Return whether a step on an award is the first to follow a place that a decision moved."""
     [unit], level = units_of(step), vars(step.facts).get("level")
     [own] = reckoning.histories([step.stream]).values()
     same = (r.position for r in own if r.subject == step.subject and r.position < step.position)
@@ -204,7 +204,7 @@ def _follows_place(reckoning: Reckoning, season: str, cluster: str, step: AnyRec
 
 
 def _deducts_first(reckoning: Reckoning, step: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
-    """Tell whether the council only deducts for forwarded reprimands, at an ordinary price.
+    """Return whether the council only deducts for forwarded reprimands, at an ordinary price.
 
     That is the higher of their tariffs; without one, at most a hundredth of the scale.
     """

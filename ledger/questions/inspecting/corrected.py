@@ -85,7 +85,7 @@ def reasoned_acts(events: Iterable[AnyRecorded]) -> set[object]:
 
 
 def is_reasoned(recorded: AnyRecorded, acts: Collection[object]) -> bool:
-    """Tell whether an event is of one of the `reasoned_acts`, or a copy of such an event."""
+    """Return whether an event is of one of the `reasoned_acts`, or a copy of such an event."""
     if (copy := recorded.corrects) and (copy.act_from in acts or copy.first_recorded_at in acts):
         return True
     return recorded.command in acts and not carried_from(recorded)

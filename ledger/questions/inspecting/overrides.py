@@ -205,13 +205,13 @@ class Override:
 
 
 def replaces(link: OverrideLink) -> bool:
-    """Tell whether a link is between an event and the version that its correction replaced."""
+    """Return whether a link is between an event and the version that its correction replaced."""
     corrects = link.event.corrects
     return bool(corrects and link.earlier and link.earlier.position in corrects.replaced)
 
 
 def is_statement(event: AnyRecorded) -> bool:
-    """Tell whether an event has a body's words to others, who may answer or decide on them."""
+    """Return whether an event has a body's words to others, who may answer or decide on them."""
     model: type[Event] = type(event.facts)
     is_addressed = event.topic.startswith(_EXCHANGES) or model is EntryObjected
     return is_addressed and bool(fields_with(model, STATED))
@@ -415,14 +415,14 @@ def _keeps_to_the_paper(link: OverrideLink, act: Sequence[AnyRecorded]) -> bool:
 
 
 def _same_source(one: AnyRecorded, other: AnyRecorded) -> bool:
-    """Tell whether two events were entered from one document with one file, or both from none."""
+    """Return whether two events were entered from one document with one file, or both from none."""
     if one.source and other.source:
         return same_paper(one.source, other.source) and one.source.file == other.source.file
     return one.source is other.source
 
 
 def _from_one_paper(one: AnyRecorded, other: AnyRecorded) -> bool:
-    """Tell whether two events were typed from one paper: their source, or their own document."""
+    """Return whether two events were typed from one paper: their source, or their own document."""
     if one.source or not one.entered_for:
         return bool(one.source) and _same_source(one, other)
     own, others = ([*documents_of(r.facts)] for r in (one, other))
@@ -430,7 +430,7 @@ def _from_one_paper(one: AnyRecorded, other: AnyRecorded) -> bool:
 
 
 def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> bool:
-    """Tell whether an act only brings a paper in, soon after the decision was entered."""
+    """Return whether an act only brings a paper in, soon after the decision was entered."""
     return any(map(_has_paper, act)) and all(
         n.rested and not n.earlier and is_soon(n.event, n.rested) for n in links
     )
@@ -441,7 +441,7 @@ def _has_paper(event: AnyRecorded) -> bool:
 
 
 def _is_no_ground(event: AnyRecorded) -> bool:
-    """Tell whether an event leaves all points, facts and places as they were."""
+    """Return whether an event leaves all points, facts and places as they were."""
     if type(event.facts) is CriterionAdjusted:
         return event.facts.before == event.facts.after
     return Meeting.owns(event.stream) or type(event.facts) in _STEPS
@@ -573,7 +573,7 @@ class _Settled:
         return ((old, r) for r in copies if carried_from(r) and (old := self.versions.meant(r)))
 
     def bears(self, event: AnyRecorded) -> bool:
-        """Tell whether an event is of the season, or of a register before the season's end."""
+        """Return whether an event is of the season, or of a register before the season's end."""
         event = self.versions.fact(event)
         return (
             bool(season_of(event.stream))
@@ -597,7 +597,7 @@ class _Settled:
         return is_own and is_soon(link.event, earlier) and not rested
 
     def restores_own(self, links: Sequence[OverrideLink]) -> bool:
-        """Tell whether a body only undoes the act by which another voided its event."""
+        """Return whether a body only undoes the act by which another voided its event."""
         voids = [n.earlier for n in links if n.earlier and n.kind == "OTHERS"]
         voids = [r for r in voids if type(r.facts) is EnteredInError]
         whose = (r.whose for r in map(self.versions.meant, voids) if r)
@@ -620,7 +620,7 @@ class _Settled:
         return other._replace(earlier=earlier) if other and earlier else other or link
 
     def _is_only_entered(self, link: OverrideLink) -> bool:
-        """Tell whether a body's paper is entered with its day, and changes no later day's ground.
+        """Return whether a body's paper is entered with its day, and changes no later day's ground.
 
         A vote, notice or decision that is made again goes over the first, whoever enters it.
         """
@@ -683,7 +683,7 @@ class _Settled:
         return [one for one in same if not one.facts.implied][-1:]
 
     def _stands(self, event: AnyRecorded) -> bool:
-        """Tell whether an event is valid, or a version of it that an undoing has brought back."""
+        """Return whether an event is valid, or a version of it that an undoing has brought back."""
         versions = {one.position for one in self.versions.of(event) if one.subject == event.subject}
         return bool(versions - mistaken(self.mending))
 
@@ -765,7 +765,7 @@ def _grounds(event: AnyRecorded) -> Iterator[object]:
 
 
 def _is_open_to_change(event: AnyRecorded) -> bool:
-    """Tell whether somebody can change an event; what the ledger derived only goes along."""
+    """Return whether somebody can change an event; what the ledger derived only goes along."""
     return event.facts.nature != "DERIVED" or type(event.facts) is AwardReviewFlagged
 
 

@@ -73,6 +73,6 @@ def _linked(ledger: Ledger, found: Sequence[IssuerAccount]) -> list[IssuerAccoun
 
 
 def administers(ledger: Ledger, person: str) -> bool:
-    """Tell whether a person is an administrator today."""
+    """Return whether a person is an administrator today."""
     roles = ledger.state(RoleBinding, person)
     return any(held.role is Role.ADMIN for held in roles.held(ledger.today()))

@@ -71,7 +71,7 @@ def opened_after(ledger: Ledger, season: str) -> Season | None:
 
 
 def awaits_next(ledger: Ledger, season: str) -> bool:
-    """Tell whether a season has begun, and none is opened after it."""
+    """Return whether a season has begun, and none is opened after it."""
     this = _kept_seasons(ledger).get(season)
     begun = this is not None and this.starts_on is not None and this.starts_on <= ledger.today()
     return begun and opened_after(ledger, season) is None

@@ -453,7 +453,7 @@ def councils_served(
 
 
 def is_former_standing_body(ledger: Ledger, actor: Actor, season: str) -> bool:
-    """Tell whether somebody has that role, but a season's council has another body today."""
+    """Return whether somebody has that role, but a season's council has another body today."""
     if actor.role is not Role.STANDING_BODY:
         return False
     council = ledger.state(Council, ledger.state(Season, season).council)

@@ -37,7 +37,7 @@ def issuer_name(issuer: str, names: Iterable[str], letterhead: Sequence[str] = (
 
 
 def is_namesake(issuer: str, name: str) -> bool:
-    """Tell whether two names have the same initials, and yet other words.
+    """Return whether two names have the same initials, and yet other words.
 
     >>> [is_namesake(one, "UBND quận Mẫu") for one in ("UBND QUẬN MINH", "UBND QUẬN MẪU", "UBND")]
     [True, False, False]

@@ -67,5 +67,5 @@ def clusters_with_criteria(reckoning: Reckoning, season: str) -> list[str]:
 
 
 def has_scoring_begun(ledger: Ledger) -> bool:
-    """Tell whether anything is recorded on a scorecard, in any season."""
+    """Return whether anything is recorded on a scorecard, in any season."""
     return bool(ledger.journal.streams(Scorecard.stream_prefix()))

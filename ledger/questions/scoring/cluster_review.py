@@ -60,7 +60,7 @@ class ReviewedFigure(NamedTuple):
 
     @property
     def moved(self) -> bool:
-        """Tell whether somebody has set other points than the unit's."""
+        """Return whether somebody has set other points than the unit's."""
         return self.now is not None and self.own is not None and self.now != self.own
 
 
@@ -73,7 +73,7 @@ class ReviewedRow:
 
     @property
     def heading(self) -> bool:
-        """Tell whether it only groups others."""
+        """Return whether it only groups others."""
         return self.criterion.type is None
 
 

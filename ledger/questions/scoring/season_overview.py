@@ -153,7 +153,7 @@ def _after_notice(reckoning: Reckoning, season: str, cluster: str | None) -> int
 
 
 def is_past(row: Standing, layer: str) -> bool:
-    """Tell whether a unit's card has a layer of scoring behind it."""
+    """Return whether a unit's card has a layer of scoring behind it."""
     has_points = row.own is not None or (layer != "SELF" and row.figure is not None)
     return row.stage in _PAST[layer] and has_points
 

@@ -180,7 +180,7 @@ def _findings(
 
 
 def _is_past(finding: Finding, last_recorded: int) -> bool:
-    """Tell whether a finding is cured, and was begun by events that are recorded already."""
+    """Return whether a finding is cured, and was begun by events that are recorded already."""
     begun_by = {*finding.positions} - {*finding.cured_by}
     return (
         finding.cured_on is not None and max(begun_by, default=last_recorded + 1) <= last_recorded

@@ -175,14 +175,14 @@ def _month_before(day: date) -> date:
 
 
 def _is_near(duty: Duty, on: date) -> bool:
-    """Tell whether a duty is still to be done, and is late or due soon."""
+    """Return whether a duty is still to be done, and is late or due soon."""
     if duty.done_on is not None:
         return False
     return duty.state in _PASSED or (duty.due is not None and on <= duty.last <= on + SOON)
 
 
 def _is_owed_by(duty: Duty, actor: Actor) -> bool:
-    """Tell whether a duty is a role's; the standing body works for the council that is named.
+    """Return whether a duty is a role's; the standing body works for the council that is named.
 
     A party committee's organisation board works for the committee.
     """

@@ -357,7 +357,7 @@ def _due(duty: Duty, first: date, last: date, school: bool, rules: Regulation) -
 
 @cache
 def _is_of(cls: type, kind: type | tuple[type, ...]) -> bool:
-    """Tell whether a class is of a kind; for pydantic's classes that is slow to work out."""
+    """Return whether a class is of a kind; for pydantic's classes that is slow to work out."""
     return issubclass(cls, kind)
 
 

@@ -133,7 +133,7 @@ def _has_criteria(ledger: Ledger, season: str, cluster: str) -> bool:
 
 
 def _has_day(ledger: Ledger, season: str, duty: str) -> bool:
-    """Tell whether the calendar shows a duty; an office's ledger may have begun after its day."""
+    """Return whether the calendar shows a duty; an office's ledger may have begun after its day."""
     rules = rules_at_hand(ledger, season)
     dated = {*(day.code for day in rules.deadlines), *(lead.code for lead in rules.leads)}
     return (rules.is_shipped or duty in dated) and not started_by_page(ledger)
@@ -355,7 +355,7 @@ def _is_headless(row: DisputeRow) -> bool:
 
 
 def _has_turn(row: DisputeRow, actor: Actor) -> bool:
-    """Tell whether a role owes the next step; the standing body stands in for a missing head."""
+    """Return whether a role owes the next step; the standing body stands in for a missing head."""
     stands_in = actor.role is Role.STANDING_BODY and _is_headless(row)
     return stands_in or bool(row.turn and row.turn.is_owed_by(actor))
 
@@ -560,7 +560,7 @@ def _awards(ledger: Ledger, season: str, actor: Actor) -> Iterator[Turn]:
 
 
 def _is_lost(ledger: Ledger, season: str, award: AwardTold) -> bool:
-    """Tell whether an award lost its place, so that the council's review comes first."""
+    """Return whether an award lost its place, so that the council's review comes first."""
     lost = lost_places(ledger.reckoning(), season, award.cluster or "")
     return any((one.unit, one.level) == (award.unit, award.level) for one in lost)
 

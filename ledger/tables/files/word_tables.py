@@ -368,7 +368,7 @@ class _Text:
         return styles
 
     def is_bulleted(self, paragraph: Element) -> bool:
-        """Tell whether a paragraph is in one of Word's lists, but shows no number."""
+        """Return whether a paragraph is in one of Word's lists, but shows no number."""
         formats = [paragraph, *self.styles(_value(paragraph, "pPr/pStyle"))]
         own = self._lists.get(_nearest(formats, _LIST))
         levels = self._kinds.get(self._kind(own), Element("none")).findall("lvl")
@@ -467,7 +467,7 @@ class _Part:
     header: Sequence[str] = ()
 
     def goes_on_with(self, first: Sequence[str], between: Sequence[_Row]) -> bool:
-        """Tell whether a table continues this one: without headings, or at once with the same."""
+        """Return whether a table continues this one: without headings, or at once with the same."""
         if not self.header:
             return True
         if first == self.header:
@@ -488,7 +488,7 @@ def _blocks(element: Element) -> Iterator[Element]:
 
 
 def _is_stationery(rows: Sequence[_Row]) -> bool:
-    """Tell whether a table is a letterhead or the signatures, however many rows it takes."""
+    """Return whether a table is a letterhead or the signatures, however many rows it takes."""
     cells = [cell for row in rows for cell in row.cells]
     is_small = len(rows) <= _LETTERHEAD_LINES and not any(map(is_figure, cells))
     is_narrow = all(sum(map(bool, row.cells)) <= _LETTERHEAD_ROWS for row in rows)

@@ -138,13 +138,13 @@ def _comments_in(package: zipfile.ZipFile) -> Iterator[tuple[str, str]]:
 
 
 def _has_unread_merges(raw: bytes) -> bool:
-    """Tell whether an .ods may have merged cells, which the library does not report."""
+    """Return whether an .ods may have merged cells, which the library does not report."""
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
         return _has(package, _SPANNED)
 
 
 def _has(package: zipfile.ZipFile, markup: re.Pattern[bytes]) -> bool:
-    """Tell whether a package is an .ods with some markup in its content."""
+    """Return whether a package is an .ods with some markup in its content."""
     if "content.xml" not in package.namelist():
         return False
     with package.open("content.xml") as part:

@@ -186,7 +186,7 @@ class _List:
     item_marker: str | None = None
 
     def takes(self, marker: str, clause: str) -> bool:
-        """Tell whether a paragraph is marked as the other items are; the first must be a name."""
+        """Return whether a paragraph is marked as the other items are; the first must be a name."""
         is_first = self.item_marker is None
         if marker.lower().startswith("điều") or not (is_first or marker == self.item_marker):
             return False

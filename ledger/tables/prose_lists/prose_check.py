@@ -208,7 +208,7 @@ def _mark_operative(sentences: Sequence[_Sentence], prose: Prose, listed: Listed
 
 
 def _is_same(value: str, other: str) -> bool:
-    """Tell whether one value begins the other, as «Giấy khen» does «Giấy khen của Chủ tịch»."""
+    """Return whether one value begins the other, as «Giấy khen» does «Giấy khen của Chủ tịch»."""
     short, long = sorted((f"{spelling(value)} ", f"{spelling(other)} "), key=len)
     return long.startswith(short)
 
@@ -228,7 +228,7 @@ def _without_rows(sentences: Sequence[_Sentence]) -> Iterator[_Sentence]:
 
 
 def _may_change_list(sentence: _Sentence) -> bool:
-    """Tell whether a sentence without rows is an item with a name, or qualifies who is head."""
+    """Return whether a sentence without rows is an item with a name, or qualifies who is head."""
     if sentence.rows or not sentence.is_operative:
         return False
     text = _MARKER.sub("", sentence.text, 1) if _MARKER.match(sentence.text) else ""
@@ -315,7 +315,7 @@ def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]
 
 
 def _has_second_name(sentence: _Sentence) -> bool:
-    """Tell whether a numbered item has a further name, which may say whose the first one is."""
+    """Return whether a numbered item has a further name, which may say whose the first one is."""
     marker = None if sentence.start or sentence.values else _MARKER.match(sentence.text)
     if not marker or ":" in sentence.part(0, sentence.rows[0].start):
         return False
@@ -323,7 +323,7 @@ def _has_second_name(sentence: _Sentence) -> bool:
 
 
 def _gives_one_thing(sentence: _Sentence) -> bool:
-    """Tell whether the rows between two semicolons have the only value that is stated there."""
+    """Return whether the rows between two semicolons have the only value that is stated there."""
     ends = [sentence.start + mark.start() for mark in re.finditer(";", sentence.text)]
     stated = defaultdict[int, set[str]](set)
     for value in sentence.values:
@@ -340,7 +340,7 @@ def _gives_one_thing(sentence: _Sentence) -> bool:
 
 
 def _has_whole_names(sentence: _Sentence, listed: Listed) -> bool:
-    """Tell whether each name that the ledger lacks is one name, written out in full."""
+    """Return whether each name that the ledger lacks is one name, written out in full."""
     previous_kind = ""
     for start, end, row, unit in sentence.rows:
         written, kind = sentence.part(start, end), row.name.split()[0].lower()
@@ -361,7 +361,7 @@ def _has_whole_names(sentence: _Sentence, listed: Listed) -> bool:
 
 
 def _is_plain(sentence: _Sentence) -> bool:
-    """Tell whether each run of names with one value is a plain list that nothing continues."""
+    """Return whether each run of names with one value is a plain list that nothing continues."""
     rows, end = sentence.rows, sentence.start + len(sentence.text)
     before = sentence.part(sentence.start, rows[0].start) if rows else ""
     if before.count("(") > before.count(")"):

@@ -67,7 +67,7 @@ class NamesInRow(NamedTuple):
 
 
 def is_name(text: str) -> bool:
-    """Tell whether a text begins as the name of a body or a person does."""
+    """Return whether a text begins as the name of a body or a person does."""
     text = _IDLE.sub("", text)
     return bool(_BEGINS.match(text) or _PERSON.match(text) or _OF_UNIT.match(text))
 

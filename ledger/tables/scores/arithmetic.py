@@ -116,7 +116,7 @@ def _ask(reading: FileReading, term: Summand, right: Decimal | None, says: str) 
 
 
 def _is_slip(written: Decimal, right: Decimal) -> bool:
-    """Tell whether a digit was added or dropped, digits were swapped, or the comma moved."""
+    """Return whether a digit was added or dropped, digits were swapped, or the comma moved."""
     short, long = sorted((plain_figure(abs(n)).replace(",", "") for n in (written, right)), key=len)
     return sorted(short) == sorted(long) or any(
         long[:n] + long[n + 1 :] == short for n in range(len(long))

@@ -286,7 +286,7 @@ class PrintedForm:
         return self.criteria.get(choose(self.reading, at, asks, leaves) or "")
 
     def _is_heading(self, line: ScoreLine) -> bool:
-        """Tell whether a line only says «Điểm trừ», and so may stand above its criterion."""
+        """Return whether a line only says «Điểm trừ», and so may stand above its criterion."""
         name = plain(number_and_words(*(self._cell(line.row, c) for c in ("number", "name")))[1])
         return name != plain(line.criterion.name) and self._only(name) is not None
 
@@ -315,7 +315,7 @@ class PrintedForm:
         return self._only(name)
 
     def _is_renamed(self, row: SheetRow, criterion: Criterion) -> bool:
-        """Tell whether a line with other words is a criterion; a page asks once for all lines."""
+        """Return whether a line with other words is a criterion; a page asks once for all lines."""
         name = words(self._cell(row, "name"))
         own = plain(number_and_words(self._cell(row, "number"), name)[1])
         is_same = own == plain(criterion.name) or self._only(own) is criterion
@@ -442,11 +442,11 @@ class PrintedForm:
 
 
 def _is_split_prose(row: RowReading) -> bool:
-    """Tell whether a row without figures, such as a dateline, has a stray comma."""
+    """Return whether a row without figures, such as a dateline, has a stray comma."""
     is_split = split_by_comma(row.part.sheet, row.part.header, SheetRow(row.number, row.cells))
     return bool(is_split) and not any(map(is_figure, row.cells))
 
 
 def _is_for_signing(row: SheetRow) -> bool:
-    """Tell whether a row has the titles of those who sign, or only hints in brackets."""
+    """Return whether a row has the titles of those who sign, or only hints in brackets."""
     return is_foot(row.cells or ()) or not plain(row_words(row))

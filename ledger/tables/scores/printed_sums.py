@@ -46,5 +46,5 @@ def differs(sheet: str, line: int, what: str, printed: Decimal, summed: Decimal)
 
 
 def is_doubt(remark: str) -> bool:
-    """Tell whether a remark is a warning, which pages show apart from the others."""
+    """Return whether a remark is a warning, which pages show apart from the others."""
     return DIFFERS in remark or LOOK_AGAIN in remark

@@ -27,7 +27,7 @@ _LONGEST_LABEL = 200
 
 
 def heads_reasons(heading: str) -> bool:
-    """Tell whether a heading is that of reasons, as «Lý do điều chỉnh» is."""
+    """Return whether a heading is that of reasons, as «Lý do điều chỉnh» is."""
     return _HEADING.match(plain(heading)) is not None
 
 
@@ -76,7 +76,7 @@ def _cut_at_labels(text: str, units: Mapping[str, str]) -> Iterator[str]:
 
 
 def _is_label(text: str, units: Mapping[str, str]) -> bool:
-    """Tell whether some words are only names: of units, or of a body that is none of them."""
+    """Return whether some words are only names: of units, or of a body that is none of them."""
     if not text or unit_named(text, units):
         return bool(text)
     is_named = begins_as_body(text, units) or (text[0].isupper() and units_mentioned(text, units))

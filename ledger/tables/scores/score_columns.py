@@ -75,7 +75,7 @@ def total_in_words(row: SheetRow) -> str:
 
 
 def has_points(text: str) -> bool:
-    """Tell whether a cell has points that must not be lost, and not the day of a signature."""
+    """Return whether a cell has points that must not be lost, and not the day of a signature."""
     return bool(no_value(text)) or (any(map(str.isdigit, text)) and not is_foot([text]))
 
 
@@ -302,7 +302,7 @@ class ScoreSheet:
         return first is not None and first[0] == first[1] and all(a == b for a, b in given)
 
     def _has_scores(self, at: int) -> bool:
-        """Tell whether at least half of the lines have possible points in a column."""
+        """Return whether at least half of the lines have possible points in a column."""
         given = ((self._figure(row, at), c.max) for row, c in self.lines)
         return 2 * sum(f is not None and abs(f) <= (most or 0) for f, most in given) >= len(
             self.lines

@@ -160,7 +160,7 @@ def _has_lines(sheet: Sheet, header: Header, issued: Issued) -> bool:
 
 
 def _is_a_form(sheet: Sheet, header: Header) -> bool:
-    """Tell whether each criterion stands once: then units are named for another reason."""
+    """Return whether each criterion stands once: then units are named for another reason."""
     if "code" not in header.places:
         return False
     codes = Counter(filter(None, column_of(sheet, header, header.places["code"])))

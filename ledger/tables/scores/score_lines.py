@@ -97,7 +97,7 @@ def _full_heading(header: Header, at: int) -> str:
 
 
 def _is_prose(row: SheetRow, header: Header, units: Mapping[str, str]) -> bool:
-    """Tell whether a row has neither codes nor figures, as signatures and notes."""
+    """Return whether a row has neither codes nor figures, as signatures and notes."""
     code, points = (words(cell_at(row, header.places[column])) for column in ("code", "points"))
     if row.cells is None or len(code.split()) == 1 or has_points(points):
         return False

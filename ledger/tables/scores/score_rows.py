@@ -115,7 +115,7 @@ def unit_rows(sheet: Sheet, issued: Issued) -> UnitRows | None:
 
 
 def _is_a_total(heading: str, *, is_alone: bool) -> bool:
-    """Tell whether a heading names a total; beside criteria, a bare «Tự chấm» does."""
+    """Return whether a heading names a total; beside criteria, a bare «Tự chấm» does."""
     said, layers = plain(heading), layers_in(heading)
     is_bare = is_alone and layers == {OWN} and said in _OF_POINTS
     return is_total(heading) or is_bare or bool(layers and said.startswith("tong "))

@@ -199,7 +199,7 @@ def layers_in(text: str) -> set[str]:
 
 
 def may_hold(heading: str, layer: str) -> bool:
-    """Tell whether the figures under a heading could be those of a layer."""
+    """Return whether the figures under a heading could be those of a layer."""
     if named := layers_in(heading):
         return layer in named
     said = plain(heading)
@@ -207,5 +207,5 @@ def may_hold(heading: str, layer: str) -> bool:
 
 
 def _is_bare(says: str) -> bool:
-    """Tell whether some words mean no more than «points»."""
+    """Return whether some words mean no more than «points»."""
     return _ANY_POINTS.fullmatch(plain(says.replace("(", " "))) is not None

@@ -48,13 +48,13 @@ def corner_of(sheet: Sheet) -> tuple[int, int] | None:
 
 
 def has_figures(column: Sequence[str]) -> bool:
-    """Tell whether most of what a column says is figures."""
+    """Return whether most of what a column says is figures."""
     said = [text for text in column[:LOOKED_AT] if not MISSING.fullmatch(text)]
     return sum(map(is_figure, said)) * 2 > len(said)
 
 
 def counts_places(column: Sequence[str]) -> bool:
-    """Tell whether a column has nearly all numbers from 1 to the count of its figures."""
+    """Return whether a column has nearly all numbers from 1 to the count of its figures."""
     figures = [text for text in column if text[:1].isdigit()]
     places = {*figures} & {*map(str, range(1, len(figures) + 1))}
     return len(figures) >= _FEWEST_RANKS and "1" in places and len(places) >= len(figures) * 0.8

@@ -268,7 +268,7 @@ def _meant(
 
 
 def _is_wanted(asking: TableReading, sheet: Sheet, columns: SummaryColumns) -> bool:
-    """Tell whether a further table with unknown headings is read; ask if it has totals."""
+    """Return whether a further table with unknown headings is read; ask if it has totals."""
     header = columns.header  # a guessed header has renamed the column of names
     names = words(cell_at(sheet.rows[header.first], header.places["unit"]))
     if "tieu chi" in map(plain, (names, *header.headings[:_FEW])):
@@ -347,7 +347,7 @@ def _set_aside(summary: ClusterSummary, table: SummaryTable) -> None:
 
 
 def _sums_up(row: SummaryRow, above: Sequence[SummaryRow]) -> bool:
-    """Tell whether a row has the highest, lowest, mean or sum of nearly every column above it."""
+    """Return whether a row has the highest, lowest, mean or sum of nearly every column above it."""
     hits: Counter[int] = Counter()
     for at, figure in row.figures.items():
         own = [other.figures[at] for other in above if at in other.figures]
@@ -414,7 +414,7 @@ def _rows(
 
 
 def _is_foot(name: str, row: SheetRow, columns: SummaryColumns) -> bool:
-    """Tell whether a row has the others' sums or means. A ward may be called Bình Quân."""
+    """Return whether a row has the others' sums or means. A ward may be called Bình Quân."""
     is_counted = any(is_figure(cell_at(row, at)) for at in (0, *columns.all_of("rank")))
     return is_total(name) or (bool(_NO_UNIT.fullmatch(plain(name))) and not is_counted)
 

@@ -46,14 +46,14 @@ def _texts(row: SheetRow) -> tuple[str, ...]:
 
 
 def _counts_on(sheet: Sheet, header: int) -> bool:
-    """Tell whether the running numbers below a header continue those above it."""
+    """Return whether the running numbers below a header continue those above it."""
     below = (_texts(row)[:1] for row in sheet.rows[header + 1 : header + _ROWS_TRIED])
     numbers = (first[0] for first in below if first and first[0].isdigit())
     return next(numbers, "1").lstrip("0") != "1"
 
 
 def _is_summary(sheet: Sheet) -> bool:
-    """Tell whether a sheet's first row heads units with a total or a rank."""
+    """Return whether a sheet's first row heads units with a total or a rank."""
     columns = summary_columns(sheet, WHOLE_TABLE, guess=True)
     if columns is None or columns.header.first:
         return False

@@ -139,7 +139,7 @@ def _clauses(text: str, units: Mapping[str, str]) -> tuple[dict[str | None, list
 
 
 def states_agreement(table: TableReading, choices: Choices) -> bool:
-    """Tell whether minutes say that their own meeting agreed scores, and it had a quorum."""
+    """Return whether minutes say that their own meeting agreed scores, and it had a quorum."""
     lines = [line for head in heads_of(table) for line in head.lines]
     names = members_at(table, choices)
     roll, said = roll_in(lines, names), [*map(plain, lines)]

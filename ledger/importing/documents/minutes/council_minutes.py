@@ -47,7 +47,7 @@ RULING = re.compile(r"\b(?:kien nghi|khieu nai|y kien khac nhau|khong (?:nhat tr
 
 
 def is_minutes(head: TableHead) -> bool:
-    """Tell whether a paper is the council's minutes, or the notice of its conclusions."""
+    """Return whether a paper is the council's minutes, or the notice of its conclusions."""
     titles = (plain(line) for line in (head.paper, *head.lines))
     is_councils = plain(head.issuer).startswith("hoi dong")
     return is_councils and any(one.startswith(("bien ban", *_CONCLUSIONS)) for one in titles)

@@ -95,7 +95,7 @@ class Nominee(NamedTuple):
 
     @property
     def is_for_award(self) -> bool:
-        """Tell whether its words speak of a reward; a bare «suy tôn» may be only an honour."""
+        """Return whether its words speak of a reward; a bare «suy tôn» may be only an honour."""
         return not _HONOURS.search(self.says) or bool(_REWARDS.search(self.says))
 
 
@@ -166,7 +166,7 @@ class _Reader:
             self._open = None
 
     def _goes_on(self, listed: NomineeList, sentence: str) -> bool:
-        """Tell whether a sentence adds to a list: any item below a heading, else bare names."""
+        """Return whether a sentence adds to a list: any item below a heading, else bare names."""
         if not any(
             self._award.search(n.says) or _ANY_AWARD.search(n.says) for n in listed.nominees
         ):
@@ -174,7 +174,7 @@ class _Reader:
         return all(unit_named(name.strip(), self._units) for name in re.split("[,;]", sentence))
 
     def _is_list(self, sentence: str) -> bool:
-        """Tell whether a sentence begins with a name, and is no statement about it."""
+        """Return whether a sentence begins with a name, and is no statement about it."""
         first = re.split("[,;]", _AFTER_NAME.split(_names_in(sentence))[0])[0].strip()
         said = _BRACKETS.sub("", _DENIED.sub("", sentence))
         said = re.split(", đơn vị | vì ", _FIGURES.sub("", said))[0]
@@ -228,7 +228,7 @@ class _Reader:
         self._unclear().nominees += self._members(named, "", clause)
 
     def _is_other_matter(self, clause: str) -> bool:
-        """Tell whether a clause is only about points, posts or persons."""
+        """Return whether a clause is only about points, posts or persons."""
         said = _BRACKETS.sub("", clause)
         if not (matter := _OTHER_MATTER.search(said)):
             return False
@@ -360,7 +360,7 @@ def _names_in(text: str) -> str:
 
 
 def _is_name(text: str) -> bool:
-    """Tell whether some words look like the name of a body."""
+    """Return whether some words look like the name of a body."""
     *first, last = text.split() or [""]
     is_proper = last[:1].isupper() or (last.isdigit() and last[:2] != "20")
     begins = is_collective(text) or text[:1].isupper()

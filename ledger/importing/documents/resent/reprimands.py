@@ -264,7 +264,7 @@ def _number(batch: AnyRecorded) -> str:
 
 
 def _is_other_list(batch: AnyRecorded, number: str, day: date | None) -> bool:
-    """Tell whether a list, such as an erratum, has neither the number nor the day of a batch."""
+    """Return whether a list, such as an erratum, has neither the number nor the day of a batch."""
     return bool(number) and _number(batch) not in {"", number} and day != batch.facts.sent_on
 
 

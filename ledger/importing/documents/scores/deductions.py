@@ -90,7 +90,7 @@ class NotedCell:
 
     @property
     def is_at_floor(self) -> bool:
-        """Tell whether the line can lose no more."""
+        """Return whether the line can lose no more."""
         return self.figure == self.leaf.span()[0]
 
     @property
@@ -256,7 +256,7 @@ class Deductions:
         return code
 
     def _is_unexplained(self, cells: Sequence[NotedCell]) -> bool:
-        """Tell whether the deduction line is cut without a note, and the waiting papers fit it.
+        """Return whether the deduction line is cut without a note, and the waiting papers fit it.
 
         If that cut were recorded apart from them, they would later be deducted a second time.
         """

@@ -153,7 +153,7 @@ def fill(
 
 
 def has_no_scores(sheets: Sheets) -> bool:
-    """Tell whether a file is minutes in prose in which no sentence gives points."""
+    """Return whether a file is minutes in prose in which no sentence gives points."""
     if len(sheets.sheets) != 1 or not (sheet := sheets.sheets[0]).marks.is_prose:
         return False
     is_minutes = any(plain(line).startswith("bien ban") for line in paper_head(sheet).lines)
@@ -247,7 +247,7 @@ class _Review:
         )
 
     def _agrees(self, paper: str) -> bool:
-        """Tell whether a kind of paper agrees the scores."""
+        """Return whether a kind of paper agrees the scores."""
         rules = self._choices.rules
         at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
         return paper in {_AGREEMENT, _BOTH} or (paper == _CONFERENCE and at_conference)
@@ -600,7 +600,7 @@ class _Review:
         return {code: lines[code].figure if code in lines else Decimal(0) for code in counting}
 
     def _sent_nothing(self, unit: str, then: str) -> bool:
-        """Tell whether a unit sent no self-score; ask, unless the ledger has that already."""
+        """Return whether a unit sent no self-score; ask, unless the ledger has that already."""
         name, stage = self._names[unit], self._choices.card_of(unit).stage
         options = {_NO: "Chờ điểm tự chấm, ghi đơn vị này sau", _YES: f"Ghi nhận không gửi; {then}"}
         if stage is CardStage.MISSING:

@@ -238,7 +238,7 @@ class _Verification:
             self._record(unit, read, next(read.says()))
 
     def _is_open(self, unit: str, card: Scorecard) -> bool:
-        """Tell whether a card has come far enough for a change; if not, say so."""
+        """Return whether a card has come far enough for a change; if not, say so."""
         if not (is_open := card.is_determinable(self._choices.rules)):
             self.form.leave(self._names[unit], card.why_not_waiting)
         return is_open

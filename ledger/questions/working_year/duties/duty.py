@@ -165,7 +165,7 @@ def _day_removed(dossier: Dossier, step: AnyRecorded) -> date | None:
 
 
 def is_undated(batch: AnyRecorded) -> bool:
-    """Tell whether a batch was not forwarded, or has no day but that of one of its documents."""
+    """Return whether a batch was not forwarded, or has no day but that of one of its documents."""
     e = batch.facts
     days = {paper.document.date for paper in e.documents}
     is_bare = bool(batch.on_behalf_of) and batch.source is None

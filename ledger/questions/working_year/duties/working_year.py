@@ -216,7 +216,7 @@ def _held(sitting: Sitting | None) -> Fulfilment | None:
 
 
 def _met(sitting: Sitting | None) -> bool:
-    """Tell whether people met, with or without a quorum."""
+    """Return whether people met, with or without a quorum."""
     return sitting is not None and sitting.held is not None
 
 

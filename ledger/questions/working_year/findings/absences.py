@@ -99,7 +99,7 @@ LACKING_NAMES = {code: step.name for code, step in LACKING.items()} | STEP_NAMES
 
 
 def rests_on_absence(finding: Finding) -> bool:
-    """Tell whether a finding only says that something is not recorded.
+    """Return whether a finding only says that something is not recorded.
 
     A step towards an award that other units of the cluster took is a fault, as in the register.
     """

@@ -132,7 +132,7 @@ def by_their_days(dossier: Dossier, found: Iterable[Finding]) -> Iterator[Findin
 
 
 def is_lowered_twice(dossier: Dossier, step: AnyRecorded) -> bool:
-    """Tell whether a stored step is against the rules only by a second lowering."""
+    """Return whether a stored step is against the rules only by a second lowering."""
     steps = _lowered_once(dossier, step.stream).judged()
     return any(r.position == step.position and not r.facts.against_rules for r in steps)
 

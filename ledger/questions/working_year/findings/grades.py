@@ -46,7 +46,7 @@ def _against_rules(decision: GradeDecided) -> str:
 def _are_too_many(
     dossier: Dossier, tied: AnyRecorded, decided: Sequence[AnyRecorded], upto: AnyRecorded
 ) -> bool:
-    """Tell whether more units had a tied unit's grade than may, once an act was recorded."""
+    """Return whether more units had a tied unit's grade than may, once an act was recorded."""
     grade, units = tied.facts.grade, dossier.result.placing.grounds.values()
     known = sorted(
         (r for r in decided if r.first_recorded_at <= upto.first_recorded_at),
