@@ -353,8 +353,10 @@ class AssessmentAnswer(Value):
 
 def assess_request(request: AssessmentRequest, under: Regulation | None = None) -> AssessmentAnswer:
     """Return the verdict on a request; without a regulation, the default one applies."""
-    facts, rules = request.facts(), under or regulation()
-    verdict, graded = assess(facts, rules), grade_of(facts, rules) if rules.grades else None
+    facts = request.facts()
+    rules = under or regulation()
+    verdict = assess(facts, rules)
+    graded = grade_of(facts, rules) if rules.grades else None
     if graded and request.requested is None:
         headline: Headline = (
             "PENDING" if graded.pending else "ELIGIBLE" if graded.grade else "NOT_ELIGIBLE"

@@ -144,7 +144,8 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
     ()
     """
     rules = rules or regulation()
-    award, found = rules.award(case.level), []
+    award = rules.award(case.level)
+    found = []
     if award is None and not case.granted and (case.nominated or case.proposed):
         says = phrase("Quy định đang áp dụng không còn mức khen thưởng này")
         found.append(Contradiction("NOT_IN_REGULATION", CONDITION, says))
