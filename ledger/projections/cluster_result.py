@@ -108,7 +108,8 @@ class MemberResult:
             ),
         )
         women, people = (file.women, file.people) if file else (None, None)
-        ranks_by, criteria = score.ranks_by(self.rules), self._tie_points()
+        ranks_by = score.ranks_by(self.rules)
+        criteria = self._tie_points()
         return Entrant(self.unit, facts, women, people, ranks_by=ranks_by, criteria=criteria)
 
     def is_up_for(self, level: str) -> bool:
@@ -237,13 +238,15 @@ class ClusterResult:
         aside = {a.code for a in self.rules.awards if a.beside or a.granted_by == "DISTRICT"}
         numbered = self.numbered - aside
         holds = {one.unit: {*one.entrant.facts.holds} for one in self.staying}
+
+        def is_candidate(unit: str, code: str) -> bool:
+            if code not in self._aims[unit]:
+                return False
+            keeps_other_slot = code in holds[unit] and numbered & holds[unit]
+            return not keeps_other_slot and not self.units[unit].is_only_lowered_from(code)
+
         return {
-            code: frozenset(
-                u
-                for u, aims in self._aims.items()
-                if code in aims and not (code in holds[u] and numbered & holds[u])
-                if not self.units[u].is_only_lowered_from(code)
-            )
+            code: frozenset(unit for unit in self._aims if is_candidate(unit, code))
             for code in awards_on_request(self.rules, self.quotas)
         }
 
@@ -409,7 +412,8 @@ def result_of(
     """
     facts, units = facts_by_unit(histories, season), {}
     for unit, _ in members:
-        card, award = Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
+        card = Scorecard.stream_id(season, unit)
+        award = Award.stream_id(season, unit)
         events = histories.get(card, ())
         rows = cards[card].rows if cards and card in cards else in_memory(CardDraft, card, events)
         row = rows[SCORE.name].get((season, unit))

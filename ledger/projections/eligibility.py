@@ -145,7 +145,8 @@ class StreamFacts(Struct, frozen=True, omit_defaults=True):
     days: tuple[date, date] | None = None
 
 
-_NOTHING, _NO_CONDUCT = StreamFacts(), ConductGrounds()
+_NOTHING = StreamFacts()
+_NO_CONDUCT = ConductGrounds()
 said_in = lru_cache(maxsize=4_096)(json.Decoder(StreamFacts).decode)
 """Decode a row's JSON. Caching is safe because it holds no data that may have to be erased."""
 
@@ -363,7 +364,10 @@ def case(known: KnownFacts, on: date | None = None) -> UnitCase:
         if said.rating and (rating is None or rating.precedence() < said.rating.precedence()):
             rating = said.rating
         conduct, matters = said.conduct or conduct, said.matters or matters
-        season, graded = season if said.adopted is None else said, said if said.grade else graded
+        if said.adopted is not None:
+            season = said
+        if said.grade:
+            graded = said
     rated = rating or conduct.replacement
     facts = Facts(
         requested="CITY_MERIT",
@@ -466,7 +470,8 @@ def known_in_memory(
         for stream, history in histories.items()
         if not PartyRating.owns(stream) or any(unit in r.facts.concerns() for r in history)
     }
-    card, facts = Scorecard.stream_id(season, unit), facts_by_unit(own, season)
+    card = Scorecard.stream_id(season, unit)
+    facts = facts_by_unit(own, season)
     row = in_memory(CardDraft, card, histories.get(card, ()))[SCORE.name].get((season, unit))
     known = known_of(row, [*facts[SEASON_ITSELF], *facts[unit]])
     return known if known.at or any(text != NOTHING_SAID for text, _ in facts[unit]) else None
