@@ -36,13 +36,15 @@ def remedies(
 
     Only rights are judged, not the act's other rules. `command` makes a command from its words.
     """
-    where, today = action.located(path), ledger.today()
+    where = action.located(path)
+    today = ledger.today()
     fields = dict(with_default_day(ledger, action.name, where, body)[0])
     day = fields["on"] or today
     scope = scope_named(action, ledger, where, fields, Mandate(by=denied, on=day))
     scope = replace(scope, act=action.name)
     scope = replace(scope, unit=scope.unit or fields.get("unit"))
-    may, actors = holders(scope, action.name), [*_actors_today(ledger)]
+    may = holders(scope, action.name)
+    actors = [*_actors_today(ledger)]
     able = (by for by in actors if any(right.role in {by.role, None} for right in may))
     able = (by for by in able if Credentials.of(ledger, by, day).right(may, scope))
     for by in islice((by for by in able if by != denied), _MOST_AUTHORS):

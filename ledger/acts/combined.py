@@ -125,7 +125,8 @@ class Combined:
                 sent = action.body(**{n: given[n] for n in given.keys() & action.body.model_fields})
             except ValidationError:
                 raise Refused(f"quá nhiều dòng cho việc «{action.says}»") from None
-            where, fields = action.located(given), {n: v for n, v in sent if n not in ENVELOPE}
+            where = action.located(given)
+            fields = {field: value for field, value in sent if field not in ENVELOPE}
             scope = replace(scope_named(action, part.ledger, where, fields, mandate), act=name)
             may = holders(scope, name)
             mandate = authorised(part.ledger, TABLE[name], may, mandate, scope, fields)

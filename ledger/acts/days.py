@@ -253,9 +253,8 @@ def _must_follow(event: Event, past: Sequence[AnyRecorded], on: date, *, dated: 
     """Refuse an event dated before an event that it follows or refers to."""
     if (day := _day(event, on, dated=dated)) is None:
         return
-    own = (
-        event.happened if day != on else None
-    )  # else it is the act's day, maybe the only one named
+    # If the day is the command's own date, blame `on`: the author may have given no other date.
+    own = event.happened if day != on else None
     for earlier in _followed(event, past):
         planned = earlier.facts.planned
         if planned and getattr(earlier.facts, planned) < earlier.on:
@@ -286,9 +285,11 @@ def out_of_order(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[AnyRecor
 
     Their day was not stated, or they only set a figure. So pages ask, and no act is refused.
     """
-    histories, later = ledger.journal.histories([*{r.stream for r in events}]), {}
+    histories = ledger.journal.histories([*{r.stream for r in events}])
+    later = {}
     for new in (r for r in events if r.facts.follows and r.stands_at == r.position):
-        past, line = standing(histories[new.stream]), getattr(new.facts, "criterion", None)
+        past = standing(histories[new.stream])
+        line = getattr(new.facts, "criterion", None)
         figures = (r for r in past if hasattr(r.facts, "after") and hasattr(r.facts, "criterion"))
         used = (r for r in figures if new.facts.goes_by_total or r.facts.criterion == line)
         decided = (r for r in past if new.facts.goes_by_total and _moves_lines(r.facts))

@@ -99,10 +99,12 @@ def with_default_day(
     the day of the entry that it replaces. A document that is only evidence gives no day, but a
     notice that today was taken.
     """
-    given, today = dict(body), ledger.today()
+    given = dict(body)
+    today = ledger.today()
     if given["on"] or given.get("corrects"):
         return body, None
-    paper, held = paper_day(act, body, reads_titles=True), session_day(ledger, act, place, body)
+    paper = paper_day(act, body, reads_titles=True)
+    held = session_day(ledger, act, place, body)
     if held and (paper or held != today):
         day, origin, english = held, "phiên họp", "its session"
     elif paper:
