@@ -101,7 +101,8 @@ def event_quoted(event: Event) -> str:
         for field, value in facts.items()
         if isinstance(value, Decimal) and not (field == "total" and "after" in facts)
     )
-    name, sentence = english(event.viet_name), event.words()
+    name = english(event.viet_name)
+    sentence = event.words()
     if isinstance(document := facts.get("document"), DocumentRef) and document.printed in sentence:
         details.append(document.printed)
     return both(sentence, f"{name} ({', '.join(details)})" if details else name)

@@ -132,7 +132,8 @@ def candidates(
         for place in rows:
             if place.left_on is not None:
                 continue
-            award, basis = nominated.get(place.unit), judged.get(place.unit)
+            award = nominated.get(place.unit)
+            basis = judged.get(place.unit)
             verdict = _verdict(award, basis) if award else None
             found.append(
                 AwardCandidate(
@@ -163,15 +164,17 @@ def placed_awards(
     rules = rules_at_hand(ledger, season)
     known = {(one.unit, one.level): one for one in awards if one.cluster == cluster}
     chosen = {one.level for one in known.values() if one.status in _CHOSEN}
-    return [
-        known.get((unit, rule.code))
-        or AwardTold(unit=unit, cluster=cluster, level=rule.code, status="", steps=rule.before)
-        for rule in rules.awards
-        if not rules.is_shipped and "NOMINATED" not in rule.before and rule.code not in chosen
-        for unit in cluster_result(ledger.reckoning(), season, cluster, rules)
-        .placing.awards[rule.code]
-        .inside
-    ]
+    candidate_awards = []
+    for rule in rules.awards:
+        if rules.is_shipped or "NOMINATED" in rule.before or rule.code in chosen:
+            continue
+        placing = cluster_result(ledger.reckoning(), season, cluster, rules).placing
+        for unit in placing.awards[rule.code].inside:
+            award = known.get((unit, rule.code)) or AwardTold(
+                unit=unit, cluster=cluster, level=rule.code, status="", steps=rule.before
+            )
+            candidate_awards.append(award)
+    return candidate_awards
 
 
 def vacated_awards(ledger: Ledger, season: str, cluster: str) -> list[AwardTold]:
@@ -191,7 +194,8 @@ def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
     left out if the verdict allows none, if it is proposed for a higher one or was granted that, or
     if that award lost its place or was cancelled.
     """
-    reckoning, rules = ledger.reckoning(), rules_at_hand(ledger, season)
+    reckoning = ledger.reckoning()
+    rules = rules_at_hand(ledger, season)
     parts = (
         _awaited_in(reckoning, season, cluster, rules.id)
         for cluster in listed_units(reckoning, season)
@@ -204,7 +208,8 @@ def _awaited_in(
     reckoning: Reckoning, season: str, cluster: str, regulation: str
 ) -> Mapping[str, str]:
     """Return those of a cluster; like eligibility, verdicts go by the season's last regulation."""
-    rules, awaited = reckoning.regulations.by_id(regulation), {}
+    rules = reckoning.regulations.by_id(regulation)
+    awaited = {}
     for member in listed_result(reckoning, season, cluster, regulation).staying:
         if nominated := member.award.nominated:
             of = case(member.known)
