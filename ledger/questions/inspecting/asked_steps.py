@@ -113,8 +113,12 @@ def _is_asked_for(reckoning: Reckoning, cluster: str, own: str, position: int) -
     if _deducts_first(reckoning, step, known[step.stream]):
         return True
     due = [*_points_due(step, known[step.stream], past)]
+
+    def is_due(criterion: str, points: Decimal) -> bool:
+        return any(criterion == line and low <= points <= high for line, low, high in due)
+
     return bool(due) and all(
-        after == before or any(code == line and low <= after <= high for line, low, high in due)
+        after == before or is_due(code, after)
         for (_, code, before, after, _), restates in with_restatements(facts)
         if not restates
     )
@@ -131,7 +135,8 @@ def _repeats_council(step: AnyRecorded, history: Sequence[AnyRecorded]) -> bool:
 
 def _was_owed(reckoning: Reckoning, season: str, step: AnyRecorded) -> bool:
     """Return whether an event does a task that was listed as owed just before its command."""
-    command, units = _TASK_COMMANDS.get(type(step.facts)), units_of(step)
+    command = _TASK_COMMANDS.get(type(step.facts))
+    units = units_of(step)
     if not (command and units):
         return False
     before = reckoning.at((step.act_from or step.position) - 1)
@@ -163,9 +168,10 @@ def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -
         if step.stream != cause.stream:
             return vars(facts).get("dispute") == cause.stream and why.matter.unit in units_of(step)
         if isinstance(facts, dispute.CouncilBallotRecorded):
+            votes = (event.facts for event in since if event.subject == step.subject)
             return all(
                 facts.motion and vote.motion not in {None, facts.motion} and not vote.ballot.carried
-                for vote in (r.facts for r in since if r.subject == step.subject)
+                for vote in votes
             )
         is_asked = isinstance(facts, dispute.DisagreementSentBack)
     elif isinstance(why, dispute.CouncilDecisionIssued):
@@ -192,7 +198,8 @@ def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -
 
 def _follows_place(reckoning: Reckoning, season: str, cluster: str, step: AnyRecorded) -> bool:
     """Return whether a step on an award is the first to follow a place that a decision moved."""
-    [unit], level = units_of(step), vars(step.facts).get("level")
+    [unit] = units_of(step)
+    level = vars(step.facts).get("level")
     [own] = reckoning.histories([step.stream]).values()
     same = (r.position for r in own if r.subject == step.subject and r.position < step.position)
     since = max(same, default=0)
@@ -268,9 +275,11 @@ def _points_due(
 
 def _accounts(stream: str, card: Sequence[AnyRecorded], past: Sequence[AnyRecorded]) -> Accounts:
     """Return the accounts of the reprimands that the batches among some events bring on a card."""
-    state, batches = scorecard.Scorecard.folded(stream, card), defaultdict(list)
-    for r in (r for r in past if ReprimandBatch.owns(r.stream)):
-        batches[r.stream].append(r)
+    state = scorecard.Scorecard.folded(stream, card)
+    batches = defaultdict(list)
+    for event in past:
+        if ReprimandBatch.owns(event.stream):
+            batches[event.stream].append(event)
     return accounts_on(state, listed(batches, {}, {state.code(2)}).get(state.code(2), ()))
 
 

@@ -41,7 +41,8 @@ def corrected_figures(
             is_void = step.position in versions.voiders and not versions.replacement(step)
             if is_void or type(step.facts) is EnteredInError:
                 continue
-            units, line = units_of(step), vars(step.facts).get("criterion")
+            units = units_of(step)
+            line = vars(step.facts).get("criterion")
             about = (
                 *(units if len(units) == 1 else ()),
                 f"«{step.facts.called_in_short}» ngày {viet_day(step.on)}",

@@ -147,22 +147,27 @@ def _after(
     histories: Mapping[str, Sequence[AnyRecorded]],
     needed: Mapping[int, frozenset[int]],
 ) -> list[AnyRecorded]:
+    """Return the later events that depend on an event, in recorded order."""
     found = {
         r.position: r
         for history in (*histories.values(), _may_follow(ledger, recorded))
         for r in history
-        if r.position > recorded.position
-        and (
-            r.causation == recorded.position
-            or recorded.position in positions_named(r.facts)
-            or (r.stream != recorded.stream and recorded.stream in _streams_named(r.facts))
-        )
+        if r.position > recorded.position and _refers_to(r, recorded)
     }
     own = histories[recorded.stream]
     found |= {r.position: r for r in own if recorded.position in needed[r.position]}
     if Scorecard.owns(recorded.stream):
         found |= {r.position: r for r in disagreements_about(ledger, recorded.position, own)}
     return [found[position] for position in sorted(found)]
+
+
+def _refers_to(event: AnyRecorded, earlier: AnyRecorded) -> bool:
+    """Return whether `earlier` caused an event, or the event names its position or its stream."""
+    return (
+        event.causation == earlier.position
+        or earlier.position in positions_named(event.facts)
+        or (event.stream != earlier.stream and earlier.stream in _streams_named(event.facts))
+    )
 
 
 def _needed(history: Sequence[AnyRecorded]) -> Mapping[int, frozenset[int]]:

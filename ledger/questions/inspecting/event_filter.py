@@ -22,7 +22,8 @@ class EventFilter(NamedTuple):
 
     def check(self) -> None:
         """Refuse what no event can ever match, because its reader would wait for ever."""
-        faults, kinds = Faults(), tuple(kind.stream_prefix() for kind in STREAMS.values())
+        faults = Faults()
+        kinds = tuple(kind.stream_prefix() for kind in STREAMS.values())
         for topic in self.topic:
             says = f"không có loại sự kiện {topic}; xem /v1/topics"
             faults.check(topic in TOPICS and topic not in UPCASTERS, says, field="topic")
