@@ -62,7 +62,8 @@ class Votes(NamedTuple):
 
         Raises Refused if there are no members, more voters than members, or more votes than voters.
         """
-        faults, written = Faults(STANDARD), self.in_writing or 0
+        faults = Faults(STANDARD)
+        written = self.in_writing or 0
         present = max(self.members - written, 0) if self.present is None else self.present
         voters = present + written
         faults.check(

@@ -103,14 +103,19 @@ class Roster(State):
         A delegation counts only while both units still hold their roles. `season` and `act` (a
         command's name) narrow the result to the delegations that cover them.
         """
-        return tuple(
-            d
-            for d in self.delegations.rows.on(on)
-            if d.allows(act)
-            and (season is None or d.season in {None, season})
-            and self.holder("HEAD", on, season or d.season) == d.head
-            and self.holder("DEPUTY", on, season or d.season) == d.deputy
-        )
+
+        def is_in_force(delegation: Delegated) -> bool:
+            if not delegation.allows(act):
+                return False
+            if season is not None and delegation.season not in {None, season}:
+                return False
+            led_season = season or delegation.season
+            return (
+                self.holder("HEAD", on, led_season) == delegation.head
+                and self.holder("DEPUTY", on, led_season) == delegation.deputy
+            )
+
+        return tuple(filter(is_in_force, self.delegations.rows.on(on)))
 
     # The fold
 

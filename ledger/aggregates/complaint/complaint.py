@@ -294,7 +294,8 @@ class Complaint(
         matter = self._undecided("ghi vụ việc phức tạp")
         if not self.may_be_complex:
             raise WrongStage("đã ghi là vụ việc phức tạp")
-        faults, defined = Faults(), on >= COMPLEXITY_DEFINED_FROM
+        faults = Faults()
+        defined = on >= COMPLEXITY_DEFINED_FROM
         faults.basis(reason, "ghi vụ việc phức tạp phải nêu lý do trong hồ sơ", field="reason")
         faults.check(
             not defined or ground not in {None, "JUDGEMENT"},

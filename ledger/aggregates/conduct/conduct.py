@@ -330,7 +330,8 @@ class Conduct(
         case already counts against `unit`, or if the document or the reason is missing.
         """
         fact = known(self.of_persons, code, "kỷ luật, khởi tố, truy tố", EXCLUSION)
-        now, act = fact.counts_for or self.unit, "quyết định đơn vị chịu trách nhiệm"
+        now = fact.counts_for or self.unit
+        act = "quyết định đơn vị chịu trách nhiệm"
         faults = Faults(EXCLUSION)
         faults.check(unit != now, f"{code} đang tính cho {unit}", field="unit")
         basis = faults.paper(document, act)
