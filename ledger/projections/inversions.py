@@ -95,7 +95,8 @@ def inversions(valid: Sequence[AnyRecorded]) -> list[Inversion]:
     days = [day for r in valid if r.facts.sets for day in sorted(days_of(r))]
     if days == sorted(days):
         return []
-    found, settings = list[Inversion](), defaultdict[Thing, list[_Setting]](list)
+    found = list[Inversion]()
+    settings = defaultdict[Thing, list[_Setting]](list)
     for recorded in _not_withdrawn(valid):
         for how in recorded.facts.sets:
             stated = stated_day(recorded)

@@ -73,12 +73,11 @@ def citations(facts: Event, grounds: Collection[ScoreGround]) -> list[Citation]:
     named += _by_note(facts, grounds)
     noted = {(one.ground, one.criterion) for one in named if one.is_noted}
     for criterion, documents in _documents(facts):
-        named += (
-            Citation(ground, criterion)
-            for ground in grounds
-            if ground.document and ground not in placed and (ground, criterion) not in noted
-            if any(cites(cited, ground.document) for cited in documents)
-        )
+        for ground in grounds:
+            if not ground.document or ground in placed or (ground, criterion) in noted:
+                continue
+            if any(cites(cited, ground.document) for cited in documents):
+                named.append(Citation(ground, criterion))
     return named
 
 
