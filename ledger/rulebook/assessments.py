@@ -62,24 +62,24 @@ from ledger.rulebook.regulation import (
     regulation,
 )
 
-_LINES = (".jsonl", ".ndjson")
+_JSON_LINES_SUFFIXES = (".jsonl", ".ndjson")
 _POINTS = re.compile(r"(0|[1-9][0-9]*)(\.[0-9]+)?")
 _TWO_DECIMALS = 2
 _MISSING = "thiếu, đây là trường bắt buộc"
 
 
-def _points(given: object) -> Decimal:
+def _parse_points(raw: object) -> Decimal:
     """Return the points in a text with at most two decimals, up to any scale; refuse others."""
-    if isinstance(given, bool | int | JsonNumber | Decimal) or not isinstance(given, str):
-        says = f'phải là chuỗi như "900.00", không phải {shown(given)}'
-    elif not _POINTS.fullmatch(given):
-        says = f"«{shown(given)}» không phải là điểm viết bằng chữ số với dấu chấm thập phân"
-    elif len(given.partition(".")[2]) > _TWO_DECIMALS:
-        says = f"«{shown(given)}» có quá hai chữ số thập phân"
-    elif Decimal(given) > MOST_POINTS:
-        says = f"«{shown(given)}» lớn hơn mọi thang điểm"
+    if isinstance(raw, bool | int | JsonNumber | Decimal) or not isinstance(raw, str):
+        says = f'phải là chuỗi như "900.00", không phải {shown(raw)}'
+    elif not _POINTS.fullmatch(raw):
+        says = f"«{shown(raw)}» không phải là điểm viết bằng chữ số với dấu chấm thập phân"
+    elif len(raw.partition(".")[2]) > _TWO_DECIMALS:
+        says = f"«{shown(raw)}» có quá hai chữ số thập phân"
+    elif Decimal(raw) > MOST_POINTS:
+        says = f"«{shown(raw)}» lớn hơn mọi thang điểm"
     else:
-        return Decimal(given)
+        return Decimal(raw)
     raise _invalid(says)
 
 
@@ -87,16 +87,16 @@ def _invalid(says: str) -> PydanticCustomError:
     return PydanticCustomError("invalid", "{says}", {"says": says})
 
 
-def _one_of(given: object, accepted: Mapping[str, str]) -> None:
-    if not isinstance(given, str) or given not in accepted:
-        names = ", ".join(f"{code} ({name})" for code, name in accepted.items())
+def _require_one_of(raw: object, names_by_code: Mapping[str, str]) -> None:
+    if not isinstance(raw, str) or raw not in names_by_code:
+        names = ", ".join(f"{code} ({name})" for code, name in names_by_code.items())
         choices = f"các giá trị được nhận: {names}" if names else "quy định không có mục này"
-        raise _invalid(f"«{shown(given)}» không được nhận; {choices}")
+        raise _invalid(f"«{shown(raw)}» không được nhận; {choices}")
 
 
 AssessedPoints = Annotated[
     Decimal,
-    BeforeValidator(_points),
+    BeforeValidator(_parse_points),
     WithJsonSchema(
         {
             "type": "string",
@@ -261,39 +261,43 @@ class AssessmentRequest(Value):
 
     @field_validator("requested", mode="before")
     @classmethod
-    def _an_award_of_the_regulation(cls, given: object, info: ValidationInfo) -> object:
+    def _an_award_of_the_regulation(cls, code: object, info: ValidationInfo) -> object:
         """Take only an award that can be requested; where there are grades, also none."""
         rules = info.context
-        if isinstance(rules, Regulation) and not (rules.grades and given in ("", None)):
-            if given == "":
+        if isinstance(rules, Regulation) and not (rules.grades and code in ("", None)):
+            if code == "":
                 raise _invalid(_MISSING)
-            _one_of(given, {code: rules.award_name(code) for code in rules.requestable})
-        return None if given == "" else given
+            _require_one_of(code, {code: rules.award_name(code) for code in rules.requestable})
+        return None if code == "" else code
 
     @field_validator("scale", "points", "conditions", "grade")
     @classmethod
-    def _under_the_regulation(cls, given: object, info: ValidationInfo) -> object:
+    def _under_the_regulation(cls, field_value: object, info: ValidationInfo) -> object:
         rules = info.context
         if not isinstance(rules, Regulation):
-            return given
-        match info.field_name, given:
+            return field_value
+        match info.field_name, field_value:
             case "scale", None if rules.scale.total == "CRITERIA":
                 raise _invalid(_MISSING)
             case "scale", 0:
                 raise _invalid("thang điểm phải lớn hơn 0")
             case "points", Decimal() as points:
-                of_card = info.data.get("scale")
-                top = max(of_card or 0, rules.scale.highest or 0) or rules.scale.total
-                if isinstance(top, Decimal) and points > top:
-                    raise _invalid(f"«{points}» nằm ngoài khoảng từ 0 đến {top.normalize():f}")
+                card_scale = info.data.get("scale")
+                max_points = max(card_scale or 0, rules.scale.highest or 0) or rules.scale.total
+                if isinstance(max_points, Decimal) and points > max_points:
+                    raise _invalid(
+                        f"«{points}» nằm ngoài khoảng từ 0 đến {max_points.normalize():f}"
+                    )
             case "grade", str():
-                _one_of(given, {grade.code: grade.name for grade in rules.grades})
+                _require_one_of(field_value, {grade.code: grade.name for grade in rules.grades})
             case "conditions", tuple() as codes:
                 for code in codes:
-                    _one_of(code, {one.code: one.name for one in to_confirm(rules)})
+                    _require_one_of(
+                        code, {condition.code: condition.name for condition in to_confirm(rules)}
+                    )
             case _:
                 pass
-        return given
+        return field_value
 
     def facts(self) -> Facts:
         """Return the facts as an argument of the rule."""
@@ -304,11 +308,11 @@ class AssessmentRequest(Value):
             tuple(Shortcoming(s.kind) for s in self.shortcomings),
             tuple(
                 Inspection(
-                    i.signs_of_violation,
-                    i.status,
-                    i.exception.approved() if i.exception else None,
+                    inspection.signs_of_violation,
+                    inspection.status,
+                    inspection.exception.approved() if inspection.exception else None,
                 )
-                for i in self.inspections
+                for inspection in self.inspections
             ),
             tuple(Discipline(d.leader, d.form, chief=d.chief) for d in self.disciplines),
             tuple(ProsecutionCase(p.stage, p.ended) for p in self.prosecutions),
@@ -356,12 +360,12 @@ def assess_request(request: AssessmentRequest, under: Regulation | None = None) 
     facts = request.facts()
     rules = under or regulation()
     verdict = assess(facts, rules)
-    graded = grade_of(facts, rules) if rules.grades else None
-    if graded and request.requested is None:
+    grading = grade_of(facts, rules) if rules.grades else None
+    if grading and request.requested is None:
         headline: Headline = (
-            "PENDING" if graded.pending else "ELIGIBLE" if graded.grade else "NOT_ELIGIBLE"
+            "PENDING" if grading.pending else "ELIGIBLE" if grading.grade else "NOT_ELIGIBLE"
         )
-        verdict = verdict._replace(headline=headline, findings=graded.findings)
+        verdict = verdict._replace(headline=headline, findings=grading.findings)
     return AssessmentAnswer(
         headline=verdict.headline,
         award=verdict.award,
@@ -369,17 +373,17 @@ def assess_request(request: AssessmentRequest, under: Regulation | None = None) 
         requested_met=verdict.requested_met,
         findings=tuple(
             AssessedFinding(
-                rule=f.rule,
-                clause=f.clause,
-                ground=f.ground,
-                effect=f.effect,
-                says=f.says,
-                fact=f.fact,
+                rule=finding.rule,
+                clause=finding.clause,
+                ground=finding.ground,
+                effect=finding.effect,
+                says=finding.says,
+                fact=finding.fact,
             )
-            for f in verdict.findings
+            for finding in verdict.findings
         ),
         regulation=verdict.regulation,
-        grade=graded.grade if graded else None,
+        grade=grading.grade if grading else None,
     )
 
 
@@ -402,26 +406,26 @@ def assess_input(content: bytes, *, name: str = "-", under: Regulation | None = 
     except UnicodeDecodeError as error:
         line = content.count(b"\n", 0, error.start) + 1
         raise FaultyInput((InputFault(line, WHOLE, "không phải chữ mã hóa UTF-8"),)) from None
-    lines = name.lower().endswith(_LINES) or is_json_lines(text)
-    requests, faults = _requests(text, under or regulation(), lines=lines)
+    is_lines = name.lower().endswith(_JSON_LINES_SUFFIXES) or is_json_lines(text)
+    requests, faults = _parse_requests(text, under or regulation(), lines=is_lines)
     if faults:
         raise FaultyInput(tuple(sorted(faults, key=lambda fault: fault.line)))
-    indent = None if lines or "\n" not in text.strip() else 2
+    indent = None if is_lines or "\n" not in text.strip() else 2
     return "".join(
         assess_request(request, under).model_dump_json(indent=indent) + "\n" for request in requests
     )
 
 
-def _requests(
+def _parse_requests(
     text: str, rules: Regulation, *, lines: bool
 ) -> tuple[list[AssessmentRequest], list[InputFault]]:
     """Return the requests that could be read, and every error, in the order of the input."""
     requests: list[AssessmentRequest] = []
     faults: list[InputFault] = []
     for entry in entries(text, lines=lines):
-        value, found = read(entry)
-        faults += found
-        if value is None and found:
+        value, entry_faults = read(entry)
+        faults += entry_faults
+        if value is None and entry_faults:
             continue
         if too_long := long_lists(AssessmentRequest, value):
             faults += located(entry, too_long)

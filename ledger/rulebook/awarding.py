@@ -127,10 +127,10 @@ def void_grounds(positions: Iterable[int]) -> str:
     '; căn cứ ở sự kiện số 12 đã được tuyên bố ghi nhầm, nay không còn'
     """
     numbers = sorted(set(positions))
-    said = phrase(
+    text = phrase(
         "; căn cứ ở sự kiện số {numbers} đã được tuyên bố ghi nhầm, nay không còn", numbers=numbers
     )
-    return said if numbers else ""
+    return text if numbers else ""
 
 
 def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Contradiction, ...]:
@@ -145,44 +145,53 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
     """
     rules = rules or regulation()
     award = rules.award(case.level)
-    found = []
+    breaches = []
     if award is None and not case.granted and (case.nominated or case.proposed):
         says = phrase("Quy định đang áp dụng không còn mức khen thưởng này")
-        found.append(Contradiction("NOT_IN_REGULATION", CONDITION, says))
+        breaches.append(Contradiction("NOT_IN_REGULATION", CONDITION, says))
     if case.against_rules:
         says = phrase("Kết quả xét điều kiện chưa cho mức này{void}", void=void_grounds(case.void))
-        found.append(Contradiction("AGAINST_RULES", CONDITION, says, case.against_rules))
+        breaches.append(Contradiction("AGAINST_RULES", CONDITION, says, case.against_rules))
     if case.proposed or case.granted:
         if award:
-            found += [*_standards(case, award, rules), *_ballot(case, award), *_way(case, award)]
-            found += _needed(case, award, rules)
-        found += _file(case)
+            breaches += [
+                *_check_standards(case, award, rules),
+                *_check_ballot(case, award),
+                *_check_steps(case, award),
+            ]
+            breaches += _check_needed_titles(case, award, rules)
+        breaches += _check_file(case)
     elif case.file_late:
-        found.append(Contradiction("FILE_LATE", DOSSIER, phrase("Hồ sơ gửi muộn so với hướng dẫn")))
+        breaches.append(
+            Contradiction("FILE_LATE", DOSSIER, phrase("Hồ sơ gửi muộn so với hướng dẫn"))
+        )
     states_share = award and award.cluster_ballot_percent and not rules.is_shipped
     if states_share and case.nominated and case.cluster_ballot_met is False:
         says = phrase("Được suy tôn khi cụm, khối bỏ phiếu không đủ số phiếu đồng ý")
-        found.append(Contradiction("CLUSTER_BALLOT_UNMET", NOMINATION, says))
+        breaches.append(Contradiction("CLUSTER_BALLOT_UNMET", NOMINATION, says))
     if case.over and (case.nominated or case.proposed or case.granted):
         says = phrase("Cụm, khối vượt {count} đơn vị so với số lượng được giao", count=case.over)
-        found.append(Contradiction("OVER_QUOTA", STRUCTURE, says))
+        breaches.append(Contradiction("OVER_QUOTA", STRUCTURE, says))
     if award and case.outside and (case.nominated or case.proposed or case.granted):
-        found.append(Contradiction("OUTSIDE_PLACES", award.clause, case.outside))
-    own = award.clause if award and not rules.is_shipped else None
+        breaches.append(Contradiction("OUTSIDE_PLACES", award.clause, case.outside))
+    award_clause = award.clause if award and not rules.is_shipped else None
     return tuple(
-        c._replace(clause=_clause(c.clause, own, rules), serious=c.code not in case.unrecorded)
-        for c in found
+        breach._replace(
+            clause=_clause_to_cite(breach.clause, award_clause, rules),
+            serious=breach.code not in case.unrecorded,
+        )
+        for breach in breaches
     )
 
 
-def _clause(about: str | None, own: str | None, rules: Regulation) -> str | None:
+def _clause_to_cite(clause: str | None, award_clause: str | None, rules: Regulation) -> str | None:
     """Return the clause on this very topic, or else the award's own, which states its steps."""
-    if own and isinstance(about, ClauseAbout) and about is not DOSSIER:
-        return rules.cite(about) if rules.asks_for(about.topic) else own
-    return rules.cite(about)
+    if award_clause and isinstance(clause, ClauseAbout) and clause is not DOSSIER:
+        return rules.cite(clause) if rules.asks_for(clause.topic) else award_clause
+    return rules.cite(clause)
 
 
-def _standards(case: AwardCase, award: AwardRule, rules: Regulation) -> list[Contradiction]:
+def _check_standards(case: AwardCase, award: AwardRule, rules: Regulation) -> list[Contradiction]:
     """Find that the standards of the law are not recorded as met (B.III.1.1)."""
     if "STANDARDS" not in award.before or case.standards_met:
         return []
@@ -194,7 +203,7 @@ def _standards(case: AwardCase, award: AwardRule, rules: Regulation) -> list[Con
     return [Contradiction("STANDARDS_UNMET", STANDARD, says)]
 
 
-def _ballot(case: AwardCase, award: AwardRule) -> list[Contradiction]:
+def _check_ballot(case: AwardCase, award: AwardRule) -> list[Contradiction]:
     """Find that a ballot is lacking, or gave too few votes (B.III.1.1)."""
     law = f" ({award.ballot_law})" if award.ballot_law else ""
     if case.ballot_met is False:
@@ -206,30 +215,32 @@ def _ballot(case: AwardCase, award: AwardRule) -> list[Contradiction]:
     return []
 
 
-def _way(case: AwardCase, award: AwardRule) -> list[Contradiction]:
+def _check_steps(case: AwardCase, award: AwardRule) -> list[Contradiction]:
     """Find steps that were left out: publication, nomination, proposal."""
-    found = []
+    breaches = []
     if "PUBLISHED" in award.before and not case.published:
         law = f" ({award.publication_law})" if award.publication_law else ""
         says = phrase("Chưa ghi nhận việc công khai đơn vị được đề nghị{law}", law=law)
-        found.append(Contradiction("NOT_PUBLISHED", STANDARD, says))
+        breaches.append(Contradiction("NOT_PUBLISHED", STANDARD, says))
     if "NOMINATED" in award.before and not (case.nominated or case.lowered or case.was_nominated):
         says = phrase("Cụm, khối không suy tôn mức này")
         if "NOT_NOMINATED" in case.unrecorded:
             says = phrase("Chưa ghi nhận việc cụm, khối suy tôn")
-        found.append(Contradiction("NOT_NOMINATED", NOMINATION, says))
+        breaches.append(Contradiction("NOT_NOMINATED", NOMINATION, says))
     if "PROPOSED" in award.before and case.granted and not (case.proposed or case.proposed_higher):
         says = phrase("Được tặng mà không có đề nghị đang có giá trị cho mức này")
         if "NOT_PROPOSED" in case.unrecorded:
             says = phrase("Chưa ghi nhận việc trình khen")
-        found.append(Contradiction("NOT_PROPOSED", PROPOSAL, says))
-    return found
+        breaches.append(Contradiction("NOT_PROPOSED", PROPOSAL, says))
+    return breaches
 
 
-def _needed(case: AwardCase, award: AwardRule, rules: Regulation) -> list[Contradiction]:
+def _check_needed_titles(
+    case: AwardCase, award: AwardRule, rules: Regulation
+) -> list[Contradiction]:
     """Find that a title is lacking which the award needs; grades are part of the verdict."""
-    held = case.granted_too if case.granted else case.granted_too | case.proposed_too
-    lacking = [rules.award_name(c) for c in award.needs if rules.award(c) and c not in held]
+    held_awards = case.granted_too if case.granted else case.granted_too | case.proposed_too
+    lacking = [rules.award_name(c) for c in award.needs if rules.award(c) and c not in held_awards]
     if not lacking:
         return []
     says = phrase(
@@ -240,21 +251,23 @@ def _needed(case: AwardCase, award: AwardRule, rules: Regulation) -> list[Contra
     return [Contradiction("NEEDS_TITLE", CONDITION, says)]
 
 
-def _file(case: AwardCase) -> list[Contradiction]:
+def _check_file(case: AwardCase) -> list[Contradiction]:
     """Find that a file is missing, incomplete, returned or late (B.III.3)."""
-    found = []
+    breaches = []
     if case.file is None and case.asks_for_file:
         says = phrase(
             "Chưa ghi nhận hồ sơ theo hướng dẫn hằng năm" if "NO_FILE" in case.unrecorded
             else "Chưa nhận hồ sơ theo hướng dẫn hằng năm"
         )  # fmt: skip
-        found.append(Contradiction("NO_FILE", DOSSIER, says))
+        breaches.append(Contradiction("NO_FILE", DOSSIER, says))
     if case.file == "INCOMPLETE":
-        found.append(
+        breaches.append(
             Contradiction("FILE_INCOMPLETE", DOSSIER, phrase("Hồ sơ chưa đủ theo hướng dẫn"))
         )
     if case.file == "RETURNED":
-        found.append(Contradiction("FILE_RETURNED", DOSSIER, phrase("Hồ sơ đã bị trả lại")))
+        breaches.append(Contradiction("FILE_RETURNED", DOSSIER, phrase("Hồ sơ đã bị trả lại")))
     if case.file_late:
-        found.append(Contradiction("FILE_LATE", DOSSIER, phrase("Hồ sơ gửi muộn so với hướng dẫn")))
-    return found
+        breaches.append(
+            Contradiction("FILE_LATE", DOSSIER, phrase("Hồ sơ gửi muộn so với hướng dẫn"))
+        )
+    return breaches

@@ -52,39 +52,43 @@ class Bindings[What: Hashable]:
         """Return the bindings in effect on a day, earliest first."""
         return tuple(b.what for b in self.rows if b.covers(day))
 
-    def bound(self, what: What, from_day: date, to_day: date | None) -> Bindings[What]:
-        """Return them with one more."""
-        return Bindings((*self.rows, Binding(what, from_day, to_day)))
+    def bound(self, subject: What, from_day: date, to_day: date | None) -> Bindings[What]:
+        """Return a copy with one more binding."""
+        return Bindings((*self.rows, Binding(subject, from_day, to_day)))
 
-    def cut(self, what: What, to_day: date) -> Bindings[What]:
-        """Return them with every binding of `what` that covers the day ending on it."""
+    def cut(self, subject: What, to_day: date) -> Bindings[What]:
+        """Return a copy in which the bindings of `subject` that cover a day end on that day."""
         return Bindings(
             tuple(
-                replace(b, to_day=to_day, ended=True) if b.what == what and b.covers(to_day) else b
-                for b in self.rows
+                replace(row, to_day=to_day, ended=True)
+                if row.what == subject and row.covers(to_day)
+                else row
+                for row in self.rows
             )
         )
 
-    def cut_before(self, what: What, day: date) -> Bindings[What]:
-        """End the binding of `what` that covers a day just before it; drop it if it began then."""
+    def cut_before(self, subject: What, day: date) -> Bindings[What]:
+        """End the binding of `subject` just before a day it covers; drop it if it began then."""
         return Bindings(
             tuple(
-                replace(b, to_day=day - timedelta(days=1), ended=True)
-                if b.what == what and b.covers(day)
-                else b
-                for b in self.rows
-                if (b.what, b.from_day) != (what, day)
+                replace(row, to_day=day - timedelta(days=1), ended=True)
+                if row.what == subject and row.covers(day)
+                else row
+                for row in self.rows
+                if (row.what, row.from_day) != (subject, day)
             )
         )
 
-    def clash(self, what: What, from_day: date, to_day: date | None) -> Binding[What] | None:
-        """Return a binding of the same that shares a day with these days, if there is one."""
-        return next((b for b in self.rows if b.what == what and b.overlaps(from_day, to_day)), None)
-
-    def running(self, what: What, to_day: date) -> Binding[What] | None:
-        """Return the binding of `what` that can be ended on a day: it covers it and goes on."""
+    def clash(self, subject: What, from_day: date, to_day: date | None) -> Binding[What] | None:
+        """Return a binding of the same subject that overlaps this period, or None."""
         return next(
-            (b for b in self.rows if b.what == what and b.covers(to_day) and b.to_day != to_day),
+            (b for b in self.rows if b.what == subject and b.overlaps(from_day, to_day)), None
+        )
+
+    def running(self, subject: What, to_day: date) -> Binding[What] | None:
+        """Return the binding of `subject` that covers a day and continues after it, or None."""
+        return next(
+            (b for b in self.rows if b.what == subject and b.covers(to_day) and b.to_day != to_day),
             None,
         )
 
@@ -109,15 +113,15 @@ class Names:
         return self.rows[-1][1] if self.rows else ""
 
     def borne(self, name: str, from_day: date) -> Names:
-        """Return them with one more."""
+        """Return a copy with a new latest name."""
         return Names((*self.rows, (from_day, name)))
 
     def borne_before(self, name: str, from_day: date) -> Names:
-        """Return them with the name it bore at first, which became known after later ones."""
+        """Return a copy with an original name that became known only after later ones."""
         return Names(((from_day, name), *(row for row in self.rows if row[0] > from_day)))
 
     def respelt(self, name: str, from_day: date) -> Names:
-        """Return them with another spelling of the name that begins on a day."""
+        """Return a copy with another spelling of the name that begins on a day."""
         return Names(tuple((since, name if since == from_day else n) for since, n in self.rows))
 
     def must_move(

@@ -154,42 +154,60 @@ def clocks(
 
     `known_on` is the day the decision complained of was received or known.
     """
-    end = None if withdrawn_on is None or withdrawn_on > on else withdrawn_on
-    found = []
+    stopped_on = None if withdrawn_on is None or withdrawn_on > on else withdrawn_on
+    all_clocks = []
     for course in courses:
-        for kind, article, starts, counted, done in _running(known_on, course):
+        for kind, article, starts, length, done_on in _clock_terms(known_on, course):
             law = phrase("{law} Đ.{article}", law=LAW, article=article)
             working = kind == "SEND"
-            last = after_working_days(starts, counted) if working else starts + _days(counted)
+            last = after_working_days(starts, length) if working else starts + _days(length)
             due = next_working_day(last)
-            state, late = _state(due, done if done and done <= on else None, on, end)
-            found.append(
+            state, days_late = _state(
+                due, done_on if done_on and done_on <= on else None, on, stopped_on
+            )
+            all_clocks.append(
                 Clock(
-                    kind, course.instance, law, starts, counted, working, last, due,
-                    done if done and done <= on else None, state, late, certain(starts, due),
+                    kind, course.instance, law, starts, length, working, last, due,
+                    done_on if done_on and done_on <= on else None, state, days_late,
+                    certain(starts, due),
                 )
             )  # fmt: skip
-    return tuple(clock for clock in found if clock.starts <= on)
+    return tuple(clock for clock in all_clocks if clock.starts <= on)
 
 
-def _running(known_on: date, c: Course) -> Iterator[tuple[ClockKind, int, date, int, date | None]]:
-    if c.instance == "FIRST":
-        yield "COMPLAIN", 9, known_on, COMPLAIN_DAYS, c.received_on
-    answered = c.accepted_on or c.refused_on
-    if answered is not None or c.decided_on is None:
-        yield "ACCEPT", _ACCEPT_ARTICLE[c.instance], c.received_on, ACCEPT_DAYS, answered
-    if c.accepted_on is not None:
-        days = SETTLE_DAYS[c.instance, c.complex]
-        yield "SETTLE", _SETTLE_ARTICLE[c.instance], c.accepted_on, days, c.decided_on
-    if c.decided_on is not None and c.instance == "FIRST":
-        yield "SEND", 32, c.decided_on, SEND_WORKING_DAYS, c.sent_on
+def _clock_terms(
+    known_on: date, course: Course
+) -> Iterator[tuple[ClockKind, int, date, int, date | None]]:
+    """Yield each deadline that applies: kind, article, start, length in days, and day done."""
+    if course.instance == "FIRST":
+        yield "COMPLAIN", 9, known_on, COMPLAIN_DAYS, course.received_on
+    answered_on = course.accepted_on or course.refused_on
+    if answered_on is not None or course.decided_on is None:
+        yield (
+            "ACCEPT",
+            _ACCEPT_ARTICLE[course.instance],
+            course.received_on,
+            ACCEPT_DAYS,
+            answered_on,
+        )
+    if course.accepted_on is not None:
+        days = SETTLE_DAYS[course.instance, course.complex]
+        yield (
+            "SETTLE",
+            _SETTLE_ARTICLE[course.instance],
+            course.accepted_on,
+            days,
+            course.decided_on,
+        )
+    if course.decided_on is not None and course.instance == "FIRST":
+        yield "SEND", 32, course.decided_on, SEND_WORKING_DAYS, course.sent_on
 
 
 def _state(
-    due: date, done: date | None, on: date, withdrawn_on: date | None
+    due: date, done_on: date | None, on: date, withdrawn_on: date | None
 ) -> tuple[ClockState, int]:
-    if done is not None:
-        return ("IN_TIME", 0) if done <= due else ("LATE", (done - due).days)
+    if done_on is not None:
+        return ("IN_TIME", 0) if done_on <= due else ("LATE", (done_on - due).days)
     if withdrawn_on is not None:
         return "STOPPED", max((withdrawn_on - due).days, 0)
     return ("RUNNING", 0) if on <= due else ("OVERDUE", (on - due).days)
@@ -198,19 +216,19 @@ def _state(
 def shortfalls(courses: Sequence[Course]) -> tuple[tuple[Instance, Shortfall], ...]:
     """Return the flaws of the settlement other than lateness, by instance."""
     settlers: list[str] = []
-    found: list[tuple[Instance, Shortfall]] = []
-    for c in courses:
-        if c.decided_on is not None and c.accepted_on is None:
-            found.append((c.instance, "NOT_ACCEPTED"))
-        if c.decided_on is not None and not c.dialogues:
-            found.append((c.instance, "NO_DIALOGUE"))
-        if c.decided_on is not None and c.settled_by in settlers:
-            found.append((c.instance, "SAME_SETTLER"))
-        if c.complex_from is not None and not c.complex:
-            found.append((c.instance, "ORDINARY_AFTER_ALL"))
-        if c.settled_by:
-            settlers.append(c.settled_by)
-    return tuple(found)
+    flaws: list[tuple[Instance, Shortfall]] = []
+    for course in courses:
+        if course.decided_on is not None and course.accepted_on is None:
+            flaws.append((course.instance, "NOT_ACCEPTED"))
+        if course.decided_on is not None and not course.dialogues:
+            flaws.append((course.instance, "NO_DIALOGUE"))
+        if course.decided_on is not None and course.settled_by in settlers:
+            flaws.append((course.instance, "SAME_SETTLER"))
+        if course.complex_from is not None and not course.complex:
+            flaws.append((course.instance, "ORDINARY_AFTER_ALL"))
+        if course.settled_by:
+            settlers.append(course.settled_by)
+    return tuple(flaws)
 
 
 def _days(count: int) -> timedelta:

@@ -67,18 +67,18 @@ def due_in_season(
     deadline = regulation.deadline(duty, school=school)
     if deadline is None:
         return None
-    counted = school and regulation.year.days == "FROM_START"
-    start = first if counted else date(first.year, 1, 1)
-    years = 1 if counted else last.year - first.year + 1
+    counts_from_start = school and regulation.year.days == "FROM_START"
+    start = first if counts_from_start else date(first.year, 1, 1)
+    years = 1 if counts_from_start else last.year - first.year + 1
     if deadline.after_season:
-        later = (_in_year(deadline, _shifted(start, 12 * n)) for n in range(years + 2))
+        later = (_in_year(deadline, _month_after(start, 12 * n)) for n in range(years + 2))
         return next((when for when in later if when.boundary > last), None)
-    days = [_in_year(deadline, _shifted(start, 12 * n)) for n in range(years)]
-    within = [when for when in days if first <= when.last and when.boundary <= last]
+    days = [_in_year(deadline, _month_after(start, 12 * n)) for n in range(years)]
+    in_season = [when for when in days if first <= when.last and when.boundary <= last]
     if duty not in _CLOSING:
-        return within[0] if within else None
-    if within:
-        return within[-1]
+        return in_season[0] if in_season else None
+    if in_season:
+        return in_season[-1]
     early = days[-1].boundary - last
     return Due(deadline.clause, days[-1].last - early, last)
 
@@ -89,8 +89,8 @@ def _in_year(deadline: Deadline, starts: date) -> Due:
     The first day may lie in the year before, and the day for special cases in the year after.
     """
 
-    def day_of(named: Deadline | DayOfYear, years: int = 0) -> date:
-        return _in_month(_shifted(starts, 12 * years + named.month - 1), named.day)
+    def day_of(month_day: Deadline | DayOfYear, years: int = 0) -> date:
+        return _in_month(_month_after(starts, 12 * years + month_day.month - 1), month_day.day)
 
     day, opens, special = day_of(deadline), deadline.opens, deadline.special
     return Due(
@@ -115,8 +115,10 @@ def yearly_day(day: date, first: date, last: date) -> date | None:
         return day
     if day > last:
         return None
-    years = (_in_month(date(y, day.month, 1), day.day) for y in range(first.year, last.year + 1))
-    return next((found for found in years if first <= found <= last), None)
+    candidates = (
+        _in_month(date(year, day.month, 1), day.day) for year in range(first.year, last.year + 1)
+    )
+    return next((candidate for candidate in candidates if first <= candidate <= last), None)
 
 
 def due_before(lead: Lead, *, conference: date, regulation: Regulation) -> Due | None:
@@ -145,15 +147,17 @@ def reprimand_window(month: date, regulation: Regulation) -> Due | None:
     return Due(window.clause, last, last, month.replace(day=window.first_day))
 
 
-def in_batch_of(month: str, issued: date, regulation: Regulation) -> bool:
+def in_batch_of(month: str, issued_on: date, regulation: Regulation) -> bool:
     """Return whether a document is due in the batch of a month, such as 2024-11 (C.3-2).
 
     It is of that month, or too late for the batch before: issued once that could be sent. Where no
     days are set for batches, any batch may bring any document.
     """
     first = date.fromisoformat(f"{month}-01")
-    before = reprimand_window(_shifted(first, -1), regulation)
-    return before is None or (before.opens or first) <= issued < _shifted(first, 1)
+    previous_window = reprimand_window(_month_after(first, -1), regulation)
+    return previous_window is None or (previous_window.opens or first) <= issued_on < _month_after(
+        first, 1
+    )
 
 
 def reprimand_months(first: date, last: date) -> tuple[date, ...]:
@@ -163,7 +167,7 @@ def reprimand_months(first: date, last: date) -> tuple[date, ...]:
     ['2024-11-01', '2024-12-01', '2025-01-01']
     """
     months = (last.year - first.year) * 12 + last.month - first.month
-    return tuple(_shifted(first, n) for n in range(months + 1))
+    return tuple(_month_after(first, n) for n in range(months + 1))
 
 
 def timeliness(on: date, when: Due) -> Timeliness:
@@ -184,7 +188,7 @@ def timeliness(on: date, when: Due) -> Timeliness:
     return Timeliness("LATE", (on - when.last).days)
 
 
-def _shifted(day: date, months: int) -> date:
+def _month_after(day: date, months: int) -> date:
     """Return the first day of the month so many months after a day's."""
     years, month = divmod(day.month - 1 + months, 12)
     return date(day.year + years, month + 1, 1)

@@ -38,14 +38,14 @@ class Delegations:
 
     rows: Bindings[Delegated] = field(default_factory=Bindings)
 
-    def bound(self, what: Delegated, from_day: date, to_day: date) -> Delegations:
-        """Return them with one more."""
-        return Delegations(self.rows.bound(what, from_day, to_day))
+    def bound(self, delegation: Delegated, from_day: date, to_day: date) -> Delegations:
+        """Return a copy with one more delegation."""
+        return Delegations(self.rows.bound(delegation, from_day, to_day))
 
     def cut(self, position: int, to_day: date) -> Delegations:
-        """Return them with the one granted at a position ended; as they are when there is none."""
-        granted = [b.what for b in self.rows if b.what.position == position]
-        return Delegations(self.rows.cut(granted[0], to_day)) if granted else self
+        """Return a copy in which the delegation granted at a position, if any, ends on a day."""
+        matches = [b.what for b in self.rows if b.what.position == position]
+        return Delegations(self.rows.cut(matches[0], to_day)) if matches else self
 
     def running(self, position: int, to_day: date) -> Delegated:
         """Return the one granted at a position, if it runs on beyond a day."""
@@ -65,10 +65,10 @@ def in_writing(
 ) -> tuple[str, date, DocumentRef]:
     """Return what a delegation must say, or refuse one that lacks scope, period or document."""
     faults = Faults(DELEGATION)
-    what = faults.given(scope, "ủy quyền phải nêu phạm vi công việc", field="scope")
+    stated_scope = faults.given(scope, "ủy quyền phải nêu phạm vi công việc", field="scope")
     last = faults.given(to_day, "ủy quyền phải có thời hạn", field="to_day")
     with faults.at():
         in_order(from_day, to_day, under=DELEGATION)
     paper = faults.basis(document, "ủy quyền phải bằng văn bản", field="document")
     faults.refuse()
-    return what, last, paper
+    return stated_scope, last, paper
