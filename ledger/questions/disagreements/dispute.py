@@ -168,7 +168,8 @@ def dispute(
 
 def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundTold, ...]:
     """Split a disagreement's history into rounds at each valid reopening, and describe each."""
-    history, gone = versions.listed(), versions.voiders.keys()
+    history = versions.listed()
+    gone = versions.voiders.keys()
     begins = [
         n
         for n, r in enumerate(history)
@@ -330,12 +331,15 @@ def voided_steps(
     """
     versions = FactVersions(ledger.journal.histories([stream], cut)[stream])
     void = versions.voiders
-    return [
-        event_view(r, void[r.position])
-        for r in versions.listed()
-        if r.position in void and r.facts.nature != "DERIVED" and r.topic != EnteredInError.topic
-        if isinstance(r.facts, DisagreementEscalated) or void[r.position] in contested
-    ]
+    steps = []
+    for event in versions.listed():
+        if event.position not in void:
+            continue
+        if event.facts.nature == "DERIVED" or event.topic == EnteredInError.topic:
+            continue
+        if isinstance(event.facts, DisagreementEscalated) or void[event.position] in contested:
+            steps.append(event_view(event, void[event.position]))
+    return steps
 
 
 class DisputeProgress(NamedTuple):

@@ -216,19 +216,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
     if matter is None or raised is None:
         return None
     cluster = clusters.of(matter.raised_by, raised.on)
-    role, step = _TURNS.get(state.stage, (None, None))
-    if state.is_decided and not clusters.rules.asks_for("dispute.notice"):
-        role, step = None, None
-    if role is Role.HEAD and not clusters.has_heads:
-        role = Role.STANDING_BODY
-    deadline = clusters.deadline(cluster, state.stage) if role else None
-    if deadline and deadline.due and deadline.due < (state.arose or raised).on:
-        deadline = None  # it was raised after the meeting that it would have been due for
-    if state.sent_back:
-        step, deadline = (
-            "làm rõ và báo cáo lại",
-            DisputeDeadline(state.sent_back.due, "hạn Hội đồng giao"),
-        )
+    role, step, deadline = _next_turn(state, raised, clusters, cluster)
     decision = next(
         (r for r in reversed(events) if isinstance(r.facts, CouncilDecisionIssued)), None
     )
@@ -240,7 +228,8 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
     ends = (r for r in events if r.position == state.result)
     ending = next(ends, None) if state.is_closed else None
     settled = None if state.is_decided else ending
-    head, read = clusters.title(Role.HEAD, cluster), clusters.read
+    head = clusters.title(Role.HEAD, cluster)
+    read = clusters.read
     remedy = remedy_of(clusters, cluster, state, matter)
     fact = remedy.fact
     parties = _parties(clusters, cluster, state, fact)
@@ -294,12 +283,32 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
     )
 
 
+def _next_turn(
+    state: Dispute, raising: AnyRecorded, leaders: Leaders, cluster: str | None
+) -> tuple[Role | None, str | None, DisputeDeadline | None]:
+    """Return who must act next, what they must do, and by when; all None if nobody must."""
+    role, step = _TURNS.get(state.stage, (None, None))
+    if state.is_decided and not leaders.rules.asks_for("dispute.notice"):
+        role, step = None, None
+    if role is Role.HEAD and not leaders.has_heads:
+        role = Role.STANDING_BODY
+    deadline = leaders.deadline(cluster, state.stage) if role else None
+    if deadline and deadline.due and deadline.due < (state.arose or raising).on:
+        deadline = None  # it was raised after the meeting that it would have been due for
+    if state.sent_back:
+        step = "làm rõ và báo cáo lại"
+        deadline = DisputeDeadline(state.sent_back.due, "hạn Hội đồng giao")
+    return role, step, deadline
+
+
 def _parties(
     clusters: Leaders, cluster: str | None, state: Dispute, fact: AnyRecorded | None
 ) -> tuple[OwedTold, ...]:
     """Return the units, then who recorded the disputed fact; where nobody did, the head."""
-    raised, read = state.past[0], clusters.read
-    matter, facts = raised.facts.matter, [fact] if fact else []
+    raised = state.past[0]
+    read = clusters.read
+    matter = raised.facts.matter
+    facts = [fact] if fact else []
     if matter.unit and matter.criterion:
         [card] = read.histories([Scorecard.stream_id(state.code(1), matter.unit)]).values()
         at = disputed_event(raised, card)

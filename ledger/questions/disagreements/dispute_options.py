@@ -74,7 +74,8 @@ def options_in(
     matter = dispute.matter
     if matter is None or (unit := matter.unit) not in cluster.result.placing.grounds or not unit:
         return DisputeOptions()
-    criterion, now = matter.criterion or "", _Case(cluster, unit, {})
+    criterion = matter.criterion or ""
+    now = _Case(cluster, unit, {})
     if (standing := cluster.figure(unit, criterion)) is None:
         hindering = _hindrances([now]) if matter.kind == "ELIGIBILITY" else ()
         return DisputeOptions(award=now.award, says=now.says, gist=now.gist, hindrances=hindering)
@@ -82,13 +83,14 @@ def options_in(
     for figure, why in (*figures_spoken_of(dispute, standing), (tried, "mức thử thêm")):
         if figure is not None:
             reasons.setdefault(figure, []).append(why)
-    counted = {
-        (one.unit, one.criterion): one.best
-        for one in (pending_claims(reckoning, dispute, cluster) if dispute.is_with_council else ())
-        if one.voted and one.unit and one.criterion and one.best is not None
-        if one.best != one.figure and (one.unit, one.criterion) != (unit, criterion)
-    }
-    options, cases, before = [], [], _result_with(cluster, counted)
+    counted: dict[tuple[str, str], Decimal] = {}
+    for claim in pending_claims(reckoning, dispute, cluster) if dispute.is_with_council else ():
+        if not (claim.voted and claim.unit and claim.criterion) or claim.best is None:
+            continue
+        if claim.best != claim.figure and (claim.unit, claim.criterion) != (unit, criterion):
+            counted[claim.unit, claim.criterion] = claim.best
+    before = _result_with(cluster, counted)
+    options, cases = [], []
     for points, whys in sorted(reasons.items()):
         if refused := cluster.refusal(unit, criterion, points):
             options.append(FigureOption(points=points, why=tuple(whys), refused=refused))
@@ -126,12 +128,13 @@ class _Case:
     """A unit with some lines supposed: the `award` in its reach, and what its verdict `says`."""
 
     def __init__(self, cluster: SupposedCluster, unit: str, lines: Lines) -> None:
-        rules, self.member = cluster.rules, cluster.member(unit, lines)
+        rules = cluster.rules
+        self.member = cluster.member(unit, lines)
         self.result = _result_with(cluster, lines)
         self.placing = placing = self.result.placing
         judged = assess_each(self.member.facts, rules, rules.requestable[:1])
         verdicts = verdict_views(judged, rules, placing if cluster.result.is_placed else None, unit)
-        self.findings = [f for one in verdicts for f in one.findings if f.effect in _HINDERS]
+        self.findings = [f for v in verdicts for f in v.findings if f.effect in _HINDERS]
         self.award: str | None = next(iter(placing.gives(unit)), None)
         self.gist = ""
         if place := places_of_units(placing, rules, [unit]).get(unit):

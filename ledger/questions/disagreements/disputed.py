@@ -65,7 +65,8 @@ def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyReco
 
     `below` returns the histories of the streams that begin with a prefix.
     """
-    raised, season = next(iter(dispute.past), None), dispute.code(1)
+    raised = next(iter(dispute.past), None)
+    season = dispute.code(1)
     if raised is None or dispute.matter is None or (unit := dispute.matter.unit) is None:
         return None
     if (named := raised.facts.disputed) is None and dispute.matter.kind != "ELIGIBILITY":
@@ -135,7 +136,8 @@ def is_referred(reckoning: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bo
     """Return whether a fact's body has neither answered the council's decision, nor changed it."""
     if not (dispute.awaits and dispute.matter) or is_applied(dispute):
         return False
-    code, [history] = vars(fact.facts).get("code"), reckoning.histories([fact.stream]).values()
+    code = vars(fact.facts).get("code")
+    [history] = reckoning.histories([fact.stream]).values()
     later = (r for r in standing(history) if r.order > fact.order and r.facts.nature != "DERIVED")
     about = (r for r in later if code in {None, vars(r.facts).get("code")})
     is_corrected = fact.position > dispute.result and not carried_from(fact)
@@ -146,7 +148,8 @@ def returned_papers(
     reckoning: Reckoning, dispute: Dispute, effects: Sequence[Effect]
 ) -> Iterator[ReprimandTold]:
     """Yield the reprimands that stand, though a decision gave back all that they cost."""
-    season, raised = dispute.code(1), {e.unit for e in effects if (e.before or 0) < e.after}
+    season = dispute.code(1)
+    raised = {e.unit for e in effects if (e.before or 0) < e.after}
     for paper in reprimands_in(reckoning, season, raised) if raised else ():
         if paper.state == "APPLIED" and paper.ended:
             card = reckoning.state(Scorecard, season, paper.unit)
@@ -192,20 +195,24 @@ class KeptLine(NamedTuple):
 
 def adjusted_after_keeping(reckoning: Reckoning, dispute: Dispute) -> KeptLine | None:
     """Return the disputed line, if a decision without points kept it and the cluster moved it."""
-    matter, decision = dispute.matter, dispute.decision if dispute.is_decided else None
+    matter = dispute.matter
+    decision = dispute.decision if dispute.is_decided else None
     if not (decision and matter and matter.unit and (code := matter.criterion)):
         return None
     if matter.kind != "SCORE" or dispute.outcome != "STANDS" or decision.effects:
         return None
     card = reckoning.state(Scorecard, dispute.code(1), matter.unit)
     ending = next(r for r in dispute.past if r.position == dispute.result)
-    since = {
-        r.position: e.after - e.before
-        for r in card.past
-        if type(e := r.facts) is CriterionAdjusted and e.criterion == code
-        if (r.on if r.dated and ending.dated else ending.on, r.order) > (ending.on, ending.order)
-    }
-    now, moved = card.figure(code, Layer.COUNCIL), sum(since.values())
+    since: dict[int, Decimal] = {}
+    for event in card.past:
+        facts = event.facts
+        if type(facts) is not CriterionAdjusted or facts.criterion != code:
+            continue
+        day = event.on if event.dated and ending.dated else ending.on
+        if (day, event.order) > (ending.on, ending.order):
+            since[event.position] = facts.after - facts.before
+    now = card.figure(code, Layer.COUNCIL)
+    moved = sum(since.values())
     if now is None or not moved or line_of(card, code) in card.determined:
         return None
     return KeptLine(card, code, now - moved, (*since,))

@@ -83,13 +83,15 @@ def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dic
     Disagreements that were open at the same time share one gain, measured from the figure of the
     first. Each gets what had come by its ending and not by an earlier one.
     """
-    ended = [
-        _Gain(state.past[0].order, result.order, state.stream, state.figure, points)
-        for state in on_one_line
-        if state.figure is not None and (points := ending_of(reckoning, state).points) is not None
-        for result in state.past
-        if result.position == state.result
-    ]
+    ended: list[_Gain] = []
+    for state in on_one_line:
+        if state.figure is None or (points := ending_of(reckoning, state).points) is None:
+            continue
+        ended += (
+            _Gain(state.past[0].order, event.order, state.stream, state.figure, points)
+            for event in state.past
+            if event.position == state.result
+        )
     returned: dict[str, Decimal] = {}
     counted: list[_Gain] = []
     for own in sorted(ended, key=attrgetter("ended")):

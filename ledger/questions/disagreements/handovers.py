@@ -88,13 +88,15 @@ def follow_ups(
     the cluster's awards by unit, as they stood when the council decided. `ordered` are the awards
     whose tie the decision breaks.
     """
-    rules, clerk = remedy.leaders.rules, remedy.clerk.code or remedy.clerk.role_name
+    rules = remedy.leaders.rules
+    clerk = remedy.clerk.code or remedy.clerk.role_name
     lost = [(unit, one.level) for one in moved for unit in one.lost_by]
     displaced = [(unit, level) for unit, level in lost if awards[unit].stages_in_quota(level)]
     asked: list[tuple[str, str]] = []
     reviewed: list[tuple[str, str]] = []
     for unit, level in dict.fromkeys((*displaced, *ended)):
-        status, name = awards[unit].status(level), phrase(rules.award_name(level))
+        status = awards[unit].status(level)
+        name = phrase(rules.award_name(level))
         if status == "GRANTED":
             asks = phrase("xem xét lại việc đã tặng {award} cho {unit}", award=name, unit=unit)
             asked.append((_grantor(awards[unit], level, rules), asks))

@@ -135,20 +135,12 @@ def procedure_heard(
     on_it, on_card, on_award = (of.streams.get(s, ()) for s in about)
     met = [r for s in _sessions(on_it, on_card, matter) for r in of.streams.get(s, ())]
     positions = {r.position for r in (*on_it, *on_card, *on_award, *met)}
-    return ProcedureHeard(
-        cluster=cluster,
-        at=at,
-        on=on,
-        reading=READING,
-        findings=tuple(
-            FindingHeard.model_validate(
-                {name: getattr(f, name) for name in FindingHeard.model_fields}
-                | {"rule": f.rule or None}
-            )
-            for f in findings_to_seal(of)
-            if f.unit in matter.parties or positions & {*f.positions}
-        ),
-    )
+    findings = []
+    for finding in findings_to_seal(of):
+        if finding.unit in matter.parties or positions & {*finding.positions}:
+            fields = {name: getattr(finding, name) for name in FindingHeard.model_fields}
+            findings.append(FindingHeard.model_validate(fields | {"rule": finding.rule or None}))
+    return ProcedureHeard(cluster=cluster, at=at, on=on, reading=READING, findings=tuple(findings))
 
 
 def as_frozen(recorded: Recorded[HearingFileFrozen]) -> HearingFileFrozen:
