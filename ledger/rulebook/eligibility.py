@@ -690,14 +690,16 @@ class UnitGrounds:
         self, clause: str | None, effect: Effect, says: str, fact: str = "points"
     ) -> VerdictFinding:
         """Build a finding about the unit's points, linked to the events that set them."""
-        rule, positions = "R-16" if self._shipped else None, self.facts.points_positions
+        rule = "R-16" if self._shipped else None
+        positions = self.facts.points_positions
         return VerdictFinding(rule, clause, "SCORE", effect, says, fact, positions)
 
     def _about_party(
         self, rule: str, clause: str | None, effect: Effect, says: str, gist: str = ""
     ) -> VerdictFinding:
         """Build a finding about the unit's party rating, linked to the events that set it."""
-        read, at = rule if self._shipped else None, self.facts.party_positions
+        read = rule if self._shipped else None
+        at = self.facts.party_positions
         return VerdictFinding(read, clause, "PARTY_RATING", effect, says, "party_rating", at, gist)
 
     def _sets(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
@@ -905,10 +907,8 @@ class UnitGrounds:
             if ended != "CONVICTED" and not {stage, "INVESTIGATION"} & {*rule.stages}:
                 continue
             reached = rule.stages.get(stage, PROSECUTIONS[stage])
-            says, fact = (
-                f"Cán bộ, công chức, viên chức của đơn vị bị {reached}",
-                f"prosecutions[{n}]",
-            )
+            says = f"Cán bộ, công chức, viên chức của đơn vị bị {reached}"
+            fact = f"prosecutions[{n}]"
             if ended is not None:
                 says += f", {rule.outcomes.get(ended, PROSECUTION_ENDINGS[ended])}"
             finding = self._finding(

@@ -43,9 +43,16 @@ def undated_laws(rules: Regulation) -> list[str]:
     return [
         f"Căn cứ «{basis}» chưa có ngày ban hành: hãy ghi thêm, để văn bản lập từ sổ dẫn đủ."
         for basis in (rules.paper.legal_bases if rules.paper else ())
-        if _OF_THE_STATE.match(_plain(basis))
-        and not (_DAY.search(_plain(basis)) or full_citation(basis, date.max))
+        if _is_undated_law(basis)
     ]
+
+
+def _is_undated_law(basis: str) -> bool:
+    """Return whether a basis names a law whose date neither it nor `laws.toml` gives."""
+    plain = _plain(basis)
+    if not _OF_THE_STATE.match(plain):
+        return False
+    return not (_DAY.search(plain) or full_citation(basis, date.max))
 
 
 def _plain(text: str) -> str:

@@ -73,11 +73,9 @@ class Leadership:
             last = max(own, key=lambda b: b.from_day)
             leads = last.what.unit in roster if last.covers(on) else not last.ended
             return last.what.unit if leads else None
-        current = [
-            b
-            for b in begun
-            if b.covers(on) and (season is None or b.what.season is None) and b.what.unit in roster
-        ]
+        if season is not None:
+            begun = [b for b in begun if b.what.season is None]
+        current = [b for b in begun if b.covers(on) and b.what.unit in roster]
         return max(current, key=lambda b: b.from_day).what.unit if current else None
 
     def bound(self, leader: Leader, from_day: date, to_day: date) -> Leadership:
@@ -124,15 +122,11 @@ class Leadership:
         self, role: Leads, on: date, season: str | None = None, unit: str | None = None
     ) -> Binding[Leader]:
         """Return the one term of a role that runs on beyond a day; Refused when none or two do."""
-        found = [
-            b
-            for b in self.terms
-            if b.what.role == role
-            and (unit is None or b.what.unit == unit)
-            and (season is None or b.what.season == season)
-            and b.covers(on)
-            and b.to_day != on
-        ]
+        found = [b for b in self.terms if b.what.role == role and b.covers(on) and b.to_day != on]
+        if unit is not None:
+            found = [b for b in found if b.what.unit == unit]
+        if season is not None:
+            found = [b for b in found if b.what.season == season]
         if len(found) > 1:
             raise Refused(
                 f"ngày {viet_day(on)} có hai nhiệm kỳ {VIET_LEADS[role]} của hai năm thi đua; "
