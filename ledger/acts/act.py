@@ -163,8 +163,10 @@ class Desk(ActContext):
             with self.faults.at():
                 judged(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
             self.faults.refuse()
-        derived_acts, read = ([], {}) if gathered else consequences(self, date_checked, unflagged)
-        expected = {**read, **(relies_on or {})}  # on a clash, the version read first wins
+        derived_acts, read_versions = (
+            ([], {}) if gathered else consequences(self, date_checked, unflagged)
+        )
+        expected = {**read_versions, **(relies_on or {})}  # on a clash, the version read first wins
         expected |= {s: min(v, expected.get(s, v)) for s, v in self._cards.items()}
         if stale := [s for s, v in self.versions.items() if expected.get(s, v) != v]:
             raise _stale(stale[0])
@@ -191,8 +193,8 @@ class Desk(ActContext):
         An event must not be dated before an event that it follows or, except in a replay, one that
         it supersedes. `void` collects the positions that this transaction voids.
         """
-        on, dated = act.on or self.mandate.on, bool(self.mandate.dated)
-        decision = in_order(act.decision, on, dated=dated)
+        on, is_dated = act.on or self.mandate.on, bool(self.mandate.dated)
+        decision = in_order(act.decision, on, dated=is_dated)
         if not self.replays:
             decision = overruling_nothing(decision, act.under(self.mandate), void)
         if self.minds_days and act.kind is Scorecard:
@@ -295,10 +297,10 @@ class Action:
 
     def located(self, path: Mapping[str, Any]) -> dict[str, Any]:
         """Parse the URL path parameters into their types. Raise `Unknown` if one is invalid."""
-        found = {}
+        path_values = {}
         for name in self.parameters:
             try:
-                found[name] = _adapter(self.hints[name]).validate_python(path[name])
+                path_values[name] = _adapter(self.hints[name]).validate_python(path[name])
             except ValidationError:
                 raise Unknown(
                     both(
@@ -307,7 +309,7 @@ class Action:
                     ),
                     field=name,
                 ) from None
-        return found
+        return path_values
 
 
 _adapter = cache(TypeAdapter)
@@ -355,12 +357,15 @@ def act(  # noqa: PLR0913 — one parameter per field of the registry
         hints = get_type_hints(function, include_extras=True)
         parameters = inspect.signature(function).parameters.values()
         fields: dict[str, Any] = {
-            p.name: (hints[p.name], ... if p.default is inspect.Parameter.empty else p.default)
-            for p in parameters
-            if p.kind is inspect.Parameter.KEYWORD_ONLY
+            parameter.name: (
+                hints[parameter.name],
+                ... if parameter.default is inspect.Parameter.empty else parameter.default,
+            )
+            for parameter in parameters
+            if parameter.kind is inspect.Parameter.KEYWORD_ONLY
         }
         row = PolicyRow(name, says, clause, path, may, entering=entering)
-        behalf = Called("Ghi thay", _behalf(row), "VP")
+        behalf = Called("Ghi thay", _behalf_help(row), "VP")
         body = create_model(
             "".join(part.capitalize() for part in name.replace("-", ".").split(".")),
             __base__=_Body,
@@ -372,13 +377,17 @@ def act(  # noqa: PLR0913 — one parameter per field of the registry
             **(_CORRECTING if records else {}),
             **(_INSERTING if any(topic in records for topic in _ON_CARDS) else {}),
         )
-        if unmarked := [".".join(d.path) for d in day_fields(body) if d.mark is None]:
-            raise TypeError(f"act {name}: {unmarked} must be a PastDay or an EffectiveDay")
+        if unmarked_dates := [".".join(d.path) for d in day_fields(body) if d.mark is None]:
+            raise TypeError(f"act {name}: {unmarked_dates} must be a PastDay or an EffectiveDay")
         action = Action(
             name, path, says, clause, may, stream, function, body, names, ends_with_season, hints,
             looks_ahead, locks, then, stages, frozenset(records.split()),
         )  # fmt: skip
-        in_path = [p.name for p in parameters if p.kind is not inspect.Parameter.KEYWORD_ONLY][1:]
+        in_path = [
+            parameter.name
+            for parameter in parameters
+            if parameter.kind is not inspect.Parameter.KEYWORD_ONLY
+        ][1:]
         if in_path != list(action.parameters) or not {*names} <= {*fields}:
             raise TypeError(f"act {name}: path and parameters differ")
         ACTIONS[name], OFFERS[name] = action, offer
@@ -470,16 +479,17 @@ ENVELOPE = ("on", "on_behalf_of", *_ENTERED, *_CORRECTING, *_INSERTING)
 """The request fields that are command metadata, and are not passed to the handler."""
 
 
-def _behalf(row: PolicyRow) -> str:
+def _behalf_help(row: PolicyRow) -> str:
     """Return the Vietnamese help text for a command's `on_behalf_of` field.
 
     It explains which roles may or must name the organisation that they act for.
     """
-    asked = [r for r in row.may if r.behalf is not None]
+    behalf_rights = [right for right in row.may if right.behalf is not None]
     rules = [
-        f"{'Bắt buộc' if r.behalf.required else 'Có thể nêu'} khi {r.role.viet} {r.behalf.viet}."
-        for r in asked
-        if r.role is not None and r.behalf is not None
+        f"{'Bắt buộc' if right.behalf.required else 'Có thể nêu'} "
+        f"khi {right.role.viet} {right.behalf.viet}."
+        for right in behalf_rights
+        if right.role is not None and right.behalf is not None
     ]
     if not rules and entered_rights(row, row.may):
         return f"Nơi đã làm việc này, khi {Role.STANDING_BODY.viet} ghi theo văn bản của nơi đó."
@@ -489,29 +499,29 @@ def _behalf(row: PolicyRow) -> str:
 def carry_out(
     action: Action,
     desk: Desk,
-    where: Mapping[str, Any],
+    path_values: Mapping[str, Any],
     fields: Mapping[str, Any],
     version: int | Container[int] | None = None,
 ) -> Receipt:
     """Check a command's preconditions, then call its handler and return the receipt.
 
-    `where` holds the path parameters, `fields` the request body, and `version` the If-Match value.
-    Raises `Stale` on a version mismatch, and `WrongStage` if the command is unavailable (see
+    `path_values` holds the path parameters, `fields` the request body, and `version` the If-Match
+    value. Raises `Stale` on a version mismatch, and `WrongStage` if the command is unavailable (see
     `Action.barred`). The handler's refusals are raised together with those in `desk.faults`.
     """
     ledger, mandate, scope, faults = desk.ledger, desk.mandate, desk.scope, desk.faults
-    versions = versions_seen(action, ledger, where, version)
+    versions = versions_seen(action, ledger, path_values, version)
     if refusal := action.barred(ledger, scope):
         raise refusal
     mandate = replace(mandate, regulation=scope.regulation, rules=scope.rules)
     desk = replace(desk, mandate=mandate, versions=versions)
     try:
-        return action.function(desk, **where, **fields)
-    except (Refused, Conflict, Unknown) as answer:
-        if isinstance(answer, Stale | Moved):
+        return action.function(desk, **path_values, **fields)
+    except (Refused, Conflict, Unknown) as error:
+        if isinstance(error, Stale | Moved):
             raise
-        if not isinstance(answer, Unknown):
-            faults.add(answer)
+        if not isinstance(error, Unknown):
+            faults.add(error)
         faults.refuse()
         raise
 
@@ -519,7 +529,7 @@ def carry_out(
 def scope_named(
     action: Action,
     ledger: Ledger,
-    where: Mapping[str, Any],
+    path_values: Mapping[str, Any],
     fields: Mapping[str, Any],
     mandate: Mandate,
 ) -> Scope:
@@ -529,29 +539,34 @@ def scope_named(
     Raises `Unknown` if the path names something that does not exist, and `Refused` if the body
     does.
     """
-    on, by = mandate.on, mandate.by
-    body = mandate.on_behalf_of or by.body
-    if "position" in where:
-        return scope_of(ledger, ledger.journal.at(where["position"]), on)
-    named = {name: fields[name] for name in action.names if fields[name] is not None}
+    on, author = mandate.on, mandate.by
+    body = mandate.on_behalf_of or author.body
+    if "position" in path_values:
+        return scope_of(ledger, ledger.journal.at(path_values["position"]), on)
+    target_codes = {name: fields[name] for name in action.names if fields[name] is not None}
     try:
-        scope = resolve(ledger, {**named, **where}, on)
+        scope = resolve(ledger, {**target_codes, **path_values}, on)
     except Unknown as unknown:
-        if unknown.field in named and unknown.field not in where:
+        if unknown.field in target_codes and unknown.field not in path_values:
             raise Refused(
                 unknown.says, under=action.clause, field=unknown.field, code=unknown.code
             ) from None
         raise
-    is_head = by.role is Role.HEAD or (by.role is Role.STANDING_BODY and mandate.on_behalf_of)
-    unnamed = "season" in action.names and scope.season is None and is_head
+    is_head = author.role is Role.HEAD or (
+        author.role is Role.STANDING_BODY and mandate.on_behalf_of
+    )
+    lacks_season = "season" in action.names and scope.season is None and is_head
     cluster = scope.cluster_state
-    if unnamed and cluster and (season := cluster.outgoing_season("HEAD", body, on)):
-        return resolve(ledger, {**named, **where, "season": season}, on)
+    if lacks_season and cluster and (season := cluster.outgoing_season("HEAD", body, on)):
+        return resolve(ledger, {**target_codes, **path_values, "season": season}, on)
     return scope
 
 
 def versions_seen(
-    action: Action, ledger: Ledger, where: Mapping[str, Any], version: int | Container[int] | None
+    action: Action,
+    ledger: Ledger,
+    path_values: Mapping[str, Any],
+    version: int | Container[int] | None,
 ) -> dict[str, int]:
     """Check the If-Match version, and return it as {stream: version} to check again on commit.
 
@@ -568,11 +583,11 @@ def versions_seen(
             ),
             field="If-Match",
         )
-    stream = action.stream.format(**where)
-    seen = len(ledger.journal.histories([stream])[stream])
-    if seen not in ({version} if isinstance(version, int) else version):
+    stream = action.stream.format(**path_values)
+    current_version = len(ledger.journal.histories([stream])[stream])
+    if current_version not in ({version} if isinstance(version, int) else version):
         raise _stale(stream)
-    return {} if version == EVERY_VERSION else {stream: seen}
+    return {} if version == EVERY_VERSION else {stream: current_version}
 
 
 def _stale(stream: str) -> Stale:

@@ -87,31 +87,31 @@ def list_of_acts() -> Iterator[str]:
 def help_of(action: Action) -> Iterator[str]:
     """Yield what an act is, who may submit it, its fields and an example."""
     schema = body_schema(action.name)
-    fields, required = schema["properties"], schema.get("required", ())
+    fields, required_names = schema["properties"], schema.get("required", ())
     yield joined(": ", (action.name, phrase(action.says)))
     yield from ("", phrase("Ai được làm (--as NGƯỜI:ĐƠN_VỊ:VAI_TRÒ):"))
     for right in action.may:
-        who = joined(", ", (phrase(right.viet), phrase(right.whose)))
-        yield _entry(right.role.value if right.role else "", who)
+        description = joined(", ", (phrase(right.viet), phrase(right.whose)))
+        yield _help_row(right.role.value if right.role else "", description)
     names_body = any(right.behalf for right in action.may)
     if entered_rights(TABLE[action.name], action.may) and not names_body:
         entering = phrase(
             "ghi thay các nơi trên, với --on-behalf-of và văn bản của nơi đó; việc của Hội đồng "
             "phải kèm bản đã ký: --attach document=TỆP"
         )
-        yield _entry("STANDING_BODY", entering)
+        yield _help_row("STANDING_BODY", entering)
     yield from ("", phrase("Các mục phải có:"))
-    uncalled = _AS_PRINTED if "season" in action.parameters else phrase("Mã")
+    default_label = _AS_PRINTED if "season" in action.parameters else phrase("Mã")
     for name in action.parameters:
-        called = next(marks_in(action.hints[name], Called), None)
-        yield _entry(option_of(name), phrase(called.label) if called else uncalled)
-    for name in required:
-        yield from _field(name, fields[name])
+        caption = next(marks_in(action.hints[name], Called), None)
+        yield _help_row(option_of(name), phrase(caption.label) if caption else default_label)
+    for name in required_names:
+        yield from _field_rows(name, fields[name])
     yield from ("", phrase("Các mục khác:"))
     for name in sorted(
-        (name for name in fields if name not in required), key=ENVELOPE.__contains__
+        (name for name in fields if name not in required_names), key=ENVELOPE.__contains__
     ):
-        yield from _field(name, fields[name])
+        yield from _field_rows(name, fields[name])
     yield ""
     yield phrase("Văn bản: ghi tên, hoặc 'TÊN,date=2024-12-05'. Danh sách: lặp lại tùy chọn.")
     yield phrase("Mục có nhiều phần: tên=giá trị,tên=giá trị; phần có dấu * là phải có.")
@@ -130,12 +130,12 @@ def example_of(action: Action) -> str:
         return f"thidua act {action.name} {options} --as {SAMPLE_CLERK}"
     schema, words = body_schema(action.name), ["thidua act", action.name]
     for name in action.parameters:
-        called = next(marks_in(action.hints[name], Called), None)
+        caption = next(marks_in(action.hints[name], Called), None)
         placeholder = "305" if name == "position" else name.upper()
-        words += option_of(name), str((called and called.example) or placeholder)
+        words += option_of(name), str((caption and caption.example) or placeholder)
     for name in schema.get("required", ()):
         field = schema["properties"][name]
-        value = _typed(field, field["examples"][0])
+        value = _as_option_value(field, field["examples"][0])
         words += option_of(name), both(shlex.quote(value), shlex.quote(prefer_english(value)))
     role = next((right.role.value for right in action.may if right.role), "MEMBER")
     return joined(" ", [*words, "--as", phrase("NGƯỜI:ĐƠN_VỊ:{role}", role=role)])
@@ -147,53 +147,56 @@ def next_steps(action: Action, path: Mapping[str, str], receipt: Receipt) -> Ite
     for following in (ACTIONS[name] for name in action.then):
         in_stream = path_from(following, [(name, stream) for name in following.parameters[-1:]])
         codes = {name: code for name, code in in_stream.items() if code != stream} | {**path}
-        known = (
+        options = (
             f"{option_of(name)} {codes[name]}" for name in following.parameters if name in codes
         )
-        yield " ".join(["thidua act", following.name, *known, "…"])
+        yield " ".join(["thidua act", following.name, *options, "…"])
 
 
-def _typed(field: Schema, example: object) -> str:
+def _as_option_value(field: Schema, example: object) -> str:
     """Return a JSON example as an option's value. In English, a label stands for a free text."""
     match example:
         case [first, *_]:
-            return _typed(field["items"] | {"title": field["title"]}, first)
+            return _as_option_value(field["items"] | {"title": field["title"]}, first)
         case {"printed": str(title)}:
             return both(title, "Decision 77")
         case dict():
             members = field["properties"]
-            pairs = (joined("=", (name, _typed(members[name], example[name]))) for name in example)
+            pairs = (
+                joined("=", (name, _as_option_value(members[name], example[name])))
+                for name in example
+            )
             return joined(",", pairs)
         case str() if not example.isascii():
             return both(example, prefer_english(phrase(field["title"])))
     return str(example).lower() if isinstance(example, bool) else str(example)
 
 
-def _field(name: str, field: Schema) -> Iterator[str]:
-    yield _entry(option_of(name), _described(field))
+def _field_rows(name: str, field: Schema) -> Iterator[str]:
+    yield _help_row(option_of(name), _describe_field(field))
     record = field.get("items", field)
     if "printed" not in record["properties"]:
         for part, member in record["properties"].items():
             mark = "*" * (part in record.get("required", ()))
-            yield _entry(f"    {part}={mark}", _described(member))
+            yield _help_row(f"    {part}={mark}", _describe_field(member))
 
 
-def _described(field: Schema) -> str:
+def _describe_field(field: Schema) -> str:
     """Return a field's label, its hint, and the values or the form that it accepts."""
     hint, item = field.get("description", ""), field.get("items", field)
     codes = [code for kind in (item, *item.get("anyOf", ())) for code in kind.get("enum", ())]
     forms = {"date": ["YYYY-MM-DD"], "boolean": ["true", "false"]}
-    accepted = codes or forms.get(item.get("format") or item.get("type", ""), [])
-    unlisted = not all(f"{code}: " in hint for code in accepted)
+    choices = codes or forms.get(item.get("format") or item.get("type", ""), [])
+    shows_choices = not all(f"{code}: " in hint for code in choices)
     parts = (
         joined("", (phrase(field["title"]), ".")),
         both(hint, described(hint)),
-        f"[{'|'.join(dict.fromkeys(accepted))}]" * unlisted,
+        f"[{'|'.join(dict.fromkeys(choices))}]" * shows_choices,
     )
     return joined(" ", filter(None, parts))
 
 
-def _entry(name: str, says: str) -> str:
+def _help_row(name: str, says: str) -> str:
     """Return a row of two columns, whose second is wrapped in each language."""
     first = f"  {name:<22} "
     vietnamese, english = (

@@ -29,82 +29,86 @@ def remedies(
     action: Action,
     path: Mapping[str, str],
     body: BaseModel,
-    denied: Actor,
+    denied_actor: Actor,
     command: Callable[..., str],
 ) -> Iterator[str]:
     """Yield the options, or the grant of a role, that would give the right to a denied act.
 
     Only rights are judged, not the act's other rules. `command` makes a command from its words.
     """
-    where = action.located(path)
+    path_values = action.located(path)
     today = ledger.today()
-    fields = dict(with_default_day(ledger, action.name, where, body)[0])
+    fields = dict(with_default_day(ledger, action.name, path_values, body)[0])
     day = fields["on"] or today
-    scope = scope_named(action, ledger, where, fields, Mandate(by=denied, on=day))
+    scope = scope_named(action, ledger, path_values, fields, Mandate(by=denied_actor, on=day))
     scope = replace(scope, act=action.name)
     scope = replace(scope, unit=scope.unit or fields.get("unit"))
     may = holders(scope, action.name)
     actors = [*_actors_today(ledger)]
-    able = (by for by in actors if any(right.role in {by.role, None} for right in may))
-    able = (by for by in able if Credentials.of(ledger, by, day).right(may, scope))
-    for by in islice((by for by in able if by != denied), _MOST_AUTHORS):
-        yield phrase("Người có quyền này: --as {author}", author=_as_typed(by))
-    clerks = (by for by in actors if by.role is Role.STANDING_BODY)
-    clerks = (by for by in clerks if Credentials.of(ledger, by, today).right((REGISTRY,), scope))
-    if (entered := entered_rights(TABLE[action.name], may)) and (clerk := next(clerks, None)):
-        for code in _near_bodies(denied, day, scope):
-            if rights_of(ledger, entered, clerk.person, code, day, scope):
+    able = (actor for actor in actors if any(right.role in {actor.role, None} for right in may))
+    able = (actor for actor in able if Credentials.of(ledger, actor, day).right(may, scope))
+    for actor in islice((actor for actor in able if actor != denied_actor), _MOST_AUTHORS):
+        yield phrase("Người có quyền này: --as {author}", author=_as_option_value(actor))
+    clerks = (actor for actor in actors if actor.role is Role.STANDING_BODY)
+    clerks = (
+        actor for actor in clerks if Credentials.of(ledger, actor, today).right((REGISTRY,), scope)
+    )
+    if (proxy_rights := entered_rights(TABLE[action.name], may)) and (clerk := next(clerks, None)):
+        for code in _near_bodies(denied_actor, day, scope):
+            if rights_of(ledger, proxy_rights, clerk.person, code, day, scope):
                 yield phrase(
                     "Ghi thay theo văn bản: --as {clerk} --on-behalf-of {body} --source VĂN_BẢN",
-                    clerk=_as_typed(clerk), body=code,
+                    clerk=_as_option_value(clerk), body=code,
                 )  # fmt: skip
                 break
-    administrator = next((by for by in actors if by.role is Role.ADMIN), None)
-    if administrator and (needed := _role_to_grant(ledger, may, denied, day, scope)):
+    administrator = next((actor for actor in actors if actor.role is Role.ADMIN), None)
+    if administrator and (grantee := _role_to_grant(ledger, may, denied_actor, day, scope)):
         grant = command(
-            "role", "grant", needed.person, needed.body, granted_role(needed.role).value,
-            "--from", str(day), "--as", _as_typed(administrator),
+            "role", "grant", grantee.person, grantee.body, granted_role(grantee.role).value,
+            "--from", str(day), "--as", _as_option_value(administrator),
         )  # fmt: skip
         yield phrase(
             "Để ghi với --as {author}, hãy giao vai trò: {grant}",
-            author=_as_typed(needed), grant=grant,
+            author=_as_option_value(grantee), grant=grant,
         )  # fmt: skip
 
 
 def _role_to_grant(
-    ledger: Ledger, may: tuple[Right, ...], denied: Actor, day: date, scope: Scope
+    ledger: Ledger, may: tuple[Right, ...], denied_actor: Actor, day: date, scope: Scope
 ) -> Actor | None:
     """Return the denied person in a role that has the right, and that they only need to be given.
 
     The body and the role that they named are tried first, then the act's unit, head and council.
     """
-    own = Credentials.of(ledger, denied, day)
-    fits = fitting(may, denied, day, scope, own.standing, own.serves)
-    if fits and denied.role in {Role.STANDING_BODY, Role.INSPECTOR}:
-        return None if holds_role(ledger, denied, day) else denied
-    for body in _near_bodies(denied, day, scope):
-        roles = rights_of(ledger, may, denied.person, body, day, scope)
-        for role in sorted(roles, key=lambda role: role is not denied.role):
-            if not holds_role(ledger, by := Actor(person=denied.person, body=body, role=role), day):
-                return by
+    credentials = Credentials.of(ledger, denied_actor, day)
+    fits = fitting(may, denied_actor, day, scope, credentials.standing, credentials.serves)
+    if fits and denied_actor.role in {Role.STANDING_BODY, Role.INSPECTOR}:
+        return None if holds_role(ledger, denied_actor, day) else denied_actor
+    for body in _near_bodies(denied_actor, day, scope):
+        roles = rights_of(ledger, may, denied_actor.person, body, day, scope)
+        for role in sorted(roles, key=lambda role: role is not denied_actor.role):
+            if not holds_role(
+                ledger, candidate := Actor(person=denied_actor.person, body=body, role=role), day
+            ):
+                return candidate
     return None
 
 
-def _near_bodies(denied: Actor, day: date, scope: Scope) -> Iterator[str]:
+def _near_bodies(denied_actor: Actor, day: date, scope: Scope) -> Iterator[str]:
     head = scope.cluster_state.holder("HEAD", day, scope.season) if scope.cluster_state else None
-    return filter(None, (denied.body, scope.unit, head, scope.council))
+    return filter(None, (denied_actor.body, scope.unit, head, scope.council))
 
 
-def _as_typed(actor: Actor) -> str:
+def _as_option_value(actor: Actor) -> str:
     return f"{actor.person}:{actor.body}:{actor.role.value}"
 
 
 def _actors_today(ledger: Ledger) -> Iterator[Actor]:
     """Yield each person in each role held today; a unit's member also as its head and deputy."""
     for person, roles in ledger.states(RoleBinding).items():
-        for held in roles.held(ledger.today()):
-            for role in (held.role, *(LEADS if held.role is Role.MEMBER else ())):
-                yield Actor(person=person, body=held.body, role=role)
+        for held_role in roles.held(ledger.today()):
+            for role in (held_role.role, *(LEADS if held_role.role is Role.MEMBER else ())):
+                yield Actor(person=person, body=held_role.body, role=role)
 
 
 def only_body_to_name(ledger: Ledger, action: Action, role: Role) -> str | None:

@@ -36,7 +36,7 @@ from ledger.kernel.refusals import Conflict, Faults, Moved, Path, Refused, Stale
 
 
 class Gathering(Overlay):
-    """A journal that keeps what acts decide, and shows it to the acts after them."""
+    """A journal overlay that buffers each part's events, and shows them to the later parts."""
 
     def __init__(self, journal: Journal, *, snapshot: bool = False) -> None:
         """Read the events of the given journal, which records everything at the end."""
@@ -55,21 +55,21 @@ class Gathering(Overlay):
         relies_on: Mapping[str, int] | None = None,
         writes: Sequence[Write] = (),
     ) -> Receipt:
-        """Keep what the acts decide, and return it as the events that they would become."""
+        """Run the decisions and buffer their events; return those as if they were recorded."""
         if writes:
             raise NotImplementedError("a part of a combined act writes nothing beside its events")
         del content  # it belongs to the whole act
         run = dry_run(self, acts, under)
-        read = {stream: len(history) for stream, history in run.histories.items()}
-        for stream, version in {**read, **(relies_on or {})}.items():
+        read_versions = {stream: len(history) for stream, history in run.histories.items()}
+        for stream, version in {**read_versions, **(relies_on or {})}.items():
             self.relies_on.setdefault(stream, version - len(self.appended.get(stream, ())))
         self.acts += [
             replace(
-                _decided(act, decided, len(self.gathered)),
+                _with_fixed_events(act, events, len(self.gathered)),
                 on_behalf_of=mandate.on_behalf_of,
                 represented=mandate.represented,
             )
-            for act, decided in zip(acts, run.decided, strict=True)
+            for act, events in zip(acts, run.decided, strict=True)
             for mandate in [act.under(under)]
         ]
         self.gathered += run.events
@@ -94,45 +94,59 @@ class Combined:
         with self._desk.faults.at(*path):
             try:
                 yield desk
-            except (Refused, Conflict) as answer:
-                if isinstance(answer, Stale | Moved):
+            except (Refused, Conflict) as error:
+                if isinstance(error, Stale | Moved):
                     raise
-                desk.faults.add(answer)
+                desk.faults.add(error)
                 desk.faults.refuse()
 
     @contextmanager
     def clerks_part(self, *path: str | int) -> Iterator[Desk]:
-        """Return the context of a part that a clerk records in her own name, without the paper."""
-        under, first = self._desk.mandate, len(self._journal.acts)
-        if (by := under.clerk or under.by).role is Role.STANDING_BODY:
-            under = replace(
-                under, by=by, clerk=None, on_behalf_of=None, represented=None, source=None
+        """Yield the context of a part that a clerk records in her own name, without a source."""
+        mandate, first = self._desk.mandate, len(self._journal.acts)
+        if (author := mandate.clerk or mandate.by).role is Role.STANDING_BODY:
+            mandate = replace(
+                mandate, by=author, clerk=None, on_behalf_of=None, represented=None, source=None
             )
         with self.part(*path) as part:
-            yield replace(part, mandate=under)
+            yield replace(part, mandate=mandate)
         acts = self._journal.acts
-        acts[first:] = [replace(act, mandate=act.under(under)) for act in acts[first:]]
+        acts[first:] = [replace(act, mandate=act.under(mandate)) for act in acts[first:]]
 
-    def put(self, name: str, at: Path, under: Mandate | None = None, /, **given: object) -> None:
-        """Add an act of the same season and cluster as a part. NotAllowed: its author may not."""
-        action, scope, mandate = ACTIONS[name], self._desk.scope, under or self._desk.mandate
-        given = {"season": scope.season, "cluster": scope.cluster, **given}
+    def put(
+        self,
+        name: str,
+        body_path: Path,
+        part_mandate: Mandate | None = None,
+        /,
+        **arguments: object,
+    ) -> None:
+        """Authorise the command `name` and add it as a part, in the same season and cluster.
+
+        Its errors are reported at `body_path`. Raises `NotAllowed` if the author may not submit it.
+        """
+        action, scope, mandate = ACTIONS[name], self._desk.scope, part_mandate or self._desk.mandate
+        arguments = {"season": scope.season, "cluster": scope.cluster, **arguments}
         if clerk := mandate.clerk:
             body, role = mandate.by.body, mandate.by.role
             mandate = replace(mandate, by=clerk, clerk=None, on_behalf_of=body, represented=role)
-        with self.part(*at) as part:
+        with self.part(*body_path) as part:
             try:
-                sent = action.body(**{n: given[n] for n in given.keys() & action.body.model_fields})
+                request = action.body(
+                    **{n: arguments[n] for n in arguments.keys() & action.body.model_fields}
+                )
             except ValidationError:
                 raise Refused(f"quá nhiều dòng cho việc «{action.says}»") from None
-            where = action.located(given)
-            fields = {field: value for field, value in sent if field not in ENVELOPE}
-            scope = replace(scope_named(action, part.ledger, where, fields, mandate), act=name)
+            path_values = action.located(arguments)
+            fields = {field: value for field, value in request if field not in ENVELOPE}
+            scope = replace(
+                scope_named(action, part.ledger, path_values, fields, mandate), act=name
+            )
             may = holders(scope, name)
             mandate = authorised(part.ledger, TABLE[name], may, mandate, scope, fields)
-            paper = self._desk.mandate.source or (under.source if under else None)
+            paper = self._desk.mandate.source or (part_mandate.source if part_mandate else None)
             mandate = replace(mandate, source=paper)  # one paper for all parts
-            carry_out(action, replace(part, mandate=mandate, scope=scope), where, fields)
+            carry_out(action, replace(part, mandate=mandate, scope=scope), path_values, fields)
 
     @contextmanager
     def supposed(self) -> Iterator[Desk]:
@@ -155,12 +169,18 @@ class Combined:
         )
 
 
-def _decided(act: Act[Any], decided: Sequence[Decided], offset: int) -> Act[Any]:
-    """Return an act that decides the same again, after so many events of the same transaction."""
-    events = tuple(one if isinstance(one, Event) else _later(one, offset) for one in decided)
+def _with_fixed_events(act: Act[Any], decided_events: Sequence[Decided], offset: int) -> Act[Any]:
+    """Return a copy of `act` that yields the events already decided, whatever the state.
+
+    `offset` is the number of events before it in the transaction, by which positions are shifted.
+    """
+    events = tuple(
+        event if isinstance(event, Event) else _with_offset(event, offset)
+        for event in decided_events
+    )
     caused_by = None if act.caused_by is None else act.caused_by + offset
     return replace(act, decision=lambda _: events, caused_by=caused_by)
 
 
-def _later(event: Callable[[int], Event], offset: int) -> Callable[[int], Event]:
+def _with_offset(event: Callable[[int], Event], offset: int) -> Callable[[int], Event]:
     return lambda first: event(first + offset)

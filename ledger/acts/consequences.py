@@ -26,27 +26,29 @@ from ledger.rulebook.leaf import compares
 
 
 def consequences(
-    desk: ActContext, acts: Sequence[Act[Any]], unflagged: Container[str]
+    desk: ActContext, acts: Sequence[Act[Any]], exempt_awards: Container[str]
 ) -> tuple[list[Act[Any]], dict[str, int]]:
     """Work out which points to recompute, and which awards to flag, as a result of `acts`.
 
     Return the additional decisions to record, and the versions of the streams that they depend on,
-    for optimistic concurrency. Award streams in `unflagged` are never flagged. Nothing is recorded
-    here.
+    for optimistic concurrency. Award streams in `exempt_awards` are never flagged. Nothing is
+    recorded here.
     """
     cards, ratings = (_histories(desk, kind, acts) for kind in (Scorecard, PartyRating))
     reliance = versions(ratings)
     criteria = comparing_in(
         desk, {Cluster.part(a.stream, "cluster") for a in acts if Cluster.owns(a.stream)}
     )
-    rated = {s: {unit for r in h for unit in r.facts.concerns()} for s, h in ratings.items()}
+    rated_units = {s: {unit for r in h for unit in r.facts.concerns()} for s, h in ratings.items()}
     # Dry-run the decisions: only their events show which units a new party rating covers, and
     # which criteria set a self-score uses.
     for act in acts:
         try:
             if act.stream in ratings:
                 events = events_of(act.decision(act.kind.folded(act.stream, ratings[act.stream])))
-                rated[act.stream].update(unit for event in events for unit in event.concerns())
+                rated_units[act.stream].update(
+                    unit for event in events for unit in event.concerns()
+                )
             elif act.kind is Scorecard:
                 criteria += _comparing_criteria_submitted(
                     act, Scorecard.folded(act.stream, cards[act.stream])
@@ -59,11 +61,11 @@ def consequences(
     for act in (*acts, *lines.acts):
         if kind_of(act.stream) in CAUSES:
             _, season, code = act.stream.split("/")
-            for unit in sorted(rated.get(act.stream, [code])):
-                if (award := Award.stream_id(season, unit)) not in unflagged:
+            for unit in sorted(rated_units.get(act.stream, [code])):
+                if (award := Award.stream_id(season, unit)) not in exempt_awards:
                     grounds[award].add(act.stream)
-    flags, read = flags_after(desk, [*acts, *lines.acts], grounds)
-    return [*lines.acts, *flags], read | lines.reliance | reliance
+    flags, read_versions = flags_after(desk, [*acts, *lines.acts], grounds)
+    return [*lines.acts, *flags], read_versions | lines.reliance | reliance
 
 
 def _histories(desk: ActContext, kind: type[State], acts: Sequence[Act[Any]]) -> Histories:
@@ -79,5 +81,7 @@ def _comparing_criteria_submitted(act: Act[Scorecard], card: Scorecard) -> list[
     Such a self-score can change the points of other units.
     """
     events = events_of(act.decision(card)) if card.stage in OPEN_FOR_UNIT else ()
-    sent = (event for event in events if isinstance(event, SelfScoreSubmitted))
-    return [event.criteria for event in sent if any(compares(line.rule) for line in event.lines)]
+    submissions = (event for event in events if isinstance(event, SelfScoreSubmitted))
+    return [
+        event.criteria for event in submissions if any(compares(line.rule) for line in event.lines)
+    ]

@@ -1,4 +1,4 @@
-"""What an act reads from; `Desk` adds recording."""
+"""The read-only part of a command's context; the subclass `Desk` adds recording."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass

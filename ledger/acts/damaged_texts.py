@@ -28,8 +28,8 @@ def _texts(value: object, path: Path) -> Iterator[tuple[Path, str]]:
             for name in type(value).model_fields:
                 yield from _texts(getattr(value, name), (*path, name))
         case Mapping():
-            for name, held in value.items():
-                yield from _texts(held, (*path, str(name)))
+            for name, member in value.items():
+                yield from _texts(member, (*path, str(name)))
         case list() | tuple():
-            for n, held in enumerate(value):
-                yield from _texts(held, (*path, n))
+            for index, member in enumerate(value):
+                yield from _texts(member, (*path, index))

@@ -40,27 +40,27 @@ class DayField(NamedTuple):
 
 def day_fields(model: type[BaseModel]) -> tuple[DayField, ...]:
     """Return every date field of a body, at any depth."""
-    found: list[DayField] = []
+    date_fields: list[DayField] = []
     for name, field in model.model_fields.items():
-        for mark, inner in _days(field.annotation, tuple(field.metadata)):
+        for mark, inner in _date_marks(field.annotation, tuple(field.metadata)):
             if inner is None:
-                found.append(DayField((name,), mark))
+                date_fields.append(DayField((name,), mark))
             else:
-                found += [DayField((name, *d.path), d.mark) for d in day_fields(inner)]
-    return tuple(found)
+                date_fields += [DayField((name, *d.path), d.mark) for d in day_fields(inner)]
+    return tuple(date_fields)
 
 
-def _days(
+def _date_marks(
     hint: Any,  # noqa: ANN401 — any annotation
     marks: tuple[object, ...] = (),
 ) -> Iterator[tuple[DayMark | None, type[BaseModel] | None]]:
     """Yield the mark of each date in an annotation, and each model that may contain dates."""
     if get_origin(hint) is Annotated:
-        inner, *more = get_args(hint)
-        yield from _days(inner, (*marks, *more))
+        inner, *metadata = get_args(hint)
+        yield from _date_marks(inner, (*marks, *metadata))
     elif get_origin(hint) in {Union, UnionType, tuple, list}:
-        for one in get_args(hint):
-            yield from _days(one, marks)
+        for argument in get_args(hint):
+            yield from _date_marks(argument, marks)
     elif isinstance(hint, type) and issubclass(hint, date | str):
         mark = next((m for m in marks if isinstance(m, DayMark)), None)
         if mark is not None or issubclass(hint, date):  # a month, such as 2024-11
@@ -70,31 +70,31 @@ def _days(
 
 
 @cache
-def _holding(model: type[BaseModel]) -> tuple[str, ...]:
-    """Return the date fields whose dates must be in the past."""
+def _past_date_fields(model: type[BaseModel]) -> tuple[str, ...]:
+    """Return the top-level fields of `model` that contain a date which must be in the past."""
     past = (d.path[0] for d in day_fields(model) if d.mark and not d.mark.may_lie_ahead)
     return tuple(dict.fromkeys(past))
 
 
-def after(last: date, body: BaseModel, way: Path = ()) -> Iterator[tuple[Path, date]]:
+def after(last: date, body: BaseModel, path: Path = ()) -> Iterator[tuple[Path, date]]:
     """Yield the dates in a body that must be past but are after `last`, with their places."""
-    for name in _holding(type(body)):
-        yield from _after(last, getattr(body, name), (*way, name))
+    for name in _past_date_fields(type(body)):
+        yield from _dates_after(last, getattr(body, name), (*path, name))
 
 
-def _after(last: date, value: object, way: Path) -> Iterator[tuple[Path, date]]:
+def _dates_after(last: date, value: object, path: Path) -> Iterator[tuple[Path, date]]:
     if isinstance(value, BaseModel):
-        yield from after(last, value, way)
+        yield from after(last, value, path)
     elif isinstance(value, tuple):
-        for n, one in enumerate(value):
-            yield from _after(last, one, (*way, n))
+        for index, element in enumerate(value):
+            yield from _dates_after(last, element, (*path, index))
     elif isinstance(value, str) and f"{last:%Y-%m}" < value:
-        yield way, date.fromisoformat(f"{value}-01")
+        yield path, date.fromisoformat(f"{value}-01")
     elif isinstance(value, date) and value > last:
-        yield way, value
+        yield path, value
 
 
-def ahead(way: Path, day: date, today: date) -> Refused:
+def ahead(path: Path, day: date, today: date) -> Refused:
     """Return the refusal of a date in the future."""
     return Refused(
         both(
@@ -102,7 +102,7 @@ def ahead(way: Path, day: date, today: date) -> Refused:
             "diễn ra",
             f"{day} is in the future.",
         ),
-        path=way,
+        path=path,
         code="wrong-day",
         maximum=today,
     )
@@ -114,21 +114,21 @@ def in_order[S: State](
     """Return a decision that refuses events dated before the events that they follow."""
 
     def decide(state: S) -> Decided | Sequence[Decided]:
-        decided = decision(state)
-        for event in decided if isinstance(decided, Sequence) else (decided,):
+        events = decision(state)
+        for event in events if isinstance(events, Sequence) else (events,):
             if isinstance(event, Event) and (event.follows or event.goes_back):
-                _must_follow(event, state.past, on, dated=dated)
-        return decided
+                _must_follow(event, state.past, on, is_dated=dated)
+        return events
 
     return decide
 
 
 class BehindLaterStep(Exception):  # noqa: N818 — it is no error: the act may belong further up
-    """A dated act goes by points that a step of a later day has set."""
+    """Signals that a dated command depends on points set by an event with a later date."""
 
 
 def is_later(step: AnyRecorded, day: date) -> bool:
-    """Return whether somebody dated a step after a day."""
+    """Return whether an event's author gave it a date after `day`; derived events never count."""
     return step.facts.nature != "DERIVED" and (stated_day(step) or day) > day
 
 
@@ -148,16 +148,16 @@ def later_reprimands(event: Event, past: Sequence[AnyRecorded], day: date) -> li
 def not_behind[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], on: date
 ) -> Callable[[S], Decided | Sequence[Decided]]:
-    """Return a decision on a card that raises `BehindLaterStep` where it is."""
+    """Wrap a scorecard decision to raise `BehindLaterStep` if it builds on later-dated points."""
 
     def decide(card: S) -> Decided | Sequence[Decided]:
-        decided = decision(card)
-        later = [r.facts for r in card.past if r.on > on and is_later(r, on)]
-        for event in events_of(decided):
+        events = decision(card)
+        later = [step.facts for step in card.past if step.on > on and is_later(step, on)]
+        for event in events_of(events):
             is_behind = any(starts_from(event, step) for step in later)
             if is_behind or later_reprimands(event, card.past, on):
                 raise BehindLaterStep
-        return decided
+        return events
 
     return decide
 
@@ -165,51 +165,62 @@ def not_behind[S: State](
 def overruling_nothing[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], mandate: Mandate, void: set[int]
 ) -> Callable[[S], Decided | Sequence[Decided]]:
-    """Return a decision that refuses to replace what an event of a later day has set.
+    """Wrap a decision so that it refuses to replace a value set by a later-dated event.
 
-    `void` gathers the positions that the decisions of one record declare errors.
+    `void` collects the positions that the decisions of this transaction void; those are ignored.
     """
 
     def decide(state: S) -> Decided | Sequence[Decided]:
         try:
-            decided = decision(state)
+            events = decision(state)
         except Refused as refused:
             is_card = Scorecard.owns(state.stream)  # it takes a late paper at its own day
             if (
                 mandate.dated
                 and not is_card
-                and (later := _in_the_way(decision, state, mandate.on))
+                and (later := _blocking_later_events(decision, state, mandate.on))
             ):
                 *others, last = refused.errors
-                way = both(
-                    f". {_way_round(later)}",
+                path = both(
+                    f". {_reordering_advice(later)}",
                     f"Event {later[-1].position}, of a later day, is in the way.",
                 )
-                refused.tell([*others, last._replace(says=extended(last.says, after=way))])
+                refused.tell([*others, last._replace(says=extended(last.says, after=path))])
             raise
-        for event in events_of(decided):
+        for event in events_of(events):
             if type(event) is EnteredInError:
                 void.add(event.position)
-            elif any(not how.is_line for how in event.sets) and (mandate.dated or event.happened):
+            elif any(not setting.is_line for setting in event.sets) and (
+                mandate.dated or event.happened
+            ):
                 new = AnyRecorded(
-                    stream=state.stream, position=LAST_POSITION, topic=event.topic, facts=event,
-                    on=mandate.on, dated=mandate.dated, by=mandate.by, version=0, recorded_at=_NEVER,
-                )  # fmt: skip
-                for one in inversions([*(r for r in state.past if r.position not in void), new]):
-                    if one.older is new and one.is_impossible:
-                        raise overrules(one)
-        return decided
+                    stream=state.stream,
+                    position=LAST_POSITION,
+                    topic=event.topic,
+                    facts=event,
+                    on=mandate.on,
+                    dated=mandate.dated,
+                    by=mandate.by,
+                    version=0,
+                    recorded_at=_NEVER,
+                )
+                for inversion in inversions(
+                    [*(step for step in state.past if step.position not in void), new]
+                ):
+                    if inversion.older is new and inversion.is_impossible:
+                        raise overrules(inversion)
+        return events
 
     return decide
 
 
 def overrules(inversion: Inversion) -> Refused:
-    """Return the refusal of an inversion."""
+    """Return the refusal for an event that would replace one with a later date."""
     older, later, (day, its_day) = inversion.older, inversion.later, inversion.days
     return Refused(
         both(
             f"việc ngày {viet_day(day)} không thay được việc đã ghi của ngày {viet_day(its_day)}: "
-            f"{quoted(later[-1])}. {_way_round(later)}",
+            f"{quoted(later[-1])}. {_reordering_advice(later)}",
             f"An act of {day} cannot replace event {later[-1].position}, of the later day "
             f"{its_day}.",
         ),
@@ -220,46 +231,51 @@ def overrules(inversion: Inversion) -> Refused:
     )
 
 
-def _in_the_way[S: State](
+def _blocking_later_events[S: State](
     decision: Callable[[S], object], state: S, day: date
 ) -> list[AnyRecorded]:
     """Return a stream's events of later days, if a refused decision could be made without them."""
-    later = [r for r in state.past if (stated_day(r) or day) > day]
+    later = [step for step in state.past if (stated_day(step) or day) > day]
     try:
         if later and "season" in state.stream_key:  # registers go by periods
-            decision(state.folded(state.stream, state.past, [r.position for r in later]))
+            decision(state.folded(state.stream, state.past, [step.position for step in later]))
             return later
     except LedgerError:
         pass
     return []
 
 
-def _way_round(later: Sequence[AnyRecorded]) -> str:
-    """Return who can take back some events of later days, so that all are entered in order."""
+def _reordering_advice(later: Sequence[AnyRecorded]) -> str:
+    """Return Vietnamese advice on who can void the later events, to enter all in date order."""
     if STREAMS[kind_of(later[0].stream)].final:
         return "Muốn đổi thì ghi việc này với ngày hôm nay"
-    by, above = later[0].by, Role.STANDING_BODY
-    are_own = all(r.by.body == by.body and r.facts.nature != "DERIVED" for r in later)
-    is_locked = any(r.facts.goes_by_total for r in later)
-    also = f" hoặc {by.body}" if are_own and by.role is not above and not is_locked else ""
-    numbers = ", ".join(str(r.position) for r in later)
+    author, secretariat = later[0].by, Role.STANDING_BODY
+    are_own = all(step.by.body == author.body and step.facts.nature != "DERIVED" for step in later)
+    is_locked = any(step.facts.goes_by_total for step in later)
+    also = (
+        f" hoặc {author.body}"
+        if are_own and author.role is not secretariat and not is_locked
+        else ""
+    )
+    numbers = ", ".join(str(step.position) for step in later)
     return (
-        f"Nếu các ngày đều đúng và cần ghi đủ, {above.viet}{also} bỏ việc có ngày muộn hơn (sự "
+        f"Nếu các ngày đều đúng và cần ghi đủ, {secretariat.viet}{also} "
+        "bỏ việc có ngày muộn hơn (sự "
         f"kiện số {numbers}) ở «Sửa sai», rồi ghi lại theo thứ tự ngày"
     )
 
 
-def _must_follow(event: Event, past: Sequence[AnyRecorded], on: date, *, dated: bool) -> None:
+def _must_follow(event: Event, past: Sequence[AnyRecorded], on: date, *, is_dated: bool) -> None:
     """Refuse an event dated before an event that it follows or refers to."""
-    if (day := _day(event, on, dated=dated)) is None:
+    if (day := _occurrence_day(event, on, is_dated=is_dated)) is None:
         return
     # If the day is the command's own date, blame `on`: the author may have given no other date.
-    own = event.happened if day != on else None
-    for earlier in _followed(event, past):
-        planned = earlier.facts.planned
-        if planned and getattr(earlier.facts, planned) < earlier.on:
+    date_field = event.happened if day != on else None
+    for earlier in _predecessors(event, past):
+        plan_field = earlier.facts.planned
+        if plan_field and getattr(earlier.facts, plan_field) < earlier.on:
             continue
-        must_not_precede(day, earlier, field=own or "on")
+        must_not_precede(day, earlier, field=date_field or "on")
 
 
 def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
@@ -281,20 +297,32 @@ def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
 
 
 def out_of_order(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
-    """Return the entries that are dated after a rehearsed event which builds on them.
+    """Return the stored events that the dry-run `events` build on, but that are dated later.
 
-    Their day was not stated, or they only set a figure. So pages ask, and no act is refused.
+    Their author stated no date, or they only set points. So web pages ask the user about them, and
+    the command is not refused.
     """
-    histories = ledger.journal.histories([*{r.stream for r in events}])
+    histories = ledger.journal.histories([*{step.stream for step in events}])
     later = {}
-    for new in (r for r in events if r.facts.follows and r.stands_at == r.position):
+    for new in (step for step in events if step.facts.follows and step.stands_at == step.position):
         past = standing(histories[new.stream])
         line = getattr(new.facts, "criterion", None)
-        figures = (r for r in past if hasattr(r.facts, "after") and hasattr(r.facts, "criterion"))
-        used = (r for r in figures if new.facts.goes_by_total or r.facts.criterion == line)
-        decided = (r for r in past if new.facts.goes_by_total and _moves_lines(r.facts))
-        for earlier in (*_followed(new.facts, past), *used, *decided):
-            day, before = (_day(r.facts, r.on, dated=True) or r.on for r in (new, earlier))
+        figures = (
+            step
+            for step in past
+            if hasattr(step.facts, "after") and hasattr(step.facts, "criterion")
+        )
+        used_points = (
+            step for step in figures if new.facts.goes_by_total or step.facts.criterion == line
+        )
+        line_changes = (
+            step for step in past if new.facts.goes_by_total and _moves_lines(step.facts)
+        )
+        for earlier in (*_predecessors(new.facts, past), *used_points, *line_changes):
+            day, before = (
+                _occurrence_day(step.facts, step.on, is_dated=True) or step.on
+                for step in (new, earlier)
+            )
             if day < before and not earlier.facts.planned:
                 later[earlier.position] = earlier
     return [*later.values()]
@@ -305,24 +333,32 @@ def _moves_lines(event: Event) -> bool:
     return any(hasattr(line, "after") and line.after != line.before for line in lines)
 
 
-def _followed(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
+def _predecessors(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
     """Yield the last event of each kind that an event follows, and those it names by position."""
     for kind in event.comes_after():
-        about = (r for r in reversed(past) if isinstance(r.facts, kind) and _alike(r.facts, event))
-        if (last := next(about, None)) is not None:
+        matches = (
+            step
+            for step in reversed(past)
+            if isinstance(step.facts, kind) and _have_same_subject(step.facts, event)
+        )
+        if (last := next(matches, None)) is not None:
             yield last
-    named = {getattr(event, name) for name in event.goes_back}
-    yield from (r for r in past if r.position in named)
+    cited_positions = {getattr(event, name) for name in event.goes_back}
+    yield from (step for step in past if step.position in cited_positions)
 
 
-def _day(event: Event, on: date, *, dated: bool) -> date | None:
+def _occurrence_day(event: Event, on: date, *, is_dated: bool) -> date | None:
     """Return the day on which an event happened; None if the date was filled in automatically."""
-    own = getattr(event, event.happened) if event.happened else None
-    if isinstance(own, date) and own != on:
-        return own
-    return on if dated else None
+    own_day = getattr(event, event.happened) if event.happened else None
+    if isinstance(own_day, date) and own_day != on:
+        return own_day
+    return on if is_dated else None
 
 
-def _alike(one: Event, other: Event) -> bool:
+def _have_same_subject(event: Event, other: Event) -> bool:
     """Return whether two events are about the same thing, as far as both name it."""
-    return all(getattr(one, n) == getattr(other, n) for n in other.identity if n in one.identity)
+    return all(
+        getattr(event, name) == getattr(other, name)
+        for name in other.identity
+        if name in event.identity
+    )

@@ -64,8 +64,10 @@ def paper_day(act: str, body: BaseModel, *, reads_titles: bool = False) -> Paper
 
     papers: list[DocumentRef | None] = [getattr(body, name) for name in recorded_papers(act)]
     if act == "cluster.adjust":
-        cited, has_table = dict(body)["documents"], dict(body)["table"]
-        papers += cited[:1] if has_table else [p for p in cited if _MINUTES.match(p.printed)]
+        documents, has_table = dict(body)["documents"], dict(body)["table"]
+        papers += (
+            documents[:1] if has_table else [p for p in documents if _MINUTES.match(p.printed)]
+        )
     rows = dict(body).get("documents" if act == "reprimand.forward" else "papers", ())
     if all(batch := [row.document for row in rows]):
         batch.sort(key=lambda paper: day_of(paper) or date.min, reverse=True)
@@ -81,17 +83,19 @@ def own_days(body: BaseModel) -> list[date]:
     return [day for name in OWN_DAYS if (day := getattr(body, name, None))]
 
 
-def session_day(ledger: Ledger, act: str, place: Mapping[str, Any], body: BaseModel) -> date | None:
+def session_day(
+    ledger: Ledger, act: str, path_values: Mapping[str, Any], body: BaseModel
+) -> date | None:
     """Return the day of the session whose roll an act records, or at which its vote was taken."""
-    given = dict(body)
-    if act.endswith(".record-ballot") and given["meeting"]:
-        return ledger.state(Meeting, place["season"], given["meeting"]).held_on
-    is_roll = act == "meeting.hold" and given["kind"] is MeetingKind.COUNCIL
-    return given["held_on"] if is_roll else None
+    fields = dict(body)
+    if act.endswith(".record-ballot") and fields["meeting"]:
+        return ledger.state(Meeting, path_values["season"], fields["meeting"]).held_on
+    is_roll = act == "meeting.hold" and fields["kind"] is MeetingKind.COUNCIL
+    return fields["held_on"] if is_roll else None
 
 
 def with_default_day(
-    ledger: Ledger, act: str, place: Mapping[str, Any], body: BaseModel
+    ledger: Ledger, act: str, path_values: Mapping[str, Any], body: BaseModel
 ) -> tuple[BaseModel, str | None]:
     """Return a request with the day of its session or document in `on`, and a notice of that.
 
@@ -99,35 +103,35 @@ def with_default_day(
     the day of the entry that it replaces. A document that is only evidence gives no day, but a
     notice that today was taken.
     """
-    given = dict(body)
+    fields = dict(body)
     today = ledger.today()
-    if given["on"] or given.get("corrects"):
+    if fields["on"] or fields.get("corrects"):
         return body, None
     paper = paper_day(act, body, reads_titles=True)
-    held = session_day(ledger, act, place, body)
-    if held and (paper or held != today):
-        day, origin, english = held, "phiên họp", "its session"
+    meeting_day = session_day(ledger, act, path_values, body)
+    if meeting_day and (paper or meeting_day != today):
+        day, origin, english = meeting_day, "phiên họp", "its session"
     elif paper:
         day, origin, english = paper.act_day, f"«{paper.paper}»", f"«{paper.paper}»"
     else:
-        return body, _today_in_spite_of(given.get("documents", ()), today)
+        return body, _dated_today_notice(fields.get("documents", ()), today)
     if day > today and day > ledger.latest_day():  # A date field with this day is refused later.
         return body, None
     changes: dict[str, Any] = {"on": day}
     if (
         act == "reprimand.forward"
-        and given["documents"]
-        and not (given["sent_on"] or given["source"])
+        and fields["documents"]
+        and not (fields["sent_on"] or fields["source"])
     ):
         # The day of the last reprimand does not prove that the batch was sent in time.
-        changes["assumed"] = (*dict.fromkeys([*given["assumed"], "sent_on"]),)
+        changes["assumed"] = (*dict.fromkeys([*fields["assumed"], "sent_on"]),)
     return body.model_copy(update=changes), both(
         f"Ngày của việc là {viet_day(day)}, theo {origin}",
         f"The act takes its day, {day}, from {english}. Send on to give another day.",
     )
 
 
-def _today_in_spite_of(evidence: Iterable[object], today: date) -> str | None:
+def _dated_today_notice(evidence: Iterable[object], today: date) -> str | None:
     """Return a notice that an act is dated today, if it cites a document of an earlier day."""
     for paper in (paper for paper in evidence if isinstance(paper, DocumentRef)):
         if (paper.date or printed_day(paper.printed) or today) < today:

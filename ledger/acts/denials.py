@@ -23,19 +23,19 @@ def why_not(
     standing: Mapping[str, str],
 ) -> str:
     """Return why the person has none of these rights on that day."""
-    granted = granted_role(actor.role)
-    if not roles.holds(actor.body, granted, on):
-        return _not_held(actor, granted, roles)
+    required_role = granted_role(actor.role)
+    if not roles.holds(actor.body, required_role, on):
+        return _explain_missing_role(actor, required_role, roles)
     lead = LEADS.get(actor.role)
-    if lead and (missing := _leads_elsewhere(ledger, lead, actor.body, on, scope)) is not None:
+    if lead and (missing := _explain_not_leader(ledger, lead, actor.body, on, scope)) is not None:
         return missing
-    own = [right for right in may if right.role in {actor.role, None}]
-    if not own:
+    role_rights = [right for right in may if right.role in {actor.role, None}]
+    if not role_rights:
         return both(
             f"vai trò {actor.role.called(scope.rules.names)} không làm việc này",
             "This is not a task of that role.",
         )
-    return _of_another(own[0], actor, scope, standing)
+    return _explain_out_of_scope(role_rights[0], actor, scope, standing)
 
 
 def giving_act(actor: Actor, on: date, scope: Scope, roles: RoleBinding) -> str | None:
@@ -48,22 +48,24 @@ def giving_act(actor: Actor, on: date, scope: Scope, roles: RoleBinding) -> str 
     return "cluster.admit" if scope.unit and not cluster else None
 
 
-def _not_held(actor: Actor, role: Role, roles: RoleBinding) -> str:
-    """Return that a person does not hold a role that day, and when they did."""
+def _explain_missing_role(actor: Actor, role: Role, roles: RoleBinding) -> str:
+    """Explain that the person lacks a role on that day, and on which days they held it."""
     days = [b.days() for b in roles.bindings if b.what == Held(actor.body, role)]
-    held = f"vai trò {role.viet} của {actor.body}"
+    role_name = f"vai trò {role.viet} của {actor.body}"
     if days:
         return both(
-            f"người này giữ {held} {', '.join(days)}",
+            f"người này giữ {role_name} {', '.join(days)}",
             f"This person holds the role {role.value} of {actor.body} only on other days.",
         )
     return both(
-        f"người này không được giao {held}",
+        f"người này không được giao {role_name}",
         f"This person was never granted the role {role.value} of {actor.body}.",
     )
 
 
-def _leads_elsewhere(ledger: Ledger, lead: Leads, unit: str, on: date, scope: Scope) -> str | None:
+def _explain_not_leader(
+    ledger: Ledger, lead: Leads, unit: str, on: date, scope: Scope
+) -> str | None:
     """Return why the unit does not lead the act's cluster; None if it does."""
     cluster = scope.cluster_state
     if cluster is None:
@@ -73,45 +75,53 @@ def _leads_elsewhere(ledger: Ledger, lead: Leads, unit: str, on: date, scope: Sc
         )
     if (holder := cluster.holder(lead, on, scope.season)) == unit:
         return None
-    who, here = VIET_LEADS[lead], cluster.names.last
-    said = f"{who} của {here} là {holder}" if holder else f"{here} không có {who} ngày đó"
+    title, cluster_name = VIET_LEADS[lead], cluster.names.last
+    vietnamese = (
+        f"{title} của {cluster_name} là {holder}"
+        if holder
+        else f"{cluster_name} không có {title} ngày đó"
+    )
     english = (
         f"The {lead.lower()} of the cluster {cluster.code(1)} on that day is {holder or 'nobody'}."
     )
     other = cluster_of(ledger, unit, on, None)
     if other is None or other == cluster.code(1):
-        return both(said, english)
-    there = ledger.state(Cluster, other)
-    leads = there.holder(lead, on) == unit
-    whose = f"{who} của {there.names.last}" if leads else f"thành viên của {there.names.last}"
+        return both(vietnamese, english)
+    other_cluster = ledger.state(Cluster, other)
+    leads = other_cluster.holder(lead, on) == unit
+    membership = (
+        f"{title} của {other_cluster.names.last}"
+        if leads
+        else f"thành viên của {other_cluster.names.last}"
+    )
     return both(
-        f"{unit} là {whose}, còn việc này thuộc {here}; {said}",
+        f"{unit} là {membership}, còn việc này thuộc {cluster_name}; {vietnamese}",
         f"{english} {unit} belongs to the cluster {other}.",
     )
 
 
-def _of_another(  # noqa: PLR0911 — one return for each thing a role may be of
+def _explain_out_of_scope(  # noqa: PLR0911 — one return for each thing a role may be of
     right: Right, actor: Actor, scope: Scope, standing: Mapping[str, str]
 ) -> str:
-    """Return what the act concerns, when the role does not cover it."""
+    """Explain that the command's target lies outside what the author's right covers."""
     if right.of == "recorder":
-        known = scope.recorded
-        whom = f"{known.by.role.viet} {known.by.body}" if known else "người khác"
-        return both(f"sự kiện này do {whom} ghi", "Somebody else recorded the event.")
+        event = scope.recorded
+        recorder = f"{event.by.role.viet} {event.by.body}" if event else "người khác"
+        return both(f"sự kiện này do {recorder} ghi", "Somebody else recorded the event.")
     if right.of == "unit":
         return both(
             f"việc này về đơn vị {scope.unit}, không phải {actor.body}",
             f"It concerns the unit {scope.unit}, not {actor.body}.",
         )
     if right.of == "cluster":
-        here = scope.cluster_state.names.last if scope.cluster_state else "cụm, khối nào"
+        cluster_name = scope.cluster_state.names.last if scope.cluster_state else "cụm, khối nào"
         if right.delegated:
             return both(
-                f"cụm, khối trưởng của {here} chưa ủy quyền việc này trong ngày đó",
+                f"cụm, khối trưởng của {cluster_name} chưa ủy quyền việc này trong ngày đó",
                 "The head has not delegated it for that day.",
             )
         return both(
-            f"{actor.body} không phải là thành viên của {here} ngày đó",
+            f"{actor.body} không phải là thành viên của {cluster_name} ngày đó",
             f"{actor.body} is not a member of the cluster on that day.",
         )
     if right.of == "roles":

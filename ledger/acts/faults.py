@@ -1,4 +1,8 @@
-"""Report the errors (chỗ chưa đúng) of an act at the fields of its request body."""
+"""Attach a command's validation errors (chỗ chưa đúng) to the fields of its request body.
+
+An aggregate names fields as it received them. These functions translate its error paths to the
+request as the author sent it.
+"""
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
@@ -21,10 +25,10 @@ def at_places[S: State](
     field: str,
     places: Sequence[Path],
 ) -> Callable[[S], Decided | Sequence[Decided]]:
-    """Return a decision on some lines of an act, whose errors name their places in its body.
+    """Wrap a decision on some of a request's lines, so that its errors point into the request.
 
-    The decision numbers the lines that it was given, in `field`; `places` are their places in the
-    body.
+    The decision's errors index the lines that it was given, as `(field, index)`. `places[index]` is
+    the path of that line in the request body.
     """
 
     def decide(state: S) -> Decided | Sequence[Decided]:
@@ -39,11 +43,11 @@ def at_places[S: State](
 
 @contextmanager
 def placed_at(field: str, places: Sequence[Path]) -> Iterator[None]:
-    """Make the errors of a block name places in the body, as `at_places` does for a decision."""
+    """Translate the paths of errors raised in a block, as `at_places` does for a decision."""
     try:
         yield
-    except (Refused, Conflict) as answer:
-        answer.tell([f._replace(path=_there(f.path, field, places)) for f in answer.errors])
+    except (Refused, Conflict) as error:
+        error.tell([f._replace(path=_relocate_path(f.path, field, places)) for f in error.errors])
         raise
 
 
@@ -55,31 +59,34 @@ def of_part[S: State](
     def decide(state: S) -> Decided | Sequence[Decided]:
         try:
             return decision(state)
-        except (Refused, Conflict) as answer:
-            answer.tell([f._replace(path=(*way, *f.path)) for f in answer.errors])
+        except (Refused, Conflict) as error:
+            error.tell([f._replace(path=(*way, *f.path)) for f in error.errors])
             raise
 
     return decide
 
 
 def named_by[S: State](
-    field: str, own: Collection[str], decision: Callable[[S], Decided | Sequence[Decided]]
+    field: str, inner_fields: Collection[str], decision: Callable[[S], Decided | Sequence[Decided]]
 ) -> Callable[[S], Decided | Sequence[Decided]]:
-    """Return a decision whose errors about fields in `own` name the act's `field` instead."""
+    """Wrap a decision so that its errors about `inner_fields` point at `field` instead."""
 
     def decide(state: S) -> Decided | Sequence[Decided]:
         try:
             return decision(state)
-        except (Refused, Conflict) as answer:
-            answer.tell(
-                [f._replace(path=(field,)) if {*f.path} & {*own} else f for f in answer.errors]
+        except (Refused, Conflict) as error:
+            error.tell(
+                [
+                    fault._replace(path=(field,)) if {*fault.path} & {*inner_fields} else fault
+                    for fault in error.errors
+                ]
             )
             raise
 
     return decide
 
 
-def _there(path: Path, field: str, places: Sequence[Path]) -> Path:
+def _relocate_path(path: Path, field: str, places: Sequence[Path]) -> Path:
     match path:
         case (str(name), int(n), *rest) if name == field:
             return (*places[n], *rest)
@@ -90,9 +97,9 @@ def _there(path: Path, field: str, places: Sequence[Path]) -> Path:
 def lacking(body: BaseModel) -> Iterator[Fault]:
     """Yield an error for each required field that was omitted."""
     for name, field in type(body).model_fields.items():
-        needed = next((m for m in field.metadata if isinstance(m, Needed)), None)
-        if needed is not None and getattr(body, name) is None:
-            yield Fault(needed.says, path=(name,), code=needed.code)
+        mark = next((m for m in field.metadata if isinstance(m, Needed)), None)
+        if mark is not None and getattr(body, name) is None:
+            yield Fault(mark.says, path=(name,), code=mark.code)
 
 
 def placed(
@@ -104,34 +111,34 @@ def placed(
     `code` what the last parameter of the path names. An omitted field is reported once, even if
     several decisions require it.
     """
-    found: dict[tuple[Path, str], Fault] = {}
+    unique_faults: dict[tuple[Path, str], Fault] = {}
     for fault in faults:
-        path = _way(type(body), fault.path)
+        path = _existing_subpath(type(body), fault.path)
         if address and path == ("code",) and not hasattr(body, "code"):
             path = (address[-1],)
         if path and part_of(type(body), path) is None and path[0] not in {*HEADERS, *address}:
             path = ()  # a name used only by the decision, unknown to the author
         missing = len(path) == 1 and getattr(body, str(path[0]), "") is None
-        mark = _omitted(body, path) if fault.code == Refused.code else None
-        there = fault._replace(path=path, code=mark.code if mark else fault.code)
-        found.setdefault((path, "" if missing else fault.says), there)
-    return tuple(found.values())
+        mark = _requirement_if_omitted(body, path) if fault.code == Refused.code else None
+        located_fault = fault._replace(path=path, code=mark.code if mark else fault.code)
+        unique_faults.setdefault((path, "" if missing else fault.says), located_fault)
+    return tuple(unique_faults.values())
 
 
-def _omitted(part: object, path: Path) -> Needed | NeededWhen | None:
-    """Return what the description says of a field that is needed, if the body leaves it empty."""
+def _requirement_if_omitted(part: object, path: Path) -> Needed | NeededWhen | None:
+    """Return the `Needed` or `NeededWhen` mark of the field at `path` if it is empty, or None."""
     match part, path:
         case tuple(), (int(n), *rest) if n < len(part):
-            return _omitted(part[n], tuple(rest))
+            return _requirement_if_omitted(part[n], tuple(rest))
         case BaseModel(), (str(name), *rest) if name in type(part).model_fields:
             if rest or getattr(part, name) not in (None, ()):
-                return _omitted(getattr(part, name), tuple(rest))
+                return _requirement_if_omitted(getattr(part, name), tuple(rest))
             marks = type(part).model_fields[name].metadata
             return next((mark for mark in marks if isinstance(mark, Needed | NeededWhen)), None)
     return None
 
 
-def _way(model: type[BaseModel], path: Path) -> Path:
+def _existing_subpath(model: type[BaseModel], path: Path) -> Path:
     """Return the part of a path that exists in the body, or the whole path if no part does."""
     shorter = [path[n:] for n in range(len(path))]
     shorter += [path[:n] for n in range(len(path) - 1, 0, -1)]
@@ -147,7 +154,7 @@ def part_of(model: type[BaseModel], path: Path) -> tuple[Any, ...] | None:
         else:
             models = [h for h in hints if isinstance(h, type) and issubclass(h, BaseModel)]
             hints = tuple(m.model_fields[step].annotation for m in models if step in m.model_fields)
-        hints = tuple(one for hint in hints for one in _alternatives(hint))
+        hints = tuple(option for hint in hints for option in _alternatives(hint))
         if not hints:
             return None
     return hints
@@ -157,7 +164,7 @@ def _alternatives(hint: Any) -> Iterator[Any]:  # noqa: ANN401 — any annotatio
     if get_origin(hint) is Annotated:
         yield from _alternatives(get_args(hint)[0])
     elif get_origin(hint) in {Union, UnionType}:
-        for one in get_args(hint):
-            yield from _alternatives(one)
+        for option in get_args(hint):
+            yield from _alternatives(option)
     else:
         yield hint
