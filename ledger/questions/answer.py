@@ -186,8 +186,10 @@ class EventTold:
     @property
     def whose(self) -> str | None:
         """Return the organisation that the event is attributed to; see `Recorded.whose`."""
-        by = self.by
-        return whose_act(TOPICS[self.topic], by.body, by.role, self.on_behalf_of, self.represented)
+        recorder = self.by
+        return whose_act(
+            TOPICS[self.topic], recorder.body, recorder.role, self.on_behalf_of, self.represented
+        )
 
     @property
     def author(self) -> By:
@@ -197,13 +199,21 @@ class EventTold:
         there is none, or its role is unknown, it is the recorder. `attribution` gives the text to
         show after the author.
         """
-        by, body = self.by, self.whose
+        author, body = self.by, self.whose
         if body and self.represented and self.represented_name:
-            by = replace(by, body=body, role=self.represented, role_name=self.represented_name)
+            author = replace(
+                author, body=body, role=self.represented, role_name=self.represented_name
+            )
         elif self.topic == SelfScoreSubmitted.topic and self.on_behalf_of == body:
             is_own = body == self.stream.rpartition("/")[2]
-            by = _by(by.person, body, Role.MEMBER, self.regulation) if is_own else by
-        return replace(by, role_name=self.titled(by.role_name)) if self.by_meeting else by
+            author = (
+                _author_view(author.person, body, Role.MEMBER, self.regulation)
+                if is_own
+                else author
+            )
+        return (
+            replace(author, role_name=self.titled(author.role_name)) if self.by_meeting else author
+        )
 
 
 def season_at(ledger: Ledger, season: str, cut: Cut) -> Season:
@@ -227,10 +237,12 @@ def nothing_about(unit: str, season: str) -> Unknown:
 
 def no_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
     """Build the error for a season that the ledger lacks. Its English names those that exist."""
-    codes = ", ".join(sorted(code for code, one in ledger.states(Season).items() if one.starts_on))
+    codes = ", ".join(
+        sorted(code for code, state in ledger.states(Season).items() if state.starts_on)
+    )
     says = both(f"không có năm thi đua {season}", f"There is no season {season}.")
-    listed = extended(says, after=both("", f"Seasons in this ledger: {codes or 'none'}."))
-    return Unknown(listed, field=field).among(Season.stream_prefix(), season, says)
+    with_seasons = extended(says, after=both("", f"Seasons in this ledger: {codes or 'none'}."))
+    return Unknown(with_seasons, field=field).among(Season.stream_prefix(), season, says)
 
 
 def no_cluster(cluster: str, field: str | None = None) -> Unknown:
@@ -250,14 +262,14 @@ def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unk
 
     The season never existed, its opening was voided, or it was recorded after the point in time.
     """
-    entered = ledger.journal.history(Season.stream_id(season))
-    if not entered:
+    history = ledger.journal.history(Season.stream_id(season))
+    if not history:
         return no_season(ledger, season, field)
-    if not any(isinstance(r.facts, SeasonOpened) for r in standing(entered)):
+    if not any(isinstance(r.facts, SeasonOpened) for r in standing(history)):
         says = f"không có năm thi đua {season}: việc mở năm này đã được tuyên bố ghi nhầm"
         english = f"There is no season {season}: its opening was declared an error."
         return Unknown(both(says, english), field=field)
-    first = entered[0]
+    first = history[0]
     says = (
         f"ở mốc được hỏi, sổ cái chưa biết gì về năm thi đua {season}; năm này được ghi vào sổ lúc "
         f"{viet_moment(first.recorded_at)} (sự kiện số {first.position})"
@@ -299,23 +311,31 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
     """Return the constructor arguments of an event's `EventTold`, in a new dictionary."""
     fields = recorded.__dict__.copy()  # most fields have the same names
     facts: Event = fields.pop("facts")
-    own, by = facts.__dict__, fields["by"].__dict__  # the attributes of a model are slow to read
+    payload, recorder = (
+        facts.__dict__,
+        fields["by"].__dict__,
+    )  # the attributes of a model are slow to read
     del fields["command"], fields["commitment"], fields["act_from"]
     reason, papers, conflict, meeting = _shape(type(facts))
-    fields["by"] = _by(by["person"], by["body"], by["role"], fields["regulation"])
+    fields["by"] = _author_view(
+        recorder["person"], recorder["body"], recorder["role"], fields["regulation"]
+    )
     fields["says"] = facts.words()
-    fields["reason"] = own[reason] if reason else None
-    fields["documents"] = _documents_in(own, papers) if papers else ()
+    fields["reason"] = payload[reason] if reason else None
+    fields["documents"] = _documents_in(payload, papers) if papers else ()
     if (source := fields.pop("source")) and source not in fields["documents"]:
         fields["documents"] += (source,)
     if role := fields["represented"]:
-        author = _by(by["person"], fields["on_behalf_of"], role, fields["regulation"])
+        author = _author_view(
+            recorder["person"], fields["on_behalf_of"], role, fields["regulation"]
+        )
         fields["represented"], fields["represented_name"] = author.role, author.role_name
-    fields["conflict"] = own["conflict"] if conflict else None
+    fields["conflict"] = payload["conflict"] if conflict else None
     fields["by_meeting"] = bool(
-        own.get("by_meeting") or (meeting and own["meeting"] and not own.get("after_meeting"))
+        payload.get("by_meeting")
+        or (meeting and payload["meeting"] and not payload.get("after_meeting"))
     )
-    fields["implied"] = bool(own.get("implied"))
+    fields["implied"] = bool(payload.get("implied"))
     fields["is_own_loss"] = lowers_points(facts) if fields["conflict"] else False
     fields["voided_by"] = voided_by
     return fields
@@ -329,11 +349,13 @@ def version_fields(recorded: AnyRecorded, versions: FactVersions) -> dict[str, A
         fields["says"], fields["replaced_by"] = versions.says(recorded), later and later.position
         fields["revisions"] = tuple(
             RevisionView(
-                position=r.position, by=_by(by.person, by.body, by.role, r.regulation),
-                recorded_at=r.recorded_at, says=says, moves_figure=moves, is_late=r.makes_room,
+                position=revision.position,
+                by=_author_view(author.person, author.body, author.role, revision.regulation),
+                recorded_at=revision.recorded_at, says=says, moves_figure=moves,
+                is_late=revision.makes_room,
             )
-            for r, says, moves in versions.revisions(recorded)
-            for by in [(r.corrects or r).by]
+            for revision, says, moves in versions.revisions(recorded)
+            for author in [(revision.corrects or revision).by]
         )  # fmt: skip
     return fields
 
@@ -350,9 +372,13 @@ def views_at(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[E
 
 
 @lru_cache(maxsize=1_024)
-def _by(person: str, body: str, role: Role, under: str | None) -> By:
-    called = role.called(regulation(under).names) if under and under in SHIPPED else role.viet
-    return By(person=person, body=body, role=role.value, role_name=called)
+def _author_view(person: str, body: str, role: Role, regulation_id: str | None) -> By:
+    role_name = (
+        role.called(regulation(regulation_id).names)
+        if regulation_id and regulation_id in SHIPPED
+        else role.viet
+    )
+    return By(person=person, body=body, role=role.value, role_name=role_name)
 
 
 class _Shape(NamedTuple):
@@ -398,13 +424,17 @@ def documents_of(facts: Event) -> tuple[DocumentRef, ...]:
 
 
 def _documents_in(fields: Mapping[str, Any], names: Sequence[str]) -> tuple[DocumentRef, ...]:
-    found: list[DocumentRef] = []
+    documents: list[DocumentRef] = []
     for name in names:
         value = fields[name]
-        for one in value if isinstance(value, tuple) else (value,):
-            if document := one if one is None or isinstance(one, DocumentRef) else one.document:
-                found.append(document)  # noqa: PERF401 — few
-    return tuple(found)
+        for entry in value if isinstance(value, tuple) else (value,):
+            if (
+                document := entry
+                if entry is None or isinstance(entry, DocumentRef)
+                else entry.document
+            ):
+                documents.append(document)  # noqa: PERF401 — few
+    return tuple(documents)
 
 
 def voiders(history: Sequence[AnyRecorded]) -> Mapping[int, int]:

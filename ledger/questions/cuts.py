@@ -36,7 +36,7 @@ _ACCEPTED_DAY = both(
 _YEARS = range(2000, 2101)
 
 
-def moment(given: str) -> int | datetime:
+def moment(text: str) -> int | datetime:
     """Return a position, or an instant with its offset; a plus sign may have come as a blank.
 
     A day, as 20/12/2024 or 2024-12-20, is the end of that day in Vietnam.
@@ -46,37 +46,37 @@ def moment(given: str) -> int | datetime:
     >>> moment("125"), moment("2024-12-20T08:00:00Z").isoformat()
     (125, '2024-12-20T08:00:00+00:00')
     """
-    given = given.strip()
-    if (position := position_written(given)) is not None:
+    text = text.strip()
+    if (position := position_written(text)) is not None:
         return position
-    if (at := _instant(given)) is None:
+    if (instant := _instant(text)) is None:
         raise Invalid(_ACCEPTED)
-    if at.year not in _YEARS:
+    if instant.year not in _YEARS:
         raise Invalid(
             both(
-                f"ngày {at.date().isoformat()} nằm ngoài các năm 2000–2100",
+                f"ngày {instant.date().isoformat()} nằm ngoài các năm 2000–2100",
                 "The year must be from 2000 to 2100.",
             )
         )
-    return at
+    return instant
 
 
-def _instant(given: str) -> datetime | None:
+def _instant(text: str) -> datetime | None:
     """Return the instant that a text names, or the end of its day; None if it is neither."""
     try:
-        if _INSTANT.fullmatch(given):
-            return datetime.fromisoformat(given.replace(" ", "+").upper())
-        if (written := day_written(given)) is not None:
-            return end_of_day(written)
-        if (viet := _VIET_MOMENT.fullmatch(given)) and (written := day_written(viet[2])):
+        if _INSTANT.fullmatch(text):
+            return datetime.fromisoformat(text.replace(" ", "+").upper())
+        if (calendar_day := day_written(text)) is not None:
+            return end_of_day(calendar_day)
+        if (viet := _VIET_MOMENT.fullmatch(text)) and (calendar_day := day_written(viet[2])):
             # What was recorded within the printed second is included.
-            return datetime.combine(written, time.fromisoformat(f"{viet[1]}.999999"), VIETNAM)
+            return datetime.combine(calendar_day, time.fromisoformat(f"{viet[1]}.999999"), VIETNAM)
     except ValueError:
         pass
     return None
 
 
-def day_written(given: str) -> date | None:
+def day_written(text: str) -> date | None:
     """Return the day that a text names, as programs or as people write it; None if it names none.
 
     ValueError: the calendar has no such day.
@@ -84,40 +84,40 @@ def day_written(given: str) -> date | None:
     >>> day_written("2024-12-05"), day_written("5/12/2024") == day_written("05.12.2024")
     (datetime.date(2024, 12, 5), True)
     """
-    if _DAY.fullmatch(given):
-        return date.fromisoformat(given)
-    if viet := TYPED_DAY.fullmatch(given):
+    if _DAY.fullmatch(text):
+        return date.fromisoformat(text)
+    if viet := TYPED_DAY.fullmatch(text):
         of_month, month, year = viet.groups()
         return date(int(year), int(month), int(of_month))
     return None
 
 
-def _written(given: object) -> int | datetime:
+def _moment_from_url(raw: object) -> int | datetime:
     """Parse a moment from an address, where all values are text."""
     try:
-        return moment(str(given))
+        return moment(str(raw))
     except Invalid as invalid:
         raise PydanticCustomError("invalid", "{says}", {"says": invalid.says}) from None
 
 
-def _typed(given: object) -> int | datetime:
+def _moment_from_json(given: object) -> int | datetime:
     """Parse a moment from JSON, where a position is a number and an instant is text."""
     if isinstance(given, datetime):
         return given  # parsed before, from an address
-    number = isinstance(given, int) and not isinstance(given, bool)
-    if number or isinstance(given, date) or (isinstance(given, str) and not given.isdecimal()):
-        return _written(given)
+    is_number = isinstance(given, int) and not isinstance(given, bool)
+    if is_number or isinstance(given, date) or (isinstance(given, str) and not given.isdecimal()):
+        return _moment_from_url(given)
     raise PydanticCustomError("invalid", "{says}", {"says": _ACCEPTED})
 
 
-def _iso_day(given: object) -> date:
-    if isinstance(given, date) and not isinstance(given, datetime):
-        return given  # parsed before, from an address
+def _iso_day(raw: object) -> date:
+    if isinstance(raw, date) and not isinstance(raw, datetime):
+        return raw  # parsed before, from an address
     try:
-        if isinstance(given, str) and given.isascii():
-            written = day_written(given.strip())
-            if written is not None:
-                return written
+        if isinstance(raw, str) and raw.isascii():
+            calendar_day = day_written(raw.strip())
+            if calendar_day is not None:
+                return calendar_day
     except ValueError:
         pass
     raise PydanticCustomError("invalid", "{says}", {"says": _ACCEPTED_DAY})
@@ -132,10 +132,10 @@ _MOMENT_SCHEMA = WithJsonSchema(
         ]
     }
 )
-WrittenMoment = Annotated[Any, BeforeValidator(_written), _MOMENT_SCHEMA]
+WrittenMoment = Annotated[Any, BeforeValidator(_moment_from_url), _MOMENT_SCHEMA]
 """`as_of` in an address."""
 
-TypedMoment = Annotated[Any, BeforeValidator(_typed), _MOMENT_SCHEMA]
+TypedMoment = Annotated[Any, BeforeValidator(_moment_from_json), _MOMENT_SCHEMA]
 """`as_of` in a body or a file."""
 
 IsoDay = Annotated[

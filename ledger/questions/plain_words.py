@@ -1,6 +1,7 @@
-"""Sentences of the ledger as pages say them (lời văn): without what only programs need.
+"""Rewording of the ledger's sentences for display on pages (lời văn).
 
-Answers and papers keep the codes of regulations, the digests and the titles that fit any cluster.
+Query results and generated documents keep regulation codes, digests and generic titles. For pages,
+these functions drop them or replace them with names: "ha-dong-2024" becomes the regulation's title.
 """
 
 from collections import defaultdict
@@ -71,21 +72,21 @@ def plainly(text: str) -> str:
     text = _AS_IF_MORE_WERE_DUE.sub(r"\1", text).replace(TARIFF_LINE, f"«{TARIFF_NAME}»")
     # An event's verdict knows no ranks, and «được xét» says on pages that a unit has a place.
     text = text.replace("điểm, đủ điều kiện, được xét ", "điểm, đủ điều kiện xét ")
-    return _REWORDED.sub(_reworded, text).replace("tiêu chí nhóm CHUNG", "tiêu chí chung")
+    return _REWORDED.sub(_plain_replacement, text).replace("tiêu chí nhóm CHUNG", "tiêu chí chung")
 
 
-def _reworded(found: re.Match[str]) -> str:
-    match found.lastgroup:
+def _plain_replacement(match: re.Match[str]) -> str:
+    match match.lastgroup:
         case "regulation":
-            rules = regulation(found["regulation"])
-            before = found[0].removesuffix(rules.id)
+            rules = regulation(match["regulation"])
+            before = match[0].removesuffix(rules.id)
             return rules.known_as if rules.paper else f"{before}«{rules.title}»"
         case "copied":
-            return f"{viet_stream(found[0])},"
+            return f"{viet_stream(match[0])},"
         case "batch":
-            return batch_named(found["batch"])
+            return batch_named(match["batch"])
         case "total":
-            return "Tổng điểm" if found[0].startswith(("Đ", "Ti")) else "tổng điểm"
+            return "Tổng điểm" if match[0].startswith(("Đ", "Ti")) else "tổng điểm"
         case "reading":
             return "của sổ"
     return ""
@@ -105,21 +106,21 @@ def for_officials(
     `keep` are parts that stay as they are written, such as the names of documents.
     """
     text = _OWN_POINTS.sub(r"\1", plainly(text))
-    text = _UNIT_OR_NAMED.sub(lambda found: _code_alone(found, names), text)
+    text = _UNIT_OR_NAMED.sub(lambda match: _code_alone(match, names), text)
     if names.meetings:
         ledger = names.meetings.ledger
         text = with_titles(ledger, text, chain(map(itemgetter(0), _WORD.finditer(text)), about), on)
-        text = _ITEMS.sub(lambda found: _items_named(ledger, found[0], on), text)
-        text = _AFTER_ITS_KIND.sub(lambda found: _with_its_kind(ledger, *found.groups()), text)
+        text = _ITEMS.sub(lambda match: _items_named(ledger, match[0], on), text)
+        text = _AFTER_ITS_KIND.sub(lambda match: _with_its_kind(ledger, *match.groups()), text)
     return _SAID_TWICE.sub("", names.within(text, on, keep))
 
 
-def _code_alone(found: re.Match[str], names: NamesView) -> str:
-    """Return a code without the word «đơn vị» before it or its name behind it: the name follows."""
-    if found["unit"] in names:
-        return found["unit"]
+def _code_alone(match: re.Match[str], names: NamesView) -> str:
+    """Strip «đơn vị» before a unit's code, or its name after it; the caller inserts the name."""
+    if match["unit"] in names:
+        return match["unit"]
     return (
-        found["code"] if found["code"] and names.get(found["code"]) == found["name"] else found[0]
+        match["code"] if match["code"] and names.get(match["code"]) == match["name"] else match[0]
     )
 
 
@@ -138,29 +139,34 @@ def _items_named(ledger: Ledger, codes: str, on: date | None) -> str:
 
 
 def item_named(ledger: Ledger, code: str, on: date | None = None) -> str:
-    """Return what the guidance up to a day calls a paper of an award's file; else the code."""
+    """Return the name that the guidance up to `on` gives a dossier item, or else its code."""
 
-    def listed() -> dict[str, list[tuple[date, str]]]:
+    def load_names() -> dict[str, list[tuple[date, str]]]:
         names = defaultdict(list)
-        issued = chain.from_iterable(ledger.journal.below(Guidance.stream_prefix()).values())
-        for recorded in sorted(issued, key=attrgetter("on")):
+        guidance_events = chain.from_iterable(
+            ledger.journal.below(Guidance.stream_prefix()).values()
+        )
+        for recorded in sorted(guidance_events, key=attrgetter("on")):
             for item in getattr(recorded.facts, "dossier_items", ()):
                 names[item.code].append((recorded.on, item.name))
         return dict(names)
 
-    known = ledger.kept.cached("papers of a file", listed)
-    return _on(known[code], on or date.max) if code in known else code
+    names_by_code = ledger.kept.cached("papers of a file", load_names)
+    return _value_on(names_by_code[code], on or date.max) if code in names_by_code else code
 
 
 def with_titles(ledger: Ledger, text: str, codes: Iterable[str], on: date | None = None) -> str:
-    """Return a text with head and deputy called as in the cluster of some units or clusters.
+    """Adapt the titles of head and deputy in a text to the kind of cluster that `codes` are in.
 
-    It is unchanged if they are in no cluster, or in clusters of both kinds.
+    `codes` are units or clusters. The text is unchanged if they are in no cluster, or in clusters
+    of both kinds.
     """
     if not _has_title(text):
         return text
-    known = ledger.kept.cached("kinds of clusters", lambda: _kinds(ledger))
-    kinds = {_on(known[code], on or date.max) for code in codes if code in known}
+    kinds_by_code = ledger.kept.cached("kinds of clusters", lambda: _kinds(ledger))
+    kinds = {
+        _value_on(kinds_by_code[code], on or date.max) for code in codes if code in kinds_by_code
+    }
     return leaders_called(text, kinds.pop()) if len(kinds) == 1 else text
 
 
@@ -168,7 +174,7 @@ def _has_title(text: str) -> bool:
     return "hối trưởng" in text or "hối phó" in text
 
 
-def _on(since: list[tuple[date, str]], day: date) -> str:
+def _value_on(since: list[tuple[date, str]], day: date) -> str:
     """Return the last value that began by a day; before any began, the first."""
     return next((value for first, value in reversed(since) if first <= day), since[0][1])
 
@@ -218,6 +224,6 @@ def sentence(text: str) -> str:
     >>> sentence("hai báo cáo gửi chậm")
     'Hai báo cáo gửi chậm.'
     """
-    stripped = text.strip()
-    ends = "" if stripped.endswith((".", "!", "?", "…")) else "."
-    return f"{stripped[:1].upper()}{stripped[1:]}{ends}"
+    content = text.strip()
+    ends = "" if content.endswith((".", "!", "?", "…")) else "."
+    return f"{content[:1].upper()}{content[1:]}{ends}"

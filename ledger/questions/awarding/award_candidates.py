@@ -64,11 +64,13 @@ class AwardCandidate:
         level, usual = self.free_place, self.suggested(rules)
         if not level or (usual and rules.rank[usual] <= rules.rank[level]):
             return None
-        if any(one.is_proposal or one.ballots for one in self.awards if not one.beside):
+        if any(award.is_proposal or award.ballots for award in self.awards if not award.beside):
             return None
-        named = f"Được suy tôn {rules.award_name(self.nominated)}" if self.nominated else None
+        nomination_text = (
+            f"Được suy tôn {rules.award_name(self.nominated)}" if self.nominated else None
+        )
         return (
-            f"{named or 'Chưa được suy tôn'}; theo thứ hạng hôm nay được xét "
+            f"{nomination_text or 'Chưa được suy tôn'}; theo thứ hạng hôm nay được xét "
             f"{rules.award_name(level)}. Anh/chị đề nghị mức nào?"
         )
 
@@ -78,32 +80,37 @@ class AwardCandidate:
         if self.vacated:
             return self.vacated
         if not self.nominated:
-            settled = any(award.proposed_by or award.authority for award in ladder)
-            voted = (award.level for award in ladder if award.ballot_met and not award.ended)
-            return None if settled else _on_ladder((*voted, *self.by_place), rules)
-        if any(one.ballot_met and one.level == self.free_place for one in ladder):
+            is_settled = any(award.proposed_by or award.authority for award in ladder)
+            voted_levels = (award.level for award in ladder if award.ballot_met and not award.ended)
+            return None if is_settled else _on_ladder((*voted_levels, *self.by_place), rules)
+        if any(award.ballot_met and award.level == self.free_place for award in ladder):
             return self.free_place
         level = self.allowed and self.awaited
-        breaches = (c.code for one in ladder if one.level == level for c in one.contradictions)
+        breaches = (
+            fault.code for award in ladder if award.level == level for fault in award.contradictions
+        )
         if self.place and "OUTSIDE_PLACES" in breaches:
             return _on_ladder(self.place.awards, rules)
-        if any(one.dropped and one.level == level for one in ladder):
+        if any(award.dropped and award.level == level for award in ladder):
             lower = self.place.awards if self.place else ()
             return _on_ladder((code for code in lower if code != level), rules)
         return level
 
 
 def _on_ladder(awards: Iterable[str], rules: Regulation) -> str | None:
+    """Return the first of `awards` that is on the award ladder (not a title), or None."""
     return next((code for code in awards if code not in rules.titles), None)
 
 
 def award_by_place(ledger: Ledger, season: str, unit: str) -> str | None:
     """Return the award that a unit's place gives it, unless the council ended that nomination."""
     rules = rules_at_hand(ledger, season)
-    found = eligibilities(ledger, season, [unit]) if has_places(rules) else ()
-    given = (code for one in found if one.place for code in one.place.awards)
-    ended = ledger.state(Award, season, unit).ended
-    return _on_ladder((code for code in given if code not in ended), rules)
+    results = eligibilities(ledger, season, [unit]) if has_places(rules) else ()
+    place_awards = (
+        code for eligibility in results if eligibility.place for code in eligibility.place.awards
+    )
+    ended_levels = ledger.state(Award, season, unit).ended
+    return _on_ladder((code for code in place_awards if code not in ended_levels), rules)
 
 
 def candidates(
@@ -113,10 +120,14 @@ def candidates(
     awards = defaultdict(list)
     for progress in register.awards:
         awards[progress.unit].append(progress)
-    nominated = {unit: one for unit, one in ledger.states(Award, season).items() if one.nominated}
-    judged = {one.unit: one for one in eligibilities(ledger, season, [*nominated])}
+    nominees = {
+        unit: state for unit, state in ledger.states(Award, season).items() if state.nominated
+    }
+    eligibility_by_unit = {
+        basis.unit: basis for basis in eligibilities(ledger, season, [*nominees])
+    }
     rules = rules_at_hand(ledger, season)
-    found = []
+    candidate_rows = []
     for code in [cluster] if cluster else clusters_of(ledger, season):
         rows = standings(ledger, season, code).rows
         # Whoever nominates needs the full quotas; the standings have only the places asked for.
@@ -124,18 +135,18 @@ def candidates(
         if any(row.place for row in rows):
             result = cluster_result(ledger.reckoning(), season, code)
             by_quota = places_of_units(result.placing, result.rules)
-        placed = placed_awards(ledger, season, code, register.awards)
-        has_nominated = any(row.unit in nominated for row in rows)
+        awards_by_place = placed_awards(ledger, season, code, register.awards)
+        has_nominated = any(row.unit in nominees for row in rows)
         empty = empty_places(ledger.reckoning(), season, code, rules) if has_nominated else {}
-        lost = lost_places(ledger.reckoning(), season, code)
-        vacated = {one.unit: one.level for one in vacated_awards(ledger, season, code)}
+        losses = lost_places(ledger.reckoning(), season, code)
+        vacated_levels = {award.unit: award.level for award in vacated_awards(ledger, season, code)}
         for place in rows:
             if place.left_on is not None:
                 continue
-            award = nominated.get(place.unit)
-            basis = judged.get(place.unit)
+            award = nominees.get(place.unit)
+            basis = eligibility_by_unit.get(place.unit)
             verdict = _verdict(award, basis) if award else None
-            found.append(
+            candidate_rows.append(
                 AwardCandidate(
                     cluster=code,
                     unit=place.unit,
@@ -147,30 +158,39 @@ def candidates(
                     verdict=verdict,
                     basis=basis,
                     place=by_quota.get(place.unit),
-                    by_place=tuple(one.level for one in placed if one.unit == place.unit),
-                    free_place=_on_ladder((of for of in empty if place.unit in empty[of]), rules),
-                    awaited=_awaited(award, verdict, rules, lost) if award else None,
-                    lost=tuple(one.level for one in lost if one.unit == place.unit),
-                    vacated=vacated.get(place.unit),
+                    by_place=tuple(
+                        award.level for award in awards_by_place if award.unit == place.unit
+                    ),
+                    free_place=_on_ladder(
+                        (level for level in empty if place.unit in empty[level]), rules
+                    ),
+                    awaited=_awaited_level(award, verdict, rules, losses) if award else None,
+                    lost=tuple(loss.level for loss in losses if loss.unit == place.unit),
+                    vacated=vacated_levels.get(place.unit),
                 )
             )
-    return found
+    return candidate_rows
 
 
 def placed_awards(
     ledger: Ledger, season: str, cluster: str, awards: Iterable[AwardTold]
 ) -> list[AwardTold]:
-    """Return what the rules give a cluster's units without a nomination, until some are chosen."""
+    """Return the awards that a cluster's units earn by rank alone, without a nomination.
+
+    An award is left out once any unit of the cluster is nominated, proposed or granted for it.
+    """
     rules = rules_at_hand(ledger, season)
-    known = {(one.unit, one.level): one for one in awards if one.cluster == cluster}
-    chosen = {one.level for one in known.values() if one.status in _CHOSEN}
+    existing_awards = {
+        (award.unit, award.level): award for award in awards if award.cluster == cluster
+    }
+    chosen_levels = {award.level for award in existing_awards.values() if award.status in _CHOSEN}
     candidate_awards = []
     for rule in rules.awards:
-        if rules.is_shipped or "NOMINATED" in rule.before or rule.code in chosen:
+        if rules.is_shipped or "NOMINATED" in rule.before or rule.code in chosen_levels:
             continue
         placing = cluster_result(ledger.reckoning(), season, cluster, rules).placing
         for unit in placing.awards[rule.code].inside:
-            award = known.get((unit, rule.code)) or AwardTold(
+            award = existing_awards.get((unit, rule.code)) or AwardTold(
                 unit=unit, cluster=cluster, level=rule.code, status="", steps=rule.before
             )
             candidate_awards.append(award)
@@ -207,18 +227,20 @@ def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
 def _awaited_in(
     reckoning: Reckoning, season: str, cluster: str, regulation: str
 ) -> Mapping[str, str]:
-    """Return those of a cluster; like eligibility, verdicts go by the season's last regulation."""
+    """Return `awaited_awards` for one cluster; verdicts use the season's last regulation."""
     rules = reckoning.regulations.by_id(regulation)
-    awaited = {}
+    level_by_unit = {}
     for member in listed_result(reckoning, season, cluster, regulation).staying:
-        if nominated := member.award.nominated:
-            of = case(member.known)
-            verdict = dict(verdicts(of, reckoning.regulations.by_id(of.regulation))).get(nominated)
-            if level := _awaited(
+        if nominated_level := member.award.nominated:
+            unit_case = case(member.known)
+            verdict = dict(
+                verdicts(unit_case, reckoning.regulations.by_id(unit_case.regulation))
+            ).get(nominated_level)
+            if level := _awaited_level(
                 member.award, verdict, rules, lost_places(reckoning, season, cluster)
             ):
-                awaited[member.unit] = level
-    return awaited
+                level_by_unit[member.unit] = level
+    return level_by_unit
 
 
 def _verdict(award: Award, basis: Eligibility | None) -> VerdictTold | None:
@@ -226,15 +248,16 @@ def _verdict(award: Award, basis: Eligibility | None) -> VerdictTold | None:
     return next((v for v in views if v.requested == award.nominated), None)
 
 
-def _awaited(
+def _awaited_level(
     award: Award,
     verdict: VerdictTold | CaseVerdict | None,
     rules: Regulation,
-    lost: Iterable[LostPlace],
+    losses: Iterable[LostPlace],
 ) -> str | None:
     # The verdict on an unfit unit already names the lower award that it may have.
+    """Return the award to suggest for a nominated unit, or None; see `awaited_awards`."""
     if (award.code(2), award.nominated) in {
-        (one.unit, one.level) for one in lost if not one.is_unfit
+        (loss.unit, loss.level) for loss in losses if not loss.is_unfit
     }:
         return None
     pending = verdict is None or (verdict.award is None and verdict.headline == "PENDING")
@@ -242,10 +265,10 @@ def _awaited(
     decision = award.decisions.get(level or "")
     if decision and decision.cancelled > award.nominated_at:
         return None
-    undecided = {of for _, of in award.proposals} - award.decisions.keys()
+    undecided_levels = {code for _, code in award.proposals} - award.decisions.keys()
     for step in (code for code in rules.rank if code not in rules.titles):  # the highest first
         if step == level:
             return level
-        if award.granted(step) or (step in undecided and step != award.nominated):
+        if award.granted(step) or (step in undecided_levels and step != award.nominated):
             break
     return None

@@ -1,8 +1,9 @@
-"""The grounds of an award: the verdict that its last step went by, that of today, and what moved.
+"""The basis of an award: the verdict that its last step relied on, today's, and what changed.
 
-An act that moves the grounds of a granted award records a flag (R-27), by the same verdict and the
-same comparison. `Award.reviews` says which flags are open. A total that was mistyped and corrected
-in place has not moved: the step keeps the total that it went by, and readers tell the right one.
+A command that changes the basis of a granted award records a review flag (R-27), using the same
+verdict and comparison as here. `Award.reviews` says which flags are open. A mistyped total that was
+corrected in place does not count as a change: the step keeps the total that it relied on, and
+queries report the right one.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -56,19 +57,26 @@ class CorrectedTotal(AwardReason):
 def corrected_total(
     went_by: Points | None, stands_at: int, card: Sequence[AnyRecorded]
 ) -> CorrectedTotal | None:
-    """Return the right total at a step's place, if a later correction in place made it another.
+    """Return the right total at position `stands_at`, if a later correction changed it.
 
-    `card` is the stored history of the unit's scorecard.
+    `went_by` is the total that the step there relied on. `card` is the stored history of the unit's
+    scorecard.
     """
-    if went_by is None or not any(r.corrects and r.position > stands_at for r in card):
+    if went_by is None or not any(event.corrects and event.position > stands_at for event in card):
         return None
-    kept: dict[int, AnyRecorded] = {}
-    for r in card:
-        if r.facts.position in kept if type(r.facts) is EnteredInError else r.stands_at < stands_at:
-            kept[r.position] = r
-    before = [*kept.values()]
+    earlier_events: dict[int, AnyRecorded] = {}
+    for event in card:
+        if (
+            event.facts.position in earlier_events
+            if type(event.facts) is EnteredInError
+            else event.stands_at < stands_at
+        ):
+            earlier_events[event.position] = event
+    before = [*earlier_events.values()]
     points = _total(before)
-    fix = next((r for r in _giving_the_total(before) if r.corrects or r.inserted_at), None)
+    fix = next(
+        (event for event in _giving_the_total(before) if event.corrects or event.inserted_at), None
+    )
     # A late paper shows no slip: the total moved.
     fix = fix if fix and fix.corrects and not fix.makes_room else None
     if points is None or points == went_by or fix is None or fix.position < stands_at:
@@ -93,7 +101,7 @@ def _moves_total(event: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
 
 
 def _giving_the_total(card: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
-    """Yield an event of each act that brought a corrected card to its total, the last first."""
+    """Yield one event per command that brought a corrected scorecard to its total, last first."""
     if not any(r.corrects for r in card):
         return
     total = after = _total(card)
@@ -101,9 +109,11 @@ def _giving_the_total(card: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
         act = [*events]
         card = card[: -len(act)]
         if (before := _total(card)) != after == total:
-            own = (r for r in reversed(act) if not r.makes_room) if act[-1].makes_room else ()
-            changed = (r for r in act if r.corrects and r.corrects.changes)
-            yield next(chain(changed, own), act[0])
+            original_events = (
+                (r for r in reversed(act) if not r.makes_room) if act[-1].makes_room else ()
+            )
+            corrections = (r for r in act if r.corrects and r.corrects.changes)
+            yield next(chain(corrections, original_events), act[0])
         after = before
 
 
@@ -123,16 +133,16 @@ def relied(
     A unit is lowered from its nomination. If that leaves it less than this level, it is lowered
     from `higher`: by default, from where it was at the last step.
     """
-    requested, verdict = verdict_for(unit_case, level, award.nominated_for, rules)
-    if verdict.headline == "DOWNGRADED" and requested == level:
-        requested, verdict = verdict_for(
+    requested_level, verdict = verdict_for(unit_case, level, award.nominated_for, rules)
+    if verdict.headline == "DOWNGRADED" and requested_level == level:
+        requested_level, verdict = verdict_for(
             unit_case, level, higher or award.judged_from(level), rules
         )
     positions = {p for f in verdict.findings for p in f.positions}
     positions.update(unit_case.facts.points_positions, unit_case.facts.party_positions)
     return Verdict(
         headline=verdict.headline,
-        requested=requested,
+        requested=requested_level,
         award=verdict.award,
         merit=verdict.merit,
         points=unit_case.facts.points,
@@ -158,8 +168,11 @@ def case_without(
     events: Sequence[AnyRecorded],
 ) -> UnitCase:
     """Return the case of an award's unit without some events, under the regulation of a day."""
-    gone = {r.position for r in events}
-    left = {**histories, **{s: standing(histories[s], gone) for s in {r.stream for r in events}}}
+    excluded_positions = {r.position for r in events}
+    left = {
+        **histories,
+        **{s: standing(histories[s], excluded_positions) for s in {r.stream for r in events}},
+    }
     return case(known_in_memory(left, award.code(1), award.code(2)) or NOTHING_KNOWN, on)
 
 
@@ -204,12 +217,12 @@ class AwardGrounds:
         flags, card = self.flags, self.member.card_events
         since = max(r.position for r in (self.step, *flags))
         later = standing([r for r in card if r.position > since])
-        loaded = [r for r in later if isinstance(r.facts, _FROM_FILES) and not r.corrects]
-        loaded = [r for r in loaded if _moves_total(r, card)]
-        if not loaded or self.now is None:
+        file_events = [r for r in later if isinstance(r.facts, _FROM_FILES) and not r.corrects]
+        file_events = [r for r in file_events if _moves_total(r, card)]
+        if not file_events or self.now is None:
             return None
-        told = flags[-1].facts.after if flags else self.corrected or self.then
-        return loaded[-1] if self.now.points != told.points else None
+        last_known = flags[-1].facts.after if flags else self.corrected or self.then
+        return file_events[-1] if self.now.points != last_known.points else None
 
     @cached_property
     def is_unmet(self) -> bool:
@@ -248,9 +261,11 @@ class AwardGrounds:
             return None
         last = next(_giving_the_total(member.card_events), None)
         if last and last.corrects and not last.makes_room:
-            what = "; ".join(last.corrects.changes) or "điểm được tính lại"
-            says = f"{last.corrects.by.body} sửa sai, {what}"
+            changes = "; ".join(last.corrects.changes) or "điểm được tính lại"
+            says = f"{last.corrects.by.body} sửa sai, {changes}"
             return AwardReason(position=last.position, on=_entered_on(last), says=says)
-        if (scored := member.scored) is None:
+        if (scoring_event := member.scored) is None:
             return None
-        return AwardReason(position=scored.position, on=scored.on, says=scored.facts.words())
+        return AwardReason(
+            position=scoring_event.position, on=scoring_event.on, says=scoring_event.facts.words()
+        )
