@@ -380,14 +380,16 @@ def quotas_and_awards(reckoning: Reckoning, season: str, regulation: str) -> Quo
 @reckoned
 def homes(reckoning: Reckoning, season: str) -> Mapping[str, str]:
     """Return the cluster under which each unit is listed: where it stays, or which it left last."""
-    year, clusters = reckoning.state(Season, season), reckoning.states(Cluster).items()
+    year = reckoning.state(Season, season)
+    clusters = reckoning.states(Cluster).items()
     return last_clusters({c: places(of, year) for c, of in clusters if of.council == year.council})
 
 
 @reckoned
 def listed_units(reckoning: Reckoning, season: str) -> Mapping[str, list[str]]:
     """Return the units that have events on awards, by cluster or under `NO_CLUSTER`."""
-    of_unit, units = homes(reckoning, season), dict[str, list[str]]()
+    of_unit = homes(reckoning, season)
+    units: dict[str, list[str]] = {}
     for stream in sorted(reckoning.streams(Award.stream_prefix(season))):
         unit = Award.part(stream, "unit")
         units.setdefault(of_unit.get(unit, NO_CLUSTER), []).append(unit)
@@ -577,7 +579,9 @@ class _ClusterRegister:
     def _with_ballots(self, row: AwardTold, award: Award) -> AwardTold:
         """Return a row with the council's ballots, and what is wrong with the last one."""
         ballots, faults = [], []
-        for r in (r for r in award.past if r.facts.level == row.level and head_count(r)):
+        for r in award.past:
+            if r.facts.level != row.level or not head_count(r):
+                continue
             e = r.facts
             faults = [ContradictionTold(**f._asdict()) for f in faults_of_count(self._read, r)]
             passed = "đủ phiếu nhưng chưa đúng quy định" if faults else "đạt"

@@ -75,7 +75,8 @@ def award_state(result: ClusterResult, unit: str) -> AwardState:
     if (unit, None) not in result.members:
         return replace(recorded, left=True, places=() if has_numbers else None)
 
-    contender, given = Contender(result, unit), allotment(placing, unit)
+    contender = Contender(result, unit)
+    given = allotment(placing, unit)
     meets, waits = _highest_met(contender) if given.rank else (None, False)
     titles = result.rules.in_order(result.rules.titles - contender.ladder.keys())
     wanted = contender.above(contender.sure) if given.rank else None

@@ -242,12 +242,13 @@ def _reaches(
     if may_compete or len(year_state.results) != 1 or year_state.results[0].is_placed:
         return [year_state.units] * len(candidates)
     unneeded = cluster_events(reckoning, year_state.season, year_state.results[0].cluster).unneeded
-    return [
-        {unit for event in act.changes for unit in units_of(event)}
-        if all(event.position in unneeded for event in act.changes)
-        else year_state.units
-        for act in candidates
-    ]
+    reaches: list[Collection[str]] = []
+    for act in candidates:
+        if all(event.position in unneeded for event in act.changes):
+            reaches.append({unit for event in act.changes for unit in units_of(event)})
+        else:
+            reaches.append(year_state.units)
+    return reaches
 
 
 def weightiest_part(then: AwardOutcome, now: AwardOutcome) -> tuple[str, ...]:
@@ -347,12 +348,13 @@ def _causes(
 
     # The first baseline counts the rivals' first scores, and with them their admission.
     admitted = max(history.counted, default=0)
-    acts = [
-        act
-        for act in candidates
-        if (at := act.typed[0].position) > baseline.position and at not in history.counted
-        if not (Cluster.owns(act.typed[0].stream) and at < admitted)
-    ]
+    acts = []
+    for act in candidates:
+        first_event = act.typed[0]
+        if first_event.position <= baseline.position or first_event.position in history.counted:
+            continue
+        if not (Cluster.owns(first_event.stream) and first_event.position < admitted):
+            acts.append(act)
     last = _tried_last(history, baseline)
     ordinary = [act for act in acts if telling_events(act.typed)[-1].position not in last]
     causes = causes_among(ordinary, suffice)

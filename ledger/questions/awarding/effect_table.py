@@ -60,11 +60,8 @@ def effect_table(
     if all({*pair.before.nominated} <= {*pair.after.nominated} for pair in pairs):
         hidden.add(_NOMINATED)
     cells = [side for states in sides for side in states]
-    columns = tuple(
-        column
-        for column in (cells[0] if cells else ())
-        if column not in hidden and any(side[column] for side in cells)
-    )
+    allowed_columns = [column for column in cells[0] if column not in hidden] if cells else []
+    columns = tuple(column for column in allowed_columns if any(side[column] for side in cells))
     rows = (
         EffectRow(
             pair.unit,
