@@ -85,7 +85,8 @@ def _amount(facts: BaseModel) -> str:
 
 
 def _of_field(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[str]:
-    model, was, now = type(right), getattr(wrong, name), getattr(right, name)
+    model = type(right)
+    was, now = getattr(wrong, name), getattr(right, name)
     if was == now or name in _FOLLOWING:
         return
     words = words_of(model.model_fields[name])

@@ -16,20 +16,20 @@ def depending(desk: Desk, meant: AnyRecorded, fallout: Falling | None = None) ->
     if isinstance((fallout.meant[0] if fallout else meant).facts, EnteredInError):
         return ()
     gone = {r.position for r in (fallout.declared if fallout else [meant])}
-    fallout, left = (
-        fallout or falling(desk.ledger, meant.position, "DEPENDENT"),
-        dict[str, list[str]](),
-    )
-    own = {line.criterion for line in lines_set(meant.facts)}
-    staying = (
-        r.position
-        for r in (fallout.events[position] for position in fallout.staying)
-        if r.stream != meant.stream or own.isdisjoint(n.criterion for n in lines_set(r.facts))
-    )
-    resting = {*fallout.along, *staying}
+    fallout = fallout or falling(desk.ledger, meant.position, "DEPENDENT")
+    criteria = {line.criterion for line in lines_set(meant.facts)}
+    resting = {*fallout.along}
+    for position in fallout.staying:
+        event = fallout.events[position]
+        is_on_same_line = event.stream == meant.stream and any(
+            line.criterion in criteria for line in lines_set(event.facts)
+        )
+        if not is_on_same_line:
+            resting.add(event.position)
     acts = {fallout.events[position].act for position in resting}
     beside = (r for r in standing([*fallout.events.values()]) if r.act in acts)
     decisions = {r.position for r in beside if isinstance(r.facts, CouncilDecisionIssued)}
+    left = dict[str, list[str]]()
     for position in sorted((resting | decisions) - gone):
         left.setdefault(fallout.events[position].stream, []).append(str(position))
     return tuple(f"{viet_stream(s)} (sự kiện số {', '.join(at)})" for s, at in left.items())

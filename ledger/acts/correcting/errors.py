@@ -129,7 +129,7 @@ def _declare(desk: Desk, fallout: Falling, reason: str | None, *, alone: bool) -
     positions: dict[str, list[int]] = {}
     for recorded in declared:
         positions.setdefault(recorded.stream, []).append(recorded.position)
-    relies_on, again = dict[str, int](), _with_shared_cases(desk, fallout, positions, reason)
+    again = _with_shared_cases(desk, fallout, positions, reason)
     acts = [
         Act(Chronicle, s, _declaring(at, reason), caused_by=0 if n else None, by=authors.get(s))
         for n, (s, at) in enumerate(positions.items())
@@ -138,6 +138,7 @@ def _declare(desk: Desk, fallout: Falling, reason: str | None, *, alone: bool) -
         first, *rest = positions[named.stream]
         own = Act(Chronicle, named.stream, _declaring(rest, reason), caused_by=0, by=acts[0].by)
         acts[:1] = [replace(acts[0], decision=_declaring([first], reason)), own]
+    relies_on = dict[str, int]()
     for recorded in declared:
         relies_on |= _guarded(desk, recorded, positions)
     for stream, history in desk.ledger.journal.histories(
@@ -279,12 +280,14 @@ def _fell_with_own(ledger: Ledger, actor: Actor, fallout: Falling) -> set[int]:
         return set()
     declared = (r for r in fallout.meant if type(r.facts) is EnteredInError)
     fallen = {r.position: fallout.events[r.facts.position] for r in declared}
-    return {
-        position
-        for position, r in fallen.items()
-        if is_author(actor.body, actor.role, own) and not RoleBinding.owns(r.stream)
-        if r.act != own.act or r.entered_for in {None, own.entered_for}
-    }
+    positions = set[int]()
+    for position, event in fallen.items():
+        is_authorised = is_author(actor.body, actor.role, own) and not RoleBinding.owns(
+            event.stream
+        )
+        if is_authorised and (event.act != own.act or event.entered_for in {None, own.entered_for}):
+            positions.add(position)
+    return positions
 
 
 def _said(recorded: AnyRecorded) -> str:
@@ -376,7 +379,8 @@ def in_one_cluster(desk: Desk, acts: Sequence[Act[Chronicle]]) -> dict[str, int]
     """
     if not (acts := [one for one in acts if Cluster.owns(one.stream)]):
         return {}
-    histories, made = desk.ledger.journal.below(Cluster.stream_prefix()), imagined(desk, acts)
+    histories = desk.ledger.journal.below(Cluster.stream_prefix())
+    made = imagined(desk, acts)
     histories = {one.stream: () for one in acts} | histories
     after = {
         stream: Cluster.folded(stream, [*history, *(r for r in made if r.stream == stream)])

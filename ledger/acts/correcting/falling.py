@@ -102,7 +102,8 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
         named, position = meant[0], meant[0].position
     histories = ledger.journal.below(*_prefixes([named, *meant]), Overrulings.stream_prefix())
     events = sorted((r for h in histories.values() for r in h), key=attrgetter("position"))
-    before, in_place = voided(events), successors(standing(events))
+    before = voided(events)
+    in_place = successors(standing(events))
     # A correction's copy of a derived event falls with it, since the original comes back.
     meant = [
         in_place.get(r.position, r) for r in meant if r.corrects or r.facts.nature != "DERIVED"
@@ -121,10 +122,8 @@ def falling(ledger: Ledger, position: int, along: Along) -> Falling:
     leaning |= {position: fallen.pop(position) for position in final & fallen.keys()}
     out = {r.position for r in counted if r.position in after or r.position in fallen}
     fallen |= _overrulings_left(ledger, [r for r in events if r.position not in void], out, after)
-    touched = {
-        stream: [r for r in histories[stream] if _counts(r, void)]
-        for stream in {r.stream for r in counted if r.position in out}
-    }
+    streams = {r.stream for r in counted if r.position in out}
+    touched = {stream: [r for r in histories[stream] if _counts(r, void)] for stream in streams}
     staying = {**leaning, **resting(touched, out, counted)}
     return Falling(tuple(meant), fallen, staying, restored, {r.position: r for r in events})
 
@@ -223,16 +222,15 @@ def _fallen(
     An entry of a register may have been made again after what needs it, so the events are read
     until no further one falls. An event needs an admission only if its unit had `joined` then.
     """
-    entries, events = _entries(events, gone), sorted(events, key=attrgetter("order"))
+    entries = _entries(events, gone)
+    events = sorted(events, key=attrgetter("order"))
     fallen: dict[int, ExclusionCause] = {}
     while True:
         out = {*gone, *fallen}
         lost = {key: at[-1] for key, at in entries.items() if out.issuperset(at)}
-        givers, leaning, known = (
-            given_before(events) | lost,
-            dict[int, ExclusionCause](),
-            len(fallen),
-        )
+        givers = given_before(events) | lost
+        leaning = dict[int, ExclusionCause]()
+        known = len(fallen)
         for recorded in events:
             if (position := recorded.position) not in out and position > since:
                 needed = (n for n in _needs(recorded, givers) if joined(n[0], position))
@@ -263,7 +261,8 @@ def _entries(events: Sequence[AnyRecorded], void: Collection[int]) -> dict[Key, 
     """
     seasons = {r.stream: r.facts for r in events if isinstance(r.facts, SeasonOpened)}
     entries: dict[Key, list[int]] = defaultdict(list)
-    admitted, ended = dict[tuple[str, str], int](), dict[int | None, date]()
+    admitted = dict[tuple[str, str], int]()
+    ended = dict[int | None, date]()
     for recorded in events:
         if recorded.facts.registers:
             entries[_codes_of_stream(recorded.stream)[0]].append(recorded.position)

@@ -146,12 +146,13 @@ def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyR
     entry_of = first_acts(act)
     act = [r for r in act if entry_of(r) == entry_of(first)]
     void = voided(journal.errors([*{r.stream for r in act}], Cut(LAST_POSITION)))
-    events = [
-        r
-        for r in sorted(act, key=attrgetter("order"))
-        if r.position not in void and r.facts.nature != "DERIVED"
-        if acts_that_record([r]) or type(r.facts) is NominationEnded  # a decision records that
-    ]
+    events = []
+    for event in sorted(act, key=attrgetter("order")):
+        if event.position in void or event.facts.nature == "DERIVED":
+            continue
+        # No command records `NominationEnded` alone; a decision does.
+        if acts_that_record([event]) or type(event.facts) is NominationEnded:
+            events.append(event)
     if PartyRating.owns(named.stream):  # the organisations that its list founded stay
         events = [r for r in events if not PartyOrganisation.owns(r.stream)]
     if whole or not events[1:] or type(events[-1].facts) is DisagreementSettled:  # and its points
@@ -205,14 +206,19 @@ def agreements_moved(ledger: Ledger, events: Steps) -> list[str]:
     """
     copies = ((ledger.journal.at(at).facts, r) for r in events if (at := carried_from(r)))
     mended = {r.source.printed for r in events if r.source and r.corrects and not carried_from(r)}
-    return [
-        f"tổng điểm của {names_now(ledger)[Scorecard.part(new.stream, 'unit')]} đã thống nhất ngày "
-        f"{viet_day(new.on)} đổi từ {viet(old.total)} thành {viet(new.facts.total)}; nếu biên bản "
-        f"ghi điểm cũ, {_KEEP_AGREED if new.makes_room else _SEND_AGAIN}"
-        for old, new in copies
-        if isinstance(old, ScoresAgreed) and old.total != new.facts.total
-        if not (new.source and new.source.printed in mended)
-    ]
+    warnings = []
+    for old, new in copies:
+        if not isinstance(old, ScoresAgreed) or old.total == new.facts.total:
+            continue
+        if new.source and new.source.printed in mended:
+            continue
+        unit_name = names_now(ledger)[Scorecard.part(new.stream, "unit")]
+        warnings.append(
+            f"tổng điểm của {unit_name} đã thống nhất ngày "
+            f"{viet_day(new.on)} đổi từ {viet(old.total)} thành {viet(new.facts.total)}; nếu biên bản "
+            f"ghi điểm cũ, {_KEEP_AGREED if new.makes_room else _SEND_AGAIN}"
+        )
+    return warnings
 
 
 def doubts_of_correction(ledger: Ledger, events: Steps) -> list[str]:
@@ -273,7 +279,8 @@ def correct(
     typist = first.by.model_copy(update={"person": _first_entry(ledger, first).by.person})
     then = replace(desk.mandate, by=typist, command=None)
     then = then if then.dated else replace(then, on=leading(wrong).on, dated=leading(wrong).dated)
-    met, agreeing = _by_meeting(wrong, whole=corrects.whole), agreeing_with(first, present)
+    met = _by_meeting(wrong, whole=corrects.whole)
+    agreeing = agreeing_with(first, present)
     with faults.at():
         after, right, writes = _decided(
             ledger,
@@ -487,10 +494,8 @@ class Rewriting:
             return
         if not self._corrects_self_score(step.stream):
             return
-        entry, is_own = (
-            typed_with(self._desk.ledger, step),
-            step.by.body == self._desk.mandate.by.body,
-        )
+        entry = typed_with(self._desk.ledger, step)
+        is_own = step.by.body == self._desk.mandate.by.body
         for facts in restatements(
             step, entry, self._present, self._past, keep=self._keep_stated, may_ask=is_own
         ):
@@ -528,10 +533,8 @@ class Rewriting:
         """Flag an award that the right entry grants or judges anew, if it is to be reviewed."""
         desk, today = self._desk, self._desk.mandate
         for grant in [r for r in self.new if isinstance(r.facts, AwardDecided)]:
-            award, level = (
-                Award.folded(grant.stream, self._past.history(grant.stream)),
-                grant.facts.level,
-            )
+            award = Award.folded(grant.stream, self._past.history(grant.stream))
+            level = grant.facts.level
             is_known = desk.state(Award, grant.stream).granted(level)
             if not award.granted(level) or (is_known and grant.position not in self._rejudged):
                 continue
@@ -639,7 +642,8 @@ class Rewriting:
         if moves_points:
             self._meets_the_lock(step)
         if moves_points and isinstance(e, Move) and isinstance(facts, Move):
-            unit, stood = Scorecard.part(step.stream, "unit"), stood_before(step, self._present)
+            unit = Scorecard.part(step.stream, "unit")
+            stood = stood_before(step, self._present)
             if how := resized(e, facts, stood):
                 self.notices.append(f"{unit}: việc {said(step)} {how}")
         return facts

@@ -106,7 +106,9 @@ def _spelt(word: str) -> str:
 
 def _search(ledger: Ledger, files: Sequence[str], names: Sequence[str]) -> dict[str, bool | None]:
     """Return which files have a name; those for which there was no time are left out."""
-    key, until, likely = hash(tuple(names)), monotonic() + _SECONDS, _likely(names)
+    key = hash(tuple(names))
+    until = monotonic() + _SECONDS
+    likely = _likely(names)
     if len(_SEARCHED) > _MOST_CACHED:
         _SEARCHED.clear()
     while monotonic() < until and (new := [f for f in files if (f, key) not in _SEARCHED]):

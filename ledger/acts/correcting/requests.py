@@ -208,7 +208,9 @@ def _is_verification(events: Sequence[AnyRecorded]) -> bool:
 def _of_table(events: Sequence[AnyRecorded]) -> Known:
     """Return the adjustments of a cluster's table, its other steps by unit, and its paper."""
     rows: dict[str, Known] = defaultdict(lambda: defaultdict(tuple))
-    lead, lines, papers, entered = leading(events), [], [], set()
+    lead = leading(events)
+    lines, papers = [], []
+    entered = set()
     for recorded in events:
         said, step = _known(recorded), _IN_TABLE[recorded.topic.rpartition(".")[0]]
         unit = said.get("unit", "")
@@ -249,7 +251,9 @@ def _of_table(events: Sequence[AnyRecorded]) -> Known:
 
 def _of_meeting(events: Sequence[AnyRecorded], whole: Known) -> Known:
     """Return who wrote to a meeting, what it did for each unit's award, and the ballots' paper."""
-    elected, paper, writing = dict[str, Known](), None, whole.get("absent_in_writing", ())
+    elected = dict[str, Known]()
+    paper = None
+    writing = whole.get("absent_in_writing", ())
     for recorded in events:
         if isinstance(e := recorded.facts, AwardBallotRecorded | AwardNominated):
             said = _known(recorded)
