@@ -163,36 +163,40 @@ def assess_each(
 ) -> Iterator[tuple[str, CaseVerdict]]:
     """Yield each requested award with the unit's verdict for it, ignoring `facts.requested`."""
     grounds = UnitGrounds(facts, regulation)
-    for requested in requests:
-        yield requested, grounds.verdict(requested)
+    for requested_award in requests:
+        yield requested_award, grounds.verdict(requested_award)
 
 
 def assess_level(
-    facts: Facts, regulation: Regulation, level: str, nominated: str | None = None
+    facts: Facts, regulation: Regulation, level: str, nominated_award: str | None = None
 ) -> tuple[str, CaseVerdict]:
     """Return the award code and verdict that a command on the award `level` must check against.
 
-    An award is downgraded only once (B.III.1.2-3, R-20). `nominated` is the award that the unit was
-    nominated for before any downgrade. If it is higher than `level` and a downgrade applies, the
-    unit is assessed for `nominated`, so that it is not downgraded again from `level`. A level that
-    cannot be requested is assessed as the next higher one that can.
+    An award is downgraded only once (B.III.1.2-3, R-20). `nominated_award` is the award that the
+    unit was nominated for before any downgrade. If it is higher than `level` and a downgrade
+    applies, the unit is assessed for it, so that it is not downgraded again from `level`. A level
+    that cannot be requested is assessed as the next higher one that can.
 
     >>> from ledger.rulebook.case import Shortcoming
     >>> from ledger.rulebook.regulation import regulation
     >>> one = Facts("GOV_FLAG", Decimal(950), "EXCELLENT", (Shortcoming("LIMITATION"),))
-    >>> assess_level(one, regulation(), "CITY_FLAG", nominated="GOV_FLAG")[1].award
+    >>> assess_level(one, regulation(), "CITY_FLAG", nominated_award="GOV_FLAG")[1].award
     'CITY_FLAG'
-    >>> assess_level(one, regulation(), "CITY_FLAG", nominated="CITY_FLAG")[1].award
+    >>> assess_level(one, regulation(), "CITY_FLAG", nominated_award="CITY_FLAG")[1].award
     'CITY_MERIT'
     """
     grounds = UnitGrounds(facts, regulation)
     down_to = regulation.awards[: regulation.rank.get(level, -1) + 1]
     ladder = [award.code for award in down_to if not (award.lowered_only or award.beside)]
-    requested = ladder[-1] if ladder and down_to[-1].lowered_only else level
-    verdict = grounds.verdict(requested)
-    if verdict.headline == "DOWNGRADED" and nominated is not None and nominated in ladder[:-1]:
-        return nominated, grounds.verdict(nominated)
-    return requested, verdict
+    requested_award = ladder[-1] if ladder and down_to[-1].lowered_only else level
+    verdict = grounds.verdict(requested_award)
+    if (
+        verdict.headline == "DOWNGRADED"
+        and nominated_award is not None
+        and nominated_award in ladder[:-1]
+    ):
+        return nominated_award, grounds.verdict(nominated_award)
+    return requested_award, verdict
 
 
 def grade_of(facts: Facts, regulation: Regulation) -> GradeVerdict:
@@ -214,11 +218,13 @@ def _clauses_by_hand(regulation: Regulation) -> list[Condition]:
     These conditions do not affect the award. Clauses that already have a manually confirmed
     condition are skipped.
     """
-    asked = {condition.clause for condition in regulation.conditions if condition.fact is None}
+    covered_clauses = {
+        condition.clause for condition in regulation.conditions if condition.fact is None
+    }
     return [
-        Condition(clause=one.id, code=one.id, name=f"chưa đúng {regulation.cited(one.id)}")
-        for one in regulation.clauses
-        if one.by_hand and one.id not in asked
+        Condition(clause=clause.id, code=clause.id, name=f"chưa đúng {regulation.cited(clause.id)}")
+        for clause in regulation.clauses
+        if clause.by_hand and clause.id not in covered_clauses
     ]
 
 
@@ -255,7 +261,7 @@ def lowered_by(steps: int) -> str:
 
 def condition_name(rule: Condition) -> str:
     """Return a condition's display name, with its number of occurrences or years, if any."""
-    numbers = [f"{n} {what}" for n, what in ((rule.count, "lần"), (rule.years, "năm")) if n]
+    numbers = [f"{n} {noun}" for n, noun in ((rule.count, "lần"), (rule.years, "năm")) if n]
     return f"{rule.name} ({', '.join(numbers)})" if numbers else rule.name
 
 
@@ -347,11 +353,11 @@ class UnitGrounds:
         """Whether any finding downgrades the unit's award."""
         return self._limits.steps > 0
 
-    def verdict(self, requested: str) -> CaseVerdict:
+    def verdict(self, requested_award: str) -> CaseVerdict:
         """Return the unit's eligibility verdict for an award; NOT_ELIGIBLE for an unknown code."""
         facts, rules, limits = self.facts, self.rules, self._limits
         provisional = facts.points_provisional or facts.points is None
-        rung = rules.rank.get(requested)
+        rung = rules.rank.get(requested_award)
         if rung is None:
             says = "Quy định không có hình thức khen thưởng này"
             unknown = VerdictFinding(None, None, "AWARD", "UNMET", says, "requested")
@@ -359,10 +365,10 @@ class UnitGrounds:
         merit, award = self._outcome(rung, limits)
         pending = self._pending(rung, merit) if self._missing else []
         findings = pending[:]
-        if merit != requested:
+        if merit != requested_award:
             findings = self._too_few_points(rung) + pending + self._unmet(rules.awards[rung])
         if self._known:
-            self._tell_grounds(rung, findings)
+            self._append_relevant_findings(rung, findings)
 
         headline: Headline
         if limits.excluded:
@@ -380,17 +386,17 @@ class UnitGrounds:
         if pending and pending[0].ground == "SCORE":
             merit = None
         return CaseVerdict(
-            headline, award, merit, award == requested, tuple(findings), rules.id, provisional
+            headline, award, merit, award == requested_award, tuple(findings), rules.id, provisional
         )
 
-    def at_best(self, requested: str) -> tuple[str | None, str | None]:
+    def at_best(self, requested_award: str) -> tuple[str | None, str | None]:
         """Return the award before and after any downgrade, if all missing facts are favourable.
 
         None means no award. Deferrals are ignored.
         """
-        return self._outcome(self.rules.rank[requested], self._limits)
+        return self._outcome(self.rules.rank[requested_award], self._limits)
 
-    def by_points(self, requested: str) -> str | None:
+    def by_points(self, requested_award: str) -> str | None:
         """Return the award that the unit would earn for this request if only its points counted.
 
         Returns None if the points are unknown, or too few for any award.
@@ -398,7 +404,7 @@ class UnitGrounds:
         if self.facts.points is None:
             return None
         alone = UnitGrounds(self.facts._replace(grade=None, lacks=(), zero=False), self.rules)
-        return alone._outcome(self.rules.rank[requested], _Limits(self.facts.points))[0]
+        return alone._outcome(self.rules.rank[requested_award], _Limits(self.facts.points))[0]
 
     def admits(self, code: str) -> bool:
         """Return whether the unit now qualifies for exactly this award, before any downgrade.
@@ -406,8 +412,8 @@ class UnitGrounds:
         Missing facts are assumed to be favourable. An excluded or deferred unit does not qualify.
         """
         rung, limits = self.rules.rank[code], self._limits
-        closed = limits.excluded or self._deferred or rung < limits.award
-        return not closed and self._meets(self.rules.awards[rung], limits)
+        is_barred = limits.excluded or self._deferred or rung < limits.award
+        return not is_barred and self._meets(self.rules.awards[rung], limits)
 
     def grade(self) -> GradeVerdict:
         """Compute the unit's grade, with the findings that explain why it is not higher.
@@ -417,14 +423,18 @@ class UnitGrounds:
         rules, limits = self.rules, self._limits
         codes: dict[int | None, str] = {n: grade.code for n, grade in enumerate(rules.grades)}
         best = self._grade(limits)
-        reached = (n for n, g in enumerate(rules.grades) if self._reaches(g, limits.points))
-        by_points = next(reached, None)
+        reached_ranks = (n for n, g in enumerate(rules.grades) if self._reaches(g, limits.points))
+        by_points = next(reached_ranks, None)
         findings = self._deciding(self._grade)
         pending = bool(findings) or (best is not None and self._deferred and not rules.awards)
         if by_points is not None:
             findings += self._zero(rules.grades[by_points])
-            closing = () if rules.awards else ("EXCLUDES", "DEFERS", "LOWERS")
-            findings += [f for f, to in self._known if to.grade > by_points or f.effect in closing]
+            barring_effects = () if rules.awards else ("EXCLUDES", "DEFERS", "LOWERS")
+            findings += [
+                finding
+                for finding, imposes in self._known
+                if imposes.grade > by_points or finding.effect in barring_effects
+            ]
         return GradeVerdict(
             None if pending else codes.get(best),
             None if limits.points is _ANY_POINTS else codes.get(by_points),
@@ -441,9 +451,13 @@ class UnitGrounds:
         """
         if self.rules.awards:
             return [*self.verdict(code).findings]
-        rank, closing = self.rules.grade_rank[code], ("EXCLUDES", "DEFERS", "LOWERS")
-        known = (f for f, to in self._known if to.grade > rank or f.effect in closing)
-        return [*self._zero(self.rules.grades[rank]), *known]
+        rank, barring_effects = self.rules.grade_rank[code], ("EXCLUDES", "DEFERS", "LOWERS")
+        findings = (
+            finding
+            for finding, imposes in self._known
+            if imposes.grade > rank or finding.effect in barring_effects
+        )
+        return [*self._zero(self.rules.grades[rank]), *findings]
 
     def mark(self, code: str) -> Decimal:
         """Return the minimum total points for an award or grade, on the scale of this scorecard.
@@ -460,7 +474,9 @@ class UnitGrounds:
             marks.append(rule.threshold_percent * self._scale / 100)
         if award and self.facts.grade not in rules.grade_rank:
             marks += (
-                self.mark(c) for c in self._lacking(award, self._limits) if not rules.award(c)
+                self.mark(needed_code)
+                for needed_code in self._lacking(award, self._limits)
+                if not rules.award(needed_code)
             )
         return max(marks).quantize(Decimal("0.01"), ROUND_CEILING)
 
@@ -482,46 +498,54 @@ class UnitGrounds:
             return None, None
         awards = self.rules.awards
         # Titles and discretionary awards are never downgraded.
-        if (wanted := awards[rung]).beside or wanted.at_discretion:
-            title = wanted.code if rung >= limits.award and self._meets(wanted, limits) else None
+        if (award_rule := awards[rung]).beside or award_rule.at_discretion:
+            title = (
+                award_rule.code
+                if rung >= limits.award and self._meets(award_rule, limits)
+                else None
+            )
             return title, title
-        earned = False
-        for n in range(rung, len(awards)):
-            award = awards[n]
+        earned_higher = False
+        for rank in range(rung, len(awards)):
+            award = awards[rank]
             # A downgrade-only award can also be reached through a ceiling that names it.
-            if award.beside or (award.lowered_only and not (earned and n == limits.award)):
+            if award.beside or (
+                award.lowered_only and not (earned_higher and rank == limits.award)
+            ):
                 continue
             if not self._meets(award, limits):
                 continue
-            earned = True
-            if n < limits.award:
+            earned_higher = True
+            if rank < limits.award:
                 continue
             if not limits.steps:
                 return award.code, award.code
-            below = [lower for lower in awards[n + 1 :] if not lower.beside][limits.steps - 1 :]
+            below = [lower for lower in awards[rank + 1 :] if not lower.beside][limits.steps - 1 :]
             return award.code, next((a.code for a in below if self._meets(a, limits)), None)
         return None, None
 
     def _grade(self, limits: _Limits) -> int | None:
         """Return the rank (0 is best) of the grade earned under `limits`, or None for no grade."""
-        grades, alone = self.rules.grades, not self.rules.awards
-        if alone and limits.excluded:
+        grades, grades_only = self.rules.grades, not self.rules.awards
+        if grades_only and limits.excluded:
             return None
         zero = self.facts.zero or limits.zero
-        for n in range(limits.grade, len(grades)):
-            grade = grades[n]
+        for rank in range(limits.grade, len(grades)):
+            grade = grades[rank]
             if self._reaches(grade, limits.points) and not (grade.no_zero and zero):
-                return min(n + limits.steps, len(grades) - 1) if alone else n
+                return min(rank + limits.steps, len(grades) - 1) if grades_only else rank
         return None
 
-    def _meets(self, award: AwardRule, limits: _Limits, seen: tuple[str, ...] = ()) -> bool:
+    def _meets(
+        self, award: AwardRule, limits: _Limits, visited_codes: tuple[str, ...] = ()
+    ) -> bool:
         """Return whether the unit has the points, party rating, grade and titles for an award.
 
-        `seen` lists the awards already being checked, to stop circular prerequisites.
+        `visited_codes` lists the awards already being checked, to stop circular prerequisites.
         """
         if award.party_least is not None and limits.party > _PARTY_RANK[award.party_least]:
             return False
-        if award.needs and self._lacking(award, limits, seen):
+        if award.needs and self._lacking(award, limits, visited_codes):
             return False
         return self._reaches(award, limits.points)
 
@@ -537,31 +561,33 @@ class UnitGrounds:
             return points * self._total >= least * self._scale
         return least is None or points >= least
 
-    def _lacking(self, award: AwardRule, limits: _Limits, seen: tuple[str, ...] = ()) -> list[str]:
+    def _lacking(
+        self, award: AwardRule, limits: _Limits, visited_codes: tuple[str, ...] = ()
+    ) -> list[str]:
         """Return the codes of the grades and titles that an award requires and the unit lacks.
 
         A higher grade satisfies a requirement for a lower one.
         """
         rules, lacking = self.rules, []
         if grades := [rules.grade_rank[code] for code in award.needs if code in rules.grade_rank]:
-            held = self._grade_held(limits)
-            if held is None or held > max(grades):
+            held_rank = self._grade_held(limits)
+            if held_rank is None or held_rank > max(grades):
                 lacking.append(rules.grades[max(grades)].code)
-        seen = (*seen, award.code)
+        visited_codes = (*visited_codes, award.code)
         for code in award.needs:
             if (rung := rules.rank.get(code)) is not None and code not in (
-                *seen,
+                *visited_codes,
                 *self.facts.holds,
             ):
-                closed = code in self.facts.lacks or rung < limits.award
-                if closed or not self._meets(rules.awards[rung], limits, seen):
+                is_barred = code in self.facts.lacks or rung < limits.award
+                if is_barred or not self._meets(rules.awards[rung], limits, visited_codes):
                     lacking.append(code)
         return lacking
 
     def _grade_held(self, limits: _Limits) -> int | None:
         """Return the rank of the decided grade, or else of the computed one; None for no grade."""
-        decided = self.rules.grade_rank.get(self.facts.grade or "")
-        return self._grade(limits) if decided is None else decided
+        decided_rank = self.rules.grade_rank.get(self.facts.grade or "")
+        return self._grade(limits) if decided_rank is None else decided_rank
 
     # Findings that depend on the request.
 
@@ -570,9 +596,15 @@ class UnitGrounds:
 
         If no single fact would change it but all of them together would, return them all.
         """
-        known, best = self._limits, outcome(self._limits)
-        deciding = [f for f, sets in self._missing if outcome(known.together(sets)) != best]
-        worst = reduce(_Limits.together, [sets for _, sets in self._missing], known)
+        known_limits, best = self._limits, outcome(self._limits)
+        deciding = [
+            finding
+            for finding, imposed_limits in self._missing
+            if outcome(known_limits.together(imposed_limits)) != best
+        ]
+        worst = reduce(
+            _Limits.together, [imposed_limits for _, imposed_limits in self._missing], known_limits
+        )
         if not deciding and outcome(worst) != best:
             deciding = [finding for finding, _ in self._missing]
         return list(dict.fromkeys(deciding))
@@ -597,94 +629,105 @@ class UnitGrounds:
             pending.insert(0, first)
         return pending
 
-    def _tell_grounds(self, rung: int, findings: list[VerdictFinding]) -> None:
+    def _append_relevant_findings(self, rung: int, findings: list[VerdictFinding]) -> None:
         """Append to `findings` the collected findings that are relevant to the award at `rung`.
 
         A ceiling is relevant only if it is below that award, and an unmet party rating is not
         repeated. Downgrades do not apply to titles or discretionary awards.
         """
-        for finding, sets in self._known:
+        for finding, imposed_limits in self._known:
             if finding.effect == "UNMET":
-                bears = rung < sets.award and not (
+                is_relevant = rung < imposed_limits.award and not (
                     finding.fact == "party_rating" and finding.fact in [f.fact for f in findings]
                 )
             else:
                 award = self.rules.awards[rung]
-                bears = finding.effect != "LOWERS" or not (award.beside or award.at_discretion)
-            if bears:
+                is_relevant = finding.effect != "LOWERS" or not (
+                    award.beside or award.at_discretion
+                )
+            if is_relevant:
                 findings.append(finding)
 
     def _too_few_points(self, rung: int) -> list[VerdictFinding]:
         """Return a finding if the award at `rung` needs more points (B.III.1.2-1, R-16)."""
         points, awards = self._limits.points, self.rules.awards
-        if self._reaches(wanted := awards[rung], points):
+        if self._reaches(award_rule := awards[rung], points):
             return []
         says = f"Tổng điểm {viet(points)}"
-        if self._scale and (self._other_scale or wanted.threshold_percent):
+        if self._scale and (self._other_scale or award_rule.threshold_percent):
             says += f" ({viet(per_cent(points, self._scale))} % thang điểm {viet(self._scale)})"
-        says += f" chưa đạt {self._asks(wanted)}"
+        says += f" chưa đạt {self._describe_threshold(award_rule)}"
         lowest = awards[last := self.rules.last_rung]
-        if last > rung and not wanted.beside and not self._reaches(lowest, points):
-            says += f", cũng chưa đạt {self._asks(lowest)}"
-        return [self._about_points(wanted.clause, "UNMET", says)]
+        if last > rung and not award_rule.beside and not self._reaches(lowest, points):
+            says += f", cũng chưa đạt {self._describe_threshold(lowest)}"
+        return [self._about_points(award_rule.clause, "UNMET", says)]
 
-    def _asks(self, award: AwardRule) -> str:
+    def _describe_threshold(self, award: AwardRule) -> str:
         """Describe an award's points threshold in Vietnamese."""
         if award.threshold_percent is None and not self._other_scale:
             return award.asks
-        asked = [f"{viet(award.threshold_percent)} %"] if award.threshold_percent else []
+        thresholds = [f"{viet(award.threshold_percent)} %"] if award.threshold_percent else []
         if award.threshold is not None:
-            of = f" trên thang {viet(self._total)}" if self._other_scale else ""
-            asked.append(f"{viet(award.threshold)} điểm{of}")
-        return f"{' và '.join(asked)} của {award.name}"
+            scale_note = f" trên thang {viet(self._total)}" if self._other_scale else ""
+            thresholds.append(f"{viet(award.threshold)} điểm{scale_note}")
+        return f"{' và '.join(thresholds)} của {award.name}"
 
-    def _unmet(self, wanted: AwardRule) -> list[VerdictFinding]:
+    def _unmet(self, award_rule: AwardRule) -> list[VerdictFinding]:
         """Return findings for the award's unmet requirements other than points (R-17).
 
         These are the party rating, the organisation that issued it, and required grades or titles.
         """
-        rules, rating, least = self.rules, self.facts.party_rating, wanted.party_least
-        found = []
+        rules, rating, least = self.rules, self.facts.party_rating, award_rule.party_least
+        findings = []
         if rating is not None and least is not None and rules.party_levels:
-            own = self._shipped or rules.asks_for("party.condition")
-            clause = rules.cite(PARTY_CONDITION) if own else wanted.clause
+            has_party_clause = self._shipped or rules.asks_for("party.condition")
+            clause = rules.cite(PARTY_CONDITION) if has_party_clause else award_rule.clause
             if _PARTY_RANK[rating] > _PARTY_RANK[least]:
-                has, asked = rules.party_names[rating], rules.party_names[least]
-                gist = f"Tổ chức đảng xếp loại «{has}»"
-                says = f"{gist}; {wanted.name} đòi hỏi «{asked}»"
-                found.append(self._about_party("R-17", clause, "UNMET", says, gist))
+                rating_name, required_name = rules.party_names[rating], rules.party_names[least]
+                gist = f"Tổ chức đảng xếp loại «{rating_name}»"
+                says = f"{gist}; {award_rule.name} đòi hỏi «{required_name}»"
+                findings.append(self._about_party("R-17", clause, "UNMET", says, gist))
             if self._rater:
                 says = f"Tổ chức đảng do {self._rater} xếp loại"
                 finding = self._about_party("R-17", clause, "UNMET", says)
-                found.append(finding._replace(fact="rated_by"))
-        return [*found, *self._needed(wanted)] if wanted.needs else found
+                findings.append(finding._replace(fact="rated_by"))
+        return [*findings, *self._unmet_prerequisites(award_rule)] if award_rule.needs else findings
 
-    def _needed(self, wanted: AwardRule) -> Iterator[VerdictFinding]:
+    def _unmet_prerequisites(self, award_rule: AwardRule) -> Iterator[VerdictFinding]:
         """Yield findings for the grade and titles that an award requires and the unit lacks."""
         facts, rules = self.facts, self.rules
-        for code in self._lacking(wanted, self._limits):
+        for code in self._lacking(award_rule, self._limits):
             if code in rules.rank:
-                says = f"{wanted.name} đòi hỏi có {rules.awards[rules.rank[code]].name} cùng năm"
-                yield VerdictFinding(None, wanted.clause, "AWARD", "UNMET", says, "requested")
+                says = (
+                    f"{award_rule.name} đòi hỏi có {rules.awards[rules.rank[code]].name} cùng năm"
+                )
+                yield VerdictFinding(None, award_rule.clause, "AWARD", "UNMET", says, "requested")
                 continue
             says = gist = (
-                f"{wanted.name} đòi hỏi loại «{rules.grades[rules.grade_rank[code]].name}»"
+                f"{award_rule.name} đòi hỏi loại «{rules.grades[rules.grade_rank[code]].name}»"
             )
-            decided = facts.grade in rules.grade_rank
-            if (held := self._grade_held(self._limits)) is not None:
-                how = "được xếp loại" if decided else "tính ra không quá loại"
-                says += f"; đơn vị {how} «{rules.grades[held].name}»"
+            is_decided = facts.grade in rules.grade_rank
+            if (held_rank := self._grade_held(self._limits)) is not None:
+                verb = "được xếp loại" if is_decided else "tính ra không quá loại"
+                says += f"; đơn vị {verb} «{rules.grades[held_rank].name}»"
             yield VerdictFinding(
-                None, wanted.clause, "GRADE", "UNMET", says, "grade", facts.grade_positions, gist
+                None,
+                award_rule.clause,
+                "GRADE",
+                "UNMET",
+                says,
+                "grade",
+                facts.grade_positions,
+                gist,
             )
-            if not decided:
+            if not is_decided:
                 yield from (f for f in self.grade().findings if f.effect == "UNMET")
 
     # Findings that apply whichever award is requested.
 
-    def _finding(self, rule: str | None, clause: str | None, *about: Any) -> VerdictFinding:  # noqa: ANN401 — its other fields
+    def _finding(self, rule: str | None, clause: str | None, *fields: Any) -> VerdictFinding:  # noqa: ANN401 — its other fields
         """Build a finding, keeping the R-nn id `rule` only under a shipped regulation."""
-        return VerdictFinding(rule if self._shipped else None, clause, *about)
+        return VerdictFinding(rule if self._shipped else None, clause, *fields)
 
     def _about_points(
         self, clause: str | None, effect: Effect, says: str, fact: str = "points"
@@ -698,31 +741,37 @@ class UnitGrounds:
         self, rule: str, clause: str | None, effect: Effect, says: str, gist: str = ""
     ) -> VerdictFinding:
         """Build a finding about the unit's party rating, linked to the events that set it."""
-        read = rule if self._shipped else None
-        at = self.facts.party_positions
-        return VerdictFinding(read, clause, "PARTY_RATING", effect, says, "party_rating", at, gist)
+        rule_id = rule if self._shipped else None
+        positions = self.facts.party_positions
+        return VerdictFinding(
+            rule_id, clause, "PARTY_RATING", effect, says, "party_rating", positions, gist
+        )
 
     def _sets(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
         """Build the limits that a rule imposes; `ceiling` is an award or grade code, or None."""
-        award, grade = (of.get(ceiling or "", 0) for of in (self.rules.rank, self.rules.grade_rank))
+        award, grade = (
+            ranks.get(ceiling or "", 0) for ranks in (self.rules.rank, self.rules.grade_rank)
+        )
         return _Limits(award=award, grade=grade, steps=steps, excluded=excludes)
 
-    def _add(self, finding: VerdictFinding, sets: _Limits = _NO_LIMITS) -> None:
-        """Record a finding, and apply the limits `sets` to the unit."""
-        self._known.append(_Ground(finding, sets))
+    def _add(self, finding: VerdictFinding, imposed_limits: _Limits = _NO_LIMITS) -> None:
+        """Record a finding, and apply the limits that it imposes to the unit."""
+        self._known.append(_Ground(finding, imposed_limits))
         self._deferred |= finding.effect == "DEFERS"
-        if sets is not _NO_LIMITS:
-            self._limits = self._limits.together(sets)
+        if imposed_limits is not _NO_LIMITS:
+            self._limits = self._limits.together(imposed_limits)
 
-    def _close(self, finding: VerdictFinding, ceiling: str | None, *, excludes: bool) -> None:
+    def _exclude_or_cap(
+        self, finding: VerdictFinding, ceiling: str | None, *, excludes: bool
+    ) -> None:
         """Record a finding that excludes the unit, caps its award or grade at `ceiling`, or both.
 
         An excluded unit can only have its grade capped. Does nothing if neither applies.
         """
         if ceiling and (not excludes or ceiling in self.rules.grade_rank):
             says = f"{finding.says}: {_at_most(ceiling, self.rules)}"
-            capped = finding._replace(effect="EXCLUDES" if excludes else "UNMET", says=says)
-            self._add(capped, self._sets(ceiling, excludes=excludes))
+            capped_finding = finding._replace(effect="EXCLUDES" if excludes else "UNMET", says=says)
+            self._add(capped_finding, self._sets(ceiling, excludes=excludes))
         elif excludes:
             self._add(finding, _EXCLUDED)
 
@@ -757,7 +806,7 @@ class UnitGrounds:
 
         Called for a scorecard that has only a total, or a deduction stated for a whole group.
         """
-        if grade := next((one for one in self.rules.grades if one.no_zero), None):
+        if grade := next((rule for rule in self.rules.grades if rule.no_zero), None):
             says = "Có điểm chưa chia theo tiêu chí, chưa biết có tiêu chí nào bị 0 điểm không"
             finding = self._about_points(grade.clause, "PENDING", says, "zero")
             self._missing.append(_Ground(finding._replace(ground="GRADE"), _Limits(zero=True)))
@@ -768,14 +817,14 @@ class UnitGrounds:
         Several shortcomings downgrade the award only once. Some kinds exclude or cap it instead.
         """
         downgrade = self.rules.downgrade
-        for n, (kind, positions) in enumerate(self.facts.shortcomings):
+        for index, (kind, positions) in enumerate(self.facts.shortcomings):
             if (rule := self.rules.shortcoming.get(kind)) is None:
                 continue
-            says, fact = f"Có {rule.name}", f"shortcomings[{n}]"
+            says, fact = f"Có {rule.name}", f"shortcomings[{index}]"
             finding = self._finding("R-20", rule.clause, kind, "LOWERS", says, fact, positions)
             if rule.excludes or rule.ceiling:
                 finding = finding._replace(effect="EXCLUDES")
-                self._close(finding, rule.ceiling, excludes=rule.excludes)
+                self._exclude_or_cap(finding, rule.ceiling, excludes=rule.excludes)
             elif downgrade and downgrade.steps:
                 self._add(finding, _Limits(steps=downgrade.steps))
 
@@ -784,11 +833,11 @@ class UnitGrounds:
 
         An approved exception lifts the deferral only for the inspection that it was granted for.
         """
-        for n, (signs, status, exception, positions) in enumerate(self.facts.inspections):
+        for index, (signs, status, exception, positions) in enumerate(self.facts.inspections):
             rule = self.rules.deferral.get(status)
             if rule is None or (rule.with_signs_only and not signs):
                 continue
-            effect, says, fact = "DEFERS", f"Đơn vị {rule.name}", f"inspections[{n}]"
+            effect, says, fact = "DEFERS", f"Đơn vị {rule.name}", f"inspections[{index}]"
             if exception is not None:
                 effect = "EXCEPTED"
                 says += f"; {exception.authority} chấp thuận ngoại lệ ({exception.document})"
@@ -805,8 +854,8 @@ class UnitGrounds:
         A confirmed violation gives only a hint. Under a shipped regulation, so does an open matter
         of any other kind.
         """
-        for n, (kind, violation, positions) in enumerate(self.facts.matters):
-            fact, rule = f"matters[{n}]", self.rules.matter.get(kind)
+        for index, (kind, violation, positions) in enumerate(self.facts.matters):
+            fact, rule = f"matters[{index}]", self.rules.matter.get(kind)
             if violation:
                 says = f"Vụ việc đã kết luận có vi phạm: {_MAY_BE_A_SHORTCOMING}"
                 self._hint("MATTER", says, fact, positions)
@@ -837,11 +886,11 @@ class UnitGrounds:
             worst = next((level for level in levels if level.excludes), levels[-1])
             says = "Chưa có kết quả xếp loại tổ chức đảng"
             finding = self._about_party("R-22", worst.clause, "PENDING", says)
-            sets = _EXCLUDED
+            imposed_limits = _EXCLUDED
             if rules.grades or not worst.excludes:
                 each = [self._sets(level.ceiling, excludes=level.excludes) for level in levels]
-                sets = reduce(_Limits.together, each, _Limits(party=len(_PARTY_RANK) - 1))
-            self._missing.append(_Ground(finding, sets))
+                imposed_limits = reduce(_Limits.together, each, _Limits(party=len(_PARTY_RANK) - 1))
+            self._missing.append(_Ground(finding, imposed_limits))
             return
         # A rating issued by the wrong organisation satisfies no award's requirement.
         self._rater = self._other_rater()
@@ -851,45 +900,45 @@ class UnitGrounds:
         if level := rules.closing_party.get(rating):
             says = f"Tổ chức đảng xếp loại «{level.name}»"
             finding = self._about_party("R-22", level.clause, "EXCLUDES", says)
-            self._close(finding, level.ceiling, excludes=level.excludes)
+            self._exclude_or_cap(finding, level.ceiling, excludes=level.excludes)
 
     def _other_rater(self) -> str | None:
         """Name who issued the party rating, if the regulation does not accept them (B.III.1.2-2).
 
         Returns None if the issuer is acceptable or unknown.
         """
-        by = self.facts.rated_by
-        if by is None or by in PERMITTED or not self.rules.party_committee_rates:
+        rater = self.facts.rated_by
+        if rater is None or rater in PERMITTED or not self.rules.party_committee_rates:
             return None
         if not self._shipped:
             return f"nơi không phải {self.rules.name_of('PARTY')}"
-        return (ANY_RATERS if self.rules.construction else RATERS)[by]
+        return (ANY_RATERS if self.rules.construction else RATERS)[rater]
 
     def _disciplines(self) -> None:
         """Record the exclusions and ceilings caused by disciplined staff (B.III.1.2-5+2, R-23).
 
         A disciplinary measure that causes neither gives only a hint.
         """
-        for n, case in enumerate(self.facts.disciplines):
-            named, fact = self.rules.discipline.get(case.form), f"disciplines[{n}]"
-            form = named.name if named else DISCIPLINES[case.form]
+        for index, case in enumerate(self.facts.disciplines):
+            form_rule, fact = self.rules.discipline.get(case.form), f"disciplines[{index}]"
+            form = form_rule.name if form_rule else DISCIPLINES[case.form]
             person = "Cán bộ lãnh đạo" if case.leader else "Cán bộ, công chức, viên chức"
             rows = _rows_for(case, self.rules)
             for row in rows:
                 of_chiefs = row.who == "CHIEFS"
-                who = "Người đứng đầu hoặc cấp phó" if of_chiefs and case.chief else person
-                says = f"{who} bị thi hành kỷ luật {form}"
+                subject = "Người đứng đầu hoặc cấp phó" if of_chiefs and case.chief else person
+                says = f"{subject} bị thi hành kỷ luật {form}"
                 finding = self._finding(
                     "R-23", row.clause, "DISCIPLINE", "EXCLUDES", says, fact, case.positions
                 )
                 if of_chiefs and case.chief is None:
                     says += "; chưa ghi người đó có phải người đứng đầu hoặc cấp phó hay không"
-                    sets = self._sets(row.ceiling, excludes=row.excludes)
+                    imposed_limits = self._sets(row.ceiling, excludes=row.excludes)
                     self._missing.append(
-                        _Ground(finding._replace(effect="PENDING", says=says), sets)
+                        _Ground(finding._replace(effect="PENDING", says=says), imposed_limits)
                     )
                 else:
-                    self._close(finding, row.ceiling, excludes=row.excludes)
+                    self._exclude_or_cap(finding, row.ceiling, excludes=row.excludes)
             if not rows:
                 says = f"{person} bị kỷ luật {form}: {_MAY_BE_A_SHORTCOMING}"
                 self._hint("DISCIPLINE", says, fact, case.positions)
@@ -901,20 +950,20 @@ class UnitGrounds:
         the restriction.
         """
         rule = self.rules.prosecution
-        for n, (stage, ended, positions) in enumerate(self.facts.prosecutions):
-            if rule is None or ended in rule.lifted_by:
+        for index, (stage, outcome, positions) in enumerate(self.facts.prosecutions):
+            if rule is None or outcome in rule.lifted_by:
                 continue
-            if ended != "CONVICTED" and not {stage, "INVESTIGATION"} & {*rule.stages}:
+            if outcome != "CONVICTED" and not {stage, "INVESTIGATION"} & {*rule.stages}:
                 continue
-            reached = rule.stages.get(stage, PROSECUTIONS[stage])
-            says = f"Cán bộ, công chức, viên chức của đơn vị bị {reached}"
-            fact = f"prosecutions[{n}]"
-            if ended is not None:
-                says += f", {rule.outcomes.get(ended, PROSECUTION_ENDINGS[ended])}"
+            stage_name = rule.stages.get(stage, PROSECUTIONS[stage])
+            says = f"Cán bộ, công chức, viên chức của đơn vị bị {stage_name}"
+            fact = f"prosecutions[{index}]"
+            if outcome is not None:
+                says += f", {rule.outcomes.get(outcome, PROSECUTION_ENDINGS[outcome])}"
             finding = self._finding(
                 "R-23", rule.clause, "PROSECUTION", "EXCLUDES", says, fact, positions
             )
-            self._close(finding, rule.ceiling, excludes=rule.ceiling is None)
+            self._exclude_or_cap(finding, rule.ceiling, excludes=rule.ceiling is None)
 
     def _conditions(self) -> None:
         """Record a finding for each of the regulation's additional conditions that applies.
@@ -930,7 +979,7 @@ class UnitGrounds:
                 answer = Confirmation(rule.code, facts.no_self_score, facts.points_positions)
             if not (answer.applies if answer else facts.must_confirm):
                 continue
-            sets = self._sets(rule.ceiling, excludes=rule.excludes, steps=rule.steps or 0)
+            imposed_limits = self._sets(rule.ceiling, excludes=rule.excludes, steps=rule.steps or 0)
             gist = f"thuộc trường hợp «{condition_name(rule)}»"
             says = f"Đơn vị {gist}"
             fact = "no_self_score" if rule.fact else "conditions"
@@ -948,15 +997,15 @@ class UnitGrounds:
                 says = (
                     f"Chưa xác nhận đơn vị có thuộc trường hợp «{condition_name(rule)}» hay không"
                 )
-                if sets != _NO_LIMITS:
+                if imposed_limits != _NO_LIMITS:
                     self._missing.append(
-                        _Ground(finding._replace(effect="PENDING", says=says), sets)
+                        _Ground(finding._replace(effect="PENDING", says=says), imposed_limits)
                     )
                 continue
-            self._close(finding, rule.ceiling, excludes=rule.excludes)
+            self._exclude_or_cap(finding, rule.ceiling, excludes=rule.excludes)
             if rule.steps and not rule.excludes:
                 self._add(finding._replace(effect="LOWERS"), _Limits(steps=rule.steps))
-            elif sets == _NO_LIMITS and not rule.ceiling:
+            elif imposed_limits == _NO_LIMITS and not rule.ceiling:
                 self._add(finding._replace(effect="HINT"))
 
     def _beyond(self, beyond: Beyond) -> None:
@@ -965,15 +1014,15 @@ class UnitGrounds:
         A tie for the last slot is recorded as a missing fact instead.
         """
         rank = self.rules.grade_rank[beyond.grade]
-        rule, sets = self.rules.grades[rank], _Limits(grade=rank + 1)
+        rule, imposed_limits = self.rules.grades[rank], _Limits(grade=rank + 1)
         gist = f"Loại «{rule.name}» không quá {beyond.number} đơn vị"
         says = f"{gist}; đơn vị "
         says += "ngang điểm với đơn vị khác ở suất cuối" if beyond.tied else "ở ngoài số đó"
         finding = VerdictFinding(None, rule.clause, "GRADE", "UNMET", says, "beyond", gist=gist)
         if beyond.tied:
-            self._missing.append(_Ground(finding._replace(effect="PENDING"), sets))
+            self._missing.append(_Ground(finding._replace(effect="PENDING"), imposed_limits))
         else:
-            self._add(finding, sets)
+            self._add(finding, imposed_limits)
 
 
 _MAY_BE_A_SHORTCOMING = "có thể là hạn chế, khuyết điểm, do Hội đồng kết luận"

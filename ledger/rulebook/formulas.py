@@ -106,8 +106,8 @@ class Quantitative(Value):
 
     def target_of(self, unit: str) -> str | None:
         """Return a unit's target; None where none was set for it."""
-        own = {t.unit: t.target for t in self.targets}
-        return own.get(unit, self.target)
+        targets_by_unit = {t.unit: t.target for t in self.targets}
+        return targets_by_unit.get(unit, self.target)
 
 
 class KeyPoints(Value):
@@ -198,8 +198,8 @@ class Achieved(Value):
     @property
     def ratio(self) -> Fraction:
         """Return A/T; without a target A itself, which is compared apart."""
-        achieved = Fraction(self.measured)
-        return achieved / Fraction(self.target) if self.target else achieved
+        actual = Fraction(self.measured)
+        return actual / Fraction(self.target) if self.target else actual
 
 
 class Computed(Value):
@@ -230,8 +230,10 @@ def rounded(exact: Fraction) -> Decimal:
     (Decimal('0.01'), Decimal('-0.01'), Decimal('41.67'))
     """
     hundredths = abs(exact) * 100 + HALF
-    whole = hundredths.numerator // hundredths.denominator
-    return Decimal(whole if exact >= 0 else -whole).scaleb(-2) + Decimal("0.00")
+    truncated_hundredths = hundredths.numerator // hundredths.denominator
+    return Decimal(truncated_hundredths if exact >= 0 else -truncated_hundredths).scaleb(
+        -2
+    ) + Decimal("0.00")
 
 
 def highest_points(most: Decimal, rule: Rule | None) -> Decimal:
@@ -247,14 +249,14 @@ def most_with_surplus(most: Fraction, percent: int) -> Fraction:
 
 
 def linear_capped(
-    most: Fraction, achieved: Fraction, target: Fraction, surplus_percent: int = 0
+    most: Fraction, actual: Fraction, target: Fraction, surplus_percent: int = 0
 ) -> Fraction:
     """Return max · A/T, at most max, or so many per cent more.
 
     >>> linear_capped(Fraction(70), Fraction(90), Fraction(100))
     Fraction(63, 1)
     """
-    return min(most * achieved / target, most_with_surplus(most, surplus_percent))
+    return min(most * actual / target, most_with_surplus(most, surplus_percent))
 
 
 def against_leader(most: Fraction, ratio: Fraction, leading: Fraction) -> Fraction:
@@ -272,7 +274,7 @@ def against_leader(most: Fraction, ratio: Fraction, leading: Fraction) -> Fracti
     return HALF * most + HALF * most * (ratio - 1) / (leading - 1)
 
 
-def computed(rule: Rule, span: tuple[Decimal, Decimal], of: Measured) -> Computed:
+def computed(rule: Rule, span: tuple[Decimal, Decimal], measurement: Measured) -> Computed:
     """Return the points that a rule gives within a leaf's span. Refused: nothing can be computed.
 
     >>> pf = PassFail(kind="pass_fail")
@@ -282,31 +284,34 @@ def computed(rule: Rule, span: tuple[Decimal, Decimal], of: Measured) -> Compute
     low, high = map(Fraction, span)
     match rule:
         case Quantitative():
-            return _quantitative(rule, high, of)
+            return _quantitative(rule, high, measurement)
         case Lookup(table=table):
             worth = {row.key: Fraction(row.points) for row in table}
-            return Computed(unrounded=str(_of_key(worth, of.entered)))
+            return Computed(unrounded=str(_points_for_key(worth, measurement.entered)))
         case PassFail():
-            return Computed(unrounded=str(_of_key({PASSED: high, FAILED: low}, of.entered)))
+            return Computed(
+                unrounded=str(_points_for_key({PASSED: high, FAILED: low}, measurement.entered))
+            )
         case Graded(bands=bands):
-            at = _number(of.entered, "kết quả đo được")
-            reached = [b for b in bands if Fraction(b.at_least) <= at]
-            best = max(reached, key=lambda b: Fraction(b.at_least), default=None)
+            actual = _parse_number(measurement.entered, "kết quả đo được")
+            reached_bands = [b for b in bands if Fraction(b.at_least) <= actual]
+            best = max(reached_bands, key=lambda b: Fraction(b.at_least), default=None)
             return Computed(unrounded=str(Fraction(best.points) if best else NOTHING))
         case Counted():
-            return Computed(unrounded=str(_counted(rule, low, high, of.entered)))
+            return Computed(unrounded=str(_points_for_count(rule, low, high, measurement.entered)))
 
 
-def _quantitative(rule: Quantitative, most: Fraction, of: Measured) -> Computed:
-    achieved = _number(of.entered, "kết quả đo được")
-    target = rule.target_of(of.unit)
+def _quantitative(rule: Quantitative, most: Fraction, measurement: Measured) -> Computed:
+    actual = _parse_number(measurement.entered, "kết quả đo được")
+    target = rule.target_of(measurement.unit)
     if rule.formula == "LINEAR_CAPPED":
         if target is None:
             raise Refused(
                 both(
-                    f"chưa có chỉ tiêu giao cho đơn vị {of.unit}; giao chỉ tiêu trong bộ tiêu chí, "
+                    f"chưa có chỉ tiêu giao cho đơn vị {measurement.unit}; "
+                    "giao chỉ tiêu trong bộ tiêu chí, "
                     "hoặc ghi tiêu chí không áp dụng cho đơn vị",
-                    f"The criteria set gives {of.unit} no target. Set one, "
+                    f"The criteria set gives {measurement.unit} no target. Set one, "
                     "or mark the criterion as not applicable.",
                 ),
                 under=SCALE,
@@ -314,29 +319,29 @@ def _quantitative(rule: Quantitative, most: Fraction, of: Measured) -> Computed:
             )
         percent = rule.surplus_percent or 0
         if not rule.lower_is_better:
-            exact = linear_capped(most, achieved, Fraction(target), percent)
-        elif achieved:
-            exact = linear_capped(most, Fraction(target), achieved, percent)
+            exact = linear_capped(most, actual, Fraction(target), percent)
+        elif actual:
+            exact = linear_capped(most, Fraction(target), actual, percent)
         else:  # nothing is lower than zero
             exact = most_with_surplus(most, percent)
         return Computed(unrounded=str(exact), target=target)
-    mine = Achieved(unit=of.unit, measured=of.entered or "", target=target)
-    among = [mine, *(o for o in of.others if (o.target is None) == (target is None))]
-    leader = min(among, key=lambda s: (-s.ratio, s.unit))
+    mine = Achieved(unit=measurement.unit, measured=measurement.entered or "", target=target)
+    comparable = [mine, *(o for o in measurement.others if (o.target is None) == (target is None))]
+    leader = min(comparable, key=lambda s: (-s.ratio, s.unit))
     if target is not None:
         exact = against_leader(most, mine.ratio, leader.ratio)
     else:
-        exact = most * achieved / leader.ratio if leader.ratio else NOTHING
+        exact = most * actual / leader.ratio if leader.ratio else NOTHING
     return Computed(unrounded=str(exact), target=target, leader=leader)
 
 
-def _counted(rule: Counted, low: Fraction, high: Fraction, entered: str | None) -> Fraction:
-    times = _number(entered, "số lần")
+def _points_for_count(rule: Counted, low: Fraction, high: Fraction, raw: str | None) -> Fraction:
+    times = _parse_number(raw, "số lần")
     if times.denominator != 1:
         raise Refused(
             both(
-                f"số lần «{entered}» không phải số nguyên",
-                f"The count «{entered}» is not a whole number.",
+                f"số lần «{raw}» không phải số nguyên",
+                f"The count «{raw}» is not a whole number.",
             ),
             under=SCALE,
             field="measured",
@@ -347,108 +352,110 @@ def _counted(rule: Counted, low: Fraction, high: Fraction, entered: str | None) 
     return min(max(start + Fraction(rule.each) * times, least), most)
 
 
-def _number(entered: str | None, what: str) -> Fraction:
-    if entered is None:
+def _parse_number(raw: str | None, label: str) -> Fraction:
+    if raw is None:
         raise Refused(
             both(
-                f"chưa ghi {what}; điểm tính theo công thức",
+                f"chưa ghi {label}; điểm tính theo công thức",
                 "The points follow a formula, so give the measured value.",
             ),
             under=SCALE,
             field="measured",
             code="required-here",
         )
-    if not _MEASURE.fullmatch(entered):
+    if not _MEASURE.fullmatch(raw):
         raise Refused(
             both(
-                f"{what} «{entered[:40]}» không phải số có tối đa sáu chữ số thập phân, như 97.25",
-                f"«{entered[:40]}» is not a number with at most six decimals, like 97.25.",
+                f"{label} «{raw[:40]}» không phải số có tối đa sáu chữ số thập phân, như 97.25",
+                f"«{raw[:40]}» is not a number with at most six decimals, like 97.25.",
             ),
             under=SCALE,
             field="measured",
         )
-    if (number := Fraction(entered)) < 0:
+    if (number := Fraction(raw)) < 0:
         raise OutOfRange(
-            both(f"{what} «{entered}» nhỏ hơn 0", f"«{entered}» is below 0."),
+            both(f"{label} «{raw}» nhỏ hơn 0", f"«{raw}» is below 0."),
             under=SCALE,
             field="measured",
         )
     return number
 
 
-def _of_key(worth: dict[str, Fraction], entered: str | None) -> Fraction:
-    if entered not in worth:
-        found = "chưa ghi mức đạt được" if entered is None else f"không có mức «{entered[:64]}»"
+def _points_for_key(worth: dict[str, Fraction], raw: str | None) -> Fraction:
+    if raw not in worth:
+        problem = "chưa ghi mức đạt được" if raw is None else f"không có mức «{raw[:64]}»"
         raise Refused(
-            both(f"{found}; chấp nhận: {', '.join(worth)}", f"Give one of: {', '.join(worth)}."),
+            both(f"{problem}; chấp nhận: {', '.join(worth)}", f"Give one of: {', '.join(worth)}."),
             under=SCALE,
             field="key",
         )
-    return worth[entered]
+    return worth[raw]
 
 
 def rule_problems(code: str, kind: str, most: Decimal, rule: Rule) -> Iterator[str]:
     """Yield in words all that keeps a leaf of a type from having a rule (B.I)."""
-    where = f"tiêu chí {code}"
+    label = f"tiêu chí {code}"
     if rule.kind != kind and not (rule.kind == "graded" and kind in {"bonus", "penalty"}):
-        yield f"{where} loại «{KINDS[kind]}» không dùng cách tính «{KINDS[rule.kind]}»"
+        yield f"{label} loại «{KINDS[kind]}» không dùng cách tính «{KINDS[rule.kind]}»"
         return
     match rule:
         case Quantitative():
-            yield from _of_targets(where, rule)
+            yield from _target_problems(label, rule)
         case Lookup(table=table):
             if not table:
-                yield f"{where}: bảng tra không có mức nào"
-            yield from _twice(where, "mức", [row.key for row in table])
-            yield from _outside(where, most, [row.points for row in table])
+                yield f"{label}: bảng tra không có mức nào"
+            yield from _duplicate_problems(label, "mức", [row.key for row in table])
+            yield from _range_problems(label, most, [row.points for row in table])
         case Graded(bands=bands):
             if not bands:
-                yield f"{where}: thang bậc không có bậc nào"
-            yield from _twice(where, "bậc", [str(Decimal(b.at_least).normalize()) for b in bands])
-            yield from _outside(
-                where, -most if kind == "penalty" else most, [b.points for b in bands]
+                yield f"{label}: thang bậc không có bậc nào"
+            yield from _duplicate_problems(
+                label, "bậc", [str(Decimal(b.at_least).normalize()) for b in bands]
+            )
+            yield from _range_problems(
+                label, -most if kind == "penalty" else most, [b.points for b in bands]
             )
         case Counted():
-            yield from _of_counts(where, most, rule)
+            yield from _count_problems(label, most, rule)
         case PassFail():
             pass
 
 
-def _of_targets(where: str, rule: Quantitative) -> Iterator[str]:
+def _target_problems(label: str, rule: Quantitative) -> Iterator[str]:
     targets = [t for t in (rule.target, *(t.target for t in rule.targets)) if t is not None]
     if any(Fraction(t) <= 0 for t in targets):
-        yield f"{where}: chỉ tiêu phải lớn hơn 0; đơn vị không được giao thì để trống chỉ tiêu"
+        yield f"{label}: chỉ tiêu phải lớn hơn 0; đơn vị không được giao thì để trống chỉ tiêu"
     if not targets and rule.formula == "LINEAR_CAPPED":
-        yield f"{where}: tính theo tỷ lệ đạt chỉ tiêu thì phải có chỉ tiêu"
+        yield f"{label}: tính theo tỷ lệ đạt chỉ tiêu thì phải có chỉ tiêu"
     if rule.formula != "LINEAR_CAPPED" and (rule.lower_is_better or rule.surplus_percent):
         yield (
-            f"{where}: «càng thấp càng tốt» và thưởng vượt chỉ tiêu chỉ dùng với cách tính theo tỷ "
+            f"{label}: «càng thấp càng tốt» và thưởng vượt chỉ tiêu chỉ dùng với cách tính theo tỷ "
             "lệ so với chỉ tiêu"
         )
-    yield from _twice(where, "chỉ tiêu của đơn vị", [t.unit for t in rule.targets])
+    yield from _duplicate_problems(label, "chỉ tiêu của đơn vị", [t.unit for t in rule.targets])
 
 
-def _of_counts(where: str, most: Decimal, rule: Counted) -> Iterator[str]:
+def _count_problems(label: str, most: Decimal, rule: Counted) -> Iterator[str]:
     signs = {"bonus": "lớn hơn 0", "penalty": "nhỏ hơn 0", "per_occurrence": "khác 0"}
     sound = {"bonus": rule.each > 0, "penalty": rule.each < 0, "per_occurrence": rule.each != 0}
     if not sound[rule.kind]:
-        yield f"{where}: điểm mỗi lần phải {signs[rule.kind]}"
+        yield f"{label}: điểm mỗi lần phải {signs[rule.kind]}"
     low, high = (-most, Decimal("0.00")) if rule.kind == "penalty" else (Decimal("0.00"), most)
     for bound in (rule.start, rule.at_least, rule.at_most):
         if bound is not None and not low <= bound <= high:
-            yield f"{where}: {viet(bound)} nằm ngoài khoảng từ {viet(low)} đến {viet(high)}"
+            yield f"{label}: {viet(bound)} nằm ngoài khoảng từ {viet(low)} đến {viet(high)}"
     if rule.at_least is not None and rule.at_most is not None and rule.at_least > rule.at_most:
-        yield f"{where}: mức thấp nhất lớn hơn mức cao nhất"
+        yield f"{label}: mức thấp nhất lớn hơn mức cao nhất"
 
 
-def _twice(where: str, what: str, codes: Sequence[str]) -> Iterator[str]:
+def _duplicate_problems(label: str, noun: str, codes: Sequence[str]) -> Iterator[str]:
     for code, times in Counter(codes).items():
         if times > 1:
-            yield f"{where}: {what} {code} ghi {times} lần"
+            yield f"{label}: {noun} {code} ghi {times} lần"
 
 
-def _outside(where: str, most: Decimal, points: Sequence[Decimal]) -> Iterator[str]:
+def _range_problems(label: str, most: Decimal, points: Sequence[Decimal]) -> Iterator[str]:
     low, high = sorted((Decimal("0.00"), most))
     for worth in points:
         if not low <= worth <= high:
-            yield f"{where}: {viet(worth)} nằm ngoài khoảng từ {viet(low)} đến {viet(high)}"
+            yield f"{label}: {viet(worth)} nằm ngoài khoảng từ {viet(low)} đến {viet(high)}"

@@ -26,14 +26,14 @@ def full_citation(basis: str, day: date) -> str | None:
     >>> full_citation("Căn cứ Luật số 06/2022/QH15;", date(2026, 1, 1))
     'Luật Thi đua, khen thưởng ngày 15 tháng 6 năm 2022'
     """
-    named = _NAMED.fullmatch(_plain(basis))
-    if named is None:
+    match = _NAMED.fullmatch(_plain(basis))
+    if match is None:
         return None
     for law in reversed(_laws()):
         number, year = _plain(law["number"]), law["number"].split("/")[1]
         in_force = "since" in law and law["since"] <= day
-        by_name = named["name"] == _plain(law["name"]) and named["year"] in {None, year}
-        if named["number"] == number if named["number"] else by_name and in_force:
+        by_name = match["name"] == _plain(law["name"]) and match["year"] in {None, year}
+        if match["number"] == number if match["number"] else by_name and in_force:
             return str(law["cited"])
     return None
 

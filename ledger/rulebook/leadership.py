@@ -68,22 +68,26 @@ class Leadership:
         that season also counts after it ran out, unless it was ended or another followed (R-31). A
         term that runs is its unit's only while the unit is a member: it may have left before.
         """
-        begun = [b for b in self.terms if b.what.role == role and b.from_day <= on]
-        if own := [b for b in begun if season is not None and b.what.season == season]:
-            last = max(own, key=lambda b: b.from_day)
+        begun_terms = [
+            term for term in self.terms if term.what.role == role and term.from_day <= on
+        ]
+        if season_terms := [
+            term for term in begun_terms if season is not None and term.what.season == season
+        ]:
+            last = max(season_terms, key=lambda term: term.from_day)
             leads = last.what.unit in roster if last.covers(on) else not last.ended
             return last.what.unit if leads else None
         if season is not None:
-            begun = [b for b in begun if b.what.season is None]
-        current = [b for b in begun if b.covers(on) and b.what.unit in roster]
-        return max(current, key=lambda b: b.from_day).what.unit if current else None
+            begun_terms = [term for term in begun_terms if term.what.season is None]
+        current = [term for term in begun_terms if term.covers(on) and term.what.unit in roster]
+        return max(current, key=lambda term: term.from_day).what.unit if current else None
 
     def bound(self, leader: Leader, from_day: date, to_day: date) -> Leadership:
-        """Return it with one more term."""
+        """Return a copy with one more term."""
         return Leadership(self.terms.bound(leader, from_day, to_day))
 
     def cut(self, leader: Leader, to_day: date) -> Leadership:
-        """Return it with a term ended early."""
+        """Return a copy with a term ended early."""
         return Leadership(self.terms.cut(leader, to_day))
 
     def must_be_free(self, leader: Leader, from_day: date, to_day: date) -> None:
@@ -122,30 +126,36 @@ class Leadership:
         self, role: Leads, on: date, season: str | None = None, unit: str | None = None
     ) -> Binding[Leader]:
         """Return the one term of a role that runs on beyond a day; Refused when none or two do."""
-        found = [b for b in self.terms if b.what.role == role and b.covers(on) and b.to_day != on]
+        terms = [
+            term
+            for term in self.terms
+            if term.what.role == role and term.covers(on) and term.to_day != on
+        ]
         if unit is not None:
-            found = [b for b in found if b.what.unit == unit]
+            terms = [term for term in terms if term.what.unit == unit]
         if season is not None:
-            found = [b for b in found if b.what.season == season]
-        if len(found) > 1:
+            terms = [term for term in terms if term.what.season == season]
+        if len(terms) > 1:
             raise Refused(
                 f"ngày {viet_day(on)} có hai nhiệm kỳ {VIET_LEADS[role]} của hai năm thi đua; "
                 "phải nêu năm thi đua",
                 under=LEADERSHIP,
                 field="season",
             )
-        if not found:
-            whose = f"đơn vị {unit}" if unit else "cụm, khối"
+        if not terms:
+            holder_name = f"đơn vị {unit}" if unit else "cụm, khối"
             raise Refused(
-                f"ngày {viet_day(on)} {whose} không có nhiệm kỳ {VIET_LEADS[role]} "
+                f"ngày {viet_day(on)} {holder_name} không có nhiệm kỳ {VIET_LEADS[role]} "
                 "nào còn hiệu lực để kết thúc",
                 under=LEADERSHIP,
                 field="unit",
             )
-        return found[0]
+        return terms[0]
 
     def of(self, unit: str, on: date) -> tuple[Binding[Leader], ...]:
         """Return the unit's terms that run on beyond a day."""
         return tuple(
-            b for b in self.terms if b.what.unit == unit and b.covers(on) and b.to_day != on
+            term
+            for term in self.terms
+            if term.what.unit == unit and term.covers(on) and term.to_day != on
         )

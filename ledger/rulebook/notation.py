@@ -20,9 +20,9 @@ LOWER, SURPLUS = "lower", "surplus:"
 BOUNDS = {"start": "start", "min": "at_least", "max": "at_most"}
 
 
-def is_rule(found: object) -> TypeGuard[Rule]:
+def is_rule(cell: object) -> TypeGuard[Rule]:
     """Return whether the value of a cell is a rule."""
-    return isinstance(found, Quantitative | Lookup | Graded | Counted | PassFail)
+    return isinstance(cell, Quantitative | Lookup | Graded | Counted | PassFail)
 
 
 def notation(rule: Rule) -> str:
@@ -30,10 +30,12 @@ def notation(rule: Rule) -> str:
     match rule:
         case Quantitative():
             word = next(w for w, formula in FORMULAS.items() if formula == rule.formula)
-            own = [f"{t.unit}={t.target or '-'}" for t in rule.targets]
+            unit_targets = [f"{t.unit}={t.target or '-'}" for t in rule.targets]
             lower = rule.lower_is_better and LOWER
             surplus = rule.surplus_percent and f"{SURPLUS}{rule.surplus_percent}"
-            return " ".join(str(part) for part in (word, rule.target, *own, lower, surplus) if part)
+            return " ".join(
+                str(part) for part in (word, rule.target, *unit_targets, lower, surplus) if part
+            )
         case Lookup(table=table):
             return " ".join(["lookup", *(f"{row.key}={row.points}" for row in table)])
         case Graded(bands=bands):
