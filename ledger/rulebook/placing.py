@@ -183,11 +183,12 @@ def awards_on_request(rules: Regulation, quotas: Collection[str]) -> frozenset[s
 
 def open_awards(rules: Regulation, quotas: Collection[str] = ()) -> list[AwardRule]:
     """Return the awards and titles that a unit can reach without being lowered."""
-    return [
-        a
-        for a in rules.awards
-        if not a.lowered_only or (a.at_discretion and (a.is_limited or a.code in quotas))
-    ]
+    awards = []
+    for award in rules.awards:
+        has_number = award.is_limited or award.code in quotas
+        if not award.lowered_only or (award.at_discretion and has_number):
+            awards.append(award)
+    return awards
 
 
 def _by_rank(rules: Regulation, quotas: Collection[str]) -> list[AwardRule]:
@@ -377,11 +378,7 @@ class _Cluster:
             placed |= {*waiting} - {*undecided}
             settled = settled and not (contending or unnumbered)
             out = [unit for unit in self.ranks if unit not in placed and unit not in undecided]
-            moved_up = {
-                unit: tuple(other for other in out if self.ranks[other] < self.ranks[unit])
-                for unit in within.inside
-                if self.ranks[unit] > seats and number is not None
-            }
+            moved_up = {} if number is None else self._moved_up(within.inside, out, seats)
             filled[award.code] = AwardPlaces(
                 number, *within, (*waiting, *contending), moved_up, unnumbered, settled,
                 order=tuple(u for u in order if u in within.tied and within.state == "DECIDED"),
@@ -396,6 +393,16 @@ class _Cluster:
                 rounded_away=self._is_rounded_away(award),
             )  # fmt: skip
         return filled
+
+    def _moved_up(
+        self, inside: Sequence[str], left_out: Sequence[str], seats: int
+    ) -> dict[str, tuple[str, ...]]:
+        """Map each unit inside that ranks below `seats` to the better-ranked units left out."""
+        return {
+            unit: tuple(other for other in left_out if self.ranks[other] < self.ranks[unit])
+            for unit in inside
+            if self.ranks[unit] > seats
+        }
 
     def _using(
         self, award: AwardRule, number: int, higher: Mapping[str, AwardPlaces]

@@ -602,7 +602,8 @@ class Regulation(Value):
 
     def cite_for(self, award: str | None, clause: str | None) -> str | None:
         """Return what `cite` does, but an award's own clause in place of another award's."""
-        cited, own = self.cite(clause), self.award(award or "")
+        cited = self.cite(clause)
+        own = self.award(award or "")
         is_on_awards = isinstance(clause, ClauseAbout) and clause.topic.startswith("award.")
         if own and is_on_awards and not self.is_shipped:
             return own.clause if any(other.clause == cited for other in self.awards) else cited
