@@ -90,10 +90,10 @@ def bearing_on(reckoning: Reckoning, cluster: str, prefix: str) -> tuple[str, ..
     `prefix` selects a season's meetings, disputes or ratings. Streams that concern only other
     clusters are omitted. A unit counts as the cluster's if it was ever named as a member.
     """
-    stream, naming = Cluster.stream_id(cluster), _naming(reckoning, prefix)
-    units = {
-        u for r in reckoning.histories([stream], undated=True)[stream] for u in r.facts.concerns()
-    }
+    stream = Cluster.stream_id(cluster)
+    naming = _naming(reckoning, prefix)
+    history = reckoning.histories([stream], undated=True)[stream]
+    units = {unit for event in history for unit in event.facts.concerns()}
     return tuple(sorted({s for code in (None, cluster, *units) for s in naming.get(code, ())}))
 
 
