@@ -70,10 +70,10 @@ class Accounts(
 
     def unlink(self, marks: Iterable[str]) -> tuple[AccountUnlinked, ...]:
         """Unlink the accounts with these salted hashes. Raises Refused if none is linked."""
-        gone = [mark for mark in self.linked if mark in set(marks)]
-        if not gone:
+        linked_marks = [mark for mark in self.linked if mark in set(marks)]
+        if not linked_marks:
             raise Refused("người này không có tài khoản như vậy", field="account")
-        return tuple(AccountUnlinked(mark=mark) for mark in gone)
+        return tuple(AccountUnlinked(mark=mark) for mark in linked_marks)
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Return the state after applying one event."""

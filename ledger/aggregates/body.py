@@ -96,9 +96,9 @@ class BodyRegistered(Event, topic="body.registered.v1", called="đăng ký cơ q
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        under = f", trực thuộc {self.under}" if self.under else ""
+        parent = f", trực thuộc {self.under}" if self.under else ""
         return (
-            f"Đăng ký cơ quan {self.name} ({self.kind.viet}{under}) "
+            f"Đăng ký cơ quan {self.name} ({self.kind.viet}{parent}) "
             f"từ ngày {viet_day(self.from_day)}"
         )
 

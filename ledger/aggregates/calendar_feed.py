@@ -114,8 +114,8 @@ class CalendarFeed(
 
     def opens(self, secret: str) -> bool:
         """Return whether a secret belongs to an active calendar URL, comparing in constant time."""
-        given = sha256(secret.encode()).hexdigest()
-        matches = [hmac.compare_digest(given, kept) for kept, _ in self.in_use]
+        digest = sha256(secret.encode()).hexdigest()
+        matches = [hmac.compare_digest(digest, active_hash) for active_hash, _ in self.in_use]
         return any(matches)
 
     def taken_by(self, secret: str) -> str | None:

@@ -98,7 +98,7 @@ def only_lowered(level: Level, verdict: Verdict, wording: Wording = SHIPPED_WORD
     return verdict.headline == "DOWNGRADED" and not wording.above(level, verdict.merit)
 
 
-def _against(act: AwardNominated | AwardProposed | AwardDecided) -> str:
+def _verdict_suffix(act: AwardNominated | AwardProposed | AwardDecided) -> str:
     """Return the suffix for an event's description: the verdict, and any conflict with it."""
     verdict = act.verdict
     against = ", TRÁI với kết quả xét theo quy định" if act.against_rules else ""
@@ -154,10 +154,13 @@ class AwardNominated(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        own = " (đơn vị cụm trưởng, khối trưởng tự suy tôn)" if self.conflict else ""
+        conflict_note = " (đơn vị cụm trưởng, khối trưởng tự suy tôn)" if self.conflict else ""
         meeting = None if self.after_meeting else self.meeting
-        at = f" tại cuộc họp {meeting.rpartition('/')[2]}" if meeting else ""
-        return f"Cụm, khối suy tôn {self.said.award(self.level)}{at}{_against(self)}{own}"
+        at_meeting = f" tại cuộc họp {meeting.rpartition('/')[2]}" if meeting else ""
+        return (
+            f"Cụm, khối suy tôn {self.said.award(self.level)}{at_meeting}"
+            f"{_verdict_suffix(self)}{conflict_note}"
+        )
 
     def happens_under(self) -> str | None:
         """Return the clause that covers the year-end meeting, or nominating if none was held."""
@@ -216,15 +219,15 @@ class AwardProposed(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        asked = (
+        nomination = (
             f"cụm, khối suy tôn {self.said.award(self.nominated)}"
             if self.nominated
             else "chưa suy tôn"
         )
-        who = self.submitted_by or self.said.body(self.proposed_by)
+        proposer = self.submitted_by or self.said.body(self.proposed_by)
         return (
-            f"{who} đề nghị {self.said.award(self.level)} ({asked}), "
-            f"theo {self.document.printed}{_against(self)}"
+            f"{proposer} đề nghị {self.said.award(self.level)} ({nomination}), "
+            f"theo {self.document.printed}{_verdict_suffix(self)}"
         )
 
 
@@ -256,10 +259,10 @@ class AwardDecided(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         verb = {"GRANTED": "tặng", "REFUSED": "không tặng", "DEFERRED": "chưa xét tặng"}
-        who = self.said.body(self.authority)
+        authority = self.said.body(self.authority)
         return (
-            f"{who} quyết định {verb[self.outcome]} {self.said.award(self.level)}, "
-            f"theo {self.document.printed}{_against(self)}"
+            f"{authority} quyết định {verb[self.outcome]} {self.said.award(self.level)}, "
+            f"theo {self.document.printed}{_verdict_suffix(self)}"
         )
 
 
@@ -365,9 +368,9 @@ class AwardCancelled(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        who = self.said.body(self.authority)
+        authority = self.said.body(self.authority)
         return (
-            f"{who} hủy quyết định tặng {self.said.award(self.level)} (sự "
+            f"{authority} hủy quyết định tặng {self.said.award(self.level)} (sự "
             f"kiện số {self.decided}) do "
             f"{GROUNDS[self.ground]}, theo {self.document.printed}"
         )

@@ -63,12 +63,12 @@ class Votes(NamedTuple):
         Raises Refused if there are no members, more voters than members, or more votes than voters.
         """
         faults = Faults(STANDARD)
-        written = self.in_writing or 0
-        present = max(self.members - written, 0) if self.present is None else self.present
-        voters = present + written
+        in_writing = self.in_writing or 0
+        present = max(self.members - in_writing, 0) if self.present is None else self.present
+        voters = present + in_writing
         faults.check(
             1 <= self.members >= voters,
-            f"{present} có mặt và {written} gửi ý kiến bằng văn bản không hợp với "
+            f"{present} có mặt và {in_writing} gửi ý kiến bằng văn bản không hợp với "
             f"tổng số {self.members} thành viên",
             field="members",
         )
@@ -153,14 +153,14 @@ class Procedure:
             document, "kết quả bỏ phiếu phải dẫn biên bản kiểm phiếu", field="document"
         )
         faults.refuse()
-        needed = votes_needed(level, votes.members, rules, of_cluster=voters == "CLUSTER")
+        required_votes = votes_needed(level, votes.members, rules, of_cluster=voters == "CLUSTER")
         return AwardBallotRecorded(
             level=level,
             wording=Wording.of(rules).stored(level),
             voters=voters,
             **votes._asdict(),
-            needed=needed,
-            met=votes.in_favour >= needed,
+            needed=required_votes,
+            met=votes.in_favour >= required_votes,
             short_of=short_of,
             by_default=is_unregulated(level, rules, of_cluster=voters == "CLUSTER") or None,
             meeting=meeting,
@@ -209,8 +209,8 @@ class Procedure:
         """
         faults = Faults(STANDARD)
         faults.check(standards, "phải nêu ít nhất một tiêu chuẩn", field="standards")
-        named = [s.standard for s in standards]
-        faults.once(named, "một tiêu chuẩn ghi hai lần", field="standards")
+        citations = [s.standard for s in standards]
+        faults.once(citations, "một tiêu chuẩn ghi hai lần", field="standards")
         paper = faults.paper(document, "thẩm định tiêu chuẩn")
         faults.refuse()
         return StandardsFound(
@@ -275,7 +275,7 @@ class Procedure:
 
         Raises WrongStage if no dossier is held, and Refused if `missing` is empty.
         """
-        self._has_file(level, rules)
+        self._require_file(level, rules)
         if not missing:
             raise Refused("phải nêu hồ sơ còn thiếu gì", under=DOSSIER, field="missing")
         return FileFoundIncomplete(
@@ -298,10 +298,13 @@ class Procedure:
 
         Raises WrongStage if no dossier is held, and Unjustified without a document and a reason.
         """
-        self._has_file(level, rules)
-        paper, why = resting_on(document, reason, "trả lại hồ sơ", DOSSIER)
+        self._require_file(level, rules)
+        paper, stated_reason = resting_on(document, reason, "trả lại hồ sơ", DOSSIER)
         return FileReturned(
-            level=level, wording=Wording.of(rules).stored(level), document=paper, reason=why
+            level=level,
+            wording=Wording.of(rules).stored(level),
+            document=paper,
+            reason=stated_reason,
         )
 
     def holds_file(self, level: Level) -> bool:
@@ -309,7 +312,7 @@ class Procedure:
         file = self.of(level).file
         return file is not None and file.state != "RETURNED"
 
-    def _has_file(self, level: Level, rules: Regulation | None) -> None:
+    def _require_file(self, level: Level, rules: Regulation | None) -> None:
         """Raise WrongStage unless the award's dossier was received and has not been sent back."""
         if not self.holds_file(level):
             says = f"chưa nhận hồ sơ đề nghị {Wording.of(rules).award(level)} của đơn vị"
@@ -319,15 +322,17 @@ class Procedure:
 
     def after(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one return for each event
         """Apply one event and return the new state."""
-        at = recorded.position
+        position = recorded.position
         match recorded.facts:
             case AwardBallotRecorded(level=level, voters=voters, met=met):
-                ballots = {**self.of(level).ballots, voters: (met, at)}
-                return self._with(level, replace(self.of(level), ballots=ballots))
+                ballots = {**self.of(level).ballots, voters: (met, position)}
+                return self._with_steps(level, replace(self.of(level), ballots=ballots))
             case NominationPublished(level=level, first_day=first, last_day=last):
-                return self._with(level, replace(self.of(level), published=(first, last, at)))
+                return self._with_steps(
+                    level, replace(self.of(level), published=(first, last, position))
+                )
             case StandardsFound(level=level, met=met):
-                return self._with(level, replace(self.of(level), standards=(met, at)))
+                return self._with_steps(level, replace(self.of(level), standards=(met, position)))
             case FileReceived(level=level) as e:
                 file = File(
                     state="INCOMPLETE" if e.missing else "COMPLETE",
@@ -336,25 +341,27 @@ class Procedure:
                     missing=e.missing,
                     women=e.women,
                     people=e.people,
-                    position=at,
+                    position=position,
                 )
-                return self._with(level, replace(self.of(level), file=file))
+                return self._with_steps(level, replace(self.of(level), file=file))
             case FileFoundIncomplete(level=level, missing=missing):
-                return self._filed(level, "INCOMPLETE", at, missing)
+                return self._with_file_state(level, "INCOMPLETE", position, missing)
             case FileReturned(level=level):
-                return self._filed(level, "RETURNED", at)
+                return self._with_file_state(level, "RETURNED", position)
             case _:
                 return self
 
-    def _filed(
-        self, level: Level, state: FileState, at: int, missing: tuple[str, ...] = ()
+    def _with_file_state(
+        self, level: Level, state: FileState, position: int, missing: tuple[str, ...] = ()
     ) -> Self:
         """Return a copy with the dossier's new state, or unchanged if no dossier was received."""
         steps = self.of(level)
         if steps.file is None:
             return self
-        file = replace(steps.file, state=state, position=at, missing=missing or steps.file.missing)
-        return self._with(level, replace(steps, file=file))
+        file = replace(
+            steps.file, state=state, position=position, missing=missing or steps.file.missing
+        )
+        return self._with_steps(level, replace(steps, file=file))
 
-    def _with(self, level: Level, steps: Steps) -> Self:
+    def _with_steps(self, level: Level, steps: Steps) -> Self:
         return replace(self, levels={**self.levels, level: steps})

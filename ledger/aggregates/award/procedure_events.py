@@ -83,11 +83,11 @@ class AwardBallotRecorded(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        at = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
-        enough = "ĐẠT" if self.met else "KHÔNG ĐẠT"
+        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        outcome = "ĐẠT" if self.met else "KHÔNG ĐẠT"
         if self.short_of:
-            enough = (
-                f"{'đủ phiếu nhưng' if self.met else enough + ','} có mặt {too_few(self.short_of)}"
+            outcome = (
+                f"{'đủ phiếu nhưng' if self.met else outcome + ','} có mặt {too_few(self.short_of)}"
             )
         votes = counts_said(
             {
@@ -96,14 +96,15 @@ class AwardBallotRecorded(
                 "{} phiếu trắng": self.blank,
             }
         )
-        came = counts_said(
+        attendance = counts_said(
             {"có mặt {}": self.present, "gửi ý kiến bằng văn bản {}": self.in_writing}
         )
-        why = " (quá nửa, vì quy định không nêu tỷ lệ)" if self.by_default else ""
+        default_note = " (quá nửa, vì quy định không nêu tỷ lệ)" if self.by_default else ""
         return (
-            f"{VOTERS[self.voters]} bỏ phiếu về {self.said.award(self.level)}{at}: {votes}, "
-            f"trên tổng số {self.members} thành viên{f' ({came})' if came else ''}; "
-            f"cần {self.needed} phiếu{why}, {enough}, theo {self.document.printed}"
+            f"{VOTERS[self.voters]} bỏ phiếu về {self.said.award(self.level)}"
+            f"{at_meeting}: {votes}, "
+            f"trên tổng số {self.members} thành viên{f' ({attendance})' if attendance else ''}; "
+            f"cần {self.needed} phiếu{default_note}, {outcome}, theo {self.document.printed}"
         )
 
 
@@ -128,9 +129,9 @@ class NominationPublished(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        where = f" tại {self.place}" if self.place else ""
+        at_place = f" tại {self.place}" if self.place else ""
         return (
-            f"Công khai đơn vị được đề nghị {self.said.award(self.level)}{where} từ ngày "
+            f"Công khai đơn vị được đề nghị {self.said.award(self.level)}{at_place} từ ngày "
             f"{viet_day(self.first_day)} đến hết ngày {viet_day(self.last_day)}, "
             f"theo {self.document.printed}"
         )
@@ -172,10 +173,12 @@ class StandardsFound(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        each = "; ".join(f"{s.standard}: {'đạt' if s.met else 'KHÔNG ĐẠT'}" for s in self.standards)
-        whole = "đạt" if self.met else "KHÔNG ĐẠT"
+        details = "; ".join(
+            f"{row.standard}: {'đạt' if row.met else 'KHÔNG ĐẠT'}" for row in self.standards
+        )
+        overall = "đạt" if self.met else "KHÔNG ĐẠT"
         return (
-            f"Thẩm định tiêu chuẩn {self.said.award(self.level)} theo luật: {whole} ({each}), "
+            f"Thẩm định tiêu chuẩn {self.said.award(self.level)} theo luật: {overall} ({details}), "
             f"theo {self.document.printed}"
         )
 
@@ -212,13 +215,13 @@ class FileReceived(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         lacking = f", còn thiếu: {', '.join(self.missing)}" if self.missing else ""
-        listed = f", gồm: {', '.join(self.items)}" if self.items else ""
+        contents = f", gồm: {', '.join(self.items)}" if self.items else ""
         late = ""
         if self.late and self.deadline is not None:
             late = f", MUỘN so với hạn ngày {viet_day(self.deadline)}"
         return (
             f"Nhận hồ sơ đề nghị {self.said.award(self.level)} ngày "
-            f"{viet_day(self.received_on)}{late}{listed}{lacking}"
+            f"{viet_day(self.received_on)}{late}{contents}{lacking}"
         )
 
 
@@ -287,9 +290,9 @@ class ProposalReturned(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        who = self.said.body(self.returned_by)
+        authority = self.said.body(self.returned_by)
         return (
-            f"{who} trả lại đề nghị {self.said.award(self.level)} của "
+            f"{authority} trả lại đề nghị {self.said.award(self.level)} của "
             f"{self.said.body(self.proposed_by)}, "
             f"theo {self.document.printed}"
         )

@@ -50,8 +50,8 @@ class Wording(Value):
         if self is SHIPPED_WORDING:
             return None
         return type(self)(
-            awards=tuple(one for one in self.awards if one.code in codes),
-            bodies=tuple(one for one in self.bodies if one.code in codes),
+            awards=tuple(award for award in self.awards if award.code in codes),
+            bodies=tuple(body for body in self.bodies if body.code in codes),
         )
 
     def award(self, code: str) -> str:
@@ -96,5 +96,5 @@ def recorded_names(events: Iterable[AnyRecorded]) -> dict[str, str]:
 
     Unlike the current regulation, this also covers awards that only an earlier regulation defined.
     """
-    named = (r.facts.said.awards for r in events if isinstance(r.facts, EventOnAwards))
-    return {award.code: award.name for awards in named for award in awards}
+    award_lists = (r.facts.said.awards for r in events if isinstance(r.facts, EventOnAwards))
+    return {award.code: award.name for awards in award_lists for award in awards}

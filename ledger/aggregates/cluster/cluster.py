@@ -77,7 +77,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         if faults.check(self.from_day is None, says, field="code"):
             with faults.at():
                 must_not_be_the_citys(self.code(1), under=CITY_DECIDES)
-        paper = _decision(document, "thành lập cụm, khối", faults)
+        paper = _cited_decision(document, "thành lập cụm, khối", faults)
         faults.refuse()
         return ClusterEstablished(
             name=name,
@@ -117,7 +117,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             naming = (r for r in reversed(self.past) if isinstance(r.facts, NAMING))
             named_at = next((r.position for r in naming), None)
             self.names.must_move(name, from_day, under=CITY_DECIDES, named_at=named_at)
-        paper = _decision(document, "đổi tên cụm, khối", faults)
+        paper = _cited_decision(document, "đổi tên cụm, khối", faults)
         faults.refuse()
         return ClusterRenamed(
             before=self.names.last,
@@ -144,14 +144,14 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             )
         members = self.roster(to_day)
         faults = Faults(CITY_DECIDES)
-        for n, move in enumerate(moves):
+        for index, move in enumerate(moves):
             faults.check(
                 move.unit in members,
                 f"ngày {viet_day(to_day)} {move.unit} không phải là thành viên của "
                 f"{self.names.last} để chuyển sang cụm, khối khác",
-                path=("moves", n),
+                path=("moves", index),
             )
-        paper = _decision(document, "giải thể cụm, khối", faults)
+        paper = _cited_decision(document, "giải thể cụm, khối", faults)
         faults.refuse()
         return (
             ClusterDissolved(to_day=to_day, document=paper, moves=tuple(moves) or None),
@@ -181,7 +181,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         with faults.at():
             in_order(from_day, to_day, under=CITY_DECIDES)
             self._free(unit, from_day, to_day, elsewhere)
-        paper = _decision(document, "thêm thành viên", faults)
+        paper = _cited_decision(document, "thêm thành viên", faults)
         faults.refuse()
         return MemberAdmitted(
             unit=unit,
@@ -206,7 +206,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             ),
             field="to_day",
         )
-        paper = _decision(document, "cho thành viên rời cụm, khối", faults)
+        paper = _cited_decision(document, "cho thành viên rời cụm, khối", faults)
         faults.refuse()
         return (
             MemberLeft(unit=unit, to_day=to_day, document=paper),
@@ -239,13 +239,13 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         faults = Faults(LEADERSHIP)
         with faults.at():
             self._member(unit, on)
-        introduced = [r for r in self.past if isinstance(r.facts, LeadershipIntroduced)]
-        latest = {r.facts.role: r for r in introduced if r.facts.season == season}
-        for other, before in latest.items():
+        introductions = [r for r in self.past if isinstance(r.facts, LeadershipIntroduced)]
+        latest = {r.facts.role: r for r in introductions if r.facts.season == season}
+        for other_role, earlier in latest.items():
             faults.check(
-                other == role or before.facts.unit != unit,
-                f"đơn vị {unit} đã được giới thiệu làm {VIET_LEADS[other]} năm {season} (sự kiện "
-                f"số {before.position}), không kiêm cả trưởng và phó",
+                other_role == role or earlier.facts.unit != unit,
+                f"đơn vị {unit} đã được giới thiệu làm {VIET_LEADS[other_role]} năm {season} "
+                f"(sự kiện số {earlier.position}), không kiêm cả trưởng và phó",
                 field="unit",
             )
         faults.check(
@@ -316,27 +316,28 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         it, or no reason is given.
         """
         eve = from_day - ONE_DAY
-        old = self.leadership.running(role, eve, season)
-        before, _, season = old.what
-        if before == unit:
+        old_term = self.leadership.running(role, eve, season)
+        predecessor, _, season = old_term.what
+        if predecessor == unit:
             raise Refused(
-                f"đơn vị {unit} đang làm {VIET_LEADS[role]} {old.days()}, không tự thay chính mình",
+                f"đơn vị {unit} đang làm {VIET_LEADS[role]} {old_term.days()}, "
+                "không tự thay chính mình",
                 under=LEADERSHIP,
                 field="unit",
             )
         faults = Faults(LEADERSHIP)
         with faults.at():
-            ended = self.end_leadership(
-                before, role, to_day=eve, season=season, reason=reason, document=document
+            ending = self.end_leadership(
+                predecessor, role, to_day=eve, season=season, reason=reason, document=document
             )
-        freed = replace(self, leadership=self.leadership.cut(old.what, eve))
-        rest = to_day or old.to_day
+        vacant_cluster = replace(self, leadership=self.leadership.cut(old_term.what, eve))
+        last_day = to_day or old_term.to_day
         with faults.at():
-            assigned = freed.assign(
-                unit, role, from_day=from_day, to_day=rest, season=season, document=document
+            assignment = vacant_cluster.assign(
+                unit, role, from_day=from_day, to_day=last_day, season=season, document=document
             )
         faults.refuse()
-        return ended, assigned
+        return ending, assignment
 
     def end_leadership(
         self,
@@ -385,14 +386,14 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         with faults.at():
             self._leads(deputy, "DEPUTY", from_day, season)
         with faults.at():
-            what, last, paper = in_writing(scope, from_day, to_day, document)
+            stated_scope, last_day, paper = in_writing(scope, from_day, to_day, document)
         faults.refuse()
         return DelegationGranted(
             head=head,
             deputy=deputy,
-            scope=what,
+            scope=stated_scope,
             from_day=from_day,
-            to_day=last,
+            to_day=last_day,
             season=season,
             document=paper,
             acts=tuple(acts) or None,
@@ -411,11 +412,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         `delegation` is the position of the event that granted it. Raises Refused unless the
         delegation runs past that day.
         """
-        granted = self.delegations.running(delegation, to_day)
+        grant = self.delegations.running(delegation, to_day)
         return DelegationEnded(
             delegation=delegation,
-            head=granted.head,
-            deputy=granted.deputy,
+            head=grant.head,
+            deputy=grant.deputy,
             to_day=to_day,
             document=document,
             reason=reason,
@@ -495,7 +496,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             )
 
 
-def _decision(document: DocumentRef | None, act: str, faults: Faults) -> DocumentRef:
+def _cited_decision(document: DocumentRef | None, act: str, faults: Faults) -> DocumentRef:
     """Return the authority's decision that a change to a cluster must cite.
 
     If it is missing, add an error to `faults`, with `act` as the command's name in the message.

@@ -55,9 +55,9 @@ class ClusterEstablished(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         kind = VIET_KIND[self.kind]
-        said = self.name.casefold().startswith(kind.casefold())
+        name_has_kind = self.name.casefold().startswith(kind.casefold())
         return (
-            f"Thành lập {self.name if said else f'{kind} thi đua {self.name}'} "
+            f"Thành lập {self.name if name_has_kind else f'{kind} thi đua {self.name}'} "
             f"từ ngày {viet_day(self.from_day)}, thuộc Hội đồng {self.council}, "
             f"theo {self.document.printed}"
         )
@@ -110,10 +110,12 @@ class ClusterDissolved(
         units: dict[str, list[str]] = {}
         for move in self.moves or ():
             units.setdefault(move.cluster, []).append(move.unit)
-        to = "; ".join(f"{', '.join(who)} chuyển sang {cluster}" for cluster, who in units.items())
+        transfers = "; ".join(
+            f"{', '.join(codes)} chuyển sang {cluster}" for cluster, codes in units.items()
+        )
         return (
             f"Giải thể cụm, khối thi đua sau ngày {viet_day(self.to_day)}, "
-            f"theo {self.document.printed}{f'; thành viên {to}' if to else ''}"
+            f"theo {self.document.printed}{f'; thành viên {transfers}' if transfers else ''}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -199,10 +201,10 @@ class LeadershipIntroduced(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        where = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
         return (
             f"Giới thiệu đơn vị {self.unit} làm {VIET_LEADS[self.role]} "
-            f"cho năm thi đua {self.season}{where}"
+            f"cho năm thi đua {self.season}{at_meeting}"
         )
 
     def concerns(self) -> tuple[str, ...]:

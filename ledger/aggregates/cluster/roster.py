@@ -44,8 +44,8 @@ class Roster(State):
 
     def stood(self, on: date) -> bool:
         """Return whether the cluster existed on the date `on`."""
-        begun = self.from_day is not None and self.from_day <= on
-        return begun and (self.to_day is None or on <= self.to_day)
+        has_begun = self.from_day is not None and self.from_day <= on
+        return has_begun and (self.to_day is None or on <= self.to_day)
 
     def roster(self, on: date) -> tuple[str, ...]:
         """Return the member units on a date, including Head and Deputy, in admission order."""
@@ -56,8 +56,8 @@ class Roster(State):
         """Return all membership periods, truncated at the cluster's dissolution."""
         if self.to_day is None:
             return self.members
-        found = (self.as_far_as_it_stood(b) for b in self.members)
-        return Bindings(tuple(b for b in found if b is not None))
+        periods = (self.as_far_as_it_stood(b) for b in self.members)
+        return Bindings(tuple(b for b in periods if b is not None))
 
     def as_far_as_it_stood(self, membership: Binding[str]) -> Binding[str] | None:
         """Return a membership period truncated at the cluster's dissolution.
@@ -92,8 +92,10 @@ class Roster(State):
         latest = self.holder(role, on)
         if latest == unit or all(leader.unit != latest for leader in running):
             return None
-        led = (one.season for one in running if self.holder(role, on, one.season) == unit)
-        return next(led, None)
+        seasons = (
+            leader.season for leader in running if self.holder(role, on, leader.season) == unit
+        )
+        return next(seasons, None)
 
     def delegated(
         self, on: date, season: str | None = None, act: str | None = None
@@ -154,8 +156,10 @@ class Roster(State):
                 return replace(self, leadership=self.leadership.cut(leader, e.to_day))
             case DelegationGranted() as e:
                 acts = e.acts or ()
-                what = Delegated(recorded.position, e.head, e.deputy, e.scope, e.season, acts)
-                return replace(self, delegations=self.delegations.bound(what, e.from_day, e.to_day))
+                delegation = Delegated(recorded.position, e.head, e.deputy, e.scope, e.season, acts)
+                return replace(
+                    self, delegations=self.delegations.bound(delegation, e.from_day, e.to_day)
+                )
             case DelegationEnded() as e:
                 return replace(self, delegations=self.delegations.cut(e.delegation, e.to_day))
             case _:

@@ -218,7 +218,7 @@ class Complaint(
             raise WrongStage("khiếu nại đã có quyết định giải quyết nên không rút được nữa")
         return ComplaintWithdrawn(
             matter=matter,
-            document=_paper(
+            document=_require_document(
                 document, "rút khiếu nại phải có đơn ký tên (Luật Khiếu nại 2011 Đ.10)"
             ),
             reason=reason,
@@ -295,10 +295,10 @@ class Complaint(
         if not self.may_be_complex:
             raise WrongStage("đã ghi là vụ việc phức tạp")
         faults = Faults()
-        defined = on >= COMPLEXITY_DEFINED_FROM
+        is_defined_by_law = on >= COMPLEXITY_DEFINED_FROM
         faults.basis(reason, "ghi vụ việc phức tạp phải nêu lý do trong hồ sơ", field="reason")
         faults.check(
-            not defined or ground not in {None, "JUDGEMENT"},
+            not is_defined_by_law or ground not in {None, "JUDGEMENT"},
             "từ ngày 01/07/2026 phải nêu căn cứ vụ việc phức tạp theo NĐ 155/2026/NĐ-CP",
             field="ground",
         )
@@ -307,7 +307,7 @@ class Complaint(
             matter=matter,
             instance=self.instance,
             ground=ground or "JUDGEMENT",
-            defined=defined,
+            defined=is_defined_by_law,
             document=document,
             reason=reason,
         )
@@ -330,7 +330,7 @@ class Complaint(
             instance=self.instance,
             held_on=held_on,
             present=tuple(present),
-            minutes=_paper(
+            minutes=_require_document(
                 minutes, "đối thoại phải có biên bản (Luật Khiếu nại 2011 Đ.30)", field="minutes"
             ),
             content=content,
@@ -433,24 +433,28 @@ class Complaint(
                     self, stage=ComplaintStage.RECEIVED, courses=(*self.courses, second), decided=0
                 )
             case ComplaintAccepted() as e:
-                by = e.settled_by
-                return self._now(ComplaintStage.ACCEPTED, accepted_on=recorded.on, settled_by=by)
+                authority = e.settled_by
+                return self._now(
+                    ComplaintStage.ACCEPTED, accepted_on=recorded.on, settled_by=authority
+                )
             case ComplaintRefused() as e:
-                by = e.settled_by
-                return self._now(ComplaintStage.NOT_ACCEPTED, refused_on=recorded.on, settled_by=by)
+                authority = e.settled_by
+                return self._now(
+                    ComplaintStage.NOT_ACCEPTED, refused_on=recorded.on, settled_by=authority
+                )
             case ComplexityDeclared():
                 return self._now(self.stage, complex_from=recorded.on)
             case DialogueHeld():
-                held = self.courses[-1].dialogues + 1 if self.courses else 1
-                return self._now(self.stage, dialogues=held)
+                dialogues = self.courses[-1].dialogues + 1 if self.courses else 1
+                return self._now(self.stage, dialogues=dialogues)
             case ComplaintDecided() as e:
                 state = self._now(
                     ComplaintStage.DECIDED, decided_on=recorded.on, settled_by=e.settled_by
                 )
                 return replace(state, decided=recorded.position)
             case ComplaintDecisionSent():
-                sent = self.courses[-1].sent_on if self.courses else None
-                return self._now(ComplaintStage.SENT, sent_on=sent or recorded.on)
+                sent_on = self.courses[-1].sent_on if self.courses else None
+                return self._now(ComplaintStage.SENT, sent_on=sent_on or recorded.on)
             case ComplaintWithdrawn():
                 return replace(self, stage=ComplaintStage.WITHDRAWN, withdrawn_on=recorded.on)
             case _:
@@ -464,8 +468,10 @@ class Complaint(
         return replace(self, stage=stage, courses=(*earlier, replace(last, **days)))
 
 
-def _paper(given: DocumentRef | None, says: str, *, field: str = "document") -> DocumentRef:
+def _require_document(
+    document: DocumentRef | None, says: str, *, field: str = "document"
+) -> DocumentRef:
     """Return a required document, or raise Unjustified with the message `says` if it is None."""
-    if given is None:
+    if document is None:
         raise Unjustified(says, field=field)
-    return given
+    return document

@@ -52,9 +52,9 @@ class ComplaintMatter(Value):
 
     def words(self) -> str:
         """Describe in plain Vietnamese who complains about which award decision."""
-        who = self.complainant or "một cá nhân"
+        complainant = self.complainant or "một cá nhân"
         return (
-            f"khiếu nại của {who} đối với quyết định khen thưởng về {self.unit} "
+            f"khiếu nại của {complainant} đối với quyết định khen thưởng về {self.unit} "
             f"(sự kiện số {self.against})"
         )
 
@@ -133,10 +133,10 @@ class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1", called="kh�
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        named = f": {self.provision}" if self.provision else ""
+        provision = f": {self.provision}" if self.provision else ""
         return (
             f"{self.settled_by} không thụ lý {INSTANCES[self.instance]} {self.matter.words()} vì "
-            f"{REFUSALS[self.ground]}{named}{as_per(self.document)}"
+            f"{REFUSALS[self.ground]}{provision}{as_per(self.document)}"
         )
 
 
@@ -185,9 +185,9 @@ class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1", called="�
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        came = f", có {', '.join(self.present)}" if self.present else ""
+        attendance = f", có {', '.join(self.present)}" if self.present else ""
         return (
-            f"Đối thoại về {self.matter.words()} ngày {viet_day(self.held_on)}{came}"
+            f"Đối thoại về {self.matter.words()} ngày {viet_day(self.held_on)}{attendance}"
             f"{as_per(self.minutes)}"
         )
 

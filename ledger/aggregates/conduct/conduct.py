@@ -167,14 +167,14 @@ class Conduct(
             )
         if not inspection.may_be_excepted:
             raise WrongStage(f"{ground} đã được chấp thuận ngoại lệ", under=DEFERRAL, field="code")
-        basis, why = resting_on(document, reason, "chấp thuận ngoại lệ", DEFERRAL)
+        basis, stated_reason = resting_on(document, reason, "chấp thuận ngoại lệ", DEFERRAL)
         return DeferralExceptionApproved(
             ground=ground,
             kind=inspection.kind,
             body=inspection.body,
             authority=authority,
             document=basis,
-            reason=why,
+            reason=stated_reason,
         )
 
     def revoke_exception(
@@ -187,14 +187,14 @@ class Conduct(
         inspection = self.inspection(ground)
         if not inspection.exception:
             raise Refused(f"{ground} không có ngoại lệ đang hiệu lực", under=DEFERRAL, field="code")
-        basis, why = resting_on(document, reason, "rút chấp thuận ngoại lệ", DEFERRAL)
+        basis, stated_reason = resting_on(document, reason, "rút chấp thuận ngoại lệ", DEFERRAL)
         return DeferralExceptionRevoked(
             ground=ground,
             kind=inspection.kind,
             body=inspection.body,
             authority=authority,
             document=basis,
-            reason=why,
+            reason=stated_reason,
         )
 
     # Commands on disciplinary measures and criminal cases
@@ -254,12 +254,12 @@ class Conduct(
         discipline = known(self.disciplines, code, "kỷ luật", EXCLUSION)
         if discipline.withdrawn:
             raise WrongStage(f"kỷ luật {code} đã hủy", under=EXCLUSION, field="code")
-        basis, why = resting_on(document, reason, "hủy kỷ luật", EXCLUSION)
+        basis, stated_reason = resting_on(document, reason, "hủy kỷ luật", EXCLUSION)
         return DisciplineAnnulled(
             code=code,
             form=discipline.form,
             document=basis,
-            reason=why,
+            reason=stated_reason,
         )
 
     def record_prosecution(
@@ -329,20 +329,20 @@ class Conduct(
         The caller must also record the case in that unit's conduct record. Raises Refused if the
         case already counts against `unit`, or if the document or the reason is missing.
         """
-        fact = known(self.of_persons, code, "kỷ luật, khởi tố, truy tố", EXCLUSION)
-        now = fact.counts_for or self.unit
+        case = known(self.of_persons, code, "kỷ luật, khởi tố, truy tố", EXCLUSION)
+        current_unit = case.counts_for or self.unit
         act = "quyết định đơn vị chịu trách nhiệm"
         faults = Faults(EXCLUSION)
-        faults.check(unit != now, f"{code} đang tính cho {unit}", field="unit")
+        faults.check(unit != current_unit, f"{code} đang tính cho {unit}", field="unit")
         basis = faults.paper(document, act)
-        why = faults.reason(reason, act)
+        stated_reason = faults.reason(reason, act)
         faults.refuse()
         return ConductAttributed(
             code=code,
-            before=now,
+            before=current_unit,
             after=unit,
             document=basis,
-            reason=why,
+            reason=stated_reason,
         )
 
     # The council's commands
@@ -390,15 +390,15 @@ class Conduct(
 
         Raises WrongStage if it is already withdrawn.
         """
-        found = known(self.shortcomings, code, "hạn chế, khuyết điểm", DOWNGRADE)
-        if found.withdrawn:
+        shortcoming = known(self.shortcomings, code, "hạn chế, khuyết điểm", DOWNGRADE)
+        if shortcoming.withdrawn:
             raise WrongStage(f"kết luận {code} đã rút", under=DOWNGRADE, field="code")
-        basis, why = resting_on(document, reason, "rút kết luận", DOWNGRADE)
+        basis, stated_reason = resting_on(document, reason, "rút kết luận", DOWNGRADE)
         return ShortcomingWithdrawn(
             code=code,
-            kind=found.kind,
+            kind=shortcoming.kind,
             document=basis,
-            reason=why,
+            reason=stated_reason,
         )
 
     def replace_condition(
@@ -421,7 +421,7 @@ class Conduct(
         with faults.at():
             self.check_new(code, FLAG_PARTY_RATING)
         basis = faults.paper(document, "thay điều kiện")
-        why = faults.reason(reason, "thay điều kiện")
+        stated_reason = faults.reason(reason, "thay điều kiện")
         faults.refuse()
         return ConditionReplacedByDecision(
             code=code,
@@ -430,29 +430,29 @@ class Conduct(
             assessed_by=assessed_by,
             document=basis,
             meeting=meeting,
-            reason=why,
+            reason=stated_reason,
         )
 
     def withdraw_replacement(
         self, code: str, *, document: DocumentRef | None, reason: str | None
     ) -> ConditionReplacementWithdrawn:
         """Record that the council no longer accepts a substitute for the unit's party rating."""
-        replaced = known(self.replacements, code, "thay điều kiện", FLAG_PARTY_RATING)
-        if replaced.withdrawn:
+        replacement = known(self.replacements, code, "thay điều kiện", FLAG_PARTY_RATING)
+        if replacement.withdrawn:
             raise WrongStage(f"quyết định {code} đã rút", under=FLAG_PARTY_RATING, field="code")
-        basis, why = resting_on(
+        basis, stated_reason = resting_on(
             document, reason, "rút quyết định thay điều kiện", FLAG_PARTY_RATING
         )
         return ConditionReplacementWithdrawn(
             code=code,
-            clause=replaced.clause,
+            clause=replacement.clause,
             document=basis,
-            reason=why,
+            reason=stated_reason,
         )
 
     def confirm_conditions(
         self,
-        asked: Mapping[str, str],
+        conditions: Mapping[str, str],
         applies: Sequence[str],
         *,
         document: DocumentRef | None,
@@ -460,28 +460,28 @@ class Conduct(
     ) -> ConditionsConfirmed:
         """Record manual answers on the disqualifying conditions that the ledger cannot check.
 
-        `asked` maps the code of each such condition to its name. `applies` lists those that hold
-        against the unit; the rest are answered "no". A reason is required if any condition applies
-        now, or applied according to its previous answer.
+        `conditions` maps the code of each such condition to its name. `applies` lists those that hold against the unit; the rest are answered "no". A reason is required if any condition applies now, or applied according to its previous answer.
         """
         faults = Faults(CONDITIONS)
-        accepted = ", ".join(f"{code} ({name})" for code, name in asked.items())
-        for n, code in enumerate(applies):
-            says = f"không có trường hợp {code}; quy định có: {accepted}"
-            faults.check(code in asked, says, path=("applies", n))
-        if applies or any(self.confirmed[code][0] for code in asked.keys() & self.confirmed.keys()):
+        choices = ", ".join(f"{code} ({name})" for code, name in conditions.items())
+        for index, code in enumerate(applies):
+            says = f"không có trường hợp {code}; quy định có: {choices}"
+            faults.check(code in conditions, says, path=("applies", index))
+        if applies or any(
+            self.confirmed[code][0] for code in conditions.keys() & self.confirmed.keys()
+        ):
             faults.reason(reason, "xác nhận đơn vị thuộc, hoặc không còn thuộc, một trường hợp")
         faults.refuse()
         answers = (
             ConditionAnswer(condition=code, name=name, applies=code in applies)
-            for code, name in asked.items()
+            for code, name in conditions.items()
         )
         return ConditionsConfirmed(answers=tuple(answers), document=document, reason=reason)
 
     def record_deep_review(
         self,
         code: str,
-        reviewed: Reviewed,
+        subject: Reviewed,
         *,
         as_of: date,
         document: DocumentRef | None,
@@ -501,7 +501,7 @@ class Conduct(
         faults.refuse()
         return DeepReviewRecorded(
             code=code,
-            reviewed=reviewed,
+            reviewed=subject,
             person=person,
             as_of=as_of,
             document=basis,

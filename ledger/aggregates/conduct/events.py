@@ -249,14 +249,14 @@ class DisciplineRecorded(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        who = "cán bộ lãnh đạo" if self.leader else "người không giữ chức vụ lãnh đạo"
-        who = POSTS[self.post] if self.post else who
-        begun = f" từ {viet_day(self.offence_from)}" if self.offence_from else ""
-        ended = f" đến {viet_day(self.offence_to)}" if self.offence_to else ""
-        where = f" tại {self.offence_unit}" if self.offence_unit else ""
-        offence = f"; vi phạm{begun}{ended}{where}" if begun or ended or where else ""
+        offender = "cán bộ lãnh đạo" if self.leader else "người không giữ chức vụ lãnh đạo"
+        offender = POSTS[self.post] if self.post else offender
+        since = f" từ {viet_day(self.offence_from)}" if self.offence_from else ""
+        until = f" đến {viet_day(self.offence_to)}" if self.offence_to else ""
+        at_unit = f" tại {self.offence_unit}" if self.offence_unit else ""
+        offence = f"; vi phạm{since}{until}{at_unit}" if since or until or at_unit else ""
         return (
-            f"Ghi nhận kỷ luật {DISCIPLINES[self.form]} đối với {who} ({self.code}), "
+            f"Ghi nhận kỷ luật {DISCIPLINES[self.form]} đối với {offender} ({self.code}), "
             f"theo {self.document.printed}{offence}"
         )
 
@@ -309,10 +309,10 @@ class ProsecutionRecorded(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        where = f"; hành vi xảy ra tại {self.offence_unit}" if self.offence_unit else ""
+        at_unit = f"; hành vi xảy ra tại {self.offence_unit}" if self.offence_unit else ""
         return (
             f"Ghi nhận cán bộ, công chức, viên chức của đơn vị bị {PROSECUTIONS[self.stage]} "
-            f"({self.code}), theo {self.document.printed}{where}"
+            f"({self.code}), theo {self.document.printed}{at_unit}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -436,14 +436,14 @@ class ShortcomingFound(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         when = f" ngày {viet_day(self.occurred_on)}" if self.occurred_on else ""
-        rests = ", ".join(str(p) for p in self.relies_on)
-        on = f"; căn cứ sự kiện số {rests}" if rests else ""
+        positions = ", ".join(str(p) for p in self.relies_on)
+        evidence = f"; căn cứ sự kiện số {positions}" if positions else ""
         if self.double_effect:
-            cost = ", ".join(str(p) for p in self.double_effect)
-            on += f"; cùng sự việc đã bị trừ điểm tại sự kiện số {cost}"
+            deductions = ", ".join(str(p) for p in self.double_effect)
+            evidence += f"; cùng sự việc đã bị trừ điểm tại sự kiện số {deductions}"
         return (
             f"Hội đồng kết luận đơn vị có {SHORTCOMINGS[self.kind]}{when} ({self.code}), "
-            f"theo {self.document.printed}{on}"
+            f"theo {self.document.printed}{evidence}"
         )
 
 
@@ -594,6 +594,6 @@ class ConditionsConfirmed(
         parts = [
             f"{verb} trường hợp {', '.join(names)}"
             for applies, verb in ((True, "thuộc"), (False, "không thuộc"))
-            if (names := [f"«{one.name}»" for one in self.answers if one.applies is applies])
+            if (names := [f"«{row.name}»" for row in self.answers if row.applies is applies])
         ]
         return f"Xác nhận đơn vị {'; '.join(parts)}{as_per(self.document)}"

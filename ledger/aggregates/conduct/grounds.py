@@ -193,10 +193,10 @@ class Grounds(State):
 
     # Guards and helpers for the commands
 
-    def check_new(self, code: str, under: str) -> None:
-        """Raise Refused, citing the clause `under`, if another case already has this code."""
+    def check_new(self, code: str, clause: str) -> None:
+        """Raise Refused, citing the clause `clause`, if another case already has this code."""
         if code in self.codes:
-            raise Refused(f"mã {code} đã dùng cho một việc khác", under=under, field="code")
+            raise Refused(f"mã {code} đã dùng cho một việc khác", under=clause, field="code")
 
     def inspection(self, code: str) -> InspectionState:
         """Return the inspection with this code. Raises Refused if there is none."""
@@ -218,92 +218,108 @@ class Grounds(State):
         self, recorded: AnyRecorded
     ) -> Self:
         """Apply one event and return the new state."""
-        at = recorded.position
+        position = recorded.position
         match recorded.facts:
             case InspectionOpened() as e:
-                opened = InspectionState(
+                inspection = InspectionState(
                     code=e.code,
-                    positions=(at,),
+                    positions=(position,),
                     kind=e.kind,
                     body=e.body,
                     signs_of_violation=e.signs_of_violation,
                     opened_on=e.opened_on,
                 )
-                return replace(self, inspections={**self.inspections, e.code: opened})
-            case InspectionConcluded(code=c, outcome=outcome):
-                return self._inspected(c, at, status=_CONCLUDED[outcome])
-            case RemediationCompleted(code=c):
-                return self._inspected(c, at, status="REMEDIATED")
-            case DeferralExceptionApproved(ground=c) as e:
+                return replace(self, inspections={**self.inspections, e.code: inspection})
+            case InspectionConcluded(code=code, outcome=outcome):
+                return self._update_inspection(code, position, status=_CONCLUDED[outcome])
+            case RemediationCompleted(code=code):
+                return self._update_inspection(code, position, status="REMEDIATED")
+            case DeferralExceptionApproved(ground=code) as e:
                 exception = DeferralExceptionState(
-                    authority=e.authority, document=e.document.printed, position=at
+                    authority=e.authority, document=e.document.printed, position=position
                 )
-                return self._inspected(c, at, exception=exception)
-            case DeferralExceptionRevoked(ground=c):
-                return self._inspected(c, at, exception=None)
+                return self._update_inspection(code, position, exception=exception)
+            case DeferralExceptionRevoked(ground=code):
+                return self._update_inspection(code, position, exception=None)
             case DisciplineRecorded() as e:
                 discipline = DisciplineState(
                     code=e.code,
-                    positions=(at,),
+                    positions=(position,),
                     leader=e.leader,
                     form=e.form,
                     post=e.post,
                     offence_unit=e.offence_unit,
                 )
                 return replace(self, disciplines={**self.disciplines, e.code: discipline})
-            case DisciplineAnnulled(code=c):
-                return replace(self, disciplines=moved(self.disciplines, c, at, withdrawn=True))
+            case DisciplineAnnulled(code=code):
+                return replace(
+                    self, disciplines=update_case(self.disciplines, code, position, withdrawn=True)
+                )
             case ProsecutionRecorded() as e:
                 prosecution = ProsecutionState(
-                    code=e.code, positions=(at,), stage=e.stage, offence_unit=e.offence_unit
+                    code=e.code, positions=(position,), stage=e.stage, offence_unit=e.offence_unit
                 )
                 return replace(self, prosecutions={**self.prosecutions, e.code: prosecution})
-            case ProsecutionAdvanced(code=c, after=stage):
-                return replace(self, prosecutions=moved(self.prosecutions, c, at, stage=stage))
-            case ProsecutionEnded(code=c, outcome=ended):
-                return replace(self, prosecutions=moved(self.prosecutions, c, at, ended=ended))
-            case ConductAttributed(code=c, after=unit):
+            case ProsecutionAdvanced(code=code, after=stage):
+                return replace(
+                    self, prosecutions=update_case(self.prosecutions, code, position, stage=stage)
+                )
+            case ProsecutionEnded(code=code, outcome=ended):
+                return replace(
+                    self, prosecutions=update_case(self.prosecutions, code, position, ended=ended)
+                )
+            case ConductAttributed(code=code, after=unit):
                 elsewhere = None if unit == self.unit else unit
                 return replace(
                     self,
-                    disciplines=moved(self.disciplines, c, at, counts_for=elsewhere),
-                    prosecutions=moved(self.prosecutions, c, at, counts_for=elsewhere),
+                    disciplines=update_case(self.disciplines, code, position, counts_for=elsewhere),
+                    prosecutions=update_case(
+                        self.prosecutions, code, position, counts_for=elsewhere
+                    ),
                 )
             case ShortcomingFound() as e:
-                found = ShortcomingState(code=e.code, positions=(at,), kind=e.kind)
-                return replace(self, shortcomings={**self.shortcomings, e.code: found})
-            case ShortcomingWithdrawn(code=c):
-                return replace(self, shortcomings=moved(self.shortcomings, c, at, withdrawn=True))
+                shortcoming = ShortcomingState(code=e.code, positions=(position,), kind=e.kind)
+                return replace(self, shortcomings={**self.shortcomings, e.code: shortcoming})
+            case ShortcomingWithdrawn(code=code):
+                return replace(
+                    self,
+                    shortcomings=update_case(self.shortcomings, code, position, withdrawn=True),
+                )
             case DeepReviewRecorded() as e:
                 review = DeepReview(
-                    code=e.code, positions=(at,), reviewed=e.reviewed, as_of=e.as_of
+                    code=e.code, positions=(position,), reviewed=e.reviewed, as_of=e.as_of
                 )
                 return replace(self, deep_reviews={**self.deep_reviews, e.code: review})
             case ConditionReplacedByDecision() as e:
                 replacement = Replacement(
                     code=e.code,
-                    positions=(at,),
+                    positions=(position,),
                     clause=e.clause,
                     level=e.level,
                     assessed_by=e.assessed_by,
                 )
                 return replace(self, replacements={**self.replacements, e.code: replacement})
-            case ConditionReplacementWithdrawn(code=c):
-                return replace(self, replacements=moved(self.replacements, c, at, withdrawn=True))
+            case ConditionReplacementWithdrawn(code=code):
+                return replace(
+                    self,
+                    replacements=update_case(self.replacements, code, position, withdrawn=True),
+                )
             case ConditionsConfirmed(answers=answers):
-                said = {answer.condition: (answer.applies, at) for answer in answers}
-                return replace(self, confirmed={**self.confirmed, **said})
+                latest_answers = {
+                    answer.condition: (answer.applies, position) for answer in answers
+                }
+                return replace(self, confirmed={**self.confirmed, **latest_answers})
             case _:
                 return self
 
-    def _inspected(
+    def _update_inspection(
         self,
         code: str,
-        at: int,
+        position: int,
         **changes: Any,  # noqa: ANN401 — as in `moved`
     ) -> Self:
-        """Return a copy in which the event at position `at` has updated one inspection's fields."""
-        return replace(self, inspections=moved(self.inspections, code, at, **changes))
+        """Return a copy in which the event at `position` has updated one inspection's fields."""
+        return replace(self, inspections=update_case(self.inspections, code, position, **changes))
 
 
 def counting[G: Ground](grounds: Mapping[str, G]) -> tuple[G, ...]:
@@ -321,7 +337,7 @@ def known[G: Ground](grounds: Mapping[str, G], code: str, kind: str, under: str)
     return grounds[code]
 
 
-def moved[G: Ground](
+def update_case[G: Ground](
     grounds: Mapping[str, G],
     code: str,
     position: int,
