@@ -130,7 +130,8 @@ class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loạ
         Raises Refused if the grade is unknown or unchanged, if `document` is missing, or if an
         earlier grade is replaced without a reason.
         """
-        names, faults = {one.code: one.name for one in rules.grades}, Faults(DECISION)
+        names = {rule.code: rule.name for rule in rules.grades}
+        faults = Faults(DECISION)
         accepted = ", ".join(f"{code} ({name})" for code, name in names.items())
         faults.check(
             grade in names, f"không có mức xếp loại {grade}; quy định có: {accepted}", field="grade"

@@ -224,7 +224,8 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
         Raises Refused if the award has no quota or limit, if `units` has duplicates or fewer than
         two entries, or if the document or reason is missing.
         """
-        faults, said = Faults(STRUCTURE), Wording.of(rules)
+        faults = Faults(STRUCTURE)
+        said = Wording.of(rules)
         award = rules.award(level) if rules else None
         faults.check(
             (cluster, level) in self.quotas or (award and award.is_limited),

@@ -89,7 +89,8 @@ class NameRegister(State, kind="name-register", key=("council",), called="sổ t
             raise Refused(f"kho tên không có tên của người mang mã {person}", field="person")
         faults = Faults()
         basis = faults.given(law, "xóa tên phải nêu căn cứ pháp luật", field="law")
-        why, paper = faults.reason(reason, "xóa tên"), faults.paper(document, "xóa tên")
+        why = faults.reason(reason, "xóa tên")
+        paper = faults.paper(document, "xóa tên")
         faults.refuse()
         return NameErased(law=basis, document=paper, person=person, reason=why)
 

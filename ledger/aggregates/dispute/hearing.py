@@ -508,7 +508,8 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
             under=COLLECTIVE,
             field="votes",
         )
-    voters, faults = [v.member for v in votes], Faults()
+    voters = [v.member for v in votes]
+    faults = Faults()
     faults.once(
         voters, both("{} biểu quyết hai lần", "{} votes twice."), under=COLLECTIVE, field="votes"
     )

@@ -318,7 +318,8 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         is recorded as present, or gives no reason.
         """
         kind, cluster, held_on = self._was_held(PARTICIPATION)
-        faults, member = Faults(PARTICIPATION), unit in self.members
+        faults = Faults(PARTICIPATION)
+        member = unit in self.members
         faults.check(member, f"đơn vị {unit} không phải là thành viên ngày họp", field="unit")
         came = member and unit in self.present
         faults.check(not came, self._in_minutes(unit), field="unit")
