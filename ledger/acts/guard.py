@@ -109,7 +109,8 @@ def is_open(ledger: Ledger, act: str, place: GuardedPlace) -> bool:
 def _cards_take(
     ledger: Ledger, action: Action, scope: Scope, season: str, units: Collection[str]
 ) -> bool:
-    offer, cards = action.offer, _cards(ledger, action, scope, season)
+    offer = action.offer
+    cards = _cards(ledger, action, scope, season)
     if offer.until_agreed:
         stages = {card.stage for card in cards}
         return not stages & LOCKED or bool(stages & {CardStage.EMPTY, CardStage.RETURNED, *TAKES})

@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
+from decimal import Decimal
 from functools import cache
 
 from ledger.acts.judging import Judging
@@ -79,7 +80,8 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
             return ledger.reckoning()
         return ledger.reckoning(Cut(events[0].position - 1)).supposing(events)
 
-    new, bearing = {r.position for r in events}, [r for r in events if _may_conflict(r)]
+    new_positions = {event.position for event in events}
+    bearing = [event for event in events if _may_conflict(event)]
     notices = list[str]()
     streams = {r.stream for r in bearing if not Scorecard.owns(r.stream)}
     for history in read().histories(sorted(streams)).values() if streams else ():
@@ -101,7 +103,11 @@ def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
         if unread := units - found.keys():
             found |= conflicts_in(read(), season, unread)
         for unit, conflicts in sorted(found.items()):
-            notices += (c.says for c in conflicts if unit in told_all or new & {*c.positions})
+            notices += (
+                conflict.says
+                for conflict in conflicts
+                if unit in told_all or new_positions & {*conflict.positions}
+            )
     notices = [*dict.fromkeys(notices)]
     if not told_all and (more := notices[_MOST:]):
         notices[_MOST:] = [
@@ -171,7 +177,8 @@ def _lowered(get_reckoning: Callable[[], Reckoning], event: AnyRecorded) -> Iter
     if type(e := event.facts) is not AwardNominated or e.verdict.headline != "DOWNGRADED":
         return
     season, unit = (Award.part(event.stream, part) for part in ("season", "unit"))
-    rules, lower = get_reckoning().regulations.by_id(event.regulation), e.said.award(e.level)
+    rules = get_reckoning().regulations.by_id(event.regulation)
+    lower = e.said.award(e.level)
     if e.verdict.requested != e.level:
         higher = rules.award_name(e.verdict.requested)
         yield f"{unit} bị hạ mức từ {higher}; {lower} là mức đã hạ, không hạ thêm"
@@ -232,17 +239,23 @@ def _against_council(
 
 def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:
     """Yield the remainders that the events from a position on leave on a card."""
-    known, left = (
-        [(p.criterion, p.before, p.after) for p in statement(events) if p.kind == "REMAINDER"]
-        for events in ([r for r in card if r.position < first], card)
-    )
-    for criterion, before, after in (one for one in left if one not in known):
+    earlier = _remainder_rows([event for event in card if event.position < first])
+    current = _remainder_rows(card)
+    for criterion, before, after in (row for row in current if row not in earlier):
         yield (
             f"Tiêu chí {criterion} của đơn vị {Scorecard.part(card[0].stream, 'unit')} vẫn "
             f"{'tăng' if after > before else 'giảm'} {viet(abs(after - before))} điểm không thuộc "
             "việc nào còn hiệu lực, vì lần chấm khác giữ nguyên điểm đã ghi. Nếu điểm đó không "
             "đúng, hãy điều chỉnh lại tiêu chí"
         )
+
+
+def _remainder_rows(card: Sequence[AnyRecorded]) -> list[tuple[str, Decimal, Decimal]]:
+    return [
+        (posting.criterion, posting.before, posting.after)
+        for posting in statement(card)
+        if posting.kind == "REMAINDER"
+    ]
 
 
 def _units_by_season(
@@ -295,7 +308,8 @@ def _in_stream(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:
     last = {thing: (r, value) for r in earlier for thing, value in r.facts.settings().items()}
     restating = [one.ended_by for one in found]
     for new in (r for r in valid if r.position >= first and not (r.corrects or r in restating)):
-        values, paper = new.facts.settings(), vars(new.facts).get("document")
+        values = new.facts.settings()
+        paper = vars(new.facts).get("document")
         for was in (last[t][0] for t, value in values.items() if t in last and last[t][1] != value):
             if not days_of(was) and min(days_of(new), default=was.on) < was.on:
                 yield (

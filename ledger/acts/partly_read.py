@@ -61,11 +61,13 @@ def refused_besides(
 
 def _omitted(model: type[BaseModel], sent: object) -> Refused | None:
     """Return a refusal that names each omitted field without which the act is always refused."""
+    if not isinstance(sent, dict):
+        return None
     faults = [
         Fault(mark.says, path=(name,), code=mark.code)
         for name, field in model.model_fields.items()
         for mark in field.metadata
-        if isinstance(mark, Needed) and isinstance(sent, dict) and sent.get(name) is None
+        if isinstance(mark, Needed) and sent.get(name) is None
     ]
     if not faults:
         return None

@@ -418,15 +418,14 @@ def must_work_there(ledger: Ledger, actor: Actor) -> None:
     Otherwise a former official could still record acts of the days on which they had one.
     A role that was ended at once is lost for all days, even if its holder keeps another one there.
     """
-    roles, role = (
-        ledger.state(RoleBinding, actor.person),
-        Held(actor.body, granted_role(actor.role)),
-    )
+    roles = ledger.state(RoleBinding, actor.person)
+    role = Held(actor.body, granted_role(actor.role))
     if role in roles.ended_at_once and role not in roles.held(ledger.today()):
         raise NotAllowed(
             both(
                 f"vai trò {role.role.viet} của {actor.body} đã kết thúc, nên không ghi thêm được",
-                f"The role {role.role.value} of {actor.body} was ended, also for acts of other days.",
+                f"The role {role.role.value} of {actor.body} was ended, also for acts of other "
+                "days.",
             )
         )
     if not any(held.body == actor.body for held in roles.held(ledger.today())):

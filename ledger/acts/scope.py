@@ -78,7 +78,9 @@ def resolve(ledger: Ledger, named: Mapping[str, str], on: date, *, strict: bool 
     it.
     """
     state = _Named(ledger, named, strict=strict)
-    season, unit, cluster_code = state.season(), state.unit(), named.get("cluster")
+    season = state.season()
+    unit = state.unit()
+    cluster_code = named.get("cluster")
     state.registers()
     if cluster_code is None and unit is None:
         unit, cluster_code = state.of_stream()
@@ -259,7 +261,8 @@ class _Named:
 
     def _missing(self, name: str, code: str | None = None) -> None:
         if self._strict:
-            code, field = code or self._named[name], name if name in self._named else None
+            code = code or self._named[name]
+            field = name if name in self._named else None
             if name == "season":
                 raise no_season(self._ledger, code, field)
             english = f"There is no {_ENGLISH.get(name, name)} {code}."
@@ -315,11 +318,12 @@ def cluster_of(ledger: Ledger, unit: str, on: date, season: Season | None) -> st
     # Rights and stored verdicts depend on this, so it is not taken from a read model.
     head, _ = ledger.journal.head()  # this request may have recorded since the cache was checked
     clusters = ledger.remembered("clusters", partial(ledger.states, Cluster), at=head)
-    known = [
-        Membership(code, unit, binding.from_day, binding.to_day)
-        for code, cluster in clusters.items()
-        if season is None or cluster.council == season.council
-        for binding in cluster.memberships
-        if binding.what == unit
-    ]
+    known = []
+    for code, cluster in clusters.items():
+        if season is None or cluster.council == season.council:
+            known += [
+                Membership(code, unit, binding.from_day, binding.to_day)
+                for binding in cluster.memberships
+                if binding.what == unit
+            ]
     return belongs_to(sorted(known, key=attrgetter("from_day")), on, season)

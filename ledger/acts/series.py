@@ -39,7 +39,8 @@ class ActSeries(Gathering):
         self._under = Mandate(by=actor, on=ledger.today())
         self._desk = Desk(ledger, self._under, Scope())
         self.ledger = ledger.over(self)
-        self.ledger.regulations, self.ledger.kept = Regulations(self), Kept(self.recorder)
+        self.ledger.regulations = Regulations(self)
+        self.ledger.kept = Kept(self.recorder)
 
     def record(self, acts: Sequence[Act[Any]], *, under: Mandate, **more: Any) -> Receipt:  # noqa: ANN401
         """Gather the acts, each with its whole mandate."""

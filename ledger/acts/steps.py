@@ -88,7 +88,8 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
 
 def scopes_of(ledger: Ledger, actor: Actor, seasons: Iterable[str]) -> tuple[Scope, ...]:
     """Return under what a role works today in some seasons, or outside seasons if there is none."""
-    today, asked = ledger.today(), tuple(seasons)
+    today = ledger.today()
+    asked = tuple(seasons)
 
     def ask() -> tuple[Scope, ...]:
         if asked:

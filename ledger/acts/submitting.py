@@ -278,7 +278,8 @@ def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed
     if season is None or not mandate.dated or (nearest := season.within(mandate.on)) == mandate.on:
         return
     for day in (nearest, season.within(desk.ledger.today())):
-        then, may = replace(mandate, on=day), holders(desk.scope, name)
+        then = replace(mandate, on=day)
+        may = holders(desk.scope, name)
         try:
             with suppress(Refused):  # the right exists, and something else is lacking
                 authorised(desk.ledger, TABLE[name], may, then, desk.scope, request.fields)

@@ -115,7 +115,8 @@ def _split_words(action: Action, words: Sequence[str]) -> tuple[list[str], list[
     Invalid: the act has no such field, or an option lacks its value.
     """
     fields, rest = body_schema(action.name)["properties"], [*words]
-    arguments, options = list[str](), list[tuple[str, str]]()
+    arguments: list[str] = []
+    options: list[tuple[str, str]] = []
     while rest:
         if not (word := rest.pop(0)).startswith("--"):
             arguments.append(word)

@@ -93,11 +93,9 @@ def _first_lost(before: Sequence[_Term], after: Sequence[_Term], today: date) ->
         *(term.days.from_day for term in before),
         *(end + timedelta(days=1) for end in ends if end and end < date.max),
     }
-    lost = (
-        day
-        for day in turning
-        if day >= today
-        and any(term.days.covers(day) for term in before)
-        and not any(term.days.covers(day) for term in after)
-    )
-    return min(lost, default=None)
+    lost = (day for day in turning if _covers(before, day) and not _covers(after, day))
+    return min((day for day in lost if day >= today), default=None)
+
+
+def _covers(terms: Sequence[_Term], day: date) -> bool:
+    return any(term.days.covers(day) for term in terms)

@@ -53,7 +53,8 @@ def replace_app_key(
 
     The key in use signs this act, and nothing after it.
     """
-    signing, has_signed = desk.ledger.journal.app_key(), desk.ledger.journal.has_signed(app)
+    signing = desk.ledger.journal.app_key()
+    has_signed = desk.ledger.journal.has_signed(app)
     replacing = Act(
         Log,
         STREAM,
@@ -128,7 +129,8 @@ def recover(ledger: Ledger, actor: Actor, reason: str, document: DocumentRef) ->
     """
     on = ledger.today()
     require(ledger, KEY_RECOVER.says, None, KEY_RECOVER.may, actor, on, Scope())
-    app, lost = ledger.journal.app_key(), ledger.journal.key_due()
+    app = ledger.journal.app_key()
+    lost = ledger.journal.key_due()
     has_signed = ledger.journal.has_signed(app)
     return ledger.journal.decide(
         Log,

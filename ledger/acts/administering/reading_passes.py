@@ -30,7 +30,8 @@ def passes_of(ledger: Ledger) -> ReadingPasses:
 )
 def issue(desk: Desk, *, name: PassName, until: LastDay, pass_sha256: PassHash) -> Receipt:
     """Issue a pass whose secret only the author knows; the ledger gets its SHA-256."""
-    today, known = desk.ledger.today(), passes_of(desk.ledger)
+    today = desk.ledger.today()
+    known = passes_of(desk.ledger)
     desk.faults.check(  # not in the decision, which does not see erasable fields
         all(name != other.facts.name for other in known.valid(today) if not other.facts.acting),
         NAME_TAKEN,
