@@ -56,21 +56,23 @@ _TASK_COMMANDS: dict[type, str] = {
 
 
 def is_asked_for(reckoning: Reckoning, cluster: str, step: AnyRecorded) -> bool:
-    """Tell whether an event does what a vote, decision, flag or withdrawal had left to be done."""
+    """Return whether an event does what a vote, decision, flag or withdrawal left to do."""
     if isinstance(step.facts, scorecard.ResultNotified) and not step.corrects:
         card = reckoning.histories([step.stream])[step.stream]
-        return _tells_news(step.facts, [r for r in card if r.position < step.position])
+        return _notifies_anything_new(
+            step.facts, [event for event in card if event.position < step.position]
+        )
     return not step.corrects and _is_asked_for(reckoning, cluster, step.stream, step.position)
 
 
-def is_requested_by(heard: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
+def is_requested_by(history: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
     """Return whether the council asked for a document in one disagreement, whose events are given.
 
     Its decision asks the body to which it refers the matter. Sending the matter back asks for
     whatever other bodies say about the unit from that day on. Such a document may bear a day before
     the decision, and still be typed after it.
     """
-    for event in heard:
+    for event in history:
         facts = event.facts
         if isinstance(facts, dispute.CouncilDecisionIssued):
             if not lines_set(step.facts) and carries_out(facts, event.stream, step):
@@ -83,36 +85,50 @@ def is_requested_by(heard: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
 
 
 @reckoned
-def _is_asked_for(reckoning: Reckoning, cluster: str, own: str, position: int) -> bool:
-    step = next((r for r in reckoning.histories([own])[own] if r.position == position), None)
+def _is_asked_for(reckoning: Reckoning, cluster: str, stream_id: str, position: int) -> bool:
+    step = next(
+        (
+            event
+            for event in reckoning.histories([stream_id])[stream_id]
+            if event.position == position
+        ),
+        None,
+    )
     if step and type(step.facts) is UnitRegistered:  # owed once its first entry is void
         return any(
-            r.facts == step.facts for r in reckoning.histories([own])[own] if r.position < position
+            event.facts == step.facts
+            for event in reckoning.histories([stream_id])[stream_id]
+            if event.position < position
         )
-    if step is None or not (season := season_of(own)):
+    if step is None or not (season := season_of(stream_id)):
         return False
     facts = step.facts
     # Clusters share the streams of ties and outside facts, and must all get the same answer.
-    near = streams_of(
+    cluster_streams = streams_of(
         reckoning, season, facts.cluster if type(facts) is QuotaTieDecided else cluster
     )
     if kind_of(step.stream) in OUTSIDE:
-        near = (*reckoning.streams(dispute.Dispute.stream_prefix(season)),)
-    streams = sorted({step.stream, *(s for s in near if kind_of(s) in _WITH_CAUSES)})
-    known = {
-        stream: [r for r in history if r.position < step.position]
+        cluster_streams = (*reckoning.streams(dispute.Dispute.stream_prefix(season)),)
+    streams = sorted({step.stream, *(s for s in cluster_streams if kind_of(s) in _WITH_CAUSES)})
+    histories = {
+        stream: [event for event in history if event.position < step.position]
         for stream, history in reckoning.histories(streams).items()
     }
-    past = sorted((r for events in known.values() for r in standing(events)), key=lambda r: r.order)
-    has_cause = any(_asks(cause, step, past[n + 1 :]) for n, cause in enumerate(past))
-    if has_cause or _repeats_council(step, known[step.stream]):
+    past = sorted(
+        (event for events in histories.values() for event in standing(events)),
+        key=lambda event: event.order,
+    )
+    has_cause = any(_calls_for(cause, step, past[index + 1 :]) for index, cause in enumerate(past))
+    if has_cause or _repeats_council(step, histories[step.stream]):
         return True
     if not isinstance(facts, scorecard.CriterionAdjusted | scorecard.CouncilScoreDetermined):
-        follows = award.Award.owns(step.stream) and _follows_place(reckoning, season, cluster, step)
+        follows = award.Award.owns(step.stream) and _follows_slot_change(
+            reckoning, season, cluster, step
+        )
         return follows or _was_owed(reckoning, season, step)
-    if _deducts_first(reckoning, step, known[step.stream]):
+    if _deducts_first(reckoning, step, histories[step.stream]):
         return True
-    due = [*_points_due(step, known[step.stream], past)]
+    due = [*_points_due(step, histories[step.stream], past)]
 
     def is_due(criterion: str, points: Decimal) -> bool:
         return any(criterion == line and low <= points <= high for line, low, high in due)
@@ -129,8 +145,8 @@ def _repeats_council(step: AnyRecorded, history: Sequence[AnyRecorded]) -> bool:
     facts = step.facts
     if not isinstance(facts, scorecard.CriterionAdjusted | scorecard.CriterionScored):
         return False
-    decided = scorecard.Scorecard.folded(step.stream, history).determined
-    return decided.get(facts.criterion) == facts.after
+    council_points = scorecard.Scorecard.folded(step.stream, history).determined
+    return council_points.get(facts.criterion) == facts.after
 
 
 def _was_owed(reckoning: Reckoning, season: str, step: AnyRecorded) -> bool:
@@ -145,28 +161,38 @@ def _was_owed(reckoning: Reckoning, season: str, step: AnyRecorded) -> bool:
         for way in debt.ways:
             # Cancelling a grant that still qualifies is offered, but is nobody's task.
             is_task = debt.code != "MOVED_AFTER_AWARD" or way is debt.ways[0] or way.step
-            named = way.asked.keys() & {"unit", "level", "cluster", "shortcoming"}
-            if is_task and way.act == command and all(way.asked[n] == fields.get(n) for n in named):
+            keys = way.asked.keys() & {"unit", "level", "cluster", "shortcoming"}
+            if (
+                is_task
+                and way.act == command
+                and all(way.asked[key] == fields.get(key) for key in keys)
+            ):
                 return True
     return False
 
 
-def _tells_news(notice: scorecard.ResultNotified, card: Sequence[AnyRecorded]) -> bool:
+def _notifies_anything_new(notice: scorecard.ResultNotified, card: Sequence[AnyRecorded]) -> bool:
     """Return whether a notice has an addressee who has not had its figures yet."""
-    sent = (r.facts for r in standing(card) if not r.corrects)
-    same = (e for e in sent if isinstance(e, scorecard.ResultNotified) and e.told == notice.told)
-    return bool({*notice.addressees}.difference(*(earlier.addressees for earlier in same)))
+    valid_facts = (event.facts for event in standing(card) if not event.corrects)
+    same_notices = (
+        facts
+        for facts in valid_facts
+        if isinstance(facts, scorecard.ResultNotified) and facts.told == notice.told
+    )
+    return bool({*notice.addressees}.difference(*(earlier.addressees for earlier in same_notices)))
 
 
-def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -> bool:
-    """Return whether an event asks for a step, and no event `since` has answered or replaced it."""
-    why, facts = cause.facts, step.facts
+def _calls_for(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -> bool:
+    """Return whether `cause` calls for `step`, and no event `since` answered or replaced it."""
+    cause_facts, facts = cause.facts, step.facts
     is_asked = False
-    if isinstance(why, dispute.DisagreementReopened | dispute.DisagreementSentBack):
+    if isinstance(cause_facts, dispute.DisagreementReopened | dispute.DisagreementSentBack):
         is_asked = cause.stream in {step.stream, vars(facts).get("dispute")}
-    elif isinstance(why, dispute.DisagreementEscalated):
+    elif isinstance(cause_facts, dispute.DisagreementEscalated):
         if step.stream != cause.stream:
-            return vars(facts).get("dispute") == cause.stream and why.matter.unit in units_of(step)
+            return vars(facts).get(
+                "dispute"
+            ) == cause.stream and cause_facts.matter.unit in units_of(step)
         if isinstance(facts, dispute.CouncilBallotRecorded):
             votes = (event.facts for event in since if event.subject == step.subject)
             return all(
@@ -174,39 +200,55 @@ def _asks(cause: AnyRecorded, step: AnyRecorded, since: Sequence[AnyRecorded]) -
                 for vote in votes
             )
         is_asked = isinstance(facts, dispute.DisagreementSentBack)
-    elif isinstance(why, dispute.CouncilDecisionIssued):
-        answers = (vars(r.facts).get("stated_by", "") for r in since if r.stream == cause.stream)
-        is_asked = carries_out(why, cause.stream, step) and why.referred_to not in answers
-    elif isinstance(facts, award.AwardCancelled | award.AwardDecided | award.AwardReviewClosed):
-        own = (r.facts for r in since if r.stream == step.stream)
-        code = cause.stream.rpartition("/")[2] if isinstance(why, ComplaintDecided) else None
-        ends = (
-            type(e)
-            for e in own
-            if e.level == facts.level and vars(e).get("complaint", code) == code
+    elif isinstance(cause_facts, dispute.CouncilDecisionIssued):
+        answers = (
+            vars(event.facts).get("stated_by", "")
+            for event in since
+            if event.stream == cause.stream
         )
-        if isinstance(why, award.AwardReviewFlagged):
-            is_asked = why.level == facts.level and why.after.differs(why.before)
-            return is_asked and {type(why), *_REVIEWED}.isdisjoint(ends)
-        if isinstance(why, ComplaintDecided) and why.matter.unit in units_of(step):
-            is_asked = why.effect != "STANDS" and _REVIEWED.isdisjoint(ends)
+        is_asked = (
+            carries_out(cause_facts, cause.stream, step) and cause_facts.referred_to not in answers
+        )
+    elif isinstance(facts, award.AwardCancelled | award.AwardDecided | award.AwardReviewClosed):
+        later_facts = (event.facts for event in since if event.stream == step.stream)
+        code = (
+            cause.stream.rpartition("/")[2] if isinstance(cause_facts, ComplaintDecided) else None
+        )
+        later_types = (
+            type(later)
+            for later in later_facts
+            if later.level == facts.level and vars(later).get("complaint", code) == code
+        )
+        if isinstance(cause_facts, award.AwardReviewFlagged):
+            is_asked = cause_facts.level == facts.level and cause_facts.after.differs(
+                cause_facts.before
+            )
+            return is_asked and {type(cause_facts), *_REVIEWED}.isdisjoint(later_types)
+        if isinstance(cause_facts, ComplaintDecided) and cause_facts.matter.unit in units_of(step):
+            is_asked = cause_facts.effect != "STANDS" and _REVIEWED.isdisjoint(later_types)
     return is_asked and not any(
-        r.subject == step.subject or (r.stream, r.topic) == (cause.stream, cause.topic)
-        for r in since
+        event.subject == step.subject or (event.stream, event.topic) == (cause.stream, cause.topic)
+        for event in since
     )
 
 
-def _follows_place(reckoning: Reckoning, season: str, cluster: str, step: AnyRecorded) -> bool:
-    """Return whether a step on an award is the first to follow a place that a decision moved."""
+def _follows_slot_change(
+    reckoning: Reckoning, season: str, cluster: str, step: AnyRecorded
+) -> bool:
+    """Return whether an award event is the first since its unit won or lost that award slot."""
     [unit] = units_of(step)
     level = vars(step.facts).get("level")
-    [own] = reckoning.histories([step.stream]).values()
-    same = (r.position for r in own if r.subject == step.subject and r.position < step.position)
-    since = max(same, default=0)
+    [history] = reckoning.histories([step.stream]).values()
+    positions = (
+        event.position
+        for event in history
+        if event.subject == step.subject and event.position < step.position
+    )
+    since = max(positions, default=0)
     return any(
-        level in (moved.lost if type(step.facts) in _ENDING else moved.won)
-        for moved in moved_places(reckoning, season, cluster)
-        if moved.unit == unit and since < moved.step.position < step.position
+        level in (change.lost if type(step.facts) in _ENDING else change.won)
+        for change in moved_places(reckoning, season, cluster)
+        if change.unit == unit and since < change.step.position < step.position
     )
 
 
@@ -230,47 +272,70 @@ def _deducts_first(reckoning: Reckoning, step: AnyRecorded, card: Sequence[AnyRe
 def _points_due(
     step: AnyRecorded, card: Sequence[AnyRecorded], past: Sequence[AnyRecorded]
 ) -> Iterator[tuple[str | None, Decimal, Decimal]]:
-    """Yield the lines of a card that wait to be set anew, each with its least and most points."""
+    """Yield the criteria whose points must be set again, each with its least and most points."""
     unit = scorecard.Scorecard.part(step.stream, "unit")
-    causes = [r for r in past if type(r.facts) in _RESETTING and unit in units_of(r)]
-    voidings = [r for r in card if type(r.facts) is EnteredInError]
+    causes = [
+        event for event in past if type(event.facts) in _RESETTING and unit in units_of(event)
+    ]
+    voidings = [event for event in card if type(event.facts) is EnteredInError]
     postings = [*statement(card)] if causes or voidings else []
-    last = {p.criterion: p for p in postings}
-    withdrawals = {r.position for r in causes if type(r.facts) is ReprimandDocumentWithdrawn}
+    last_postings = {posting.criterion: posting for posting in postings}
+    withdrawals = {
+        event.position for event in causes if type(event.facts) is ReprimandDocumentWithdrawn
+    }
 
     def waits(line: str | None, cause: AnyRecorded) -> bool:
-        later = [p for p in postings if p.criterion == line and p.event.order >= cause.order]
+        later = [
+            posting
+            for posting in postings
+            if posting.criterion == line and posting.event.order >= cause.order
+        ]
         if cause.position in withdrawals:  # a cut is no answer, nor is the answer to another one
             others = withdrawals - {cause.position}
             return all(
-                cause.position not in _relied_on(p.event)
-                and (p.amount < 0 or others & _relied_on(p.event))
-                for p in later
+                cause.position not in _positions_relied_on(posting.event)
+                and (posting.amount < 0 or others & _positions_relied_on(posting.event))
+                for posting in later
             )
         return not later
 
-    remainders = [p for p in postings if p.kind == "REMAINDER"]
-    owed = [
-        (p.criterion, -p.amount) for p in remainders if any(waits(p.criterion, r) for r in voidings)
+    remainders = [posting for posting in postings if posting.kind == "REMAINDER"]
+    amounts_due = [
+        (posting.criterion, -posting.amount)
+        for posting in remainders
+        if any(waits(posting.criterion, event) for event in voidings)
     ]
-    named = [r for r in causes if r.position in (withdrawals & _relied_on(step) or withdrawals)]
-    for ground, account in _accounts(step.stream, card, past).items() if named else ():
-        own = [r for r in named if r.position in ground.withdrawals]
-        owed += (
-            (n.criterion, n.most) for n in account.held if any(waits(n.criterion, r) for r in own)
+    relevant_causes = [
+        event
+        for event in causes
+        if event.position in (withdrawals & _positions_relied_on(step) or withdrawals)
+    ]
+    for ground, account in _accounts(step.stream, card, past).items() if relevant_causes else ():
+        ground_causes = [event for event in relevant_causes if event.position in ground.withdrawals]
+        amounts_due += (
+            (share.criterion, share.most)
+            for share in account.held
+            if any(waits(share.criterion, event) for event in ground_causes)
         )
-    for line in dict(owed):
-        ends = last[line].after, last[line].after + sum(n for code, n in owed if code == line)
-        yield line, min(ends), max(ends)
-    for r in causes:
-        why, decided = r.facts, dict[str | None, Decimal]()
-        if isinstance(why, scorecard.RecomputationFlagged):
-            decided = {why.criterion: why.computed.points}
-        elif isinstance(why, dispute.CouncilDecisionIssued):
-            decided = {e.criterion: e.after for e in why.effects if e.unit == unit}
-        elif isinstance(why, dispute.DisagreementSettled) and why.points is not None:
-            decided = {why.matter.criterion: why.points} if why.matter.unit == unit else {}
-        yield from ((line, points, points) for line, points in decided.items() if waits(line, r))
+    for line in dict(amounts_due):
+        bounds = (
+            last_postings[line].after,
+            last_postings[line].after + sum(amount for code, amount in amounts_due if code == line),
+        )
+        yield line, min(bounds), max(bounds)
+    for event in causes:
+        facts, new_points = event.facts, dict[str | None, Decimal]()
+        if isinstance(facts, scorecard.RecomputationFlagged):
+            new_points = {facts.criterion: facts.computed.points}
+        elif isinstance(facts, dispute.CouncilDecisionIssued):
+            new_points = {
+                effect.criterion: effect.after for effect in facts.effects if effect.unit == unit
+            }
+        elif isinstance(facts, dispute.DisagreementSettled) and facts.points is not None:
+            new_points = {facts.matter.criterion: facts.points} if facts.matter.unit == unit else {}
+        yield from (
+            (line, points, points) for line, points in new_points.items() if waits(line, event)
+        )
 
 
 def _accounts(stream: str, card: Sequence[AnyRecorded], past: Sequence[AnyRecorded]) -> Accounts:
@@ -283,7 +348,7 @@ def _accounts(stream: str, card: Sequence[AnyRecorded], past: Sequence[AnyRecord
     return accounts_on(state, listed(batches, {}, {state.code(2)}).get(state.code(2), ()))
 
 
-def _relied_on(step: AnyRecorded) -> set[int]:
+def _positions_relied_on(step: AnyRecorded) -> set[int]:
     if isinstance(step.facts, scorecard.ReprimandReversed):
         return {step.facts.withdrawal}
     return {*(vars(step.facts).get("relies_on") or ())}

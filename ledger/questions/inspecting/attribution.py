@@ -47,58 +47,68 @@ def attribution(
     event: EventTold, behalf: str | None = None, objections: Sequence[ObjectionView] = ()
 ) -> Attribution:
     """Return an event's attribution; `behalf` is the name of the body for which it was recorded."""
-    typed = f"ghi thay {behalf or event.on_behalf_of}" if event.on_behalf_of else ""
+    typed_note = f"ghi thay {behalf or event.on_behalf_of}" if event.on_behalf_of else ""
     is_entered = event.represented or (event.on_behalf_of and event.author.role != event.by.role)
-    against = ", ".join(str(one.position) for one in objections if event.position in one.events)
-    typed, late = "Thường trực ghi thay" if is_entered else typed, ""
+    objection_list = ", ".join(
+        str(objection.position) for objection in objections if event.position in objection.events
+    )
+    typed_note, late_note = "Thường trực ghi thay" if is_entered else typed_note, ""
     if event.inserted_at:
-        late = f"ghi muộn ngày {viet_day(event.first_recorded_at.astimezone(VIETNAM).date())}"
-    corrected = "đã tính lại" if event.revisions else ""
-    if any(not one.is_late for one in event.revisions) or (
+        late_note = f"ghi muộn ngày {viet_day(event.first_recorded_at.astimezone(VIETNAM).date())}"
+    corrected_note = "đã tính lại" if event.revisions else ""
+    if any(not revision.is_late for revision in event.revisions) or (
         event.corrects and event.corrects.changes
     ):
-        corrected = "đã sửa"
+        corrected_note = "đã sửa"
     return Attribution(
-        typed=", ".join(filter(None, (typed, late))),
-        corrected=corrected,
+        typed=", ".join(filter(None, (typed_note, late_note))),
+        corrected=corrected_note,
         void=f"vô hiệu theo sự kiện số {event.voided_by}" if event.voided_by else "",
-        contested=f"{CONTESTED} tại sự kiện số {against}" if against else "",
+        contested=f"{CONTESTED} tại sự kiện số {objection_list}" if objection_list else "",
     )
 
 
 def objections_at(ledger: Ledger, cut: Cut | None = None) -> list[ObjectionView]:
     """Return the objections that stand now or at a point in time, in recorded order."""
-    history, views = ledger.kept.cached(_raised, lambda: _raised(ledger))
+    history, views = ledger.kept.cached(_read_objections, lambda: _read_objections(ledger))
     return [views[r.position] for r in standing([*filter((cut or _NOW).keeps, history)])]
 
 
 _NOW = Cut(LAST_POSITION)
 
 
-def _raised(ledger: Ledger) -> tuple[list[AnyRecorded], dict[int, ObjectionView]]:
+def _read_objections(ledger: Ledger) -> tuple[list[AnyRecorded], dict[int, ObjectionView]]:
     """Return all events on objections, and each objection's view."""
     journal, views = ledger.journal, {}
     histories = journal.below(Objections.stream_prefix()).values()
-    history = journal.chosen([r.position for one in histories for r in one]) if histories else []
-    raised = [r for r in history if isinstance(r.facts, EntryObjected)]
-    copies = copies_from(ledger, 0) if raised else []
-    for r in raised:
-        entry, body = journal.at(r.facts.entry), r.by.body
+    history = (
+        journal.chosen([event.position for stream_events in histories for event in stream_events])
+        if histories
+        else []
+    )
+    objections = [event for event in history if isinstance(event.facts, EntryObjected)]
+    copies = copies_from(ledger, 0) if objections else []
+    for objection in objections:
+        entry, body = journal.at(objection.facts.entry), objection.by.body
         act = (
-            one for one in journal.with_its_act(entry) if not (carried_from(one) or one.makes_room)
+            event
+            for event in journal.with_its_act(entry)
+            if not (carried_from(event) or event.makes_room)
         )
-        streams = {one.position: one.stream for one in act if is_objected_with(one, entry, body)}
+        streams = {
+            event.position: event.stream for event in act if is_objected_with(event, entry, body)
+        }
         for copy in copies:
             if copy.corrects and streams.keys() & copy.corrects.replaced:
                 streams[copy.position] = copy.stream
-        views[r.position] = ObjectionView(
-            position=r.position, body=body, on=r.on, reason=r.facts.reason, entry=entry.position,
-            about=_called(ledger, entry), events=(*streams,),
+        views[objection.position] = ObjectionView(
+            position=objection.position, body=body, on=objection.on, reason=objection.facts.reason,
+            entry=entry.position, about=_short_name(ledger, entry), events=(*streams,),
         )  # fmt: skip
     return history, views
 
 
-def _called(ledger: Ledger, entry: AnyRecorded) -> str:
+def _short_name(ledger: Ledger, entry: AnyRecorded) -> str:
     """Return what an event is called; a declaration of error by what it voids or restores."""
     verb = ""
     while isinstance(entry.facts, EnteredInError):
@@ -114,44 +124,63 @@ def respelt_since(
 
     def ask() -> dict[str, Sequence[AnyRecorded]]:
         units = ledger.journal.below(Unit.stream_prefix()).items()
-        return {s: h for s, h in units if any(r.topic == NameCorrected.topic for r in h)}
+        return {
+            stream_id: events
+            for stream_id, events in units
+            if any(event.topic == NameCorrected.topic for event in events)
+        }
 
     stream = Unit.stream_id(unit)
     if not (history := ledger.kept.cached(respelt_since, ask).get(stream)):
         return None
     event, cut = ledger.journal.at(position), ledger.cut(as_of, valid_on)[0]
-    known = [*filter(cut.keeps, history)]
-    before = [r for r in known if r.position < event.stands_at]
-    then, now = (Unit.folded(stream, events).names.on(event.on) for events in (before, known))
-    since = [r for r in known[len(before) :] if isinstance(r.facts, NameCorrected | EnteredInError)]
-    return (then, since[-1].position) if since and then and then != now else None
+    known_events = [*filter(cut.keeps, history)]
+    before = [r for r in known_events if r.position < event.stands_at]
+    old_name, new_name = (
+        Unit.folded(stream, events).names.on(event.on) for events in (before, known_events)
+    )
+    corrections = [
+        event
+        for event in known_events[len(before) :]
+        if isinstance(event.facts, NameCorrected | EnteredInError)
+    ]
+    return (
+        (old_name, corrections[-1].position)
+        if corrections and old_name and old_name != new_name
+        else None
+    )
 
 
 def concerning(
     objections: Sequence[ObjectionView], positions: Collection[int]
 ) -> tuple[ObjectionView, ...]:
-    """Return the objections to some events, each with only these as its `events`."""
-    met = ((one, tuple(at for at in one.events if at in positions)) for one in objections)
-    return tuple(replace(one, events=events) for one, events in met if events)
+    """Return the objections to the events at `positions`, with `events` narrowed to those."""
+    matches = (
+        (objection, tuple(position for position in objection.events if position in positions))
+        for objection in objections
+    )
+    return tuple(replace(objection, events=events) for objection, events in matches if events)
 
 
 def with_objections[A: Answer](ledger: Ledger, answer: A) -> A:
     """Return an answer with the objections to the events that it shows or cites."""
-    every = objections_at(ledger, Cut(answer.as_of.position, answer.valid_on))
-    own = concerning(every, {*positions_in(answer)}) if every else ()
-    return answer.model_copy(update={"contested": own}) if own else answer
+    all_objections = objections_at(ledger, Cut(answer.as_of.position, answer.valid_on))
+    objections = concerning(all_objections, {*positions_in(answer)}) if all_objections else ()
+    return answer.model_copy(update={"contested": objections}) if objections else answer
 
 
-def positions_in(shown: object, name: str = "") -> Iterator[int]:
-    """Yield the events in any part of an answer."""
-    if type(shown) is int:
-        yield from [shown] if name.endswith(_CITING) else ()
-    elif isinstance(shown, EventTold | Recorded):
-        yield from filter(None, (shown.position, vars(shown).get("voided_by")))
-    elif isinstance(shown, tuple | list | Mapping):
-        for part in shown.values() if isinstance(shown, Mapping) else shown:
+def positions_in(answer_part: object, name: str = "") -> Iterator[int]:
+    """Yield the positions of the events that any part of a query result shows or cites."""
+    if type(answer_part) is int:
+        yield from [answer_part] if name.endswith(_CITING) else ()
+    elif isinstance(answer_part, EventTold | Recorded):
+        yield from filter(None, (answer_part.position, vars(answer_part).get("voided_by")))
+    elif isinstance(answer_part, tuple | list | Mapping):
+        for part in answer_part.values() if isinstance(answer_part, Mapping) else answer_part:
             yield from positions_in(part, name)
-    elif (is_dataclass(shown) or isinstance(shown, Value)) and not isinstance(shown, CutTold):
-        for field, part in getattr(shown, "__dict__", {}).items():
+    elif (is_dataclass(answer_part) or isinstance(answer_part, Value)) and not isinstance(
+        answer_part, CutTold
+    ):
+        for field, part in getattr(answer_part, "__dict__", {}).items():
             if part and type(part) is not str and field != "proof":
                 yield from positions_in(part, field)

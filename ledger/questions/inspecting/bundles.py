@@ -20,12 +20,12 @@ def bundles_made(
 ) -> BundlesMade:
     """Return the bundles that were made on a unit's score; there may be none."""
     stream = EvidenceBundles.stream_id(season, unit)
-    histories, _, at = ledger.histories([stream], as_of, valid_on, whole=True)
-    found = [event_view(r) for r in histories[stream] if isinstance(r.facts, EvidenceBundleMade)]
+    histories, _, moment = ledger.histories([stream], as_of, valid_on, whole=True)
+    bundles = [event_view(r) for r in histories[stream] if isinstance(r.facts, EvidenceBundleMade)]
     return BundlesMade(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         unit=unit,
-        bundles=tuple(reversed(found)),
+        bundles=tuple(reversed(bundles)),
     )

@@ -31,9 +31,9 @@ def mended_streams(ledger: Ledger, season: str, cut: Cut) -> Mapping[str, Sequen
 def corrected_figures(
     ledger: Ledger, season: str, cut: Cut, names: NamesView
 ) -> Iterator[tuple[AnyRecorded, str]]:
-    """Yield the steps whose figures were corrected, each with the note that a paper has on it.
+    """Yield the events whose points were corrected, each with its note for printed documents.
 
-    A step that only followed a correction has a note if somebody was told its figure.
+    An event that only followed a correction has a note if somebody was notified of its points.
     """
     for history in mended_streams(ledger, season, cut).values():
         versions = FactVersions(history, ledger.journal)
@@ -42,17 +42,24 @@ def corrected_figures(
             if is_void or type(step.facts) is EnteredInError:
                 continue
             units = units_of(step)
-            line = vars(step.facts).get("criterion")
-            about = (
+            criterion = vars(step.facts).get("criterion")
+            subject_parts = (
                 *(units if len(units) == 1 else ()),
                 f"«{step.facts.called_in_short}» ngày {viet_day(step.on)}",
-                *([f"tiêu chí {line}"] if line else ()),
+                *([f"tiêu chí {criterion}"] if criterion else ()),
             )
-            for r, says, moves_figure in versions.revisions(step):
-                if moves_figure and r.corrects and (r.corrects.changes or step.facts.settles):
-                    day = viet_day(r.recorded_at.astimezone(VIETNAM).date())
-                    did = "ghi" if r.makes_room else "sửa"
-                    note = f"{', '.join(about)}, {says} ({r.corrects.by.body} {did} ngày {day})."
+            for revision, description, moves_figure in versions.revisions(step):
+                if (
+                    moves_figure
+                    and revision.corrects
+                    and (revision.corrects.changes or step.facts.settles)
+                ):
+                    day = viet_day(revision.recorded_at.astimezone(VIETNAM).date())
+                    verb = "ghi" if revision.makes_room else "sửa"
+                    note = (
+                        f"{', '.join(subject_parts)}, {description} "
+                        f"({revision.corrects.by.body} {verb} ngày {day})."
+                    )
                     yield step, for_officials(note, names)
 
 
@@ -61,17 +68,17 @@ def first_acts(events: Iterable[AnyRecorded]) -> EntryKey:
 
     Pass the void events too: a corrected or replayed event has the key of its original.
     """
-    known = {event.position: event for event in events}
-    entry_of = entry_keys(known.values())
+    by_position = {event.position: event for event in events}
+    entry_of = entry_keys(by_position.values())
     # A copy names its transaction by position, which events before format 5 do not know.
-    by_time = {event.recorded_at: event.act for event in known.values() if not event.act_from}
+    by_time = {event.recorded_at: event.act for event in by_position.values() if not event.act_from}
 
     def first_entry_of(event: AnyRecorded) -> object:
         if (corrects := event.corrects) is None:
             return entry_of(event)
         transaction = by_time.get(event.first_recorded_at, (corrects.act_from,))
         # An event that a correction added belongs to the event beside which it stands.
-        for original in map(known.get, (*corrects.replaced[:1], corrects.stands_at)):
+        for original in map(by_position.get, (*corrects.replaced[:1], corrects.stands_at)):
             if original and not original.corrects and original.act == transaction:
                 return entry_of(original)
         return transaction

@@ -76,36 +76,38 @@ def document(
     Titles and numbers recur every year. If several seasons have a document with this code, it is
     that of `season`, or else the one that was named last.
     """
-    cut, at = ledger.cut(as_of)
+    cut, moment = ledger.cut(as_of)
     if not code.isalnum():
         raise Unknown(NOT_NAMED)
-    named = ledger.rows(_NAMED_AT, (f"'#{code}'", cut.position))
-    if not named:
+    mentions = ledger.rows(_NAMED_AT, (f"'#{code}'", cut.position))
+    if not mentions:
         raise Unknown(NOT_NAMED)
-    last_named = {of_season: position for position, of_season in named if of_season}
+    last_named = {of_season: position for position, of_season in mentions if of_season}
     if season not in last_named:
         season = max(last_named, key=last_named.__getitem__, default=None)
     others = _namesake_seasons(ledger, code, season, last_named) if season else ()
-    found = [position for position, of_season in named if of_season not in others]
-    events = ledger.journal.chosen(found[:EVENTS_SHOWN])
-    written = {
+    positions = [position for position, of_season in mentions if of_season not in others]
+    events = ledger.journal.chosen(positions[:EVENTS_SHOWN])
+    spellings = {
         paper.model_dump_json(): paper
-        for e in events
-        for paper in [papers_of(e.facts, e.source)[code].document]
+        for event in events
+        for paper in [papers_of(event.facts, event.source)[code].document]
     }
     versions = FactVersions.around(ledger.journal, events, cut)
     hidden = versions.hidden()
-    shown = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order)
+    shown_events = sorted(
+        (event for event in events if event.position not in hidden), key=lambda event: event.order
+    )
     return DocumentView(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         code=code,
-        written=tuple(written.values()),
-        total=len(found) - len(events) + len(shown),
-        events=tuple(version_view(event, versions) for event in shown),
+        written=tuple(spellings.values()),
+        total=len(positions) - len(events) + len(shown_events),
+        events=tuple(version_view(event, versions) for event in shown_events),
         units={event.position: units_of(event) for event in events},
-        fates=fates(written.values(), noted(ledger, cut)),
+        fates=fates(spellings.values(), noted(ledger, cut)),
         file_cited=file_citations(
-            ledger, {d.file for d in written.values() if d.file}, cut.position
+            ledger, {d.file for d in spellings.values() if d.file}, cut.position
         ),
         season=season,
         other_seasons=others,
@@ -126,11 +128,11 @@ def _namesake_seasons(
         of_season: papers_of(events[position].facts, events[position].source)[code].document
         for of_season, position in last_named.items()
     }
-    own = papers.pop(season)
+    this_paper = papers.pop(season)
     return tuple(
         other
         for other, paper in papers.items()
-        if not (states_year(own) and states_year(paper) and same_paper(own, paper))
+        if not (states_year(this_paper) and states_year(paper) and same_paper(this_paper, paper))
     )
 
 
@@ -139,17 +141,17 @@ def file_citations(ledger: Ledger, files: Collection[str], upto: int) -> tuple[F
     if not files:
         return ()
     any_of = " | ".join(f"'#{file}'" for file in files)
-    found = [row[0] for row in ledger.rows(_NAMED_AT, (any_of, upto))]
-    events = ledger.journal.chosen(found)
+    positions = [row[0] for row in ledger.rows(_NAMED_AT, (any_of, upto))]
+    events = ledger.journal.chosen(positions)
     void = voiders(ledger.journal.errors(sorted({event.stream for event in events}), Cut(upto)))
-    first: dict[tuple[str, str], FileCitation] = {}
+    first_citations: dict[tuple[str, str], FileCitation] = {}
     for event in (event for event in events if event.position not in void):
-        by = event.whose
+        citer = event.whose
         for code, paper in papers_of(event.facts, event.source).items():
-            if by and paper.document.file in files:
-                cited = FileCitation(by=by, document=paper.document, position=event.position)
-                first.setdefault((by, code), cited)
-    return tuple(first.values())
+            if citer and paper.document.file in files:
+                citation = FileCitation(by=citer, document=paper.document, position=event.position)
+                first_citations.setdefault((citer, code), citation)
+    return tuple(first_citations.values())
 
 
 def units_citing(ledger: Ledger, season: str, events: Iterable[AnyRecorded], most: int) -> set[str]:
@@ -163,5 +165,5 @@ def units_citing(ledger: Ledger, season: str, events: Iterable[AnyRecorded], mos
     }
     if not marks:
         return set()
-    given = ([*marks], season, SelfScoreSubmitted.topic, most)
-    return set(ledger.column(_CITING, given))
+    params = ([*marks], season, SelfScoreSubmitted.topic, most)
+    return set(ledger.column(_CITING, params))

@@ -39,22 +39,30 @@ def bodies_entered_for(ledger: Ledger) -> list[str]:
 
 def entered_for(ledger: Ledger, body: str) -> list[EnteredAct]:
     """Return the latest acts that were entered for a body and still count, the latest first."""
-    found = ledger.column(_LATEST, (body,))
-    if not found:
+    positions = ledger.column(_LATEST, (body,))
+    if not positions:
         return []
-    events, objected = ledger.journal.chosen(found), ledger.state(Objections, body).entries
+    events, objected_entries = (
+        ledger.journal.chosen(positions),
+        ledger.state(Objections, body).entries,
+    )
     versions = FactVersions.around(ledger.journal, events, Cut(LAST_POSITION))
-    void, typed = versions.voiders, {r.position: versions.typed(r) for r in events}
-    contested_acts = {r.act for r in typed.values() if r.position in objected}
+    void, typed_versions = (
+        versions.voiders,
+        {event.position: versions.typed(event) for event in events},
+    )
+    contested_acts = {
+        event.act for event in typed_versions.values() if event.position in objected_entries
+    }
     acts: dict[object, list[AnyRecorded]] = {}
-    for r in sorted(events, key=lambda r: typed[r.position].position):
-        entry = typed[r.position]
-        if r.position not in void and (not entry.corrects or entry.corrects.changes):
-            shown = r.model_copy(update={"corrects": entry.corrects or r.corrects})
-            acts.setdefault(entry.act, []).append(shown)
+    for event in sorted(events, key=lambda event: typed_versions[event.position].position):
+        entry = typed_versions[event.position]
+        if event.position not in void and (not entry.corrects or entry.corrects.changes):
+            shown_event = event.model_copy(update={"corrects": entry.corrects or event.corrects})
+            acts.setdefault(entry.act, []).append(shown_event)
     return [
-        EnteredAct(event_view(first), len(more), act in contested_acts, unit_of(first))
-        for act, (first, *more) in reversed(acts.items())
+        EnteredAct(event_view(first), len(others), act in contested_acts, unit_of(first))
+        for act, (first, *others) in reversed(acts.items())
     ]
 
 
@@ -62,22 +70,30 @@ def first_of_entry(journal: Journal, recorded: AnyRecorded) -> int:
     """Return the position by which an objection names an event's entry; a correction is one too."""
     act = journal.with_its_act(FactVersions((), journal).typed(recorded))
     return next(
-        r.position for r in act if r.entered_for == recorded.entered_for and not carried_from(r)
+        event.position
+        for event in act
+        if event.entered_for == recorded.entered_for and not carried_from(event)
     )
 
 
 def contested(ledger: Ledger) -> list[AnyRecorded]:
     """Return the entries that still count though their body has objected."""
-    named = [entry for of_body in ledger.states(Objections).values() for entry in of_body.entries]
-    if not named:
+    positions = [
+        entry for objections in ledger.states(Objections).values() for entry in objections.entries
+    ]
+    if not positions:
         return []
-    entries = ledger.journal.chosen(named)
-    entries += copies_from(ledger, min(r.stands_at for r in entries))  # perhaps on another card
-    streams = sorted({r.stream for r in entries if {*_versions(r)} & {*named}})
-    events = [r for history in ledger.journal.histories(streams).values() for r in history]
-    gone = voided(events)
-    valid = (r for r in events if r.position not in gone)
-    return ledger.journal.chosen([r.position for r in valid if {*_versions(r)} & {*named}])
+    entries = ledger.journal.chosen(positions)
+    entries += copies_from(
+        ledger, min(event.stands_at for event in entries)
+    )  # perhaps on another card
+    streams = sorted({event.stream for event in entries if {*_versions(event)} & {*positions}})
+    events = [event for history in ledger.journal.histories(streams).values() for event in history]
+    void = voided(events)
+    valid = (event for event in events if event.position not in void)
+    return ledger.journal.chosen(
+        [event.position for event in valid if {*_versions(event)} & {*positions}]
+    )
 
 
 def _versions(step: AnyRecorded) -> list[int]:

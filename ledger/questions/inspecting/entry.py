@@ -78,18 +78,18 @@ def entry(
     )
     if row is None:
         raise Unknown(both(f"không có sự kiện số {position}", f"There is no event {position}."))
-    stored, first, last = row
+    stored_text, first, last = row
     if first is None and recorded.act_from:  # an act without a key
         first, last = recorded.act_from, ledger.journal.with_its_act(recorded)[-1].position
     histories = ledger.journal.histories(_streams_near(recorded))
-    needed = _needed(histories[recorded.stream])
-    before = _before(ledger, recorded, needed[position])
-    after = _after(ledger, recorded, histories, needed)
+    prerequisites = _prerequisites(histories[recorded.stream])
+    before = _events_relied_on(ledger, recorded, prerequisites[position])
+    after = _followers(ledger, recorded, histories, prerequisites)
     return StoredEvent(
-        stored=stored,
+        stored=stored_text,
         act=None if first is None else ActSpan(first, min(last, cut.position)),
-        rests_on=_related(ledger, before, cut),
-        followed_by=_related(ledger, after, cut),
+        rests_on=_related_views(ledger, before, cut),
+        followed_by=_related_views(ledger, after, cut),
     )
 
 
@@ -111,22 +111,31 @@ def raw_event(ledger: Ledger, position: int) -> RawEvent | None:
     return RawEvent((rows[0][1] or b"").decode(errors="replace"), says)
 
 
-def _before(ledger: Ledger, recorded: AnyRecorded, needed: Iterable[int]) -> list[AnyRecorded]:
-    named = {*positions_named(recorded.facts), *needed}
+def _events_relied_on(
+    ledger: Ledger, recorded: AnyRecorded, prerequisites: Iterable[int]
+) -> list[AnyRecorded]:
+    """Return the events that an event depends on, in recorded order."""
+    positions = {*positions_named(recorded.facts), *prerequisites}
     if recorded.causation is not None:
-        named.add(recorded.causation)
+        positions.add(recorded.causation)
     if (figure := figure_of(ledger, recorded)) is not None:
-        named.add(figure)
-    found = {r.position: r for r in ledger.journal.chosen(sorted(named))} if named else {}
-    streams = [s for s in _streams_named(recorded.facts) if s != recorded.stream]
+        positions.add(figure)
+    events = (
+        {event.position: event for event in ledger.journal.chosen(sorted(positions))}
+        if positions
+        else {}
+    )
+    streams = [stream for stream in _streams_named(recorded.facts) if stream != recorded.stream]
     if streams:
-        known = ledger.journal.histories(streams, Cut(recorded.position))
-        found.update((h[-1].position, h[-1]) for h in known.values() if h)
-    return [found[position] for position in sorted(found) if position != recorded.position]
+        histories = ledger.journal.histories(streams, Cut(recorded.position))
+        events.update(
+            (history[-1].position, history[-1]) for history in histories.values() if history
+        )
+    return [events[position] for position in sorted(events) if position != recorded.position]
 
 
 def _streams_near(recorded: AnyRecorded) -> list[str]:
-    """Return an event's own stream, and those in which others usually go on from it."""
+    """Return an event's own stream, and the streams that usually hold its followers."""
     kind, _, rest = recorded.stream.partition("/")
     streams = [recorded.stream]
     if kind in _KINDS:
@@ -141,24 +150,31 @@ def _streams_near(recorded: AnyRecorded) -> list[str]:
     return streams
 
 
-def _after(
+def _followers(
     ledger: Ledger,
     recorded: AnyRecorded,
     histories: Mapping[str, Sequence[AnyRecorded]],
-    needed: Mapping[int, frozenset[int]],
+    prerequisites: Mapping[int, frozenset[int]],
 ) -> list[AnyRecorded]:
     """Return the later events that depend on an event, in recorded order."""
-    found = {
-        r.position: r
-        for history in (*histories.values(), _may_follow(ledger, recorded))
-        for r in history
-        if r.position > recorded.position and _refers_to(r, recorded)
+    followers = {
+        event.position: event
+        for history in (*histories.values(), _possible_followers(ledger, recorded))
+        for event in history
+        if event.position > recorded.position and _refers_to(event, recorded)
     }
-    own = histories[recorded.stream]
-    found |= {r.position: r for r in own if recorded.position in needed[r.position]}
+    own_history = histories[recorded.stream]
+    followers |= {
+        event.position: event
+        for event in own_history
+        if recorded.position in prerequisites[event.position]
+    }
     if Scorecard.owns(recorded.stream):
-        found |= {r.position: r for r in disagreements_about(ledger, recorded.position, own)}
-    return [found[position] for position in sorted(found)]
+        followers |= {
+            event.position: event
+            for event in disagreements_about(ledger, recorded.position, own_history)
+        }
+    return [followers[position] for position in sorted(followers)]
 
 
 def _refers_to(event: AnyRecorded, earlier: AnyRecorded) -> bool:
@@ -170,23 +186,25 @@ def _refers_to(event: AnyRecorded, earlier: AnyRecorded) -> bool:
     )
 
 
-def _needed(history: Sequence[AnyRecorded]) -> Mapping[int, frozenset[int]]:
-    """Return, for each event of a stream, the earlier ones there that it goes on from.
+def _prerequisites(history: Sequence[AnyRecorded]) -> Mapping[int, frozenset[int]]:
+    """Map each event of a stream to the earlier ones there that it depends on, by position.
 
-    All events of a card go on from its self-score, which nobody needs to be told.
+    All events of a scorecard depend on its self-score, which is too obvious to list.
     """
-    given: dict[Key, int] = {}
-    found = {}
+    providers: dict[Key, int] = {}
+    prerequisites = {}
     for recorded in history:
-        step = _STEPS.get(type(recorded.facts))
-        keys = [key for key, _ in needs(recorded, given) if key[0] != ON_THE_SELF_SCORE.topics]
-        found[recorded.position] = frozenset(given[k] for k in (*keys, (step,)) if k in given)
-        given.update(dict.fromkeys(gives(recorded), recorded.position))
-        given[type(recorded.facts),] = recorded.position
-    return found
+        previous_type = _STEPS.get(type(recorded.facts))
+        keys = [key for key, _ in needs(recorded, providers) if key[0] != ON_THE_SELF_SCORE.topics]
+        prerequisites[recorded.position] = frozenset(
+            providers[key] for key in (*keys, (previous_type,)) if key in providers
+        )
+        providers.update(dict.fromkeys(gives(recorded), recorded.position))
+        providers[type(recorded.facts),] = recorded.position
+    return prerequisites
 
 
-def _may_follow(ledger: Ledger, recorded: AnyRecorded) -> Sequence[AnyRecorded]:
+def _possible_followers(ledger: Ledger, recorded: AnyRecorded) -> Sequence[AnyRecorded]:
     """Return later events, of any stream, that may go on from an event.
 
     These are what it caused at the same instant, and events about the same units whose bytes have
@@ -215,26 +233,29 @@ def _may_follow(ledger: Ledger, recorded: AnyRecorded) -> Sequence[AnyRecorded]:
 
 
 def positions_named(facts: BaseModel) -> Iterator[int]:
-    """Yield every place in the journal that an event's facts name, in records inside it too."""
-    places = fields_with(type(facts), EVENT)
+    """Yield every journal position that an event's payload refers to, in nested records too."""
+    position_fields = fields_with(type(facts), EVENT)
     for name in type(facts).model_fields:
         value = getattr(facts, name)
-        for one in value if isinstance(value, tuple) else (value,):
-            if isinstance(one, Value):
-                yield from positions_named(one)
-            elif name in places and type(one) is int:
-                yield one
+        for element in value if isinstance(value, tuple) else (value,):
+            if isinstance(element, Value):
+                yield from positions_named(element)
+            elif name in position_fields and type(element) is int:
+                yield element
 
 
 def _streams_named(facts: Event) -> list[str]:
-    named = [getattr(facts, name) for name in fields_with(type(facts), STREAM)]
-    return [stream for stream in named if stream and stream.partition("/")[0] in _KINDS]
+    streams = [getattr(facts, name) for name in fields_with(type(facts), STREAM)]
+    return [stream for stream in streams if stream and stream.partition("/")[0] in _KINDS]
 
 
-def _related(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[Related, ...]:
+def _related_views(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[Related, ...]:
     says = FactVersions(events, ledger.journal).says
-    kept = filter(cut.keeps, events)
-    return tuple(Related(position=r.position, stream=r.stream, says=says(r)) for r in kept)
+    known_events = filter(cut.keeps, events)
+    return tuple(
+        Related(position=event.position, stream=event.stream, says=says(event))
+        for event in known_events
+    )
 
 
 def is_in_effect(ledger: Ledger, position: int, day: date) -> bool:

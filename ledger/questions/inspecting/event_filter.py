@@ -61,11 +61,21 @@ class EventFilter(NamedTuple):
             return event is not None
 
         orders = {
-            r.position: e.positions for r in candidates if type(e := r.facts) is ErasureOrdered
+            event.position: facts.positions
+            for event in candidates
+            if type(facts := event.facts) is ErasureOrdered
         }
-        erased = journal.chosen([at for some in orders.values() for at in some]) if orders else ()
-        wanted = {r.position for r in erased if is_wanted(r)}
-        return [r for r in candidates if is_wanted(r) or wanted & {*orders.get(r.position, ())}]
+        erased_events = (
+            journal.chosen([position for positions in orders.values() for position in positions])
+            if orders
+            else ()
+        )
+        wanted_erased = {event.position for event in erased_events if is_wanted(event)}
+        return [
+            event
+            for event in candidates
+            if is_wanted(event) or wanted_erased & {*orders.get(event.position, ())}
+        ]
 
     def _matches(self, event: AnyRecorded) -> bool:
         is_of_stream = event.stream in self.stream or event.stream.startswith(

@@ -193,7 +193,7 @@ class EventList(Answer):
 def event_list(
     ledger: Ledger,
     season: str,
-    wanted: Wanted,
+    filters: Wanted,
     sorting: Sorting = NEWEST,
     *,
     page: int = 1,
@@ -202,56 +202,71 @@ def event_list(
     valid_on: date | None = None,
 ) -> EventList:
     """Return a page of the events of a season. Unknown: there was no such season by then."""
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
-    mended = mended_streams(ledger, season, cut)
-    known: dict[str, Sequence[object]] = {
-        "among": _unexplained(ledger, season, cut) if wanted.unexplained else [],
-        "hidden": [at for one in mended.values() for at in FactVersions(one).hidden(by_unit=True)],
-        "since_notice": _since_notice(ledger, mended, cut) if wanted.after_notice else [],
-        "mended": [*mended],
+    mended_histories = mended_streams(ledger, season, cut)
+    lookups: dict[str, Sequence[object]] = {
+        "among": _unexplained_changes(ledger, season, cut) if filters.unexplained else [],
+        "hidden": [
+            position
+            for history in mended_histories.values()
+            for position in FactVersions(history).hidden(by_unit=True)
+        ],
+        "since_notice": _since_notice(ledger, mended_histories, cut)
+        if filters.after_notice
+        else [],
+        "mended": [*mended_histories],
     }
     with ledger.reading() as connection:
-        found = partial(_found, connection, season, wanted, sorting, cut, known=known, size=size)
-        total, positions = found(skipped=(page - 1) * size)
+        find_page = partial(
+            _find_page,
+            connection,
+            season,
+            filters,
+            sorting,
+            cut,
+            lookups=lookups,
+            size=size,
+        )
+        total, positions = find_page(skipped=(page - 1) * size)
         pages = max(-(-total // size), 1)
         if page > pages:
             page = pages
-            _, positions = found(skipped=(page - 1) * size)
+            _, positions = find_page(skipped=(page - 1) * size)
     return EventList(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         total=total,
         page=page,
         pages=pages,
-        events=_listed(ledger, positions, cut, mended),
+        events=_listed_events(ledger, positions, cut, mended_histories),
     )
 
 
 def whole_list(
     ledger: Ledger,
     season: str,
-    wanted: Wanted,
+    filters: Wanted,
     sorting: Sorting = NEWEST,
     *,
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> EventList:
     """Return all events that were asked for, on one page. Invalid: they are too many for a file."""
-    found = event_list(
-        ledger, season, wanted, sorting, size=ALL_AT_ONCE, as_of=as_of, valid_on=valid_on
+    listing = event_list(
+        ledger, season, filters, sorting, size=ALL_AT_ONCE, as_of=as_of, valid_on=valid_on
     )
-    if found.pages > 1:
+    if listing.pages > 1:
         raise Invalid(
             both(
-                f"danh sách có {found.total} việc, một tệp chỉ chứa được {ALL_AT_ONCE}: "
+                f"danh sách có {listing.total} việc, một tệp chỉ chứa được {ALL_AT_ONCE}: "
                 "hãy lọc bớt, chẳng hạn theo tháng hoặc theo cụm, khối",
-                f"The list has {found.total} events, and the limit is {ALL_AT_ONCE}. "
+                f"The list has {listing.total} events, and the limit is {ALL_AT_ONCE}. "
                 "Ask for one cluster.",
             )
         )
-    return found
+    return listing
 
 
 _STANDS = """not exists (
@@ -323,14 +338,22 @@ _OF_CHANGE: dict[Change, str] = {"ANY": _CHANGED, "DOWN": "e.lowered > 0", "UP":
 
 
 def _since_notice(
-    ledger: Ledger, mended: Mapping[str, Sequence[AnyRecorded]], cut: Cut
+    ledger: Ledger, mended_histories: Mapping[str, Sequence[AnyRecorded]], cut: Cut
 ) -> list[int]:
     """Return what changed points after the notice in those streams; SQL finds it in the others."""
-    whole = ledger.journal.histories([*mended], Cut(cut.position)) if cut.valid_on else mended
-    return [at for stream, one in mended.items() for at in changed_after_notice(whole[stream], one)]
+    full_histories = (
+        ledger.journal.histories([*mended_histories], Cut(cut.position))
+        if cut.valid_on
+        else mended_histories
+    )
+    return [
+        position
+        for stream, history in mended_histories.items()
+        for position in changed_after_notice(full_histories[stream], history)
+    ]
 
 
-def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
+def _unexplained_changes(ledger: Ledger, season: str, cut: Cut) -> list[int]:
     """Return the positions of changes with neither reason nor document.
 
     Only a criterion's first scoring can be one. Reasons are erasable, so no read model has them.
@@ -341,64 +364,79 @@ def _unexplained(ledger: Ledger, season: str, cut: Cut) -> list[int]:
         " and lowered is not null and papers is null and at_position <= %s"
     )
     positions = ledger.column(query, (season, CriterionScored.topic, cut.position))
-    scored = ledger.journal.chosen(positions)
-    said = ledger.journal.below(Inquiries.stream_prefix(season), until=cut).values()
-    reasoned = reasoned_acts(r for of in said for r in standing(of))
+    scorings = ledger.journal.chosen(positions)
+    inquiries = ledger.journal.below(Inquiries.stream_prefix(season), until=cut).values()
+    with_reason = reasoned_acts(event for history in inquiries for event in standing(history))
     return [
-        r.position for r in scored if not (r.facts.reason or r.erased or is_reasoned(r, reasoned))
+        event.position
+        for event in scorings
+        if not (event.facts.reason or event.erased or is_reasoned(event, with_reason))
     ]
 
 
-def _found(
-    connection: Connection[Any], season: str, wanted: Wanted, sorting: Sorting, cut: Cut,
-    *, known: Mapping[str, Sequence[object]], skipped: int, size: int,
+def _find_page(
+    connection: Connection[Any], season: str, filters: Wanted, sorting: Sorting, cut: Cut,
+    *, lookups: Mapping[str, Sequence[object]], offset: int, size: int,
 ) -> tuple[int, list[int]]:  # fmt: skip
     """Return how many events are found, and the positions of those on one page."""
-    asked = {name: value for name, value in wanted if value}
+    active_filters = {name: value for name, value in filters if value}
     clauses = ["e.at_position <= %(upto)s", _OF_SEASON]
-    clauses += [clause for name, clause in _CONDITIONS.items() if name in asked]
-    if wanted.change:
-        clauses.append(_OF_CHANGE[wanted.change])
-    if known["hidden"]:
+    clauses += [clause for name, clause in _CONDITIONS.items() if name in active_filters]
+    if filters.change:
+        clauses.append(_OF_CHANGE[filters.change])
+    if lookups["hidden"]:
         clauses.append("e.at_position <> all(%(hidden)s::int8[])")
     if cut.valid_on:
         clauses.append("e.on_day <= %(valid_on)s")
     # What excludes little is quicker counted apart: one page of it is found by the key alone.
-    few = asked.keys() - {"late", "without_setup", "since", "until"}
-    place = "coalesce(e.stands_at, e.at_position)" if known["mended"] else "e.at_position"
+    selective_filters = active_filters.keys() - {"late", "without_setup", "since", "until"}
+    place = "coalesce(e.stands_at, e.at_position)" if lookups["mended"] else "e.at_position"
     query = _FOUND.format(
         place=place,
-        once="materialized" if few else "not materialized",
+        once="materialized" if selective_filters else "not materialized",
         order=_ORDER_BY[sorting.by].format(place=place),
         direction="desc" if sorting.descending else "asc",
-        notices=_NOTICES if wanted.after_notice else "",
+        notices=_NOTICES if filters.after_notice else "",
         where=" and ".join(clauses),
     )
-    params = asked | {
+    params = active_filters | {
         "season": season,
         "upto": cut.position,
         "valid_on": cut.valid_on,
         "notice": ResultNotified.topic,
-        "role": wanted.role and wanted.role.value,
-        "paper": fold_marks(" ".join((wanted.paper or "").split())),
-        "criterion": f" {wanted.criterion} ",
-        **known,
+        "role": filters.role and filters.role.value,
+        "paper": fold_marks(" ".join((filters.paper or "").split())),
+        "criterion": f" {filters.criterion} ",
+        **lookups,
         "size": size,
-        "skipped": skipped,
+        "skipped": offset,
     }
     row = connection.execute(query, params).fetchone()
     return (row[0], row[1]) if row else (0, [])
 
 
-def _listed(
-    ledger: Ledger, positions: Sequence[int], cut: Cut, mended: Mapping[str, Sequence[AnyRecorded]]
+def _listed_events(
+    ledger: Ledger,
+    positions: Sequence[int],
+    cut: Cut,
+    mended_histories: Mapping[str, Sequence[AnyRecorded]],
 ) -> tuple[ListedEvent, ...]:
     """Return the events at these positions, in this order."""
-    found = {r.position: r for r in ledger.journal.chosen(positions)}
-    versions = FactVersions.around(ledger.journal, found.values(), cut)
-    names = _criterion_names(ledger, found.values())
-    right = {at: corrected_step(ledger, r, mended.get) for at, r in found.items()} if mended else {}
-    views = tuple(_view(found[at], versions, names, right.get(at)) for at in positions)
+    events = {event.position: event for event in ledger.journal.chosen(positions)}
+    versions = FactVersions.around(ledger.journal, events.values(), cut)
+    names = _criterion_names(ledger, events.values())
+    corrected_totals = (
+        {
+            position: corrected_step(ledger, event, mended_histories.get)
+            for position, event in events.items()
+        }
+        if mended_histories
+        else {}
+    )
+    views = tuple(
+        _view(events[position], versions, names, corrected_totals.get(position))
+        for position in positions
+    )
     if clock_steps(ledger):  # a doubtful time makes nobody late
         for view in views:
             if doubted_by(ledger, view.corrects.act_from if view.corrects else view.position):
@@ -410,13 +448,15 @@ def _view(
     recorded: AnyRecorded,
     versions: FactVersions,
     names: Mapping[tuple[str, str], str],
-    corrected: CorrectedTotal | None,
+    corrected_total: CorrectedTotal | None,
 ) -> ListedEvent:
     lines = (
         () if isinstance(recorded.facts, SelfScoreSubmitted) else with_restatements(recorded.facts)
     )
-    moved = [
-        m for m, restates in lines if not restates and m.layer != "SELF" and m.before != m.after
+    changes = [
+        change
+        for change, restates in lines
+        if not restates and change.layer != "SELF" and change.before != change.after
     ]
     day = recorded.first_recorded_at.astimezone(VIETNAM).date()
     return ListedEvent(
@@ -424,15 +464,15 @@ def _view(
         units=units_of(recorded),
         changes=tuple(
             FigureChange(
-                criterion=m.criterion,
-                name=names.get((recorded.stream, m.criterion), ""),
-                before=m.before,
-                after=m.after,
+                criterion=change.criterion,
+                name=names.get((recorded.stream, change.criterion), ""),
+                before=change.before,
+                after=change.after,
             )
-            for m in moved
+            for change in changes
         ),
         days_late=max((day - recorded.on).days, 0),
-        corrected=corrected,
+        corrected=corrected_total,
     )
 
 
@@ -441,14 +481,16 @@ def _criterion_names(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[tupl
     cards = sorted({r.stream for r in events if lines_set(r.facts)})
     names = {}
     for stream, history in ledger.journal.histories(cards).items():
-        sent = [r for r in standing(history) if isinstance(r.facts, SelfScoreSubmitted)]
-        if not sent:
+        submissions = [r for r in standing(history) if isinstance(r.facts, SelfScoreSubmitted)]
+        if not submissions:
             continue
-        facts = sent[-1].facts
-        if issued := ledger.issued(facts.criteria, facts.criteria_version, sent[-1].position):
-            named = line_names(issued)
-            groups = [row.code for row in issued.criteria if row.type is None]
+        facts = submissions[-1].facts
+        if version := ledger.issued(
+            facts.criteria, facts.criteria_version, submissions[-1].position
+        ):
+            names_by_code = line_names(version)
+            groups = [row.code for row in version.criteria if row.type is None]
             groups += [] if facts.is_total_only else [TOTAL_LINE]
-            named |= {group: stated_name(group, named) for group in groups}
-            names.update({(stream, code): name for code, name in named.items()})
+            names_by_code |= {group: stated_name(group, names_by_code) for group in groups}
+            names.update({(stream, code): name for code, name in names_by_code.items()})
     return names

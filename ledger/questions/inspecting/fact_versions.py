@@ -27,26 +27,28 @@ class FactVersion(NamedTuple):
 
 
 def version_of(ledger: Ledger, event: AnyRecorded) -> FactVersion:
-    """Tell a new fact from a correction, a copy and a voiding; later events never change this."""
+    """Classify an event: new fact, correction, copy or voiding. Later events never change this."""
     journal, is_declaration = ledger.journal, type(event.facts) is EnteredInError
-    declared = journal.errors([event.stream], Cut(event.position)) if is_declaration else ()
-    return version_among(FactVersions(declared, journal), event)
+    declarations = journal.errors([event.stream], Cut(event.position)) if is_declaration else ()
+    return version_among(FactVersions(declarations, journal), event)
 
 
 def version_among(versions: FactVersions, event: AnyRecorded) -> FactVersion:
-    """Return the same, given all declarations of error in the event's stream up to it."""
+    """Do as `version_of`, given all error declarations in the event's stream up to it."""
     if type(event.facts) is not EnteredInError:
         if not (event.corrects and event.corrects.replaced):
             return FactVersion("NEW", event, event.position, 1)
         first = event.corrects.replaced[0]
         return FactVersion("COPY" if carried_from(event) else "CORRECTED", event, first, 1)
     earlier = [r for r in versions.declared_in(event.stream) if r.position < event.position]
-    meant = versions.fact(event)
-    was_void, is_void = (meant.position in voided(some) for some in (earlier, [*earlier, event]))
+    target = versions.fact(event)
+    was_void, is_void = (
+        target.position in voided(events) for events in (earlier, [*earlier, event])
+    )
     kind: VersionKind = "REPLACED" if event.corrects else "VOIDED" if is_void else "RESTORED"
-    text_free = meant.facts.model_copy(update=dict.fromkeys(meant.facts.erasable))
-    meant = meant.model_copy(update={"facts": text_free})
-    return FactVersion(kind, meant, version_among(versions, meant).first, was_void - is_void)
+    text_free = target.facts.model_copy(update=dict.fromkeys(target.facts.erasable))
+    target = target.model_copy(update={"facts": text_free})
+    return FactVersion(kind, target, version_among(versions, target).first, was_void - is_void)
 
 
 def act_views(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[EventTold]:

@@ -136,10 +136,12 @@ def history(
     Names of persons are included only if the viewer `to` may see them. Raises `Unknown` if the
     season is unknown or has no events about the unit.
     """
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
     entries = history_entries(ledger, season, unit, cut, to)
-    return History(as_of=cut_view(at), valid_on=valid_on, season=season, unit=unit, entries=entries)
+    return History(
+        as_of=cut_view(moment), valid_on=valid_on, season=season, unit=unit, entries=entries
+    )
 
 
 def history_entries(
@@ -147,7 +149,7 @@ def history_entries(
     season: str,
     unit: str,
     cut: Cut,
-    to: Seer = NOBODY,
+    viewer: Seer = NOBODY,
     read: Sequence[AnyRecorded] = (),
 ) -> tuple[HistoryEntry, ...]:
     """Return the events about a unit in a season up to `cut`, with the points that they changed.
@@ -165,14 +167,21 @@ def history_entries(
             season_at(ledger, season, Cut(cut.position))
         raise nothing_about(unit, season)
     figures = {row[0]: row[1:] for row in rows}
-    known = {r.position: r for r in read}
-    known |= {r.position: r for r in ledger.journal.chosen([*figures.keys() - known.keys()])}
-    kept = (known[p] for p in figures if p in known and cut.keeps(known[p]))
-    versions = FactVersions(kept, ledger.journal)
+    by_position = {event.position: event for event in read}
+    by_position |= {
+        event.position: event
+        for event in ledger.journal.chosen([*figures.keys() - by_position.keys()])
+    }
+    known_events = (
+        by_position[position]
+        for position in figures
+        if position in by_position and cut.keeps(by_position[position])
+    )
+    versions = FactVersions(known_events, ledger.journal)
     events = versions.listed(with_taken=True)
-    names = names_of(ledger, events, to)
+    names = names_of(ledger, events, viewer)
     stream, entries = Scorecard.stream_id(season, unit), []
-    is_corrected = any(r.corrects for r in known.values() if r.stream == stream)
+    is_corrected = any(event.corrects for event in by_position.values() if event.stream == stream)
     card = ledger.journal.history(stream, cut) if is_corrected else ()
     for recorded in events:
         criterion, before, after = figures[recorded.position]
@@ -241,56 +250,60 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
         Refused: A filter or the token is invalid, or `after` is beyond the journal's end.
         Conflict: The token was issued for a different history of the journal.
     """
-    given = (stream, stream_prefix, topic)
-    only = EventFilter(*([names] if isinstance(names, str) else names for names in given))
-    only.check()
-    cut, at = ledger.cut(as_of, valid_on)
-    subject = subject_of("events", None, None, *map(sorted, only), str(valid_on))
+    filters = (stream, stream_prefix, topic)
+    event_filter = EventFilter(*([names] if isinstance(names, str) else names for names in filters))
+    event_filter.check()
+    cut, moment = ledger.cut(as_of, valid_on)
+    subject = subject_of("events", None, None, *map(sorted, event_filter), str(valid_on))
     # The token must not point beyond the journal's end, or before what the client has read.
-    seen = cut.position if after <= cut.position else min(after, ledger.journal.head()[0])
-    if after > seen and resume is None:  # with a token it is a sign of a restore, and a Conflict
+    horizon = cut.position if after <= cut.position else min(after, ledger.journal.head()[0])
+    if after > horizon and resume is None:  # with a token it is a sign of a restore, and a Conflict
         says = both(
-            f"sổ cái chưa có sự kiện số {after}, mới đến số {seen}",
-            f"There is no event {after} yet. The last one is {seen}.",
+            f"sổ cái chưa có sự kiện số {after}, mới đến số {horizon}",
+            f"There is no event {after} yet. The last one is {horizon}.",
         )
         raise Refused(says, field="after")
     with ledger.glancing() as connection:
         # Take the mark before reading, so the next request detects a history changed meanwhile.
-        mark = reached(ledger, connection, seen, "as_of")
+        mark = reached(ledger, connection, horizon, "as_of")
         if resume is not None:
             token = ResumeToken.checked(ledger, connection, resume, subject)
             if after not in {0, token.after}:
                 raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
             after = token.after
     limit, journal = min(max(limit, 1), PAGE_MAX), ledger.journal
-    found = only.candidates(journal, after, cut.position, limit)
-    end = found[-1].position if len(found) == limit else seen
-    versions = FactVersions.around(journal, found, cut)
-    versions.read_ahead(journal, found)
-    kept = [r for r in found if cut.keeps(r) or type(r.facts) is ErasureOrdered]
-    shown = only.among(journal, kept, versions)
-    names = names_of(ledger, shown, to) if facts else {}
+    candidates = event_filter.candidates(journal, after, cut.position, limit)
+    end = candidates[-1].position if len(candidates) == limit else horizon
+    versions = FactVersions.around(journal, candidates, cut)
+    versions.read_ahead(journal, candidates)
+    known_events = [
+        recorded
+        for recorded in candidates
+        if cut.keeps(recorded) or type(recorded.facts) is ErasureOrdered
+    ]
+    page_events = event_filter.among(journal, known_events, versions)
+    names = names_of(ledger, page_events, to) if facts else {}
     return EventPage(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         events=tuple(
             JournalEvent(
-                **version_fields(r, versions),
-                effect=_effect(r, versions),
-                facts=_facts(r) if facts else None,
-                person_name=names.get(r.position),
+                **version_fields(recorded, versions),
+                effect=_effect(recorded, versions),
+                facts=_facts(recorded) if facts else None,
+                person_name=names.get(recorded.position),
             )
-            for r in shown
+            for recorded in page_events
         ),
         next=end if end < cut.position else None,
-        resume=resume if resume and after > end else str(ResumeToken(subject, end, seen, mark)),
+        resume=resume if resume and after > end else str(ResumeToken(subject, end, horizon, mark)),
     )
 
 
 def _effect(recorded: AnyRecorded, versions: FactVersions) -> EventEffect:
-    kind, meant, first, counts = version_among(versions, recorded)
+    kind, version, first, counts = version_among(versions, recorded)
     return EventEffect(
-        kind=kind, position=meant.position, topic=meant.topic, first=first, counts=counts
+        kind=kind, position=version.position, topic=version.topic, first=first, counts=counts
     )
 
 
@@ -310,14 +323,14 @@ def event(
 
     Raises `Unknown` if the event does not exist, or did not at the requested point in time.
     """
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     recorded = ledger.journal.at(position)
     if not cut.keeps(recorded):
         raise Unknown(phrase("ở mốc được hỏi chưa biết sự kiện số {position}", position=position))
     stream = ledger.journal.history(recorded.stream, cut)
     at_index = next(n for n, r in enumerate(stream) if r.position == position)
     return EventWhole(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         event=version_view(recorded, FactVersions(stream, ledger.journal)),
         papers=_fates(ledger, recorded, cut),
@@ -336,8 +349,8 @@ def _fates(ledger: Ledger, recorded: AnyRecorded, cut: Cut) -> tuple[PaperFate, 
 
     Changes that this event itself records are left out.
     """
-    found = fates(event_view(recorded).documents, noted(ledger, cut))
-    return tuple(fate for fate in found if fate.position != recorded.position)
+    all_fates = fates(event_view(recorded).documents, noted(ledger, cut))
+    return tuple(fate for fate in all_fates if fate.position != recorded.position)
 
 
 def _position(stream: tuple[AnyRecorded, ...], index: int) -> int | None:

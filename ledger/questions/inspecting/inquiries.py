@@ -64,39 +64,46 @@ def inquiries(
     Unknown: there was no such season by then.
     """
     streams = ledger.journal.streams(Inquiries.stream_prefix(season))
-    histories, _, at = ledger.histories(streams, as_of, valid_on, whole=True)
-    season_at(ledger, season, Cut(at.position))
+    histories, _, moment = ledger.histories(streams, as_of, valid_on, whole=True)
+    season_at(ledger, season, Cut(moment.position))
     states = [Inquiries.folded(stream, history) for stream, history in histories.items()]
-    valid = {r.position: r for _, r in sorted((r.order, r) for s in states for r in s.past)}
-    asked = {position: one for state in states for position, one in state.asked.items()}
+    valid_events = {
+        event.position: event
+        for _, event in sorted((event.order, event) for state in states for event in state.past)
+    }
+    questions = {position: inquiry for state in states for position, inquiry in state.asked.items()}
     today = valid_on or (
-        ledger.today() if as_of is None else at.recorded_at.astimezone(VIETNAM).date()
+        ledger.today() if as_of is None else moment.recorded_at.astimezone(VIETNAM).date()
     )
     return InquiryList(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         inquiries=tuple(
             InquiryView(
-                unit=r.facts.about,
-                asked_of=r.stream.rpartition("/")[2],
-                as_head=r.facts.as_head,
-                events=r.facts.events,
-                due=r.facts.due,
-                question=event_view(r),
-                answers=tuple(event_view(valid[answer]) for answer in asked[position].answers),
-                late=asked[position].late(today),
-                is_waiting=asked[position].is_waiting,
+                unit=event.facts.about,
+                asked_of=event.stream.rpartition("/")[2],
+                as_head=event.facts.as_head,
+                events=event.facts.events,
+                due=event.facts.due,
+                question=event_view(event),
+                answers=tuple(
+                    event_view(valid_events[answer]) for answer in questions[position].answers
+                ),
+                late=questions[position].late(today),
+                is_waiting=questions[position].is_waiting,
             )
-            for position, r in valid.items()
-            if position in asked and isinstance(r.facts, InquiryPut)
+            for position, event in valid_events.items()
+            if position in questions and isinstance(event.facts, InquiryPut)
         ),
         volunteered=tuple(
             VolunteeredView(
-                unit=r.stream.rpartition("/")[2], signal=r.facts.signal, event=event_view(r)
+                unit=event.stream.rpartition("/")[2],
+                signal=event.facts.signal,
+                event=event_view(event),
             )
-            for r in valid.values()
-            if isinstance(r.facts, ReasonVolunteered)
+            for event in valid_events.values()
+            if isinstance(event.facts, ReasonVolunteered)
         ),
     )
 
@@ -115,14 +122,16 @@ def unanswered(ledger: Ledger, unit: str) -> tuple[OpenInquiry, ...]:
     """Return the questions that a unit has still to answer, in open and closed seasons."""
 
     def ask() -> dict[str, list[OpenInquiry]]:
-        found: dict[str, list[OpenInquiry]] = {}
+        by_unit: dict[str, list[OpenInquiry]] = {}
         for state in ledger.states(Inquiries).values():
-            put = {r.position: r.facts for r in state.past}
-            found.setdefault(state.code(2), []).extend(
-                OpenInquiry(state.code(1), position, one.about, one.due, put[position].as_head)
-                for position, one in state.asked.items()
-                if one.is_waiting
+            facts_at = {r.position: r.facts for r in state.past}
+            by_unit.setdefault(state.code(2), []).extend(
+                OpenInquiry(
+                    state.code(1), position, inquiry.about, inquiry.due, facts_at[position].as_head
+                )
+                for position, inquiry in state.asked.items()
+                if inquiry.is_waiting
             )
-        return found
+        return by_unit
 
     return tuple(ledger.kept.cached("unanswered inquiries", ask).get(unit, ()))

@@ -36,21 +36,21 @@ def log_root(ledger: Ledger, position: int) -> bytes:
 def made_from(
     ledger: Ledger,
     position: int,
-    at: datetime,
+    recorded_at: datetime,
     valid_on: date | None,
     rules: Regulation | None = None,
 ) -> str:
     """Return the line by which anybody can find out what a paper or a workbook was made from.
 
-    `at` is when the event at the position was recorded. If the season's `rules` are an
+    `recorded_at` is when the event at the position was recorded. If the season's `rules` are an
     example, the line says so first.
     """
     root = log_root(ledger, position).hex()[:ROOT_DIGITS]
-    shown = " ".join(root[n : n + 4] for n in range(0, ROOT_DIGITS, 4))
-    only = f"; chỉ tính các việc đến hết ngày {viet_day(valid_on)}" if valid_on else ""
-    day = viet_day(at.astimezone(VIETNAM).date())
-    example = rules and rules.paper and not rules.paper.is_real
-    return (f"Xét theo quy định {rules.status}. " if rules and example else "") + (
-        f"Lập từ sổ cái thi đua đến hết sự kiện số {position}, ngày {day}{only}. "
-        f"Mã kiểm sổ cái: {shown}"
+    check_code = " ".join(root[n : n + 4] for n in range(0, ROOT_DIGITS, 4))
+    day_limit = f"; chỉ tính các việc đến hết ngày {viet_day(valid_on)}" if valid_on else ""
+    day = viet_day(recorded_at.astimezone(VIETNAM).date())
+    is_example = rules and rules.paper and not rules.paper.is_real
+    return (f"Xét theo quy định {rules.status}. " if rules and is_example else "") + (
+        f"Lập từ sổ cái thi đua đến hết sự kiện số {position}, ngày {day}{day_limit}. "
+        f"Mã kiểm sổ cái: {check_code}"
     )

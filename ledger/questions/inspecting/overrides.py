@@ -156,18 +156,24 @@ class Override:
     @property
     def losing(self) -> set[str]:
         """The units that a correction takes an entry from."""
-        return {unit for old, new in self._replaced for unit in {*units_of(old)} - {*units_of(new)}}
+        return {
+            unit for old, new in self._replacements for unit in {*units_of(old)} - {*units_of(new)}
+        }
 
     @property
     def gaining(self) -> set[str]:
         """The units that it gives one."""
-        return {unit for old, new in self._replaced for unit in {*units_of(new)} - {*units_of(old)}}
+        return {
+            unit for old, new in self._replacements for unit in {*units_of(new)} - {*units_of(old)}
+        }
 
     @property
-    def _replaced(self) -> list[tuple[AnyRecorded, AnyRecorded]]:
-        if (undone := self.undoes) and (right := undone.replacement):
-            return [(undone.fact, right) if undone.is_again else (right, undone.fact)]
-        return [(n.earlier, n.event) for n in self.links if n.earlier and replaces(n)]
+    def _replacements(self) -> list[tuple[AnyRecorded, AnyRecorded]]:
+        if (undone := self.undoes) and (replacement := undone.replacement):
+            return [(undone.fact, replacement) if undone.is_again else (replacement, undone.fact)]
+        return [
+            (link.earlier, link.event) for link in self.links if link.earlier and replaces(link)
+        ]
 
     @property
     def event(self) -> AnyRecorded:
@@ -187,15 +193,17 @@ class Override:
     @property
     def over(self) -> tuple[str, ...]:
         """The other bodies whose acts it goes over. The council's votes are its own, always."""
-        events = (n.earlier or n.rested or n.event for n in self.links)
-        whose = (self.council if self.council and head_count(r) else r.whose for r in events)
-        return tuple(body for body in dict.fromkeys(whose) if body and body != self.by.body)
+        events = (link.earlier or link.rested or link.event for link in self.links)
+        authors = (
+            self.council if self.council and head_count(event) else event.whose for event in events
+        )
+        return tuple(body for body in dict.fromkeys(authors) if body and body != self.by.body)
 
     @property
     def units(self) -> tuple[str, ...]:
         """The units that it is about."""
         events = [r for link in self.links for r in (link.event, link.earlier) if r]
-        events += chain.from_iterable(self._replaced)
+        events += chain.from_iterable(self._replacements)
         return tuple(dict.fromkeys(unit for r in events for unit in units_of(r)))
 
     @property
@@ -219,8 +227,8 @@ def is_statement(event: AnyRecorded) -> bool:
 
 def has_day_of_document(event: AnyRecorded) -> bool:
     """Return whether an event bears the date of a document that it cites or was typed from."""
-    cited = filter(None, (event.source, *documents_of(event.facts)))
-    return any((paper.date or printed_day(paper.printed)) == event.on for paper in cited)
+    documents = filter(None, (event.source, *documents_of(event.facts)))
+    return any((paper.date or printed_day(paper.printed)) == event.on for paper in documents)
 
 
 def changes_in(
@@ -230,23 +238,28 @@ def changes_in(
 
     With `streams`, only those of the clusters that have any of them.
     """
-    found = [
-        o
+    changes = [
+        change
         for part in parts_of(reckoning, season, streams)
-        for o in _of_cluster(reckoning, season, part)
+        for change in _cluster_changes(reckoning, season, part)
     ]
-    found += _of_texts(reckoning, season)
-    joined, council = [], reckoning.state(Season, season).council
+    changes += _text_changes(reckoning, season)
+    merged_changes, council = [], reckoning.state(Season, season).council
     for entry, (*parts,) in groupby(
-        sorted(found, key=lambda o: o.event.position), attrgetter("entry")
+        sorted(changes, key=lambda change: change.event.position), attrgetter("entry")
     ):
-        first, *more = [part for part in parts if not part.is_plain] or parts
-        own = {link.event.position for link in first.links}
-        links = {n.event.position: n for o in more for n in o.links if n.event.position not in own}
-        joined.append(
+        first, *others = [part for part in parts if not part.is_plain] or parts
+        first_positions = {link.event.position for link in first.links}
+        links = {
+            link.event.position: link
+            for change in others
+            for link in change.links
+            if link.event.position not in first_positions
+        }
+        merged_changes.append(
             Override(
                 season,
-                (*first.links, *(links[at] for at in sorted(links))),
+                (*first.links, *(links[position] for position in sorted(links))),
                 tuple(span for part in parts for span in part.spans),
                 all(part.is_clerical for part in parts),
                 _objections(reckoning).get(first.event.act, ()),
@@ -257,111 +270,161 @@ def changes_in(
                 next((part.undone_entry for part in parts if part.undoes), None),
             )
         )
-    return joined
+    return merged_changes
 
 
 def overrides_in(
     reckoning: Reckoning, season: str, streams: Collection[str] | None = None
 ) -> list[Override]:
-    """Return the same without the plain corrections."""
-    return [one for one in changes_in(reckoning, season, streams) if not one.is_plain]
+    """Return a season's overrides in order: `changes_in` without the plain corrections."""
+    return [change for change in changes_in(reckoning, season, streams) if not change.is_plain]
 
 
 def changes_by(reckoning: Reckoning, act: Sequence[AnyRecorded]) -> list[Override]:
     """Return what an act overrides or corrects, recorded or supposed: one for each such season."""
     streams = {r.stream for r in act if r.facts.nature not in {"DERIVED", "DEED"}}
-    named, positions = {*map(season_of, streams)}, {*map(_BY_POSITION, act)}
-    seasons = (code for code in reckoning.states(Season) if named & {code, None})
-    found = (one for season in seasons for one in changes_in(reckoning, season, streams))
-    return [one for one in found if one.event.position in positions]
+    season_codes, positions = {*map(season_of, streams)}, {*map(_BY_POSITION, act)}
+    seasons = (code for code in reckoning.states(Season) if season_codes & {code, None})
+    changes = (change for season in seasons for change in changes_in(reckoning, season, streams))
+    return [change for change in changes if change.event.position in positions]
 
 
 def clerical_acts(reckoning: Reckoning, season: str, cluster: str) -> set[object]:
-    """Return the acts of a cluster that override only as typing does."""
-    return {one.entry for one in _of_cluster(reckoning, season, cluster) if one.is_clerical}
+    """Return the entry keys of a cluster's overrides that are merely clerical."""
+    return {
+        change.entry
+        for change in _cluster_changes(reckoning, season, cluster)
+        if change.is_clerical
+    }
 
 
 @reckoned
 def _objections(reckoning: Reckoning) -> Mapping[object, tuple[AnyRecorded, ...]]:
     """Return the valid objections by the act that they are to."""
-    raised = [r for state in reckoning.states(Objections).values() for r in state.past]
-    acts = {r.position: r.act for r in reckoning.chosen({r.facts.entry for r in raised})}
-    return {act: tuple(r for r in raised if acts[r.facts.entry] == act) for act in acts.values()}
+    objections = [r for state in reckoning.states(Objections).values() for r in state.past]
+    acts = {r.position: r.act for r in reckoning.chosen({r.facts.entry for r in objections})}
+    return {
+        act: tuple(r for r in objections if acts[r.facts.entry] == act) for act in acts.values()
+    }
 
 
 @reckoned
 def _openings(reckoning: Reckoning) -> tuple[tuple[int, str], ...]:
     seasons = reckoning.states(Season, undated=True).items()
-    return tuple(sorted((one.past[0].stands_at, code) for code, one in seasons if one.starts_on))
+    return tuple(
+        sorted((season.past[0].stands_at, code) for code, season in seasons if season.starts_on)
+    )
 
 
 def _latest_season(reckoning: Reckoning, change: AnyRecorded) -> str | None:
     """Return the season that lists a change outside all seasons: the last opened, or the first."""
-    opened = _openings(reckoning)
-    before = [code for position, code in opened if position < change.position]
-    return before[-1] if before else next((code for _, code in opened), None)
+    openings = _openings(reckoning)
+    before = [code for position, code in openings if position < change.position]
+    return before[-1] if before else next((code for _, code in openings), None)
 
 
 @reckoned
-def _of_texts(reckoning: Reckoning, season: str) -> list[Override]:
+def _text_changes(reckoning: Reckoning, season: str) -> list[Override]:
     """Return the erasures of texts, and the changes of persons' names."""
 
     def season_about(event: AnyRecorded) -> str | None:
-        objected = (
+        targets = (
             reckoning.chosen([event.facts.entry]) if type(event.facts) is EntryObjected else ()
         )
-        return season_of(next(iter(objected), event).stream)
+        return season_of(next(iter(targets), event).stream)
 
-    found = []
-    for order in (r for state in reckoning.states(ErasureRegister).values() for r in state.past):
-        latest, erased = _latest_season(reckoning, order), reckoning.chosen(order.facts.positions)
-        erased = [r for r in erased if (season_about(r) or latest) == season]
-        others = [OverrideLink("OTHERS", order, r) for r in erased if r.whose != order.by.body]
-        found.append(others or [OverrideLink("OWN", order, r) for r in erased])
+    link_groups = []
+    for order in (
+        event for state in reckoning.states(ErasureRegister).values() for event in state.past
+    ):
+        latest, erased_events = (
+            _latest_season(reckoning, order),
+            reckoning.chosen(order.facts.positions),
+        )
+        erased_events = [
+            event for event in erased_events if (season_about(event) or latest) == season
+        ]
+        others = [
+            OverrideLink("OTHERS", order, event)
+            for event in erased_events
+            if event.whose != order.by.body
+        ]
+        link_groups.append(others or [OverrideLink("OWN", order, event) for event in erased_events])
     registers = reckoning.states(NameRegister).values()
-    changes = [r.position for one in registers for r in one.past if getattr(r.facts, "again", True)]
+    changes = [
+        event.position
+        for register in registers
+        for event in register.past
+        if getattr(event.facts, "again", True)
+    ]
     disputes = reckoning.states(Dispute, season).values() if changes else ()
-    votes = reckoning.chosen([r.position for one in disputes for r in one.past if _settles(r)])
+    votes = reckoning.chosen(
+        [event.position for dispute in disputes for event in dispute.past if _settles(event)]
+    )
     for change in reckoning.chosen(changes):
-        person, earlier = change.facts.person, (r for r in votes if r.position < change.position)
-        theirs = (r for r in earlier if person and person in (v for *_, v in values_in(r.facts)))
+        person, earlier = (
+            change.facts.person,
+            (event for event in votes if event.position < change.position),
+        )
+        their_votes = (
+            event
+            for event in earlier
+            if person and person in (value for *_, value in values_in(event.facts))
+        )
         plain = [OverrideLink("OWN", change)] if _latest_season(reckoning, change) == season else []
-        found.append([OverrideLink("ANEW", change, None, vote) for vote in theirs] or plain)
-    return [Override(season, tuple(links), entry=links[0].event.act) for links in found if links]
+        link_groups.append(
+            [OverrideLink("ANEW", change, None, vote) for vote in their_votes] or plain
+        )
+    return [
+        Override(season, tuple(links), entry=links[0].event.act) for links in link_groups if links
+    ]
 
 
 @reckoned
-def _of_cluster(reckoning: Reckoning, season: str, cluster: str) -> list[Override]:
-    [year] = reckoning.histories([Season.stream_id(season)], undated=True).values()
-    if not (opened := [r for r in year if type(r.facts) is SeasonOpened]):
+def _cluster_changes(reckoning: Reckoning, season: str, cluster: str) -> list[Override]:
+    """Return a cluster's overrides and plain corrections, going through its entries in order."""
+    [season_history] = reckoning.histories([Season.stream_id(season)], undated=True).values()
+    if not (openings := [event for event in season_history if type(event.facts) is SeasonOpened]):
         return []
     histories = reckoning.histories(streams_of(reckoning, season, cluster)).values()
-    versions = FactVersions((r for history in histories for r in history), reckoning)
+    versions = FactVersions((event for history in histories for event in history), reckoning)
     is_asked = partial(is_asked_for, reckoning, cluster)
     answers = partial(answers_referral, reckoning, season)
-    past = _Settled(
-        versions, opened, lambda r: _latest_season(reckoning, r) == season, is_asked, answers
+    tracker = _OverrideTracker(
+        versions,
+        openings,
+        lambda event: _latest_season(reckoning, event) == season,
+        is_asked,
+        answers,
     )
-    entries = {r.facts.entry for some in _objections(reckoning).values() for r in some}
-    found: list[Override] = []
+    objected_positions = {
+        event.facts.entry for objections in _objections(reckoning).values() for event in objections
+    }
+    changes: list[Override] = []
     slips: set[object] = set()
-    steps = (r.position for r in versions.events.values() if type(r.facts) in _AWARD_STEPS)
+    steps = (
+        event.position for event in versions.events.values() if type(event.facts) in _AWARD_STEPS
+    )
     first_award = next(steps, LAST_POSITION)
     entry_of, transaction = entry_keys(versions.events.values()), None
     for entry, (*act,) in groupby(versions.events.values(), entry_of):
         is_within_load = entry != act[0].act or transaction == act[0].act
         begins = act[0].position if is_within_load else act[0].act_from or act[0].position
         transaction = act[0].act
-        links = past.links(act)
-        retyped = past.retypes(act)
-        past.take(act, links)
-        contested = (r for r in act if r.position in entries and r.entered_for and past.bears(r))
-        span, mended = (begins - 1, act[-1].position), {*retyped}
-        if links := links or [OverrideLink("CONTESTED", r) for r in contested]:
-            is_first = _is_first_entry(act, links) and not past.unsettled_by(act)
-            is_clerical = is_first or past.restores_own(links)
-            if all(map(past.mends_slip, links)):
-                mended |= {entry_of(link.earlier) for link in links if link.earlier}
+        links = tracker.links(act)
+        retyped_events = tracker.retypes(act)
+        tracker.take(act, links)
+        contested_events = (
+            event
+            for event in act
+            if event.position in objected_positions and event.entered_for and tracker.bears(event)
+        )
+        span, mended_entries = (begins - 1, act[-1].position), {*retyped_events}
+        if links := links or [OverrideLink("CONTESTED", event) for event in contested_events]:
+            is_first = _is_first_entry(act, links) and not tracker.unsettled_by(act)
+            is_clerical = is_first or tracker.restores_own(links)
+            if all(map(tracker.mends_slip, links)):
+                mended_entries |= {entry_of(link.earlier) for link in links if link.earlier}
                 if all(is_soon(link.event, link.rested) for link in links if link.rested):
                     slips.add(entry)
                     is_clerical = all(_keeps_to_the_paper(link, act) for link in links)
@@ -375,31 +438,48 @@ def _of_cluster(reckoning: Reckoning, season: str, cluster: str) -> list[Overrid
                 entry=entry,
                 undone_entry=undoes and entry_of(undoes.declaration),
             )
-            found.append(replace(override, is_after_awards=first_award <= span[0]))
-        if mended:
-            excused = {at for at in slips & retyped.keys() if _same_source(retyped[at], act[0])}
-            found = _together(found, {*mended, entry}, span[1], excused)
-        if retyped and (begun := [o.spans[0].own[0] for o in found if o.entry in retyped]):
-            for n, one in enumerate(found):
-                if one.entry in {*retyped, entry}:
-                    pair = one.spans[0]._replace(retyped=(min(begun), span[1]))
-                    found[n] = replace(one, spans=(pair,))
-    return found
+            changes.append(replace(override, is_after_awards=first_award <= span[0]))
+        if mended_entries:
+            excused_entries = {
+                key
+                for key in slips & retyped_events.keys()
+                if _same_source(retyped_events[key], act[0])
+            }
+            changes = _merge_with_mended(
+                changes, {*mended_entries, entry}, span[1], excused_entries
+            )
+        if retyped_events and (
+            starts := [other.spans[0].own[0] for other in changes if other.entry in retyped_events]
+        ):
+            for index, change in enumerate(changes):
+                if change.entry in {*retyped_events, entry}:
+                    pair = change.spans[0]._replace(retyped=(min(starts), span[1]))
+                    changes[index] = replace(change, spans=(pair,))
+    return changes
 
 
-def _together(
-    found: Sequence[Override], acts: Collection[object], until: int, excused: Collection[object]
+def _merge_with_mended(
+    changes: Sequence[Override],
+    acts: Collection[object],
+    until: int,
+    excused_entries: Collection[object],
 ) -> list[Override]:
     """Weigh an act as one with the overrides that it mends; it is clerical only if they all are."""
-    begun = {o.spans[0].mended[0] for o in found if o.entry in acts}
-    story = {n: o for n, o in enumerate(found) if o.spans[0].mended[0] in begun}
-    weighty = [o for o in story.values() if not (o.is_clerical or o.entry in excused)]
-    since = min((o.spans[0].own[0] for o in weighty), default=until)
-    for n, one in story.items():
-        [span] = one.spans
-        span = span._replace(mended=(min(begun), until))
-        story[n] = replace(one, spans=(span,), is_clerical=span.own[0] < since)
-    return [story.get(n, one) for n, one in enumerate(found)]
+    starts = {change.spans[0].mended[0] for change in changes if change.entry in acts}
+    chain_by_index = {
+        index: change for index, change in enumerate(changes) if change.spans[0].mended[0] in starts
+    }
+    weighty = [
+        change
+        for change in chain_by_index.values()
+        if not (change.is_clerical or change.entry in excused_entries)
+    ]
+    since = min((change.spans[0].own[0] for change in weighty), default=until)
+    for index, change in chain_by_index.items():
+        [span] = change.spans
+        span = span._replace(mended=(min(starts), until))
+        chain_by_index[index] = replace(change, spans=(span,), is_clerical=span.own[0] < since)
+    return [chain_by_index.get(index, change) for index, change in enumerate(changes)]
 
 
 def _keeps_to_the_paper(link: OverrideLink, act: Sequence[AnyRecorded]) -> bool:
@@ -414,25 +494,25 @@ def _keeps_to_the_paper(link: OverrideLink, act: Sequence[AnyRecorded]) -> bool:
     return any(r.subject == earlier.subject and _same_source(r, earlier) for r in act)
 
 
-def _same_source(one: AnyRecorded, other: AnyRecorded) -> bool:
+def _same_source(event: AnyRecorded, other: AnyRecorded) -> bool:
     """Return whether two events were entered from one document with one file, or both from none."""
-    if one.source and other.source:
-        return same_paper(one.source, other.source) and one.source.file == other.source.file
-    return one.source is other.source
+    if event.source and other.source:
+        return same_paper(event.source, other.source) and event.source.file == other.source.file
+    return event.source is other.source
 
 
-def _from_one_paper(one: AnyRecorded, other: AnyRecorded) -> bool:
+def _from_one_paper(event: AnyRecorded, other: AnyRecorded) -> bool:
     """Return whether two events were typed from one paper: their source, or their own document."""
-    if one.source or not one.entered_for:
-        return bool(one.source) and _same_source(one, other)
-    own, others = ([*documents_of(r.facts)] for r in (one, other))
-    return bool(own) and own == others and one.entered_for == other.entered_for
+    if event.source or not event.entered_for:
+        return bool(event.source) and _same_source(event, other)
+    documents, others = ([*documents_of(r.facts)] for r in (event, other))
+    return bool(documents) and documents == others and event.entered_for == other.entered_for
 
 
 def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> bool:
     """Return whether an act only brings a paper in, soon after the decision was entered."""
     return any(map(_has_paper, act)) and all(
-        n.rested and not n.earlier and is_soon(n.event, n.rested) for n in links
+        link.rested and not link.earlier and is_soon(link.event, link.rested) for link in links
     )
 
 
@@ -447,20 +527,23 @@ def _is_no_ground(event: AnyRecorded) -> bool:
     return Meeting.owns(event.stream) or type(event.facts) in _STEPS
 
 
-class _Settled:
-    """What a cluster's acts so far have said, and the notices, votes and decisions among them."""
+class _OverrideTracker:
+    """Finds overrides in a cluster's commands, which must be given to it in recorded order.
+
+    It remembers the notices, votes and decisions so far, and which streams each depends on.
+    """
 
     def __init__(
         self,
         versions: FactVersions,
-        opened: Sequence[AnyRecorded],
+        openings: Sequence[AnyRecorded],
         is_latest: Callable[[AnyRecorded], bool],
         is_asked: Callable[[AnyRecorded], bool],
         answers_referral: Callable[[AnyRecorded], bool],
     ) -> None:
         self.is_asked, self.answers_referral = is_asked, answers_referral
         self.versions, self.at, self.is_latest = versions, versions.events, is_latest
-        self.opened_at, self.ends_on = opened[0].position, opened[-1].facts.ends_on
+        self.opened_at, self.ends_on = openings[0].position, openings[-1].facts.ends_on
         self.resting: dict[object, list[AnyRecorded]] = defaultdict(list)
         self.exchanges: dict[str, list[AnyRecorded]] = defaultdict(list)
         self.decided_on = date.min
@@ -470,82 +553,103 @@ class _Settled:
         self.retyping: set[object] = set()
 
     def take(self, act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> None:
+        """Remember a command's events and their links, for judging the commands after it."""
         self.overriding.update(link.event.position for link in links if link.kind != "OWN")
-        for r in act:
-            is_declaration = type(r.facts) is EnteredInError
-            if r.corrects or is_declaration:
-                self.mending.append(r)
-            if is_declaration and not r.corrects and (void := self.at.get(r.facts.position)):
-                self.dropped[void.topic] += [r] if void.by.body == r.by.body else []
-            if carried_from(r):
+        for event in act:
+            is_declaration = type(event.facts) is EnteredInError
+            if event.corrects or is_declaration:
+                self.mending.append(event)
+            if (
+                is_declaration
+                and not event.corrects
+                and (void := self.at.get(event.facts.position))
+            ):
+                self.dropped[void.topic] += [event] if void.by.body == event.by.body else []
+            if carried_from(event):
                 continue
-            if r.topic.startswith(_EXCHANGES):
-                self.exchanges[r.stream].append(r)
-            if _settles(r):
-                for ground in _grounds(r):
-                    self.resting[ground].append(r)
-                if r.facts.nature == "DECISION":
-                    self.decided_on = max(self.decided_on, r.on)
+            if event.topic.startswith(_EXCHANGES):
+                self.exchanges[event.stream].append(event)
+            if _settles(event):
+                for ground in _grounds(event):
+                    self.resting[ground].append(event)
+                if event.facts.nature == "DECISION":
+                    self.decided_on = max(self.decided_on, event.on)
 
     def retypes(self, act: Sequence[AnyRecorded]) -> dict[object, AnyRecorded]:
         """Return what its typist voided and enters again before it was missed, by voiding act."""
         acts: dict[object, AnyRecorded] = {}
-        for r in act:
-            for declared in [*self.dropped.get(r.topic, ())]:
-                void = self.at[declared.facts.position]
-                is_same = r.subject == void.subject or _from_one_paper(r, void)
-                if is_same and r.by.body == declared.by.body and is_soon(r, declared):
-                    self.dropped[r.topic].remove(declared)
-                    if {one.act for one in self._rested(void, declared.position)} <= self.retyping:
-                        acts[declared.act] = void
-                        self.retyping.add(r.act)
+        for event in act:
+            for declaration in [*self.dropped.get(event.topic, ())]:
+                void = self.at[declaration.facts.position]
+                is_same = event.subject == void.subject or _from_one_paper(event, void)
+                if is_same and event.by.body == declaration.by.body and is_soon(event, declaration):
+                    self.dropped[event.topic].remove(declaration)
+                    if {
+                        dependent.act for dependent in self._dependents(void, declaration.position)
+                    } <= self.retyping:
+                        acts[declaration.act] = void
+                        self.retyping.add(event.act)
         return acts
 
     def links(self, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
         """Return how the events of the next act override; failing that, what they correct."""
         links, plain = [], []
-        for r in self.versions.done_in(act):
-            if keeps_stated(r.facts):
+        for event in self.versions.done_in(act):
+            if keeps_stated(event.facts):
                 continue
-            if is_inserted(r):
-                links += self._late(r, act)
+            if is_inserted(event):
+                links += self._late(event, act)
                 continue
-            earlier = self.versions.meant(r)
-            if r.facts.nature == "DERIVED" or (earlier and not _is_open_to_change(earlier)):
+            earlier = self.versions.meant(event)
+            if event.facts.nature == "DERIVED" or (earlier and not _is_open_to_change(earlier)):
                 continue
-            if earlier and not r.corrects and self.versions.fact(earlier).position not in self.at:
+            if (
+                earlier
+                and not event.corrects
+                and self.versions.fact(earlier).position not in self.at
+            ):
                 continue  # it is dated after the day asked for
-            is_change = bool(earlier or r.corrects)
-            is_listed = is_change and (season_of(r.stream) or self.is_latest(r))
-            link = self._link(r, earlier)
-            bears = link and (self.bears(earlier or r) or (r.corrects and self.bears(r)))
-            if link and (is_listed or (bears and r.position > self.opened_at)):
+            is_change = bool(earlier or event.corrects)
+            is_listed = is_change and (season_of(event.stream) or self.is_latest(event))
+            link = self._link(event, earlier)
+            bears = link and (
+                self.bears(earlier or event) or (event.corrects and self.bears(event))
+            )
+            if link and (is_listed or (bears and event.position > self.opened_at)):
                 links.append(link)
             elif is_listed:
-                plain.append(OverrideLink("OWN", r, earlier))
+                plain.append(OverrideLink("OWN", event, earlier))
         return links or plain
 
     def unsettled_by(self, act: Sequence[AnyRecorded]) -> dict[str, AnyRecorded]:
         """Return by card the notice, lock or decision whose points a late paper moves."""
-        found = {}
-        for stream, r in {r.stream: r for r in act if is_inserted(r)}.items():
-            card = [one for one in self.at.values() if one.stream == stream]
+        by_card = {}
+        for stream, late_event in {
+            late_event.stream: late_event for late_event in act if is_inserted(late_event)
+        }.items():
+            card = [event for event in self.at.values() if event.stream == stream]
             before, after = (
-                Scorecard.folded(stream, [one for one in card if one.position < end])
+                Scorecard.folded(stream, [event for event in card if event.position < end])
                 for end in (act[0].position, act[-1].position + 1)
             )
-            moved = [
+            affected_steps = [
                 old
-                for old, new in self._carried(stream, act)
+                for old, new in self._replayed_pairs(stream, act)
                 if new.facts.settles and figures_of(old) != figures_of(new)
             ]
             if before.figures(Layer.COUNCIL) != after.figures(Layer.COUNCIL):
                 void = mistaken(self.mending)
-                rested = (one for one in self._rested(r, 0) if one.position not in void)
-                moved += (one for one in rested if one.on >= r.on and one.act != r.act)
-            if weightiest := _weightiest(moved):
-                found[stream] = weightiest
-        return found
+                dependents = (
+                    event for event in self._dependents(late_event, 0) if event.position not in void
+                )
+                affected_steps += (
+                    event
+                    for event in dependents
+                    if event.on >= late_event.on and event.act != late_event.act
+                )
+            if weightiest := _weightiest(affected_steps):
+                by_card[stream] = weightiest
+        return by_card
 
     def _late(self, event: AnyRecorded, act: Sequence[AnyRecorded]) -> list[OverrideLink]:
         """Return how a late paper changes what was settled, or the size of a later step.
@@ -554,18 +658,18 @@ class _Settled:
         """
         if _is_no_ground(event):
             return []
-        if type(event.facts) is SelfScoreSubmitted and (anew := self._restating(event)):
+        if type(event.facts) is SelfScoreSubmitted and (anew := self._restatement_link(event)):
             return [anew]
-        is_kept = any(one.stream == event.stream and keeps_agreed(one) for one in act)
-        changed = (
+        is_kept = any(other.stream == event.stream and keeps_agreed(other) for other in act)
+        changed_steps = (
             old
-            for old, new in self._carried(event.stream, act)
+            for old, new in self._replayed_pairs(event.stream, act)
             if _sizes(old) != _sizes(new) or (is_kept and type(old.facts) is ScoresAgreed)
         )
-        over = self.unsettled_by(act).get(event.stream) or next(changed, None)
-        return [OverrideLink("LATE", event, None, over)] if over else []
+        affected_step = self.unsettled_by(act).get(event.stream) or next(changed_steps, None)
+        return [OverrideLink("LATE", event, None, affected_step)] if affected_step else []
 
-    def _carried(
+    def _replayed_pairs(
         self, stream: str, act: Sequence[AnyRecorded]
     ) -> Iterator[tuple[AnyRecorded, AnyRecorded]]:
         """Yield each step of a stream that an act records anew, with its copy."""
@@ -582,41 +686,55 @@ class _Settled:
         )
 
     def mends_slip(self, link: OverrideLink) -> bool:
-        """Tell whether a body soon changed what it had typed itself, before anything went by it."""
+        """Return whether a body soon changed its own entry, before anything depended on it."""
         if (earlier := link.earlier) is None:  # it adds what was skipped
             return link.kind == "OWN" and is_soon(link.event, link.event)
         if earlier.facts.nature == "DERIVED":
             return False
         since = earlier.stands_at if carried_from(earlier) else earlier.position
         is_version = self.versions.meant(link.event) is not None
-        rested = self._relied(link.event, earlier, since) if is_version else None
-        rested = [r for r in rested or self._rested(earlier, since) if r.act != link.event.act]
+        dependents = (
+            self._dependents_and_replies(link.event, earlier, since) if is_version else None
+        )
+        dependents = [
+            step
+            for step in dependents or self._dependents(earlier, since)
+            if step.act != link.event.act
+        ]
         if earlier.source and is_version:  # a paper is now copied better
-            rested = [r for r in rested if not went_by_paper(r, earlier)]
+            dependents = [step for step in dependents if not went_by_paper(step, earlier)]
         is_own = typist(earlier).body == typist(link.event).body
-        return is_own and is_soon(link.event, earlier) and not rested
+        return is_own and is_soon(link.event, earlier) and not dependents
 
     def restores_own(self, links: Sequence[OverrideLink]) -> bool:
         """Return whether a body only undoes the act by which another voided its event."""
-        voids = [n.earlier for n in links if n.earlier and n.kind == "OTHERS"]
+        voids = [link.earlier for link in links if link.earlier and link.kind == "OTHERS"]
         voids = [r for r in voids if type(r.facts) is EnteredInError]
-        whose = (r.whose for r in map(self.versions.meant, voids) if r)
-        return len(voids) == len(links) and links[0].event.by.body in whose
+        authors = (r.whose for r in map(self.versions.meant, voids) if r)
+        return len(voids) == len(links) and links[0].event.by.body in authors
 
-    def _link(self, r: AnyRecorded, earlier: AnyRecorded | None) -> OverrideLink | None:
-        link = self._over(r, earlier) if earlier else None
-        if r.facts.nature == "DEED" or (earlier and not r.corrects) or (link and link.rested):
+    def _link(self, event: AnyRecorded, earlier: AnyRecorded | None) -> OverrideLink | None:
+        link = self._over(event, earlier) if earlier else None
+        if (
+            event.facts.nature == "DEED"
+            or (earlier and not event.corrects)
+            or (link and link.rested)
+        ):
             return link
         # A harmless entry can be corrected into one that overrides.
-        if r.position not in self.at:
+        if event.position not in self.at:
             return link
-        other = self._restating(r) or self._backdated(r, min(_day(r), r.on))
-        if other and self.answers_referral(r):  # the fact may have ended before the council asked
-            self.overriding.add(r.position)
+        other = self._restatement_link(event) or self._backdating_link(
+            event, min(_day(event), event.on)
+        )
+        if other and self.answers_referral(
+            event
+        ):  # the fact may have ended before the council asked
+            self.overriding.add(event.position)
             return None
-        if other and ((is_asked := self.is_asked(r)) or self._is_only_entered(other)):
-            self.overriding.add(r.position)  # whoever changes it again goes over the same
-            return self._backdated(r, r.on) if is_asked else None
+        if other and ((is_asked := self.is_asked(event)) or self._is_only_entered(other)):
+            self.overriding.add(event.position)  # whoever changes it again goes over the same
+            return self._backdating_link(event, event.on) if is_asked else None
         return other._replace(earlier=earlier) if other and earlier else other or link
 
     def _is_only_entered(self, link: OverrideLink) -> bool:
@@ -624,35 +742,54 @@ class _Settled:
 
         A vote, notice or decision that is made again goes over the first, whoever enters it.
         """
-        kind, r, earlier, _ = link
-        if not (r.entered_for and r.dated and _has_paper(r)) or r.corrects or head_count(r):
+        kind, event, earlier, _ = link
+        if (
+            not (event.entered_for and event.dated and _has_paper(event))
+            or event.corrects
+            or head_count(event)
+        ):
             return False
-        if kind == "OTHERS" or (earlier and _settles(r)):
+        if kind == "OTHERS" or (earlier and _settles(event)):
             return False
-        day, void = min(_day(r), r.on), mistaken(self.mending)
-        rested = (one for one in self._rested(r, 0) if one.position not in void)
-        later = [one for one in rested if one.on > day or (one.on == day and not is_soon(r, one))]
-        if type(r.facts) is AwardNominated:  # long afterwards, it could cover a grant without one
-            return all(is_soon(r, one) for one in later)
-        return not later or _is_no_ground(r)
+        day, void = min(_day(event), event.on), mistaken(self.mending)
+        dependents = (step for step in self._dependents(event, 0) if step.position not in void)
+        later = [
+            step
+            for step in dependents
+            if step.on > day or (step.on == day and not is_soon(event, step))
+        ]
+        if (
+            type(event.facts) is AwardNominated
+        ):  # long afterwards, it could cover a grant without one
+            return all(is_soon(event, step) for step in later)
+        return not later or _is_no_ground(event)
 
-    def _over(self, r: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
-        rested = _weightiest(self._relied(r, earlier, self._since(earlier)))
-        if earlier.whose != typist(r).body:
-            return OverrideLink("OTHERS", r, earlier, rested)
-        is_anew = rested or earlier.position in self.overriding
-        return OverrideLink("ANEW", r, earlier, rested) if is_anew else None
+    def _over(self, event: AnyRecorded, earlier: AnyRecorded) -> OverrideLink | None:
+        dependent = _weightiest(self._dependents_and_replies(event, earlier, self._since(earlier)))
+        if earlier.whose != typist(event).body:
+            return OverrideLink("OTHERS", event, earlier, dependent)
+        is_anew = dependent or earlier.position in self.overriding
+        return OverrideLink("ANEW", event, earlier, dependent) if is_anew else None
 
-    def _relied(self, r: AnyRecorded, earlier: AnyRecorded, since: int) -> list[AnyRecorded]:
+    def _dependents_and_replies(
+        self, event: AnyRecorded, earlier: AnyRecorded, since: int
+    ) -> list[AnyRecorded]:
         """Return what went by a version, or by the place that it is moved to; and who answered."""
-        sides = [earlier, r] if r.corrects and is_moved(earlier, r) else [earlier]
-        found = [one for s in sides if s.position in self.at for one in self._rested(s, since)]
-        line, whose = vars(earlier.facts).get("criterion"), earlier.whose
+        sides = [earlier, event] if event.corrects and is_moved(earlier, event) else [earlier]
+        dependents = [
+            step
+            for side in sides
+            if side.position in self.at
+            for step in self._dependents(side, since)
+        ]
+        line, author = vars(earlier.facts).get("criterion"), earlier.whose
         later = self.exchanges[earlier.stream] if is_statement(earlier) else ()
-        answers = (one for one in later if one.position > since and one.whose != whose)
-        return found + [one for one in answers if line in {None, vars(one.facts).get("criterion")}]
+        answers = (step for step in later if step.position > since and step.whose != author)
+        return dependents + [
+            step for step in answers if line in {None, vars(step.facts).get("criterion")}
+        ]
 
-    def _restating(self, event: AnyRecorded) -> OverrideLink | None:
+    def _restatement_link(self, event: AnyRecorded) -> OverrideLink | None:
         for earlier in self.versions.restated(event) or self._voided_step(event):
             # A register only says something anew for the days that it covers.
             first_day = date.min if season_of(event.stream) else _day(event)
@@ -660,58 +797,80 @@ class _Settled:
                 "reprimand" in event.facts.identity
             ):  # it is news, unless it claims to have come before
                 first_day = event.on + timedelta(days=1)
-            rested = (
-                one for one in self._rested(event, self._since(earlier)) if one.on >= first_day
+            dependents = (
+                step
+                for step in self._dependents(event, self._since(earlier))
+                if step.on >= first_day
             )
-            link = OverrideLink("ANEW", event, earlier, _weightiest(rested))
-            if _displaces(event, earlier) and self._stands(earlier):
+            link = OverrideLink("ANEW", event, earlier, _weightiest(dependents))
+            if _displaces(event, earlier) and self._is_valid(earlier):
                 return link._replace(kind="OTHERS")
             if link.rested:
                 return link
-        return self._resized(event) if Meeting.owns(event.stream) else None
+        return self._council_size_link(event) if Meeting.owns(event.stream) else None
 
     def _voided_step(self, event: AnyRecorded) -> list[AnyRecorded]:
-        """Return the void opening or completion of a review that `event` repeats; it set no value."""
+        """Return the void opening or completion of a review that `event` repeats.
+
+        Such a step set no value.
+        """
         if (
             type(event.facts) not in {ReviewOpened, ReviewCompleted}
             or event.corrects
             or event.facts.implied
         ):
             return []
-        voided = filter(None, map(self.at.get, sorted(mistaken(self.mending))))
-        same = (one for one in voided if (one.stream, one.topic) == (event.stream, event.topic))
-        return [one for one in same if not one.facts.implied][-1:]
+        void_events = filter(None, map(self.at.get, sorted(mistaken(self.mending))))
+        same_steps = (
+            step for step in void_events if (step.stream, step.topic) == (event.stream, event.topic)
+        )
+        return [step for step in same_steps if not step.facts.implied][-1:]
 
-    def _stands(self, event: AnyRecorded) -> bool:
+    def _is_valid(self, event: AnyRecorded) -> bool:
         """Return whether an event is valid, or a version of it that an undoing has brought back."""
-        versions = {one.position for one in self.versions.of(event) if one.subject == event.subject}
+        versions = {
+            version.position
+            for version in self.versions.of(event)
+            if version.subject == event.subject
+        }
         return bool(versions - mistaken(self.mending))
 
-    def _resized(self, event: AnyRecorded) -> OverrideLink | None:
+    def _council_size_link(self, event: AnyRecorded) -> OverrideLink | None:
         """Return how a roll call gives the council another size for days on which it has voted."""
         roll = head_count(event)
-        if not (roll and (rested := [one for one in self._rested(event, 0) if one.on >= roll.on])):
+        if not (
+            roll and (votes := [vote for vote in self._dependents(event, 0) if vote.on >= roll.on])
+        ):
             return None
-        counts = (head_count(one) for at, one in self.at.items() if at < event.position)
-        earlier = next((c.event for c in counts if c and c.members != roll.members), None)
-        return OverrideLink("ANEW", event, earlier, rested[0]) if earlier else None
+        counts = (
+            head_count(other) for position, other in self.at.items() if position < event.position
+        )
+        earlier = next(
+            (count.event for count in counts if count and count.members != roll.members), None
+        )
+        return OverrideLink("ANEW", event, earlier, votes[0]) if earlier else None
 
-    def _backdated(self, event: AnyRecorded, day: date) -> OverrideLink | None:
+    def _backdating_link(self, event: AnyRecorded, day: date) -> OverrideLink | None:
+        """Return a link if `event`, dated `day`, claims to precede a decision already recorded."""
         if self.decided_on == date.min or day > self.decided_on:
             return None
         void = mistaken(self.mending)
-        for one in self._rested(event, 0):
-            is_before = day < one.on or (day == one.on and event.dated and not is_soon(event, one))
-            is_decision = one.facts.nature == "DECISION" and one.position not in void
-            if is_before and is_decision and not self._is_requested(event, one, void):
-                return OverrideLink("BACKDATED", event, None, one)
+        for step in self._dependents(event, 0):
+            is_before = day < step.on or (
+                day == step.on and event.dated and not is_soon(event, step)
+            )
+            is_decision = step.facts.nature == "DECISION" and step.position not in void
+            if is_before and is_decision and not self._is_requested(event, step, void):
+                return OverrideLink("BACKDATED", event, None, step)
         return None
 
-    def _is_requested(self, r: AnyRecorded, decision: AnyRecorded, void: Collection[int]) -> bool:
+    def _is_requested(
+        self, event: AnyRecorded, decision: AnyRecorded, void: Collection[int]
+    ) -> bool:
         """Return whether the council asked for an event in the disagreement that it decided."""
         stream = vars(decision.facts).get("dispute") or decision.stream
-        heard = [one for one in self.exchanges.get(stream, ()) if one.position not in void]
-        return not r.corrects and _has_paper(r) and is_requested_by(heard, r)
+        history = [step for step in self.exchanges.get(stream, ()) if step.position not in void]
+        return not event.corrects and _has_paper(event) and is_requested_by(history, event)
 
     def _since(self, event: AnyRecorded) -> int:
         """Return from where on something can have rested on what an event is about."""
@@ -721,26 +880,30 @@ class _Settled:
             else event.stands_at
         )
 
-    def _rested(self, event: AnyRecorded, since: int) -> list[AnyRecorded]:
-        """Return in order the notices, votes and decisions from a position on that go by it."""
+    def _dependents(self, event: AnyRecorded, since: int) -> list[AnyRecorded]:
+        """Return in order the notices, votes and decisions from `since` on that rely on it."""
         kind = (
             "council" if Meeting.owns(event.stream) and head_count(event) else kind_of(event.stream)
         )
         units = () if kind == "council" else units_of(event)
         keys = event.stream, kind, *((kind, unit) for unit in units or [None])
-        found = (one for key in keys for one in self.resting.get(key, ()) if one.position >= since)
-        return sorted((one for one in found if not _is_left_open(event, one)), key=_BY_POSITION)
+        dependents = (
+            step for key in keys for step in self.resting.get(key, ()) if step.position >= since
+        )
+        return sorted(
+            (step for step in dependents if not _is_left_open(event, step)), key=_BY_POSITION
+        )
 
 
 def _is_left_open(event: AnyRecorded, decision: AnyRecorded) -> bool:
     """Return whether an event only continues a review beside criteria that were decided early."""
-    facts, decided = event.facts, decision.facts
-    if type(decided) is not CouncilScoreDetermined or not decided.early:
+    facts, decision_facts = event.facts, decision.facts
+    if type(decision_facts) is not CouncilScoreDetermined or not decision_facts.early:
         return False
     is_review = type(facts) in _STEPS or (
         lines_set(facts) and type(facts) is not SelfScoreSubmitted
     )
-    return bool(is_review) and not sets_same_criterion(facts, decided)
+    return bool(is_review) and not sets_same_criterion(facts, decision_facts)
 
 
 def _sizes(event: AnyRecorded) -> list[object]:
@@ -751,17 +914,20 @@ def _settles(event: AnyRecorded) -> bool:
     return bool(event.facts.settles or event.facts.nature == "DECISION")
 
 
-def _weightiest(rested: Iterable[AnyRecorded]) -> AnyRecorded | None:
+def _weightiest(dependents: Iterable[AnyRecorded]) -> AnyRecorded | None:
     """Return the first decision, or else the first notice or vote."""
-    return max(rested, key=lambda r: r.facts.nature == "DECISION", default=None)
+    return max(dependents, key=lambda r: r.facts.nature == "DECISION", default=None)
 
 
 def _grounds(event: AnyRecorded) -> Iterator[object]:
-    own, of_all = _GROUNDS.get(kind_of(event.stream), ((), ()))
-    yield from (event.stream, vars(event.facts).get("meeting"), *of_all)
-    if of_all and event.facts.nature == "DECISION":  # rivals are put forward for the same places
+    """Yield the keys of what a notice, vote or decision depends on; see `_GROUNDS`."""
+    unit_kinds, member_kinds = _GROUNDS.get(kind_of(event.stream), ((), ()))
+    yield from (event.stream, vars(event.facts).get("meeting"), *member_kinds)
+    if (
+        member_kinds and event.facts.nature == "DECISION"
+    ):  # rivals are put forward for the same places
         yield kind_of(event.stream)
-    yield from ((kind, unit) for unit in (None, *units_of(event)) for kind in own)
+    yield from ((kind, unit) for unit in (None, *units_of(event)) for kind in unit_kinds)
 
 
 def _is_open_to_change(event: AnyRecorded) -> bool:
@@ -769,21 +935,21 @@ def _is_open_to_change(event: AnyRecorded) -> bool:
     return event.facts.nature != "DERIVED" or type(event.facts) is AwardReviewFlagged
 
 
-def _displaces(r: AnyRecorded, earlier: AnyRecorded) -> bool:
-    """Tell whether an event takes the place of another body's word; a review is there for that."""
-    is_review = Scorecard.owns(r.stream) and type(r.facts) is not SelfScoreSubmitted
-    is_own = r.by.body == earlier.whose
-    next_paper = (r.by.body, r.whose) == (earlier.by.body, earlier.whose)
-    return bool(season_of(r.stream)) and not (is_review or is_own or next_paper)
+def _displaces(event: AnyRecorded, earlier: AnyRecorded) -> bool:
+    """Return whether an event replaces another body's statement, other than by a review."""
+    is_review = Scorecard.owns(event.stream) and type(event.facts) is not SelfScoreSubmitted
+    is_own = event.by.body == earlier.whose
+    next_paper = (event.by.body, event.whose) == (earlier.by.body, earlier.whose)
+    return bool(season_of(event.stream)) and not (is_review or is_own or next_paper)
 
 
 def _day(event: AnyRecorded) -> date:
     """Return the day from which an event claims to count."""
     fields = vars(event.facts)
-    named: date = (
+    day: date = (
         fields.get("from_day")
         or fields.get("to_day")
         or fields.get(event.facts.happened)
         or event.on
     )
-    return min(named, event.on) if season_of(event.stream) else named
+    return min(day, event.on) if season_of(event.stream) else day

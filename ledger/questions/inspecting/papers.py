@@ -28,22 +28,22 @@ def noted(ledger: Ledger, cut: Cut) -> tuple[Noted, ...]:
 
 @reckoned
 def noted_in(reckoning: Reckoning) -> tuple[Noted, ...]:
-    """Return the same from a reckoning."""
-    found = [n for state in reckoning.states(PaperRegister).values() for n in state.noted]
-    return tuple(sorted(found, key=lambda n: n.position))
+    """Return a reckoning's replacements, corrections and recalls of documents, in order."""
+    notes = [note for state in reckoning.states(PaperRegister).values() for note in state.noted]
+    return tuple(sorted(notes, key=lambda note: note.position))
 
 
-def fates(documents: Iterable[DocumentRef], known: Iterable[Noted]) -> tuple[PaperFate, ...]:
+def fates(documents: Iterable[DocumentRef], notes: Iterable[Noted]) -> tuple[PaperFate, ...]:
     """Return the replacements, corrections and recalls of these documents, in order."""
-    mine = list(documents)
+    cited_documents = list(documents)
     return tuple(
         PaperFate(
-            document=n.document.printed,
-            fate=n.fate,
-            by=n.by.printed,
-            says=n.words(),
-            position=n.position,
+            document=note.document.printed,
+            fate=note.fate,
+            by=note.by.printed,
+            says=note.words(),
+            position=note.position,
         )
-        for n in known
-        if any(same_paper(n.document, document) for document in mine)
+        for note in notes
+        if any(same_paper(note.document, document) for document in cited_documents)
     )

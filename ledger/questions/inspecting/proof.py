@@ -77,30 +77,30 @@ def log_state_view(ledger: Ledger) -> LogTold:
     """Return the state of the transparency log. Unknown: the ledger has none."""
     head, log = ledger.journal.head()[0], published_log(ledger)
     try:
-        published, unread = log.published(), None
+        latest, read_error = log.published(), None
     except MerkleError as error:
-        published, unread = None, _unread(error)
-    proof = proof_view(ledger, published.checkpoint.size if published else head)
+        latest, read_error = None, _describe_read_error(error)
+    proof = proof_view(ledger, latest.checkpoint.size if latest else head)
     return LogTold(
-        origin=published.checkpoint.origin if published else None,
+        origin=latest.checkpoint.origin if latest else None,
         head=head,
         integrated=log.integrated(),
-        size=published.checkpoint.size if published else 0,
-        root=base64_of(published.checkpoint.root) if published else None,
+        size=latest.checkpoint.size if latest else 0,
+        root=base64_of(latest.checkpoint.root) if latest else None,
         witnesses=proof.witnesses,
         alone=proof.alone,
-        stopped=unread or proof.stopped,
-        says=proof.says + _followed(ledger),
+        stopped=read_error or proof.stopped,
+        says=proof.says + _describe_predecessor(ledger),
     )
 
 
-def _followed(ledger: Ledger) -> str:
+def _describe_predecessor(ledger: Ledger) -> str:
     """Return which log this one follows and what is known to be missing; else nothing."""
-    begun = [r.facts for r in _log_events(ledger) if isinstance(r.facts, SuccessorBegun)]
+    successions = [r.facts for r in _log_events(ledger) if isinstance(r.facts, SuccessorBegun)]
     return "".join(
         f" Nhật ký này nối tiếp nhật ký {event.before} từ sau sự kiện số {event.position}: "
         f"{event.lacks}."
-        for event in begun[-1:]
+        for event in successions[-1:]
     )
 
 
@@ -119,15 +119,15 @@ def proof(ledger: Ledger, position: int) -> TlogProof:
     """
     log = published_log(ledger)
     ledger.journal.at(position)
-    found = log.proof(position)
-    if found is None:
+    event_proof = log.proof(position)
+    if event_proof is None:
         raise Unknown(
             phrase(
                 "chưa có điểm kiểm nào bao gồm sự kiện số {position}; hãy hỏi lại sau ít giây",
                 position=position,
             )
         )
-    return found
+    return event_proof
 
 
 def consistency(ledger: Ledger, old: int, new: int) -> list[bytes]:
@@ -173,10 +173,10 @@ def _state(ledger: Ledger, position: int) -> ProofState:
     try:
         return ledger.log.state(position)
     except MerkleError as error:
-        return replace(recorded, alarm=_unread(error))
+        return replace(recorded, alarm=_describe_read_error(error))
 
 
-def _unread(error: MerkleError) -> str:
+def _describe_read_error(error: MerkleError) -> str:
     return f"không đọc được những gì nhật ký đã công bố: {error}"
 
 
@@ -184,7 +184,7 @@ def _view(ledger: Ledger, state: ProofState) -> ProofTold:
     return ProofTold(
         position=state.position,
         state=state.state,
-        says=_described(ledger, state),
+        says=_describe_proof(ledger, state),
         since=_proven_since(ledger, state),
         size=state.size or None,
         witnesses=tuple(WitnessTold(**w._asdict()) for w in state.witnesses),
@@ -195,15 +195,15 @@ def _view(ledger: Ledger, state: ProofState) -> ProofTold:
 
 def proof_words(ledger: Ledger, position: int) -> str:
     """Return `ProofTold.says` with its English, which a model's field drops."""
-    return _described(ledger, _state(ledger, position))
+    return _describe_proof(ledger, _state(ledger, position))
 
 
 def _proven_since(ledger: Ledger, state: ProofState) -> datetime | None:
-    return None if state.state is Proven.RECORDED else _since(ledger, state.position)
+    return None if state.state is Proven.RECORDED else _late_entry_time(ledger, state.position)
 
 
-def _described(ledger: Ledger, state: ProofState) -> str:
-    sentences = _said(state)
+def _describe_proof(ledger: Ledger, state: ProofState) -> str:
+    sentences = _status_sentences(state)
     if since := _proven_since(ledger, state):
         sentences.append(
             phrase(
@@ -211,9 +211,9 @@ def _described(ledger: Ledger, state: ProofState) -> str:
                 since=since,
             )
         )
-    elif signed := _signed_much_later(ledger, state):
+    elif signed_at := _signed_much_later(ledger, state):
         sentences.append(
-            phrase("Giờ ghi do sổ tự khai: chỉ được chứng thực từ {signed}.", signed=signed)
+            phrase("Giờ ghi do sổ tự khai: chỉ được chứng thực từ {signed}.", signed=signed_at)
         )
     for step in clock_steps(ledger):
         if state.position >= (step.facts.first or step.position):
@@ -233,14 +233,14 @@ def _signed_much_later(ledger: Ledger, state: ProofState) -> datetime | None:
     """
     if not state.witnesses or ledger.log is None or ledger.log.sizes()[:1] != [state.size]:
         return None
-    signed = min(witness.at for witness in state.witnesses)
-    return signed if (signed - ledger.cut(state.position)[1].recorded_at).days > 0 else None
+    signed_at = min(witness.at for witness in state.witnesses)
+    return signed_at if (signed_at - ledger.cut(state.position)[1].recorded_at).days > 0 else None
 
 
-def _since(ledger: Ledger, position: int) -> datetime | None:
+def _late_entry_time(ledger: Ledger, position: int) -> datetime | None:
     """Return when an older event got its log entry; None: when it was recorded."""
-    begun = (r for r in _log_events(ledger) if isinstance(r.facts, EntriesBegun))
-    return next((r.recorded_at for r in begun if position <= r.facts.last), None)
+    starts = (r for r in _log_events(ledger) if isinstance(r.facts, EntriesBegun))
+    return next((r.recorded_at for r in starts if position <= r.facts.last), None)
 
 
 def clock_steps(ledger: Ledger) -> list[AnyRecorded]:
@@ -254,41 +254,54 @@ def doubted_by(ledger: Ledger, position: int) -> int | None:
     return next((r.position for r in clock_steps(ledger) if position in r.facts.doubtful), None)
 
 
-def set_back_by(ledger: Ledger, position: int, at: datetime) -> int | None:
+def set_back_by(ledger: Ledger, position: int, recorded_at: datetime) -> int | None:
     """Return the position of the step that let an event be earlier than one before it."""
     steps = (r.position for r in clock_steps(ledger) if r.facts.set_back_from)
-    return next((n for n in steps if n < position and at < ledger.cut(n - 1)[1].recorded_at), None)
+    return next(
+        (
+            step
+            for step in steps
+            if step < position and recorded_at < ledger.cut(step - 1)[1].recorded_at
+        ),
+        None,
+    )
 
 
 def _log_events(ledger: Ledger) -> tuple[AnyRecorded, ...]:
     return ledger.kept.cached("log", lambda: ledger.journal.histories([STREAM])[STREAM])
 
 
-def _said(state: ProofState) -> list[str]:
+def _status_sentences(state: ProofState) -> list[str]:
     if not state.position:
         return [phrase("Chưa có sự kiện nào để chứng thực.")]
     match state.state:
         case Proven.WITNESSED:
-            signed = joined(
+            signers = joined(
                 "; ",
                 (
                     phrase(
                         "{witness} lúc {at}",
-                        witness=w.called or _NAMES.get(w.name, w.name),
-                        at=w.at,
+                        witness=witness.called or _NAMES.get(witness.name, witness.name),
+                        at=witness.at,
                     )
-                    for w in state.witnesses
+                    for witness in state.witnesses
                 ),
             )
-            by = (
-                phrase("có chữ ký xác nhận của {signed}", signed=signed)
-                if signed
+            signature_clause = (
+                phrase("có chữ ký xác nhận của {signed}", signed=signers)
+                if signers
                 else phrase("chưa có nhân chứng nào ký")
             )
-            says = [phrase("Đã nằm trong điểm kiểm {size} sự kiện, {by}.", size=state.size, by=by)]
+            sentences = [
+                phrase(
+                    "Đã nằm trong điểm kiểm {size} sự kiện, {by}.",
+                    size=state.size,
+                    by=signature_clause,
+                )
+            ]
             if state.witnesses and state.alone:
-                says.append(_ALONE)
-            says += (
+                sentences.append(_ALONE)
+            sentences += (
                 phrase(
                     "{witness} vận hành cả sổ này, nên chữ ký đó không phải xác nhận độc lập đối "
                     "với chính nơi vận hành.",
@@ -298,16 +311,16 @@ def _said(state: ProofState) -> list[str]:
                 if witness.same_operator
             )
         case Proven.INTEGRATED:
-            says = [
+            sentences = [
                 phrase(
                     "Đã vào cây của nhật ký minh bạch, chưa có điểm kiểm nào bao gồm được công bố."
                 )
             ]
         case Proven.RECORDED:
-            says = [phrase("Đã ghi vào sổ cái, chưa vào nhật ký minh bạch.")]
+            sentences = [phrase("Đã ghi vào sổ cái, chưa vào nhật ký minh bạch.")]
     if state.alarm is not None:
-        says.append(phrase("Nhật ký minh bạch đang dừng: {alarm}", alarm=marked(state.alarm)))
-    return says
+        sentences.append(phrase("Nhật ký minh bạch đang dừng: {alarm}", alarm=marked(state.alarm)))
+    return sentences
 
 
 def proof_line(proof: ProofTold) -> str:

@@ -140,47 +140,58 @@ def search(ledger: Ledger, asked: str, *, as_of: Moment = None, to: Seer = NOBOD
     Names of persons are searched only for callers who may see them. Only what was recorded by the
     point in time is found.
     """
-    cut, at = ledger.cut(as_of)
+    cut, moment = ledger.cut(as_of)
     words = shortened(words_of(asked))[:MOST_WORDS]
-    answer = SearchResult(as_of=cut_view(at), asked=asked)
+    answer = SearchResult(as_of=cut_view(moment), asked=asked)
     if not words:
         return answer
     with ledger.glancing() as connection:
-        begun = False
-        found = _found(ledger, connection, words, cut.position, begun=False)
-        found["person"] += _persons_named(connection, words, to)
-        cited = [] if found["paper"] else _in_reasons(ledger, connection, words, cut)
-        if not (cited or any(found.values())):
-            begun, found = True, _found(ledger, connection, words, cut.position, begun=True)
-    found |= {kind: _rightly_spelt(ledger, found[kind], as_of) for kind in NAMED}
-    hits = [_closest(kind, found[kind], asked) for kind in KINDS if found[kind]]
-    hits = _completed(ledger, hits, cut)
-    if cited:
-        hits.append(Hits(kind=REASON, found=tuple(cited[:SHOWN]), more=len(cited) > SHOWN))
+        by_prefix = False
+        hits_by_kind = _find_hits(ledger, connection, words, cut.position, by_prefix=False)
+        hits_by_kind["person"] += _persons_named(connection, words, to)
+        reason_hits = [] if hits_by_kind["paper"] else _in_reasons(ledger, connection, words, cut)
+        if not (reason_hits or any(hits_by_kind.values())):
+            by_prefix, hits_by_kind = (
+                True,
+                _find_hits(ledger, connection, words, cut.position, by_prefix=True),
+            )
+    hits_by_kind |= {kind: _rightly_spelt(ledger, hits_by_kind[kind], as_of) for kind in NAMED}
+    hits = [_closest(kind, hits_by_kind[kind], asked) for kind in KINDS if hits_by_kind[kind]]
+    hits = _complete_hits(ledger, hits, cut)
+    if reason_hits:
+        hits.append(
+            Hits(kind=REASON, found=tuple(reason_hits[:SHOWN]), more=len(reason_hits) > SHOWN)
+        )
     return answer.model_copy(
-        update={"begun": begun, "event": _event(ledger, asked, cut.position), "hits": tuple(hits)}
+        update={
+            "begun": by_prefix,
+            "event": _event(ledger, asked, cut.position),
+            "hits": tuple(hits),
+        }
     )
 
 
-def _found(
-    ledger: Ledger, connection: Connection[Any], words: Sequence[str], upto: int, *, begun: bool
+def _find_hits(
+    ledger: Ledger, connection: Connection[Any], words: Sequence[str], upto: int, *, by_prefix: bool
 ) -> dict[str, list[Hit]]:
-    asked = " & ".join(f"'{word}'{':*' if begun else ''}" for word in words)
-    found = {}
+    tsquery = " & ".join(f"'{word}'{':*' if by_prefix else ''}" for word in words)
+    hits_by_kind = {}
     for kind in KINDS:
         if kind == "paper":
-            rows = connection.execute(_PAPERS_FOUND, (asked, upto))
-            found[kind] = _papers(ledger, [at for (at,) in rows], words, begun=begun)
+            rows = connection.execute(_PAPERS_FOUND, (tsquery, upto))
+            hits_by_kind[kind] = _papers(
+                ledger, [position for (position,) in rows], words, by_prefix=by_prefix
+            )
             continue
         if kind in _OF_BODIES:
-            rows = connection.execute(_FOUND_WITH_BODY, (f"'={kind}'", upto, asked))
+            rows = connection.execute(_FOUND_WITH_BODY, (f"'={kind}'", upto, tsquery))
         else:
-            rows = connection.execute(_FOUND, (f"'={kind}' & {asked}", upto))
-        found[kind] = [
-            Hit(kind=kind, code=code, season=season or None, of=of, says=says, at=at)
-            for _, code, season, of, says, at in rows
+            rows = connection.execute(_FOUND, (f"'={kind}' & {tsquery}", upto))
+        hits_by_kind[kind] = [
+            Hit(kind=kind, code=code, season=season or None, of=owner, says=says, at=position)
+            for _, code, season, owner, says, position in rows
         ]
-    return found
+    return hits_by_kind
 
 
 def _rightly_spelt(ledger: Ledger, hits: list[Hit], as_of: Moment) -> list[Hit]:
@@ -188,16 +199,23 @@ def _rightly_spelt(ledger: Ledger, hits: list[Hit], as_of: Moment) -> list[Hit]:
     if len({hit.code for hit in hits}) == len(hits):
         return hits
     names = names_over_time(ledger, as_of, None)
-    borne = {*names.items(), *((code, n) for code, of in names.borne.items() for _, n in of.rows)}
-    right = {hit.code for hit in hits if (hit.code, hit.says) in borne}
-    return [hit for hit in hits if hit.code not in right or (hit.code, hit.says) in borne]
+    real_names = {
+        *names.items(),
+        *((code, name) for code, bindings in names.borne.items() for _, name in bindings.rows),
+    }
+    well_spelt_codes = {hit.code for hit in hits if (hit.code, hit.says) in real_names}
+    return [
+        hit
+        for hit in hits
+        if hit.code not in well_spelt_codes or (hit.code, hit.says) in real_names
+    ]
 
 
 def _papers(
-    ledger: Ledger, positions: Sequence[int], words: Sequence[str], *, begun: bool
+    ledger: Ledger, positions: Sequence[int], words: Sequence[str], *, by_prefix: bool
 ) -> list[Hit]:
     """Return the documents with these words among those that events name."""
-    lexemes = [f"'{word}" if begun else f"'{word}'" for word in words]
+    lexemes = [f"'{word}" if by_prefix else f"'{word}'" for word in words]
     return [
         Hit(kind="paper", code=code, says=paper.document.printed, at=recorded.position)
         for recorded in ledger.journal.chosen(positions)
@@ -210,76 +228,88 @@ def _in_reasons(
     ledger: Ledger, connection: Connection[Any], words: Sequence[str], cut: Cut
 ) -> list[Hit]:
     """Return the events whose reasons cite the first number among some words, the latest first."""
-    at = next((n for n, word in enumerate(words) if _NUMBER.fullmatch(word)), None)
-    if at is None:
+    number_index = next((n for n, word in enumerate(words) if _NUMBER.fullmatch(word)), None)
+    if number_index is None:
         return []
-    number, symbol = words[at], {*takewhile(lambda w: w not in _AFTER_NUMBER, words[at + 1 :])}
+    number, symbol = (
+        words[number_index],
+        {*takewhile(lambda w: w not in _AFTER_NUMBER, words[number_index + 1 :])},
+    )
     citing = re.compile(
         rf"(?i)(?<![\w/])0*{number} ?(?:/ ?|-)(?:\d{{4}}/)?[^\W\d][\w/&-]*"
         rf"|\b(?:văn bản|công văn|quyết định|thông báo)(?: số)? 0*{number}\b(?! ?[/-])"
     )
     likely = connection.execute(_IN_TEXTS, (cut.position, f"[^0-9]0*{number}[^0-9]"))
-    found = []
+    citations = []
     for recorded in ledger.journal.chosen([position for (position,) in likely])[::-1]:
         reason = vars(recorded.facts).get("reason") or vars(recorded.facts).get("reasons") or ""
-        papers = (one for one in citing.findall(reason) if symbol <= {*words_of(one)})
+        papers = (
+            citation for citation in citing.findall(reason) if symbol <= {*words_of(citation)}
+        )
         if paper := next(papers, None):
-            found.append((recorded, paper))
-    histories = ledger.journal.histories([*{r.stream for r, _ in found[:SHOWN]}], cut)
+            citations.append((recorded, paper))
+    histories = ledger.journal.histories([*{r.stream for r, _ in citations[:SHOWN]}], cut)
     void = frozenset[int]().union(*map(mistaken, histories.values()))
     return [
-        Hit(kind=REASON, code=str(at), says=paper, at=at, is_void=at in void)
-        for at, paper in ((r.position, paper) for r, paper in found)
+        Hit(kind=REASON, code=str(position), says=paper, at=position, is_void=position in void)
+        for position, paper in ((r.position, paper) for r, paper in citations)
     ]
 
 
-def _persons_named(connection: Connection[Any], words: Sequence[str], to: Seer) -> list[Hit]:
+def _persons_named(connection: Connection[Any], words: Sequence[str], viewer: Seer) -> list[Hit]:
     """Return the persons with these words in their names, of the councils whose names are seen."""
-    if to == NOBODY:
+    if viewer == NOBODY:
         return []
-    councils = None if to.all_councils else sorted(to.councils)
+    councils = None if viewer.all_councils else sorted(viewer.councils)
     return [
         Hit(kind="person", code=person, of=council, says="", at=0, name=name)
         for council, person, name in persons_named(connection, words, councils)
     ]
 
 
-def _closest(kind: str, rows: Iterable[Hit], asked: str) -> Hits:
+def _closest(kind: str, rows: Iterable[Hit], query: str) -> Hits:
     """Return the first things of a kind: those with the words as they were typed, short ones first.
 
     A document that is written in several ways is there once, and so is a unit with several names.
     «Cụm trưởng» means heads, not the deputies from a school, whose name has the word «trường».
     """
-    wanted = words_of(asked)
-    ranked = sorted(((_distance(hit, wanted), hit) for hit in rows), key=itemgetter(0))
-    if kind == "leader" and ranked and ranked[0][0][0] == 0:
-        ranked = [(distance, hit) for distance, hit in ranked if distance[0] == 0]
-    once = list({(hit.code, hit.season, hit.of): hit for _, hit in reversed(ranked)}.values())[::-1]
-    return Hits(kind=kind, found=tuple(once[:SHOWN]), more=len(once) > SHOWN)
+    words = words_of(query)
+    ranking = sorted(((_distance(hit, words), hit) for hit in rows), key=itemgetter(0))
+    if kind == "leader" and ranking and ranking[0][0][0] == 0:
+        ranking = [(distance, hit) for distance, hit in ranking if distance[0] == 0]
+    unique_hits = list(
+        {(hit.code, hit.season, hit.of): hit for _, hit in reversed(ranking)}.values()
+    )[::-1]
+    return Hits(kind=kind, found=tuple(unique_hits[:SHOWN]), more=len(unique_hits) > SHOWN)
 
 
-def _distance(hit: Hit, wanted: Sequence[str]) -> tuple[int, bool, int, int]:
+def _distance(hit: Hit, query_words: Sequence[str]) -> tuple[int, bool, int, int]:
     """Return how far a thing is from the words: missing ones, another order, length, age."""
     words = words_of(f"{hit.code} {hit.says}")
-    missing = sum(word not in words for word in wanted)
-    return missing, f" {' '.join(wanted)} " not in f" {' '.join(words)} ", len(hit.says), -hit.at
+    missing = sum(word not in words for word in query_words)
+    return (
+        missing,
+        f" {' '.join(query_words)} " not in f" {' '.join(words)} ",
+        len(hit.says),
+        -hit.at,
+    )
 
 
-def _completed(ledger: Ledger, hits: Sequence[Hits], cut: Cut) -> list[Hits]:
+def _complete_hits(ledger: Ledger, hits: Sequence[Hits], cut: Cut) -> list[Hits]:
     """Return hits with the void ones marked; units and clusters get their last scored season."""
-    shown = [hit for of_kind in hits for hit in of_kind.found]
-    codes = [hit.code for hit in shown if hit.season is None]
+    all_hits = [hit for of_kind in hits for hit in of_kind.found]
+    codes = [hit.code for hit in all_hits if hit.season is None]
     seasons = dict(ledger.rows(_SEASONS, {"codes": codes}))
-    histories = ledger.journal.histories([*{s for hit in shown if (s := _stream(hit))}], cut)
+    histories = ledger.journal.histories([*{s for hit in all_hits if (s := _stream(hit))}], cut)
     void = frozenset[int]().union(*map(mistaken, histories.values()))
 
-    def completed(hit: Hit) -> Hit:
+    def complete(hit: Hit) -> Hit:
         is_void = hit.at in void and hit.kind != "paper"
         years = () if hit.season else (*seasons.get(hit.code, ()),)
         season = hit.season or next(iter(years), None)
         return replace(hit, season=season, is_void=is_void, seasons=years)
 
-    return [replace(of_kind, found=tuple(map(completed, of_kind.found))) for of_kind in hits]
+    return [replace(of_kind, found=tuple(map(complete, of_kind.found))) for of_kind in hits]
 
 
 def _stream(hit: Hit) -> str | None:
@@ -289,10 +319,10 @@ def _stream(hit: Hit) -> str | None:
     return kind.stream_id(*season, hit.code) if kind else None
 
 
-def _event(ledger: Ledger, asked: str, upto: int) -> Hit | None:
+def _event(ledger: Ledger, query: str, upto: int) -> Hit | None:
     """Return the event whose number was asked for: «1283», «số 1283» or «sự kiện số 1283»."""
-    written = _EVENT.fullmatch(fold_marks(asked).strip())
-    position = position_written(written[1]) if written else None
+    match = _EVENT.fullmatch(fold_marks(query).strip())
+    position = position_written(match[1]) if match else None
     if position is None or not 0 < position <= upto:
         return None
     try:

@@ -82,36 +82,42 @@ def file_signatures(ledger: Ledger, file: str) -> SignaturesView:
 def signatures_of(ledger: Ledger, files: Iterable[str | None]) -> dict[str, SignaturesView]:
     """Return the verdicts on those of some files that are PDFs; of a withheld one, no signer."""
     verdicts = _verdicts(ledger, files)
-    if signed := {file for file, verdict in verdicts.items() if verdict.signatures}:
-        for file in signed & withheld_files(ledger):
+    if signed_files := {file for file, verdict in verdicts.items() if verdict.signatures}:
+        for file in signed_files & withheld_files(ledger):
             verdicts[file] = verdicts[file].model_copy(update={"signatures": (), "notes": ()})
     return verdicts
 
 
 def _verdicts(ledger: Ledger, files: Iterable[str | None]) -> dict[str, SignaturesView]:
-    if not (wanted := [*{*filter(None, files)}]):
+    if not (hashes := [*{*filter(None, files)}]):
         return {}
-    drafts = dict(ledger.rows(_ISSUED, (wanted,)))
-    reports = ledger.certificates.reports([*wanted, *drafts.values()])
+    drafts = dict(ledger.rows(_ISSUED, (hashes,)))
+    reports = ledger.certificates.reports([*hashes, *drafts.values()])
 
-    def named(file: str) -> FileSignatures:
+    def read_verdict(file: str) -> FileSignatures:
         return verdict_on(ledger.certificates.pdf(file), reports[file])
 
     return {
         file: SignaturesView(
-            **dict(ledger.kept.cached((file, reports[file]), partial(named, file))),
-            as_issued=_compared(reports[file], reports[drafts[file]]) if file in drafts else None,
+            **dict(ledger.kept.cached((file, reports[file]), partial(read_verdict, file))),
+            as_issued=_compare_pages(reports[file], reports[drafts[file]])
+            if file in drafts
+            else None,
         )
-        for file in wanted
+        for file in hashes
         if file in reports
     }
 
 
-def _compared(signed: PdfReport, issued: PdfReport) -> AsIssued:
+def _compare_pages(signed_copy: PdfReport, draft: PdfReport) -> AsIssued:
     """Compare pages. Those that another program wrote differ even if they look the same."""
-    if signed.pages and signed.pages == issued.pages:
-        return "NOT_COMPARABLE" if signed.covered_pages else "SAME"
-    return "DIFFERENT" if signed.made_by and signed.made_by == issued.made_by else "NOT_COMPARABLE"
+    if signed_copy.pages and signed_copy.pages == draft.pages:
+        return "NOT_COMPARABLE" if signed_copy.covered_pages else "SAME"
+    return (
+        "DIFFERENT"
+        if signed_copy.made_by and signed_copy.made_by == draft.made_by
+        else "NOT_COMPARABLE"
+    )
 
 
 def cited_pdfs(
@@ -122,58 +128,70 @@ def cited_pdfs(
     The last answer is used again unless an event since then cites a file or declares an error.
     """
     if cut.valid_on:
-        return _cited(ledger, season, cut, streams)
+        return _read_cited_pdfs(ledger, season, cut, streams)
     key = cited_pdfs, season, ledger.certificates.version(), frozenset(streams)
-    last: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.cached(key, dict)
-    at, cited = last.get(None, (0, []))
-    if not (at and 0 <= cut.position - at <= PAGE) or any(
+    cache: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.cached(key, dict)
+    cached_position, pdfs = cache.get(None, (0, []))
+    if not (cached_position and 0 <= cut.position - cached_position <= PAGE) or any(
         type(event.facts) is EnteredInError or papers_with_files([event])
-        for event in ledger.journal.since(at, limit=cut.position - at, whole=False)
+        for event in ledger.journal.since(
+            cached_position, limit=cut.position - cached_position, whole=False
+        )
     ):
-        cited = _cited(ledger, season, cut, streams)
-    if cut.position >= at:
-        last[None] = cut.position, cited
-    return cited
+        pdfs = _read_cited_pdfs(ledger, season, cut, streams)
+    if cut.position >= cached_position:
+        cache[None] = cut.position, pdfs
+    return pdfs
 
 
-def _cited(ledger: Ledger, season: str, cut: Cut, streams: Collection[str]) -> list[CitedPdf]:
-    asked = cut.position, season, [*streams]
+def _read_cited_pdfs(
+    ledger: Ledger, season: str, cut: Cut, streams: Collection[str]
+) -> list[CitedPdf]:
+    params = cut.position, season, [*streams]
     with ledger.glancing() as connection:
         try:
-            found = connection.execute(_CITING, asked).fetchall()
+            rows = connection.execute(_CITING, params).fetchall()
         except UndefinedTable:  # the read models are built at the first start
-            found = connection.execute(_OF_SEASON, asked).fetchall()
-    if not found:
+            rows = connection.execute(_OF_SEASON, params).fetchall()
+    if not rows:
         return []
-    events = [event for event in ledger.journal.chosen([at for (at,) in found]) if cut.keeps(event)]
+    events = [
+        event
+        for event in ledger.journal.chosen([position for (position,) in rows])
+        if cut.keeps(event)
+    ]
     void = voiders(ledger.journal.errors(sorted({event.stream for event in events}), cut))
     # A flag has the paper of its cause, and outlives a correction of that.
-    acts = (e for e in events if e.position not in void and e.facts.nature != "DERIVED")
-    cited = [(e, paper) for e in acts for paper in papers_with_files([e])]
-    reports = ledger.certificates.reports({str(paper.file) for _, paper in cited})
+    acts = (
+        event for event in events if event.position not in void and event.facts.nature != "DERIVED"
+    )
+    citations = [(event, paper) for event in acts for paper in papers_with_files([event])]
+    reports = ledger.certificates.reports({str(paper.file) for _, paper in citations})
     return [
         CitedPdf(event, cluster_of(event), paper, reports[paper.file])
-        for event, paper in cited
+        for event, paper in citations
         if paper.file in reports
     ]
 
 
 def papers_with_files(events: Iterable[AnyRecorded]) -> list[DocumentRef]:
     """Return the documents of some events that have a file, each once."""
-    cited = (paper for event in events for paper in every_paper(event.facts, event.source))
-    return [*dict.fromkeys(paper for paper in cited if paper.file)]
+    papers = (paper for event in events for paper in every_paper(event.facts, event.source))
+    return [*dict.fromkeys(paper for paper in papers if paper.file)]
 
 
 def mistyped(document: DocumentRef, number: str | None, day: date | None) -> str:
     """Return how a document's number and day differ from those in its file."""
-    typed = document.number or printed_number(document.printed).get("number", "")
-    typed, dated = (
-        re.split("[/-]", typed)[0].strip(),
+    typed_number = document.number or printed_number(document.printed).get("number", "")
+    typed_number, typed_day = (
+        re.split("[/-]", typed_number)[0].strip(),
         document.date or printed_day(document.printed),
     )
     differences = []
-    if number and typed and typed.lower().lstrip("0") != number.lower().lstrip("0"):
-        differences.append(phrase("ghi số {typed}, tệp là số {number}", typed=typed, number=number))
-    if day and dated and dated != day:
-        differences.append(phrase("ghi ngày {typed}, tệp đề ngày {day}", typed=dated, day=day))
+    if number and typed_number and typed_number.lower().lstrip("0") != number.lower().lstrip("0"):
+        differences.append(
+            phrase("ghi số {typed}, tệp là số {number}", typed=typed_number, number=number)
+        )
+    if day and typed_day and typed_day != day:
+        differences.append(phrase("ghi ngày {typed}, tệp đề ngày {day}", typed=typed_day, day=day))
     return joined("; ", differences)

@@ -36,10 +36,15 @@ def files_cited(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[str, str]
 
     Other events may have another file of the same document, such as a corrected copy.
     """
-    cited = _papers_of(events)
-    printed = sorted({paper.printed for paper in cited})
-    others = ledger.kept.cached(("files of titles", *printed), partial(_titled, ledger, printed))
-    papers = [*cited, *(other for other in others if any(same_paper(other, p) for p in cited))]
+    cited_papers = _papers_of(events)
+    printed_titles = sorted({paper.printed for paper in cited_papers})
+    others = ledger.kept.cached(
+        ("files of titles", *printed_titles), partial(_papers_with_titles, ledger, printed_titles)
+    )
+    papers = [
+        *cited_papers,
+        *(other for other in others if any(same_paper(other, p) for p in cited_papers)),
+    ]
     titles = {file: p.printed for p in papers for file in (p.file, p.sha256) if file}
     missing = ledger.unkept([*titles]) if titles else ()
     return {file: title for file, title in titles.items() if file not in missing}
@@ -49,33 +54,40 @@ def _papers_of(events: Iterable[AnyRecorded]) -> list[DocumentRef]:
     return [paper for event in events for paper in every_paper(event.facts, event.source)]
 
 
-def _titled(ledger: Ledger, titles: list[str]) -> list[DocumentRef]:
+def _papers_with_titles(ledger: Ledger, titles: list[str]) -> list[DocumentRef]:
     """Return the documents with files in the events that have one of these titles."""
-    stored = [json.dumps(title, ensure_ascii=False).encode() for title in titles]
-    positions = ledger.column(_WITH_TITLE, (stored,))
+    json_titles = [json.dumps(title, ensure_ascii=False).encode() for title in titles]
+    positions = ledger.column(_WITH_TITLE, (json_titles,))
     papers = _papers_of(ledger.journal.chosen(positions) if positions else ())
     return [*{paper: None for paper in papers if paper.file}]
 
 
 def withheld_files(ledger: Ledger) -> set[str]:
     """Return the SHA-256 of every file that only inspectors may get."""
-    erased = ledger.kept.cached("erased positions", lambda: _erased_positions(ledger))
-    if not (cited := erased and files_cited(ledger, ledger.journal.chosen(erased))):
+    erased_positions = ledger.kept.cached("erased positions", lambda: _erased_positions(ledger))
+    if not (
+        files := erased_positions and files_cited(ledger, ledger.journal.chosen(erased_positions))
+    ):
         return set()
-    versions = ledger.column(_VERSIONS, ([*cited],))
-    return {*cited, *(file for file in versions if file)}
+    versions = ledger.column(_VERSIONS, ([*files],))
+    return {*files, *(file for file in versions if file)}
 
 
 def _erased_positions(ledger: Ledger) -> list[int]:
     registers = ledger.journal.below(ErasureRegister.stream_prefix()).values()
     orders = (event.facts for history in registers for event in history)
-    return sorted(at for o in orders if isinstance(o, ErasureOrdered) for at in o.positions)
+    return sorted(
+        position
+        for order in orders
+        if isinstance(order, ErasureOrdered)
+        for position in order.positions
+    )
 
 
 def expect_not_withheld(ledger: Ledger, file: str, person: str) -> None:
     """Raise NotAllowed if the file is withheld and the person is no inspector today."""
     if file in withheld_files(ledger) and not any(
-        held.role is Role.INSPECTOR for held in usable_roles(ledger, person, ledger.today())
+        grant.role is Role.INSPECTOR for grant in usable_roles(ledger, person, ledger.today())
     ):
         raise NotAllowed(
             both(
