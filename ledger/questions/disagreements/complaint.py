@@ -68,7 +68,7 @@ def complaint(
     Unknown: nothing was recorded of it by then.
     """
     stream = Complaint.stream_id(season, code)
-    histories, cut, at = ledger.histories([stream], as_of, valid_on, whole=True)
+    histories, cut, moment = ledger.histories([stream], as_of, valid_on, whole=True)
     versions = FactVersions(histories[stream], ledger.journal)
     history = versions.listed()
     state = Complaint.folded(stream, history)
@@ -82,12 +82,12 @@ def complaint(
         running = clocks(state.known_on, state.courses, on=on, withdrawn_on=state.withdrawn_on)
     late = [clock.words() for clock in running if clock.days_late]
     lacking = [
-        joined(": ", [phrase(INSTANCES[n]), SHORTFALLS[what]])
-        for n, what in shortfalls(state.courses)
+        joined(": ", [phrase(INSTANCES[instance]), SHORTFALLS[shortfall]])
+        for instance, shortfall in shortfalls(state.courses)
     ]
-    owed = debts_around(ledger.reckoning(cut), season, on, state.matter.unit)
+    debts = debts_around(ledger.reckoning(cut), season, on, state.matter.unit)
     return ComplaintTold(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         complaint=code,
@@ -99,8 +99,8 @@ def complaint(
         counted_on=on,
         clocks=tuple(_clock_view(clock) for clock in running),
         findings=(*late, *lacking),
-        events=tuple(version_view(r, versions) for r in history),
-        owed=tuple(debt for debt in owed if debt.complaint == code),
+        events=tuple(version_view(event, versions) for event in history),
+        owed=tuple(debt for debt in debts if debt.complaint == code),
     )
 
 

@@ -141,7 +141,7 @@ def dispute(
     Raises `Unknown` if it did not exist at the requested point in time.
     """
     stream = Dispute.stream_id(season, code)
-    histories, cut, at = ledger.histories([stream], as_of, valid_on, whole=True)
+    histories, cut, moment = ledger.histories([stream], as_of, valid_on, whole=True)
     history = histories[stream]
     state = Dispute.folded(stream, history)
     if state.matter is None:
@@ -150,7 +150,7 @@ def dispute(
     reckoning = ledger.reckoning(cut)
     ending = ending_of(reckoning, state)
     return DisputeTold(
-        as_of=cut_view(at),
+        as_of=cut_view(moment),
         valid_on=valid_on,
         season=season,
         dispute=code,
@@ -169,24 +169,24 @@ def dispute(
 def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundTold, ...]:
     """Split a disagreement's history into rounds at each valid reopening, and describe each."""
     history = versions.listed()
-    gone = versions.voiders.keys()
-    begins = [
-        n
-        for n, r in enumerate(history)
-        if isinstance(r.facts, DisagreementReopened) and r.position not in gone
+    voided_positions = versions.voiders.keys()
+    reopenings = [
+        index
+        for index, event in enumerate(history)
+        if isinstance(event.facts, DisagreementReopened) and event.position not in voided_positions
     ]
-    spans = zip([0, *begins], [*begins, len(history)], strict=True)
-    found = []
+    spans = zip([0, *reopenings], [*reopenings, len(history)], strict=True)
+    rounds = []
     for first, end in spans:
-        # A later round can void an event of this one, so `gone` comes from the whole history.
-        state = Dispute.folded(stream, history[:end], gone)
-        of_ballot = state.ballot.flaws if state.ballot else ()
+        # A later round can void an event of this one, so voidings come from the whole history.
+        state = Dispute.folded(stream, history[:end], voided_positions)
+        ballot_flaws = state.ballot.flaws if state.ballot else ()
         flaws = [
-            *(flaw_words(flaw, state.ballot) for flaw in of_ballot),
+            *(flaw_words(flaw, state.ballot) for flaw in ballot_flaws),
             *_without_quorum(ledger, state),
             *(flaw_words(flaw, state.ballot) for flaw in state.flaws),
         ]
-        found.append(
+        rounds.append(
             RoundTold(
                 round=state.round,
                 stage=state.stage.value,
@@ -194,21 +194,25 @@ def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundT
                 outcome=state.outcome
                 if state.stage in {DisputeStage.DECIDED, DisputeStage.NOTIFIED}
                 else None,
-                events=tuple(version_view(r, versions) for r in history[first:end]),
+                events=tuple(version_view(event, versions) for event in history[first:end]),
                 ballot=state.ballot,
                 told=state.notified,
                 flaws=tuple(dict.fromkeys(flaws)),
             )
         )
-    return tuple(found)
+    return tuple(rounds)
 
 
 def _without_quorum(ledger: Ledger, state: Dispute) -> tuple[str, ...]:
     """Return a flaw message if the meeting that made the decision had no quorum, else nothing."""
     if state.decision is None or (session := state.decision.meeting) is None:
         return ()
-    (held,) = ledger.states_of(Meeting, [session])
-    return () if held.quorate else (phrase("phiên họp {too_few}", too_few=too_few(held.quorum_of)),)
+    (meeting,) = ledger.states_of(Meeting, [session])
+    return (
+        ()
+        if meeting.quorate
+        else (phrase("phiên họp {too_few}", too_few=too_few(meeting.quorum_of)),)
+    )
 
 
 def hearing_file(
@@ -227,53 +231,76 @@ def hearing_file(
     round.
     """
     stream = Dispute.stream_id(season, code)
-    histories, cut, at = ledger.histories([stream], as_of, valid_on, whole=True)
+    histories, cut, moment = ledger.histories([stream], as_of, valid_on, whole=True)
     state = Dispute.folded(stream, histories[stream])
     if state.matter is None or (round is not None and not 1 <= round <= state.round):
         says = f"không có ý kiến khác nhau {code}, vòng {round or 1}, năm {season}"
         raise not_found(ledger, stream, cut, says, f"round {round or 1} of the disagreement {code}")
-    counting = standing(histories[stream])
-    of_round = [r for r in counting if round is None or _round_of(stream, counting, r) == round]
-    report = next((r for r in reversed(of_round) if _is(r, DisagreementEscalated)), None)
-    frozen = next((r for r in reversed(of_round) if _is(r, HearingFileFrozen)), None)
-    if report is not None and frozen is not None and frozen.facts.escalated != report.position:
+    valid_events = standing(histories[stream])
+    round_events = [
+        event
+        for event in valid_events
+        if round is None or _round_of(stream, valid_events, event) == round
+    ]
+    escalation = next(
+        (event for event in reversed(round_events) if _is(event, DisagreementEscalated)), None
+    )
+    frozen = next(
+        (event for event in reversed(round_events) if _is(event, HearingFileFrozen)), None
+    )
+    if (
+        escalation is not None
+        and frozen is not None
+        and frozen.facts.escalated != escalation.position
+    ):
         frozen = None  # it belongs to a voided escalation; the current one has no frozen file
-    which = _round_of(stream, counting, report) if report else round or state.round
-    if report is None:
-        return _answer(at, valid_on, season, code, which, NOT_REPORTED)
+    round_number = (
+        _round_of(stream, valid_events, escalation) if escalation else round or state.round
+    )
+    if escalation is None:
+        return _answer(moment, valid_on, season, code, round_number, NOT_REPORTED)
     readings = partial(Upto, ledger.journal)
-    again = (
+    rebuilt_file = (
         reproduced(stream, as_frozen(frozen), readings)
         if frozen
-        else prepared(stream, readings(Cut(report.stands_at - 1)).histories)
+        else prepared(stream, readings(Cut(escalation.stands_at - 1)).histories)
     )
-    file = frozen.facts.file if frozen else again.file if again else None
-    same = frozen is not None and again is not None and again.sha256 == frozen.facts.sha256
-    says = NOT_FROZEN if frozen is None else REPRODUCED if same else NOT_REPRODUCED
-    part = file.procedure if file else None
-    if same and part is not None and part.reading != READING:
+    file = frozen.facts.file if frozen else rebuilt_file.file if rebuilt_file else None
+    hashes_match = (
+        frozen is not None
+        and rebuilt_file is not None
+        and rebuilt_file.sha256 == frozen.facts.sha256
+    )
+    says = NOT_FROZEN if frozen is None else REPRODUCED if hashes_match else NOT_REPRODUCED
+    procedure = file.procedure if file else None
+    if hashes_match and procedure is not None and procedure.reading != READING:
         says = joined("", [says, OTHER_READING])
-    answer_so_far = _answer(at, valid_on, season, code, which, says)
+    answer_so_far = _answer(moment, valid_on, season, code, round_number, says)
     return answer_so_far.model_copy(
         update={
             "frozen": event_view(frozen) if frozen else None,
-            "escalated": event_view(report),
+            "escalated": event_view(escalation),
             "file": file,
             "sha256": frozen.facts.sha256 if frozen else None,
-            "reproduced_sha256": again.sha256 if again else None,
-            "reproduced": same if frozen else None,
-            "referred": _referred(ledger, file, cut),
+            "reproduced_sha256": rebuilt_file.sha256 if rebuilt_file else None,
+            "reproduced": hashes_match if frozen else None,
+            "referred": _referenced_events(ledger, file, cut),
             "papers": _papers(ledger, file, state.matter.criterion),
-            "criteria": _criteria(ledger, file, report.stands_at),
+            "criteria": _criteria(ledger, file, escalation.stands_at),
         }
     )
 
 
 def _answer(
-    at: AsOf, valid_on: date | None, season: str, code: str, which: int, says: str
+    moment: AsOf, valid_on: date | None, season: str, code: str, round_number: int, says: str
 ) -> HearingFileTold:
     return HearingFileTold(
-        as_of=cut_view(at), valid_on=valid_on, season=season, dispute=code, round=which, says=says
+        as_of=cut_view(moment),
+        valid_on=valid_on,
+        season=season,
+        dispute=code,
+        round=round_number,
+        says=says,
     )
 
 
@@ -281,8 +308,8 @@ def _is(recorded: AnyRecorded, kind: type) -> bool:
     return isinstance(recorded.facts, kind)
 
 
-def _round_of(stream: str, counting: Sequence[AnyRecorded], recorded: AnyRecorded) -> int:
-    upto = [r for r in counting if r.position <= recorded.position]
+def _round_of(stream: str, valid_events: Sequence[AnyRecorded], recorded: AnyRecorded) -> int:
+    upto = [r for r in valid_events if r.position <= recorded.position]
     return Dispute.folded(stream, upto).round
 
 
@@ -293,9 +320,9 @@ def _papers(
     if file is None:
         return ()
     events = ledger.journal.chosen(sorted({part.position for part in file.evidence}))
-    shown = {r.position: papers(r.facts, criterion) for r in events}
+    documents = {r.position: papers(r.facts, criterion) for r in events}
     return tuple(
-        next(iter(shown.get(part.position, ())[part.nth - 1 : part.nth]), None)
+        next(iter(documents.get(part.position, ())[part.nth - 1 : part.nth]), None)
         for part in file.evidence
     )
 
@@ -310,7 +337,7 @@ def _criteria(ledger: Ledger, file: HearingFile | None, before: int) -> dict[str
     return names | {code: rest_name(group) for code in codes if (group := group_of_rest(code))}
 
 
-def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[EventTold, ...]:
+def _referenced_events(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[EventTold, ...]:
     """Return the events that a hearing file refers to, without any text erased since."""
     if file is None:
         return ()
@@ -318,27 +345,30 @@ def _referred(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tuple[Event
         *file.positions,
         *(p for f in (file.procedure.findings if file.procedure else ()) for p in f.positions),
     }
-    found = ledger.journal.chosen(sorted(positions))
-    return views_at(ledger, [r for r in found if r.position <= cut.position], cut)
+    events = ledger.journal.chosen(sorted(positions))
+    return views_at(ledger, [r for r in events if r.position <= cut.position], cut)
 
 
 def voided_steps(
-    ledger: Ledger, stream: str, cut: Cut, contested: Container[int]
+    ledger: Ledger, stream: str, cut: Cut, contested_positions: Container[int]
 ) -> list[EventTold]:
     """Return a disagreement's voided escalations, and other events whose voiding is contested.
 
-    `contested` holds the positions of the events that somebody has objected to.
+    `contested_positions` holds the positions of the events that somebody has objected to.
     """
     versions = FactVersions(ledger.journal.histories([stream], cut)[stream])
-    void = versions.voiders
+    voiders = versions.voiders
     steps = []
     for event in versions.listed():
-        if event.position not in void:
+        if event.position not in voiders:
             continue
         if event.facts.nature == "DERIVED" or event.topic == EnteredInError.topic:
             continue
-        if isinstance(event.facts, DisagreementEscalated) or void[event.position] in contested:
-            steps.append(event_view(event, void[event.position]))
+        if (
+            isinstance(event.facts, DisagreementEscalated)
+            or voiders[event.position] in contested_positions
+        ):
+            steps.append(event_view(event, voiders[event.position]))
     return steps
 
 
@@ -354,9 +384,9 @@ class DisputeProgress(NamedTuple):
 
 def dispute_progress(ledger: Ledger, season: str, code: str) -> DisputeProgress:
     """Return a disagreement's current stage and the council's last ballot on it."""
-    now = ledger.state(Dispute, season, code)
+    state = ledger.state(Dispute, season, code)
     return DisputeProgress(
-        now.stage, now.is_with_cluster, now.is_with_council, now.is_closed, now.ballot
+        state.stage, state.is_with_cluster, state.is_with_council, state.is_closed, state.ballot
     )
 
 

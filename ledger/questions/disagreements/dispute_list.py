@@ -1,8 +1,8 @@
 """Query: the disagreements (ý kiến khác nhau) of a season: what waits, for whom, and since when.
 
-The guidance sets no day for a disagreement (A.I.3). What it must be ready for is one: the
-preparatory meeting, where the cluster can still settle it itself, and then the year-end
-conference, which nominates by the figures.
+The guidance sets no deadline for a disagreement (A.I.3), so the due date is that of the next
+meeting that needs its result: the preparatory meeting, where the cluster can still settle it
+itself, and then the year-end conference, which nominates by the scores.
 """
 
 from collections.abc import Mapping, Sequence
@@ -157,17 +157,19 @@ def disputes(
     valid_on: date | None = None,
 ) -> Disputes:
     """Return a season's disagreements, or one. Unknown: there was no such season by then."""
-    cut, at = ledger.cut(as_of, valid_on)
+    cut, moment = ledger.cut(as_of, valid_on)
     rows = dispute_rows(ledger, ledger.reckoning(cut), season, code)
-    asked = tuple(row for row in rows if _asked(row, state, turn, cluster))
+    matches = tuple(row for row in rows if _matches_filters(row, state, turn, cluster))
     on = ledger.day_asked(as_of, valid_on)
-    return Disputes(as_of=cut_view(at), valid_on=valid_on, season=season, on=on, disputes=asked)
+    return Disputes(
+        as_of=cut_view(moment), valid_on=valid_on, season=season, on=on, disputes=matches
+    )
 
 
 def dispute_rows(
     ledger: Ledger, reckoning: Reckoning, season: str, code: str | None = None
 ) -> list[DisputeRow]:
-    """Return their rows from a reckoning, which may suppose events."""
+    """Return the rows of a season's disagreements; the reckoning may hold supposed events."""
     if not reckoning.state(Season, season).version:
         raise unknown_season(ledger, season)
     on = reckoning.valid_on or ledger.today()
@@ -178,12 +180,12 @@ def dispute_rows(
 
 
 def _rows(reckoning: Reckoning, season: str, code: str | None, on: date) -> list[DisputeRow]:
-    clusters = Leaders(reckoning, reckoning.state(Season, season), on)
+    leaders = Leaders(reckoning, reckoning.state(Season, season), on)
     prefix = Dispute.stream_prefix(season)
     histories = reckoning.histories(
         [Dispute.stream_id(season, code)] if code else reckoning.streams(prefix)
     )
-    return [row for stream, events in histories.items() if (row := _row(stream, events, clusters))]
+    return [row for stream, events in histories.items() if (row := _row(stream, events, leaders))]
 
 
 def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
@@ -191,14 +193,14 @@ def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
 
     One that was raised at a meeting arose there, even if it was entered later.
     """
-    if (begun := dispute.arose) is None:
+    if (opening := dispute.arose) is None:
         return date.min
-    if stream := getattr(begun.facts, "meeting", None):
-        return ledger.states_of(Meeting, [stream], cut)[0].held_on or begun.on
-    return begun.on
+    if stream := getattr(opening.facts, "meeting", None):
+        return ledger.states_of(Meeting, [stream], cut)[0].held_on or opening.on
+    return opening.on
 
 
-def _asked(
+def _matches_filters(
     row: DisputeRow, state: StateAsked | None, turn: TurnAsked | None, cluster: str | None
 ) -> bool:
     return (
@@ -208,35 +210,35 @@ def _asked(
     )
 
 
-def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> DisputeRow | None:
-    """Return the row of a disagreement; None: it was raised by error."""
+def _row(stream: str, history: Sequence[AnyRecorded], leaders: Leaders) -> DisputeRow | None:
+    """Return the row of a disagreement, or None if it was raised in error."""
     state = Dispute.folded(stream, history)
     matter, events = state.matter, standing(history)
-    raised = next((r for r in events if isinstance(r.facts, DisagreementRaised)), None)
-    if matter is None or raised is None:
+    raising = next((r for r in events if isinstance(r.facts, DisagreementRaised)), None)
+    if matter is None or raising is None:
         return None
-    cluster = clusters.of(matter.raised_by, raised.on)
-    role, step, deadline = _next_turn(state, raised, clusters, cluster)
+    cluster = leaders.of(matter.raised_by, raising.on)
+    role, step, deadline = _next_turn(state, raising, leaders, cluster)
     decision = next(
         (r for r in reversed(events) if isinstance(r.facts, CouncilDecisionIssued)), None
     )
-    decided = decision if state.decision is not None else None
-    claims = state.claimed is not None and state.figure is not None
-    voted = state.is_with_council and state.ballot is not None and state.ballot.ballot.carried
-    if voted and state.ballot and state.ballot.sends_back:
-        voted, step = False, "ghi việc trả lại để làm rõ"
+    current_decision = decision if state.decision is not None else None
+    has_claim = state.claimed is not None and state.figure is not None
+    is_voted = state.is_with_council and state.ballot is not None and state.ballot.ballot.carried
+    if is_voted and state.ballot and state.ballot.sends_back:
+        is_voted, step = False, "ghi việc trả lại để làm rõ"
     ends = (r for r in events if r.position == state.result)
     ending = next(ends, None) if state.is_closed else None
-    settled = None if state.is_decided else ending
-    head = clusters.title(Role.HEAD, cluster)
-    read = clusters.read
-    remedy = remedy_of(clusters, cluster, state, matter)
+    settlement = None if state.is_decided else ending
+    head = leaders.title(Role.HEAD, cluster)
+    reckoning = leaders.read
+    remedy = remedy_of(leaders, cluster, state, matter)
     fact = remedy.fact
-    parties = _parties(clusters, cluster, state, fact)
-    since = state.arose.order if state.arose else raised.order
-    spoken = (r for r in events if type(r.facts) is not HearingFileFrozen)
-    heard = {r.whose for r in spoken if r.order >= since}
-    _, _, points, stood = ending_of(read, state)
+    parties = _parties(leaders, cluster, state, fact)
+    since = state.arose.order if state.arose else raising.order
+    statements = (r for r in events if type(r.facts) is not HearingFileFrozen)
+    speakers = {r.whose for r in statements if r.order >= since}
+    _, _, points, stood = ending_of(reckoning, state)
     return DisputeRow(
         dispute=state.code(2),
         says=matter.words(),
@@ -245,7 +247,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
         level=matter.level,
         instead=matter.instead,
         cluster=cluster,
-        cluster_kind=clusters.kind(cluster),
+        cluster_kind=leaders.kind(cluster),
         head=head,
         raised_by=matter.raised_by,
         unit=matter.unit,
@@ -253,33 +255,35 @@ def _row(stream: str, history: Sequence[AnyRecorded], clusters: Leaders) -> Disp
         stage=state.stage.value,
         stage_name=state.stage.viet,
         round=state.round,
-        raised_on=raised.on,
-        waiting_since=_began(events).on if role else None,
-        turn=clusters.owes(role, cluster) if role else None,
-        next_step="ký và ghi quyết định" if voted else step,
+        raised_on=raising.on,
+        waiting_since=_stage_start(events).on if role else None,
+        turn=leaders.owes(role, cluster) if role else None,
+        next_step="ký và ghi quyết định" if is_voted else step,
         due=deadline.due if deadline else None,
         due_for=deadline.due_for if deadline else None,
         figure=state.figure,
         changed_to=None if state.figure in {None, stood} else stood,
         claimed=state.claimed,
-        in_dispute=state.claimed - state.figure if claims else None,  # type: ignore[operator]
-        outcome=state.outcome if decided else None,
-        outcome_name=OUTCOMES[state.outcome] if decided and state.outcome else None,
-        outcome_says=remedy.outcome_says() if decided else None,
-        decided=points if decided else None,
-        decided_on=decided.on if decided else None,
-        voted=voted,
-        settled_at=settled.position if settled else None,
-        settlement=_settlement(settled, head) if settled else None,
-        settled_on=settled.on if settled else None,
+        in_dispute=state.claimed - state.figure if has_claim else None,  # type: ignore[operator]
+        outcome=state.outcome if current_decision else None,
+        outcome_name=OUTCOMES[state.outcome] if current_decision and state.outcome else None,
+        outcome_says=remedy.outcome_says() if current_decision else None,
+        decided=points if current_decision else None,
+        decided_on=current_decision.on if current_decision else None,
+        voted=is_voted,
+        settled_at=settlement.position if settlement else None,
+        settlement=_settlement(settlement, head) if settlement else None,
+        settled_on=settlement.on if settlement else None,
         position=state.positions[-1],
         parties=parties,
-        unheard=tuple(one for one in parties if one.code not in heard and not state.is_closed),
+        unheard=tuple(
+            party for party in parties if party.code not in speakers and not state.is_closed
+        ),
         fact_at=fact.position if fact else None,
         referred_to=remedy.awaited(),
-        declined=declined_referral(read, state),
+        declined=declined_referral(reckoning, state),
         sent_back=state.sent_back is not None,
-        unapplied=next((named for *_, named in unapplied_lines(read, state)), None),
+        unapplied=next((due_points for *_, due_points in unapplied_lines(reckoning, state)), None),
     )
 
 
@@ -302,43 +306,59 @@ def _next_turn(
 
 
 def _parties(
-    clusters: Leaders, cluster: str | None, state: Dispute, fact: AnyRecorded | None
+    leaders: Leaders, cluster: str | None, state: Dispute, fact: AnyRecorded | None
 ) -> tuple[OwedTold, ...]:
-    """Return the units, then who recorded the disputed fact; where nobody did, the head."""
-    raised = state.past[0]
-    read = clusters.read
-    matter = raised.facts.matter
+    """Return the units concerned, then whoever recorded the disputed fact, or else the head."""
+    raising = state.past[0]
+    reckoning = leaders.read
+    matter = raising.facts.matter
     facts = [fact] if fact else []
     if matter.unit and matter.criterion:
-        [card] = read.histories([Scorecard.stream_id(state.code(1), matter.unit)]).values()
-        at = disputed_event(raised, card)
-        facts += (r for r in card if r.position == at and r.author.role is not Role.MEMBER)
+        [card] = reckoning.histories([Scorecard.stream_id(state.code(1), matter.unit)]).values()
+        position = disputed_event(raising, card)
+        facts += (
+            event
+            for event in card
+            if event.position == position and event.author.role is not Role.MEMBER
+        )
         if facts:
-            papers = reprimands_in(read, state.code(1), {matter.unit})
-            own = (p for p in papers if p.application and p.application.position == at)
-            facts += read.chosen([p.forwarded for p in own if not p.duplicate_of])
+            papers = reprimands_in(reckoning, state.code(1), {matter.unit})
+            applied_papers = (
+                paper
+                for paper in papers
+                if paper.application and paper.application.position == position
+            )
+            facts += reckoning.chosen(
+                [paper.forwarded for paper in applied_papers if not paper.duplicate_of]
+            )
     units = matter.parties
     if matter.kind == "RANKING":
-        result = result_around(read, state.code(1), matter.unit or matter.raised_by, clusters.rules)
+        result = result_around(
+            reckoning, state.code(1), matter.unit or matter.raised_by, leaders.rules
+        )
         units += tied_units(result, matter)
-    leads = clusters.reviewer(cluster)
+    reviewer = leaders.reviewer(cluster)
     member = partial(OwedTold, role=Role.MEMBER.value, role_name=Role.MEMBER.viet)
-    recorders = [leads if r.author.role in {Role.HEAD, Role.DEPUTY} else body_of(r) for r in facts]
-    return tuple(dict.fromkeys((*(member(code=u) for u in units), *(recorders or [leads]))))
+    recorders = [
+        reviewer if event.author.role in {Role.HEAD, Role.DEPUTY} else body_of(event)
+        for event in facts
+    ]
+    return tuple(dict.fromkeys((*(member(code=u) for u in units), *(recorders or [reviewer]))))
 
 
-def _settlement(settled: AnyRecorded, head: str) -> str:
-    event = event_view(settled)
-    if type(settled.facts) is DisagreementWithdrawn:
+def _settlement(settlement: AnyRecorded, head: str) -> str:
+    """Describe who withdrew a disagreement or recorded it as settled."""
+    event = event_view(settlement)
+    if type(settlement.facts) is DisagreementWithdrawn:
         return f"Đơn vị{attribution(event, head)._replace(corrected='')} đã rút ý kiến"
-    who = head if settled.author.role is Role.HEAD else event.author.role_name
-    typed = attribution(event, head)._replace(corrected="")
-    is_own = settled.by.body == settled.facts.matter.raised_by and not settled.entered_for
-    agreed = "chính đơn vị nêu ý kiến đã ghi" if is_own else "không phải đơn vị tự xác nhận"
-    points = "" if settled.facts.points is None else f" {viet(settled.facts.points)} điểm"
-    return f"{who}{typed} ghi là đã thống nhất{points}; {agreed}"
+    recorder = head if settlement.author.role is Role.HEAD else event.author.role_name
+    entry_note = attribution(event, head)._replace(corrected="")
+    is_own = settlement.by.body == settlement.facts.matter.raised_by and not settlement.entered_for
+    confirmation = "chính đơn vị nêu ý kiến đã ghi" if is_own else "không phải đơn vị tự xác nhận"
+    points = "" if settlement.facts.points is None else f" {viet(settlement.facts.points)} điểm"
+    return f"{recorder}{entry_note} ghi là đã thống nhất{points}; {confirmation}"
 
 
-def _began(events: Sequence[AnyRecorded]) -> AnyRecorded:
+def _stage_start(events: Sequence[AnyRecorded]) -> AnyRecorded:
     """Return the event by which the present stage began."""
     return next(r for r in reversed(events) if isinstance(r.facts, (DisagreementRaised, *COURSE)))

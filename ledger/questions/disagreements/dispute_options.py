@@ -68,53 +68,66 @@ class DisputeOptions(Value):
 
 
 def options_in(
-    reckoning: Reckoning, dispute: Dispute, cluster: SupposedCluster, tried: Decimal | None = None
+    reckoning: Reckoning,
+    dispute: Dispute,
+    cluster: SupposedCluster,
+    trial_points: Decimal | None = None,
 ) -> DisputeOptions:
-    """Return what follows from the figures spoken of; `tried` is one more. Nothing is recorded."""
+    """Return what would follow from each number of points proposed in a disagreement.
+
+    `trial_points` adds one more option. Nothing is recorded.
+    """
     matter = dispute.matter
     if matter is None or (unit := matter.unit) not in cluster.result.placing.grounds or not unit:
         return DisputeOptions()
     criterion = matter.criterion or ""
-    now = _Case(cluster, unit, {})
+    current_case = _Case(cluster, unit, {})
     if (standing := cluster.figure(unit, criterion)) is None:
-        hindering = _hindrances([now]) if matter.kind == "ELIGIBILITY" else ()
-        return DisputeOptions(award=now.award, says=now.says, gist=now.gist, hindrances=hindering)
+        hindering = _hindrances([current_case]) if matter.kind == "ELIGIBILITY" else ()
+        return DisputeOptions(
+            award=current_case.award,
+            says=current_case.says,
+            gist=current_case.gist,
+            hindrances=hindering,
+        )
     reasons: dict[Decimal, list[str]] = {}
-    for figure, why in (*figures_spoken_of(dispute, standing), (tried, "mức thử thêm")):
+    for figure, reason in (*figures_spoken_of(dispute, standing), (trial_points, "mức thử thêm")):
         if figure is not None:
-            reasons.setdefault(figure, []).append(why)
-    counted: dict[tuple[str, str], Decimal] = {}
+            reasons.setdefault(figure, []).append(reason)
+    voted_lines: dict[tuple[str, str], Decimal] = {}
     for claim in pending_claims(reckoning, dispute, cluster) if dispute.is_with_council else ():
         if not (claim.voted and claim.unit and claim.criterion) or claim.best is None:
             continue
         if claim.best != claim.figure and (claim.unit, claim.criterion) != (unit, criterion):
-            counted[claim.unit, claim.criterion] = claim.best
-    before = _result_with(cluster, counted)
+            voted_lines[claim.unit, claim.criterion] = claim.best
+    before = _result_with(cluster, voted_lines)
     options, cases = [], []
-    for points, whys in sorted(reasons.items()):
-        if refused := cluster.refusal(unit, criterion, points):
-            options.append(FigureOption(points=points, why=tuple(whys), refused=refused))
+    for points, labels in sorted(reasons.items()):
+        if refusal := cluster.refusal(unit, criterion, points):
+            options.append(FigureOption(points=points, why=tuple(labels), refused=refusal))
             continue
-        cases.append(case := _Case(cluster, unit, {**counted, (unit, criterion): points}))
-        moved = tuple(shift for shift in shifts(before.placing, case.placing) if shift.is_moved)
-        pairs = state_pairs(before, case.result, (shift.unit for shift in moved))
+        cases.append(case := _Case(cluster, unit, {**voted_lines, (unit, criterion): points}))
+        unit_shifts = tuple(
+            shift for shift in shifts(before.placing, case.placing) if shift.is_moved
+        )
+        pairs = state_pairs(before, case.result, (shift.unit for shift in unit_shifts))
         rivals = effect_table([pair for pair in pairs if pair.unit != unit], cluster.rules)
         options.append(
             FigureOption(
-                points=points, why=tuple(whys), total=case.member.score.figure, says=case.says,
+                points=points, why=tuple(labels), total=case.member.score.figure, says=case.says,
                 gist=case.gist, rivals=tuple(rivals.lines()),
-                rank=case.placing.ranks.get(unit), award=case.award, shifts=moved,
+                rank=case.placing.ranks.get(unit), award=case.award, shifts=unit_shifts,
             )
         )  # fmt: skip
     return DisputeOptions(
         options=tuple(options),
-        award=now.award,
-        says=now.says,
-        gist=now.gist,
-        hindrances=_hindrances(cases or [now]),
+        award=current_case.award,
+        says=current_case.says,
+        gist=current_case.gist,
+        hindrances=_hindrances(cases or [current_case]),
         counted=tuple(
-            SetLine(kind="SET_LINE", unit=of, criterion=line, points=points)
-            for (of, line), points in counted.items()
+            SetLine(kind="SET_LINE", unit=other_unit, criterion=line, points=points)
+            for (other_unit, line), points in voted_lines.items()
         ),
     )
 
@@ -132,8 +145,10 @@ class _Case:
         self.member = cluster.member(unit, lines)
         self.result = _result_with(cluster, lines)
         self.placing = placing = self.result.placing
-        judged = assess_each(self.member.facts, rules, rules.requestable[:1])
-        verdicts = verdict_views(judged, rules, placing if cluster.result.is_placed else None, unit)
+        assessments = assess_each(self.member.facts, rules, rules.requestable[:1])
+        verdicts = verdict_views(
+            assessments, rules, placing if cluster.result.is_placed else None, unit
+        )
         self.findings = [f for v in verdicts for f in v.findings if f.effect in _HINDERS]
         self.award: str | None = next(iter(placing.gives(unit)), None)
         self.gist = ""
@@ -150,5 +165,5 @@ class _Case:
 
 def _hindrances(cases: Sequence[_Case]) -> tuple[EligibilityFinding, ...]:
     """Return what hinders the highest award in every case."""
-    found = [{f.says: f for f in case.findings} for case in cases]
-    return tuple(f for says, f in found[0].items() if all(says in other for other in found))
+    by_case = [{f.says: f for f in case.findings} for case in cases]
+    return tuple(f for says, f in by_case[0].items() if all(says in other for other in by_case))

@@ -1,8 +1,8 @@
 """Which recorded fact is a disagreement (ý kiến khác nhau) about?
 
-Raising it stores the fact if only one fits. One that names none is about the figure that stood when
-it was raised, or, if it is on eligibility and the unit has no record of conduct, about a party
-rating below the highest.
+If only one fact fits when a disagreement is raised, its position is stored. Otherwise the subject
+is inferred: the points that were valid at that time or, if the disagreement is on eligibility and
+the unit has no record of conduct, a party rating below the highest.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -42,22 +42,22 @@ RATED = ("level", "after")
 _DEFERRING = {"OPEN", "REMEDIATION_PENDING"}
 
 
-def disputed_event(raised: AnyRecorded, card: Sequence[AnyRecorded]) -> int | None:
+def disputed_event(raising: AnyRecorded, card: Sequence[AnyRecorded]) -> int | None:
     """Return the event of the card that a disagreement is about; None: it is about no figure."""
-    facts = raised.facts
+    facts = raising.facts
     if not isinstance(facts, DisagreementRaised) or facts.matter.criterion is None:
         return None
     if any(r.position == facts.disputed for r in card) and facts.disputed:
         successor = successors(standing(card)).get(facts.disputed)
         return successor.position if successor else facts.disputed
-    before = [r for r in standing(card) if r.order < raised.order]
+    before = [r for r in standing(card) if r.order < raising.order]
     stream = before[0].stream if before else ""
-    moved = (
+    positions = (
         recorded.position
         for recorded, moves in movements(stream, before)
         if any(move.criterion == facts.matter.criterion for move in moves)
     )
-    return max(moved, default=None)
+    return max(positions, default=None)
 
 
 def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyRecorded | None:
@@ -65,44 +65,52 @@ def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyReco
 
     `below` returns the histories of the streams that begin with a prefix.
     """
-    raised = next(iter(dispute.past), None)
+    raising = next(iter(dispute.past), None)
     season = dispute.code(1)
-    if raised is None or dispute.matter is None or (unit := dispute.matter.unit) is None:
+    if raising is None or dispute.matter is None or (unit := dispute.matter.unit) is None:
         return None
-    if (named := raised.facts.disputed) is None and dispute.matter.kind != "ELIGIBILITY":
+    if (position := raising.facts.disputed) is None and dispute.matter.kind != "ELIGIBILITY":
         return None
     prefixes = [PartyRating.stream_prefix(season), Conduct.stream_prefix(season)]
-    prefixes += [ReprimandBatch.stream_prefix(season)] if named else []
+    prefixes += [ReprimandBatch.stream_prefix(season)] if position else []
     valid = (r for prefix in prefixes for past in below(prefix).values() for r in standing(past))
     facts = [r for r in valid if r.topic.startswith(OUTSIDE_FACTS) and unit in units_of(r)]
-    if named:
-        return successors(facts).get(named) or next((r for r in facts if r.position == named), None)
-    before = sorted((r for r in facts if r.order < raised.order), key=lambda r: r.order)
+    if position:
+        return successors(facts).get(position) or next(
+            (r for r in facts if r.position == position), None
+        )
+    before = sorted((r for r in facts if r.order < raising.order), key=lambda r: r.order)
     if not before or any(Conduct.owns(r.stream) for r in before):
         return None
     return None if _is_highest(before[-1]) else before[-1]
 
 
 def adverse_facts(reckoning: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
-    """Return the last word on each case of conduct that still counts against some units."""
+    """Return the latest event of each case of conduct that still counts against `units`."""
     facts: list[AnyRecorded] = []
     for conduct in (reckoning.state(Conduct, season, unit) for unit in units):
         grounds = [
-            *(one for one in conduct.inspections.values() if one.status in _DEFERRING),
-            *(one for one in conduct.prosecutions.values() if not one.ended),
+            *(case for case in conduct.inspections.values() if case.status in _DEFERRING),
+            *(case for case in conduct.prosecutions.values() if not case.ended),
             *conduct.disciplines.values(),
             *conduct.shortcomings.values(),
         ]
         last = {r.facts.code: r for r in conduct.past if r.topic.startswith(OUTSIDE_FACTS)}
-        facts += (last[one.code] for one in grounds if one.counts and one.code in last)
+        facts += (last[case.code] for case in grounds if case.counts and case.code in last)
     return facts
 
 
 def ratings_of(reckoning: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
     """Return the present party ratings of some units."""
     histories = reckoning.below(PartyRating.stream_prefix(season)).values()
-    rated = ([r for r in standing(past) if r.topic.startswith(OUTSIDE_FACTS)] for past in histories)
-    return [own[-1] for own in rated if own and not {*units}.isdisjoint(units_of(own[-1]))]
+    ratings = (
+        [r for r in standing(past) if r.topic.startswith(OUTSIDE_FACTS)] for past in histories
+    )
+    return [
+        past_ratings[-1]
+        for past_ratings in ratings
+        if past_ratings and not {*units}.isdisjoint(units_of(past_ratings[-1]))
+    ]
 
 
 def only_fact(reckoning: Reckoning, season: str, unit: str, on: date) -> AnyRecorded | None:
@@ -118,7 +126,7 @@ def _is_highest(rating: AnyRecorded) -> bool:
 
 
 def stands_against(reckoning: Reckoning, season: str, unit: str, fact: AnyRecorded) -> bool:
-    """Tell whether a fact is a reprimand of a unit, or a case of conduct that counts against it."""
+    """Return whether a fact is a unit's reprimand, or a case of conduct counting against it."""
     if ReprimandBatch.owns(fact.stream):
         papers = reprimands_in(reckoning, season, {unit})
         return any(p.forwarded == fact.position and p.withdrawal is None for p in papers)
@@ -129,7 +137,7 @@ def stands_against(reckoning: Reckoning, season: str, unit: str, fact: AnyRecord
 def is_applied(dispute: Dispute) -> bool:
     """Return whether the last decision, of whichever round, applied the fact that a rival cited."""
     decisions = [r.facts for r in dispute.past if type(r.facts) is CouncilDecisionIssued]
-    return any(one.applies_fact for one in decisions[-1:])
+    return any(decision.applies_fact for decision in decisions[-1:])
 
 
 def is_referred(reckoning: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
@@ -139,9 +147,9 @@ def is_referred(reckoning: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bo
     code = vars(fact.facts).get("code")
     [history] = reckoning.histories([fact.stream]).values()
     later = (r for r in standing(history) if r.order > fact.order and r.facts.nature != "DERIVED")
-    about = (r for r in later if code in {None, vars(r.facts).get("code")})
+    on_case = (r for r in later if code in {None, vars(r.facts).get("code")})
     is_corrected = fact.position > dispute.result and not carried_from(fact)
-    return not (is_corrected or any(dispute.matter.unit in units_of(r) for r in about))
+    return not (is_corrected or any(dispute.matter.unit in units_of(r) for r in on_case))
 
 
 def returned_papers(
@@ -149,8 +157,8 @@ def returned_papers(
 ) -> Iterator[ReprimandTold]:
     """Yield the reprimands that stand, though a decision gave back all that they cost."""
     season = dispute.code(1)
-    raised = {e.unit for e in effects if (e.before or 0) < e.after}
-    for paper in reprimands_in(reckoning, season, raised) if raised else ():
+    gaining_units = {e.unit for e in effects if (e.before or 0) < e.after}
+    for paper in reprimands_in(reckoning, season, gaining_units) if gaining_units else ():
         if paper.state == "APPLIED" and paper.ended:
             card = reckoning.state(Scorecard, season, paper.unit)
             ends = (r.facts for r in card.past if r.position == paper.ended)
@@ -159,23 +167,27 @@ def returned_papers(
 
 
 def declined_referral(reckoning: Reckoning, dispute: Dispute) -> str | None:
-    """Return in words that a body answered the decision and left its fact as it was.
+    """Return a message that a body answered the decision and left its fact unchanged, or None.
 
-    It continues the outcome's name. Where no fact is named, an answer may as well say that the
-    decision was carried out, so nothing is said.
+    The message follows the outcome's name. If the disagreement identifies no fact, the answer could
+    equally mean that the decision was carried out, so the result is None.
     """
     decision = dispute.decision
     if not (decision and (body := decision.referred_to)) or dispute.awaits:
         return None
     if fact := outside_fact(dispute, reckoning.below):
-        kept = [fact] if is_referred(reckoning, dispute.but(awaits=body), fact) else []
+        unchanged_facts = [fact] if is_referred(reckoning, dispute.but(awaits=body), fact) else []
     else:
         papers = returned_papers(reckoning, dispute, decision.effects)
-        kept = [r for r in reckoning.chosen([one.forwarded for one in papers]) if r.whose == body]
-    if not kept:
+        unchanged_facts = [
+            event
+            for event in reckoning.chosen([paper.forwarded for paper in papers])
+            if event.whose == body
+        ]
+    if not unchanged_facts:
         return None
-    what = _KEPT_FACTS.get(kept[0].topic.partition(".")[0], phrase("việc đã ghi"))
-    return phrase("nhưng {body} đã trả lời và giữ nguyên {what}", body=body, what=what)
+    fact_name = _KEPT_FACTS.get(unchanged_facts[0].topic.partition(".")[0], phrase("việc đã ghi"))
+    return phrase("nhưng {body} đã trả lời và giữ nguyên {what}", body=body, what=fact_name)
 
 
 _KEPT_FACTS = {
@@ -203,26 +215,26 @@ def adjusted_after_keeping(reckoning: Reckoning, dispute: Dispute) -> KeptLine |
         return None
     card = reckoning.state(Scorecard, dispute.code(1), matter.unit)
     ending = next(r for r in dispute.past if r.position == dispute.result)
-    since: dict[int, Decimal] = {}
+    changes: dict[int, Decimal] = {}
     for event in card.past:
         facts = event.facts
         if type(facts) is not CriterionAdjusted or facts.criterion != code:
             continue
         day = event.on if event.dated and ending.dated else ending.on
         if (day, event.order) > (ending.on, ending.order):
-            since[event.position] = facts.after - facts.before
-    now = card.figure(code, Layer.COUNCIL)
-    moved = sum(since.values())
-    if now is None or not moved or line_of(card, code) in card.determined:
+            changes[event.position] = facts.after - facts.before
+    points = card.figure(code, Layer.COUNCIL)
+    net_change = sum(changes.values())
+    if points is None or not net_change or line_of(card, code) in card.determined:
         return None
-    return KeptLine(card, code, now - moved, (*since,))
+    return KeptLine(card, code, points - net_change, (*changes,))
 
 
 @reckoned
 def keeping_decisions(reckoning: Reckoning, season: str) -> tuple[Dispute, ...]:
     """Return a season's disagreements on points that the council decided without naming any."""
-    decided = (d for d in reckoning.states(Dispute, season).values() if d.is_decided)
-    return tuple(d for d in decided if d.decision and not d.decision.effects)
+    disputes = (d for d in reckoning.states(Dispute, season).values() if d.is_decided)
+    return tuple(d for d in disputes if d.decision and not d.decision.effects)
 
 
 def unapplied_lines(
@@ -237,14 +249,14 @@ def unapplied_lines(
     for ending in (r for r in dispute.past if dispute.is_closed and r.position == dispute.result):
         match ending.facts:
             case CouncilDecisionIssued(effects=effects):
-                named = [(e.unit, e.criterion, e.after) for e in effects if e.before != e.after]
-            case DisagreementSettled(matter=m, points=Decimal() as agreed) if (
-                m.unit and m.criterion
+                due_lines = [(e.unit, e.criterion, e.after) for e in effects if e.before != e.after]
+            case DisagreementSettled(matter=matter, points=Decimal() as agreed) if (
+                matter.unit and matter.criterion
             ):
-                named = [(m.unit, m.criterion, agreed)]
+                due_lines = [(matter.unit, matter.criterion, agreed)]
             case _:
-                named = []
-        for unit, criterion, points in named:
+                due_lines = []
+        for unit, criterion, points in due_lines:
             card = with_group(
                 reckoning, reckoning.state(Scorecard, dispute.code(1), unit), criterion
             )
@@ -255,12 +267,13 @@ def unapplied_lines(
 
 
 def is_ruled_in_words(reckoning: Reckoning, season: str, unit: str, level: str) -> bool:
-    """Return whether a nomination waits for a decision that only its words can carry out."""
-    decided = (d.decision for d in reckoning.states(Dispute, season).values() if d.awaits)
+    """Return whether a nomination awaits action on a decision that chose no unit, only in text."""
+    decisions = (d.decision for d in reckoning.states(Dispute, season).values() if d.awaits)
     return any(
-        (e.matter.unit, e.matter.level, e.outcome, e.chosen) == (unit, level, "OTHERWISE", None)
-        for e in decided
-        if e
+        (ruling.matter.unit, ruling.matter.level, ruling.outcome, ruling.chosen)
+        == (unit, level, "OTHERWISE", None)
+        for ruling in decisions
+        if ruling
     )
 
 
@@ -275,14 +288,14 @@ class Referral(Value):
 @reckoned
 def referrals(reckoning: Reckoning, season: str) -> Mapping[str, tuple[Referral, ...]]:
     """Return by unit the referrals that are not answered."""
-    found: dict[str, tuple[Referral, ...]] = {}
+    by_unit: dict[str, tuple[Referral, ...]] = {}
     for code, dispute in reckoning.states(Dispute, season).items():
         unit, body = dispute.matter and dispute.matter.unit, dispute.awaits
         fact = outside_fact(dispute, reckoning.below) if body else None
         if unit and body and fact and is_referred(reckoning, dispute, fact):
             referral = Referral(dispute=code, body=body, position=fact.position)
-            found[unit] = (*found.get(unit, ()), referral)
-    return found
+            by_unit[unit] = (*by_unit.get(unit, ()), referral)
+    return by_unit
 
 
 def disagreements_about(
@@ -299,11 +312,11 @@ def disagreements_about(
                 yield recorded
 
 
-def figure_of(ledger: Ledger, raised: AnyRecorded) -> int | None:
+def figure_of(ledger: Ledger, raising: AnyRecorded) -> int | None:
     """Return the event that gave the figure a disagreement is about, read from the journal."""
-    matter = getattr(raised.facts, "matter", None)
-    if not isinstance(raised.facts, DisagreementRaised) or matter is None or not matter.unit:
+    matter = getattr(raising.facts, "matter", None)
+    if not isinstance(raising.facts, DisagreementRaised) or matter is None or not matter.unit:
         return None
-    stream = Scorecard.stream_id(raised.stream.split("/")[1], matter.unit)
-    card = ledger.journal.histories([stream], Cut(raised.position))[stream]
-    return disputed_event(raised, card)
+    stream = Scorecard.stream_id(raising.stream.split("/")[1], matter.unit)
+    card = ledger.journal.histories([stream], Cut(raising.position))[stream]
+    return disputed_event(raising, card)

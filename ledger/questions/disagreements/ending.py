@@ -48,33 +48,35 @@ class DisputeEnding(NamedTuple):
 
 def ending_of(reckoning: Reckoning, state: Dispute) -> DisputeEnding:
     """Return the ending of the present round; one that was reopened or sent back is open."""
-    result = next((r for r in state.past if r.position == state.result and state.is_closed), None)
+    ending = next((r for r in state.past if r.position == state.result and state.is_closed), None)
     unit, criterion = (state.matter.unit, state.matter.criterion) if state.matter else (None, None)
     for effect in state.decision.effects if state.decision else ():
-        if result and state.outcome and (effect.unit, effect.criterion) == (unit, criterion):
-            return DisputeEnding(state.outcome, result.on, effect.after, effect.before)
+        if ending and state.outcome and (effect.unit, effect.criterion) == (unit, criterion):
+            return DisputeEnding(state.outcome, ending.on, effect.after, effect.before)
     stood = points = None
     if unit and criterion:
         card = present = reckoning.state(Scorecard, state.code(1), unit)
-        if result and card.past and card.past[-1].order > result.order:
-            card = Scorecard.folded(card.stream, [r for r in card.past if r.order < result.order])
+        if ending and card.past and card.past[-1].order > ending.order:
+            card = Scorecard.folded(card.stream, [r for r in card.past if r.order < ending.order])
         card = with_group(reckoning, card, criterion)
         stood = points = card.figure(criterion, Layer.COUNCIL)
-        if result and criterion in card.groups:  # a decision on its criteria moves a group too
-            later = (r for r in present.past if r.order > result.order)
-            own = next((r for r in later if vars(r.facts).get("dispute") == state.stream), None)
-            if own and state.decision and state.decision.effects:
-                points = card.after(own).figure(criterion, Layer.COUNCIL)
-    if result is None:
+        if ending and criterion in card.groups:  # a decision on its criteria moves a group too
+            later = (r for r in present.past if r.order > ending.order)
+            card_event = next(
+                (r for r in later if vars(r.facts).get("dispute") == state.stream), None
+            )
+            if card_event and state.decision and state.decision.effects:
+                points = card.after(card_event).figure(criterion, Layer.COUNCIL)
+    if ending is None:
         return DisputeEnding("OPEN", stood=stood)
-    facts = result.facts
+    facts = ending.facts
     # A settlement in words alone may mean points that the card gets only later.
     if isinstance(facts, DisagreementSettled) and (
         facts.points is not None or stood == state.figure
     ):
         points = facts.points
     code = facts.outcome if isinstance(facts, CouncilDecisionIssued) else state.stage.value
-    return DisputeEnding(code, result.on, points, stood)
+    return DisputeEnding(code, ending.on, points, stood)
 
 
 def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dict[str, Decimal]:
@@ -83,25 +85,27 @@ def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dic
     Disagreements that were open at the same time share one gain, measured from the figure of the
     first. Each gets what had come by its ending and not by an earlier one.
     """
-    ended: list[_Gain] = []
+    gains: list[_Gain] = []
     for state in on_one_line:
         if state.figure is None or (points := ending_of(reckoning, state).points) is None:
             continue
-        ended += (
+        gains += (
             _Gain(state.past[0].order, event.order, state.stream, state.figure, points)
             for event in state.past
             if event.position == state.result
         )
-    returned: dict[str, Decimal] = {}
-    counted: list[_Gain] = []
-    for own in sorted(ended, key=attrgetter("ended")):
-        shared = []
-        while counted and counted[-1].ended > own.raised:
-            shared.append(counted.pop())
-        first = min([own, *shared])
-        returned[own.stream] = own.after - first.before - sum(g.after - g.before for g in shared)
-        counted.append(own._replace(raised=first.raised, before=first.before))
-    return returned
+    by_stream: dict[str, Decimal] = {}
+    counted_gains: list[_Gain] = []
+    for gain in sorted(gains, key=attrgetter("ended")):
+        overlaps = []
+        while counted_gains and counted_gains[-1].ended > gain.raised:
+            overlaps.append(counted_gains.pop())
+        first = min([gain, *overlaps])
+        by_stream[gain.stream] = (
+            gain.after - first.before - sum(g.after - g.before for g in overlaps)
+        )
+        counted_gains.append(gain._replace(raised=first.raised, before=first.before))
+    return by_stream
 
 
 class _Gain(NamedTuple):

@@ -43,121 +43,142 @@ class FollowUp:
         return phrase("Đề nghị {body} {asks}", body=phrase(self.body), asks=self.asks)
 
 
-def handovers(moved: Sequence[Shift], after: Placing, rules: Regulation) -> Iterator[Handover]:
+def handovers(
+    unit_shifts: Sequence[Shift], after: Placing, rules: Regulation
+) -> Iterator[Handover]:
     """Yield the awards that some shifts move, the highest first."""
     for level in (award.code for award in rules.awards):
-        gained_by = tuple(shift.unit for shift in moved if level in shift.gains)
-        lost = [s for s in moved if level in s.before.reach and level not in s.after.reach]
-        held_by = [shift.unit for shift in lost if level in shift.before.awards]
-        # The winner of a tie was tied for the lower awards too, and loses nothing by winning.
-        beaten = [
-            s.unit for s in lost if s.unit not in held_by and not _is_above(s.after, level, rules)
+        gained_by = tuple(shift.unit for shift in unit_shifts if level in shift.gains)
+        losses = [
+            shift
+            for shift in unit_shifts
+            if level in shift.before.reach and level not in shift.after.reach
         ]
-        is_tied = any(level in s.after.tied and level not in s.before.tied for s in moved)
-        tied = tuple(u for u in sorted(after.grounds) if is_tied and level in after.may_give(u))
-        dropped = beaten if gained_by else [*held_by, *beaten]
+        held_by = [shift.unit for shift in losses if level in shift.before.awards]
+        # The winner of a tie was tied for the lower awards too, and loses nothing by winning.
+        beaten_units = [
+            shift.unit
+            for shift in losses
+            if shift.unit not in held_by and not _is_above(shift.after, level, rules)
+        ]
+        is_tied = any(
+            level in shift.after.tied and level not in shift.before.tied for shift in unit_shifts
+        )
+        tied_units = tuple(
+            unit for unit in sorted(after.grounds) if is_tied and level in after.may_give(unit)
+        )
+        dropped_units = beaten_units if gained_by else [*held_by, *beaten_units]
         instead = f" thay cho {', '.join(held_by)}" if held_by else ""
         parts = [
             *([f"xét cho {', '.join(gained_by)}{instead}"] if gained_by else ()),
-            *([f"{', '.join(tied)} ngang nhau, chưa phân định"] if tied else ()),
-            *([f"không xét cho {', '.join(dropped)}"] if dropped else ()),
+            *([f"{', '.join(tied_units)} ngang nhau, chưa phân định"] if tied_units else ()),
+            *([f"không xét cho {', '.join(dropped_units)}"] if dropped_units else ()),
         ]
         if parts:
             yield Handover(
-                level=level, gained_by=gained_by, lost_by=tuple(shift.unit for shift in lost),
-                tied=tied, says=f"{rules.award_name(level)}: {'; '.join(parts)}",
+                level=level, gained_by=gained_by, lost_by=tuple(shift.unit for shift in losses),
+                tied=tied_units, says=f"{rules.award_name(level)}: {'; '.join(parts)}",
             )  # fmt: skip
 
 
-def _is_above(has: Allotment, level: str, rules: Regulation) -> bool:
+def _is_above(allotment: Allotment, level: str, rules: Regulation) -> bool:
     """Return whether a unit gets an award that ranks higher than `level`."""
-    ranks = [rules.rank[code] for code in has.awards if code in rules.rank]
+    ranks = [rules.rank[code] for code in allotment.awards if code in rules.rank]
     return level in rules.rank and any(rank < rules.rank[level] for rank in ranks)
 
 
 def follow_ups(
     remedy: DisputeRemedy,
-    moved: Sequence[Handover],
-    ended: Sequence[tuple[str, str]],
+    changes: Sequence[Handover],
+    ended_nominations: Sequence[tuple[str, str]],
     awards: Mapping[str, Award],
-    ordered: Container[str] = (),
+    broken_ties: Container[str] = (),
 ) -> tuple[FollowUp, ...]:
     """Return one request for each body that must act because awards change hands.
 
-    `ended` has the unit and award of each nomination that the decision itself ends. `awards` are
-    the cluster's awards by unit, as they stood when the council decided. `ordered` are the awards
-    whose tie the decision breaks.
+    `ended_nominations` has the unit and award of each nomination that the decision itself ends.
+    `awards` are the cluster's awards by unit, as they stood when the council decided.
+    `broken_ties` are the awards whose tie the decision breaks.
     """
     rules = remedy.leaders.rules
     clerk = remedy.clerk.code or remedy.clerk.role_name
-    lost = [(unit, one.level) for one in moved for unit in one.lost_by]
-    displaced = [(unit, level) for unit, level in lost if awards[unit].stages_in_quota(level)]
-    asked: list[tuple[str, str]] = []
-    reviewed: list[tuple[str, str]] = []
-    for unit, level in dict.fromkeys((*displaced, *ended)):
+    losses = [(unit, handover.level) for handover in changes for unit in handover.lost_by]
+    lost_slots = [(unit, level) for unit, level in losses if awards[unit].stages_in_quota(level)]
+    requests: list[tuple[str, str]] = []
+    under_review: list[tuple[str, str]] = []
+    for unit, level in dict.fromkeys((*lost_slots, *ended_nominations)):
         status = awards[unit].status(level)
         name = phrase(rules.award_name(level))
         if status == "GRANTED":
             asks = phrase("xem xét lại việc đã tặng {award} cho {unit}", award=name, unit=unit)
-            asked.append((_grantor(awards[unit], level, rules), asks))
+            requests.append((_grantor(awards[unit], level, rules), asks))
         elif status == "PROPOSED":
             asks = phrase(
                 "trình Hội đồng xem xét lại việc đã đề nghị {award} cho {unit}",
                 award=name,
                 unit=unit,
             )
-            asked.append((clerk, asks))
+            requests.append((clerk, asks))
         else:
             continue
-        reviewed.append((unit, level))
-    if tied := [phrase(rules.award_name(one.level)) for one in moved if one.tied]:
+        under_review.append((unit, level))
+    if tied_awards := [
+        phrase(rules.award_name(handover.level)) for handover in changes if handover.tied
+    ]:
         asks = phrase(
-            "trình Hội đồng xếp thứ tự các đơn vị ngang nhau ở suất {award}", award=tied[0]
+            "trình Hội đồng xếp thứ tự các đơn vị ngang nhau ở suất {award}", award=tied_awards[0]
         )
-        asked.append((clerk, asks))
+        requests.append((clerk, asks))
     if any(award.nominated for award in awards.values()):
-        anew = _nominations(moved, displaced, reviewed, awards, rules, ordered=ordered)
-        asked += ((remedy.head.code or clerk, says) for says in anew)
+        renominations = _nominations(
+            changes, lost_slots, under_review, awards, rules, broken_ties=broken_ties
+        )
+        requests += ((remedy.head.code or clerk, says) for says in renominations)
     return tuple(
-        FollowUp(body=body, asks=joined("; ", (says for of, says in asked if of == body)))
-        for body in dict(asked)
+        FollowUp(
+            body=body,
+            asks=joined("; ", (says for addressee, says in requests if addressee == body)),
+        )
+        for body in dict(requests)
     )
 
 
 def _nominations(
-    moved: Sequence[Handover],
-    displaced: Sequence[tuple[str, str]],
-    reviewed: Sequence[tuple[str, str]],
+    changes: Sequence[Handover],
+    lost_slots: Sequence[tuple[str, str]],
+    under_review: Sequence[tuple[str, str]],
     awards: Mapping[str, Award],
     rules: Regulation,
     *,
-    ordered: Container[str],
+    broken_ties: Container[str],
 ) -> Iterator[str]:
     """Yield which awards the cluster nominates again, and what that waits for.
 
-    `displaced` are the units and awards whose nomination, proposal or grant lost its slot.
-    `reviewed` are those of them that another body must review before the slot is free.
+    `lost_slots` are the units and awards whose nomination, proposal or grant lost its slot.
+    `under_review` are those of them that another body must review before the slot is free.
     """
     by_condition: dict[str, list[str]] = {}
-    for one in (one for one in moved if one.level in rules.requestable):
-        waiting = [unit for unit in one.gained_by if not awards[unit].stages(one.level)]
-        losers = [unit for unit, level in displaced if level == one.level]
-        is_stale = any((unit, one.level) not in reviewed for unit in losers)
-        is_free = not any(award.stages_in_quota(one.level) for award in awards.values())
-        has_fallen = any(unit in waiting for unit, _ in displaced)
+    for handover in (handover for handover in changes if handover.level in rules.requestable):
+        waiting = [unit for unit in handover.gained_by if not awards[unit].stages(handover.level)]
+        losers = [unit for unit, level in lost_slots if level == handover.level]
+        is_stale = any((unit, handover.level) not in under_review for unit in losers)
+        is_free = not any(award.stages_in_quota(handover.level) for award in awards.values())
+        has_fallen = any(unit in waiting for unit, _ in lost_slots)
         if not (
-            is_stale or has_fallen or (waiting and (losers or is_free or one.level in ordered))
+            is_stale
+            or has_fallen
+            or (waiting and (losers or is_free or handover.level in broken_ties))
         ):
             continue
         condition = phrase("theo kết quả trên")
-        if one.tied:
+        if handover.tied:
             condition = phrase("sau khi Hội đồng xếp thứ tự")
-        elif any(level == one.level or unit in waiting for unit, level in reviewed):
+        elif any(level == handover.level or unit in waiting for unit, level in under_review):
             condition = phrase("sau khi có kết quả xem xét lại")
-        by_condition.setdefault(condition, []).append(phrase(rules.award_name(one.level)))
+        by_condition.setdefault(condition, []).append(phrase(rules.award_name(handover.level)))
     for condition, names in by_condition.items():
         yield phrase(
-            "tổ chức suy tôn lại {awards} {condition}" if displaced
+            "tổ chức suy tôn lại {awards} {condition}" if lost_slots
             else "tổ chức suy tôn bổ sung {awards} {condition}",
             awards=names, condition=condition,
         )  # fmt: skip

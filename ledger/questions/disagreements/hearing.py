@@ -82,40 +82,42 @@ class Prepared(NamedTuple):
 
 def prepared(
     stream: str,
-    read: Read,
+    read_histories: Read,
     procedure: ProcedureHeard | None = None,
     *,
     all_rounds: bool = True,
     with_parts: bool = True,
 ) -> Prepared | None:
-    """Return the hearing file as it stands where `read` looks; None when nothing is in dispute.
+    """Compute a hearing file from `read_histories`; return None if nothing is in dispute.
 
-    `read` returns the histories of streams, as `Journal.histories` does; `procedure` becomes a part
-    of the file as it is given. Earlier releases sealed files without `all_rounds`, and without the
-    steps on the parts of a disputed group (`with_parts`).
+    `read_histories` returns the histories of streams, as `Journal.histories` does; `procedure`
+    becomes a part of the file as it is given. Earlier releases sealed files without `all_rounds`,
+    and without the steps on the parts of a disputed group (`with_parts`).
     """
-    histories = dict(read([stream]))
+    histories = dict(read_histories([stream]))
     matter = Dispute.folded(stream, histories[stream]).matter
     if matter is None:
         return None
-    card, award = _about(stream, matter)
-    histories.update(read([card, award]))
-    histories.update(read(_sessions(histories[stream], histories[card], matter)))
+    card, award = _card_and_award_streams(stream, matter)
+    histories.update(read_histories([card, award]))
+    histories.update(read_histories(_sessions(histories[stream], histories[card], matter)))
     scorecard = Scorecard.folded(card, histories[card])
-    parts = _parts_of(matter.criterion, scorecard, read) if with_parts else set()
+    parts = _parts_of(matter.criterion, scorecard, read_histories) if with_parts else set()
     file = _file(stream, matter, histories, parts, all_rounds=all_rounds)
     events = {r.position: r for h in histories.values() for r in h}
     # Not `whose`: sealed files have the objections of a head for whom its deputy acted.
     bodies = {*matter.parties, *(r.on_behalf_of or r.by.body for r in events.values())}
-    histories.update(objected := read([*map(Objections.stream_id, sorted(bodies))]))
-    objections = [r for history in objected.values() for r in standing(history)]
+    histories.update(
+        objection_histories := read_histories([*map(Objections.stream_id, sorted(bodies))])
+    )
+    objections = [r for history in objection_histories.values() for r in standing(history)]
     attributions = (*_attributions(file, events, objections),) or None
     file = file.model_copy(update={"procedure": procedure, "attributions": attributions})
     return Prepared(file, digest(file), {s: len(h) for s, h in histories.items()})
 
 
 def procedure_heard(
-    stream: str, readings: Readings, cluster: str, at: int, on: date
+    stream: str, readings: Readings, cluster: str, position: int, on: date
 ) -> ProcedureHeard | None:
     """Return the findings that concern a disagreement, as of a position and a day.
 
@@ -124,23 +126,29 @@ def procedure_heard(
     """
     season = stream.split("/")[1]
     try:
-        known = regulations_in(readings(Cut(at)))
-        of = dossier(readings(Cut(at, on)), season, cluster, on, regulations=known)
+        regulations = regulations_in(readings(Cut(position)))
+        year = dossier(readings(Cut(position, on)), season, cluster, on, regulations=regulations)
     except Unknown:
         return None
-    matter = Dispute.folded(stream, of.streams.get(stream, ())).matter
+    matter = Dispute.folded(stream, year.streams.get(stream, ())).matter
     if matter is None:
         return None
-    about = (stream, *_about(stream, matter))
-    on_it, on_card, on_award = (of.streams.get(s, ()) for s in about)
-    met = [r for s in _sessions(on_it, on_card, matter) for r in of.streams.get(s, ())]
-    positions = {r.position for r in (*on_it, *on_card, *on_award, *met)}
+    streams = (stream, *_card_and_award_streams(stream, matter))
+    on_dispute, on_card, on_award = (year.streams.get(key, ()) for key in streams)
+    on_meetings = [
+        event
+        for key in _sessions(on_dispute, on_card, matter)
+        for event in year.streams.get(key, ())
+    ]
+    positions = {event.position for event in (*on_dispute, *on_card, *on_award, *on_meetings)}
     findings = []
-    for finding in findings_to_seal(of):
+    for finding in findings_to_seal(year):
         if finding.unit in matter.parties or positions & {*finding.positions}:
             fields = {name: getattr(finding, name) for name in FindingHeard.model_fields}
             findings.append(FindingHeard.model_validate(fields | {"rule": finding.rule or None}))
-    return ProcedureHeard(cluster=cluster, at=at, on=on, reading=READING, findings=tuple(findings))
+    return ProcedureHeard(
+        cluster=cluster, at=position, on=on, reading=READING, findings=tuple(findings)
+    )
 
 
 def as_frozen(recorded: Recorded[HearingFileFrozen]) -> HearingFileFrozen:
@@ -160,55 +168,65 @@ def reproduced(stream: str, frozen: HearingFileFrozen, readings: Readings) -> Pr
     if part is not None and part.at >= frozen.escalated:
         return None  # nothing of a file may be known from after its report
     if part is not None and part.reading == READING:
-        found = procedure_heard(stream, readings, part.cluster, part.at, part.on)
-        part = found and _with_frozen_flags(_with_frozen_names(found, part), part)
-    read = readings(Cut(frozen.escalated - 1)).histories
+        procedure = procedure_heard(stream, readings, part.cluster, part.at, part.on)
+        part = procedure and _with_frozen_flags(_with_frozen_names(procedure, part), part)
+    read_histories = readings(Cut(frozen.escalated - 1)).histories
     all_rounds = bool(frozen.file.all_rounds)
     with_parts = any(step.criterion for step in frozen.file.steps)
-    again = prepared(stream, read, part, all_rounds=all_rounds, with_parts=with_parts)
-    if again and frozen.file.attributions is None:  # earlier versions sealed none
-        file = again.file.model_copy(update={"attributions": None})
-        again = again._replace(file=file, sha256=digest(file))
-    return again and _with_frozen_stage(again, frozen.file.card)
+    rebuilt_file = prepared(
+        stream, read_histories, part, all_rounds=all_rounds, with_parts=with_parts
+    )
+    if rebuilt_file and frozen.file.attributions is None:  # earlier versions sealed none
+        file = rebuilt_file.file.model_copy(update={"attributions": None})
+        rebuilt_file = rebuilt_file._replace(file=file, sha256=digest(file))
+    return rebuilt_file and _with_frozen_stage(rebuilt_file, frozen.file.card)
 
 
-def _with_frozen_names(again: ProcedureHeard, frozen: ProcedureHeard) -> ProcedureHeard:
+def _with_frozen_names(procedure: ProcedureHeard, frozen: ProcedureHeard) -> ProcedureHeard:
     """Accept «UBND quận» and «Hội đồng TĐKT quận» where a finding has the shorter names.
 
     Files that earlier versions froze call the two bodies so.
     """
-    as_frozen = {_DISTRICTS.sub(r"\1", one.says): one.says for one in frozen.findings}
-    named = (
-        one.model_copy(update={"says": as_frozen.get(_DISTRICTS.sub(r"\1", one.says), one.says)})
-        for one in again.findings
+    old_texts = {_DISTRICTS.sub(r"\1", finding.says): finding.says for finding in frozen.findings}
+    findings = (
+        finding.model_copy(
+            update={"says": old_texts.get(_DISTRICTS.sub(r"\1", finding.says), finding.says)}
+        )
+        for finding in procedure.findings
     )
-    return again.model_copy(update={"findings": tuple(named)})
+    return procedure.model_copy(update={"findings": tuple(findings)})
 
 
-def _with_frozen_flags(again: ProcedureHeard, frozen: ProcedureHeard) -> ProcedureHeard:
+def _with_frozen_flags(procedure: ProcedureHeard, frozen: ProcedureHeard) -> ProcedureHeard:
     """Accept a flag on an award as not yet closed: earlier versions closed none."""
-    flags = {one.positions: one for one in frozen.findings if one.code == "MOVED_AFTER_AWARD"}
-    kept = (
-        one.model_copy(update={"cured_on": was.cured_on, "cured_by": was.cured_by})
-        if one.cured_by and (was := flags.get(one.positions))
-        else one
-        for one in again.findings
+    flags = {
+        finding.positions: finding
+        for finding in frozen.findings
+        if finding.code == "MOVED_AFTER_AWARD"
+    }
+    findings = (
+        finding.model_copy(update={"cured_on": flag.cured_on, "cured_by": flag.cured_by})
+        if finding.cured_by and (flag := flags.get(finding.positions))
+        else finding
+        for finding in procedure.findings
     )
-    return again.model_copy(update={"findings": tuple(kept)})
+    return procedure.model_copy(update={"findings": tuple(findings)})
 
 
-def _with_frozen_stage(again: Prepared, frozen: CardHeard | None) -> Prepared:
+def _with_frozen_stage(rebuilt_file: Prepared, frozen: CardHeard | None) -> Prepared:
     """Accept the stage VERIFIED for a card on which the council had only determined lines.
 
     Files that earlier versions froze call such a card so.
     """
-    card = again.file.card
+    card = rebuilt_file.file.card
     if not (card and frozen) or (card.stage, frozen.stage) != ("AGREED", "VERIFIED"):
-        return again
+        return rebuilt_file
     if all(line.council is None for line in card.lines):
-        return again
-    file = again.file.model_copy(update={"card": card.model_copy(update={"stage": frozen.stage})})
-    return again._replace(file=file, sha256=digest(file))
+        return rebuilt_file
+    file = rebuilt_file.file.model_copy(
+        update={"card": card.model_copy(update={"stage": frozen.stage})}
+    )
+    return rebuilt_file._replace(file=file, sha256=digest(file))
 
 
 def digest(file: HearingFile) -> str:
@@ -216,7 +234,7 @@ def digest(file: HearingFile) -> str:
     return sha256(canonical(file.model_dump(mode="json", exclude_none=True))).hexdigest()
 
 
-def _about(stream: str, matter: DisputeMatter) -> tuple[str, str]:
+def _card_and_award_streams(stream: str, matter: DisputeMatter) -> tuple[str, str]:
     season, unit = stream.split("/")[1], matter.unit or matter.raised_by
     return Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
 
@@ -224,30 +242,30 @@ def _about(stream: str, matter: DisputeMatter) -> tuple[str, str]:
 def _sessions(
     dispute: Sequence[AnyRecorded], card: Sequence[AnyRecorded], matter: DisputeMatter
 ) -> list[str]:
-    """Return the meetings where it stayed unsettled.
+    """Return the streams of the meetings at which the matter stayed unsettled.
 
-    Told by the parties, or left so by the card's agreement.
+    Either a party named the meeting, or the scorecard's agreement there left the criterion open.
     """
-    named = [
-        r.facts.meeting
-        for r in standing(dispute)
-        if isinstance(r.facts, DisagreementRaised | OpinionReserved)
+    meetings = [
+        event.facts.meeting
+        for event in standing(dispute)
+        if isinstance(event.facts, DisagreementRaised | OpinionReserved)
     ]
-    named += [
-        r.facts.meeting
-        for r in standing(card)
-        if isinstance(r.facts, ScoresAgreed) and matter.criterion in r.facts.unsettled
+    meetings += [
+        event.facts.meeting
+        for event in standing(card)
+        if isinstance(event.facts, ScoresAgreed) and matter.criterion in event.facts.unsettled
     ]
-    return list(dict.fromkeys(m for m in named if m))
+    return list(dict.fromkeys(m for m in meetings if m))
 
 
-def _parts_of(code: str | None, card: Scorecard, read: Read) -> set[str]:
+def _parts_of(code: str | None, card: Scorecard, read_histories: Read) -> set[str]:
     """Return the criteria and smaller groups within a group or the total; none for a criterion."""
     if not (code and card.leaves) or code in card.leaves:
         return set()
     if code == TOTAL_LINE:
         return {*card.leaves, *card.groups}
-    table = CriteriaSet.folded(card.criteria, read([card.criteria])[card.criteria])
+    table = CriteriaSet.folded(card.criteria, read_histories([card.criteria])[card.criteria])
     is_issued = card.criteria_version in table.sets
     criteria = {*table.below(code, card.criteria_version)} if is_issued else set()
     groups = {group for group, below in card.groups.items() if criteria >= {*below}}
@@ -257,15 +275,21 @@ def _parts_of(code: str | None, card: Scorecard, read: Read) -> set[str]:
 def _file(
     stream: str, matter: DisputeMatter, histories: Histories, parts: set[str], *, all_rounds: bool
 ) -> HearingFile:
-    dispute = [r for r in standing(histories[stream]) if all_rounds or type(r.facts) not in COURSE]
+    dispute = [
+        event
+        for event in standing(histories[stream])
+        if all_rounds or type(event.facts) not in COURSE
+    ]
     state = Dispute.folded(stream, histories[stream])
-    card, award = _about(stream, matter)
+    card, award = _card_and_award_streams(stream, matter)
     on_card = standing(histories[card])
-    raised = next((r for r in dispute if isinstance(r.facts, DisagreementRaised)), None)
+    raising = next(
+        (event for event in dispute if isinstance(event.facts, DisagreementRaised)), None
+    )
     return HearingFile(
         round=state.round,
-        raised=raised.position if raised else None,
-        disputed=raised.facts.disputed if raised else None,
+        raised=raising.position if raising else None,
+        disputed=raising.facts.disputed if raising else None,
         figure=state.figure,
         claimed=state.claimed,
         card=_card(Scorecard.folded(card, histories[card])),
@@ -273,26 +297,26 @@ def _file(
         evidence=tuple(_evidence([*on_card, *dispute], matter.criterion)),
         sides=tuple(_sides(dispute)),
         sessions=tuple(
-            _session(r)
+            _session(event)
             for meeting in _sessions(histories[stream], histories[card], matter)
-            for r in standing(histories[meeting])
-            if isinstance(r.facts, MeetingHeld)
+            for event in standing(histories[meeting])
+            if isinstance(event.facts, MeetingHeld)
         ),
-        open=tuple(_open(card, on_card, standing(histories[award]), matter.criterion)),
-        all_rounds=any(type(r.facts) in COURSE for r in dispute) or None,
+        open=tuple(_open_matters(card, on_card, standing(histories[award]), matter.criterion)),
+        all_rounds=any(type(event.facts) in COURSE for event in dispute) or None,
     )
 
 
 def _card(card: Scorecard) -> CardHeard | None:
     if not card.version:
         return None
-    reached = {layer.value.lower(): card.figures(layer) for layer in _reached(card)}
-    sums = {layer.value.lower(): card.sum(layer)[0] for layer in _reached(card)}
-    own = {"self": "own"}
-    most = {criterion: leaf.max for criterion, leaf in card.leaves.items()}
+    by_layer = {layer.value.lower(): card.figures(layer) for layer in _layers_reached(card)}
+    sums = {layer.value.lower(): card.sum(layer)[0] for layer in _layers_reached(card)}
+    field_names = {"self": "own"}
+    maxima = {criterion: leaf.max for criterion, leaf in card.leaves.items()}
     for line in map(rest_of, card.groups):
-        if any(known.get(line) for known in reached.values()):
-            most[line] = NOTHING
+        if any(points.get(line) for points in by_layer.values()):
+            maxima[line] = NOTHING
     return CardHeard(
         stream=card.stream,
         version=card.version,
@@ -303,25 +327,28 @@ def _card(card: Scorecard) -> CardHeard | None:
             LineHeard(
                 criterion=criterion,
                 max=maximum,
-                **{own.get(name, name): known.get(criterion) for name, known in reached.items()},
+                **{
+                    field_names.get(name, name): points.get(criterion)
+                    for name, points in by_layer.items()
+                },
             )
-            for criterion, maximum in most.items()
+            for criterion, maximum in maxima.items()
         ),
-        **{own.get(name, name): total for name, total in sums.items()},
+        **{field_names.get(name, name): total for name, total in sums.items()},
     )
 
 
-def _reached(card: Scorecard) -> list[Layer]:
+def _layers_reached(card: Scorecard) -> list[Layer]:
     """Return the layers that the card has reached."""
     stage = card.closed_from or card.stage
-    found = [Layer.SELF]
+    layers = [Layer.SELF]
     if stage not in OPEN_FOR_UNIT:
-        found.append(Layer.REVIEW)
+        layers.append(Layer.REVIEW)
     if stage in LOCKED:
-        found.append(Layer.AGREED)
+        layers.append(Layer.AGREED)
     if stage is CardStage.VERIFIED or card.determined:
-        found.append(Layer.COUNCIL)
-    return found
+        layers.append(Layer.COUNCIL)
+    return layers
 
 
 def _steps(
@@ -345,9 +372,9 @@ def _steps(
 
 
 def _evidence(events: Sequence[AnyRecorded], criterion: str | None) -> Iterator[EvidenceHeard]:
-    for r in events:
-        for n, paper in enumerate(papers(r.facts, criterion), start=1):
-            yield EvidenceHeard(position=r.position, nth=n, file=paper.file or paper.sha256)
+    for event in events:
+        for nth, paper in enumerate(papers(event.facts, criterion), start=1):
+            yield EvidenceHeard(position=event.position, nth=nth, file=paper.file or paper.sha256)
 
 
 def papers(facts: object, criterion: str | None) -> tuple[DocumentRef, ...]:
@@ -368,47 +395,57 @@ def papers(facts: object, criterion: str | None) -> tuple[DocumentRef, ...]:
 
 
 def _sides(dispute: Sequence[AnyRecorded]) -> Iterator[SideHeard]:
-    for r in dispute:
-        match r.facts:
+    for event in dispute:
+        match event.facts:
             case DisagreementRaised(matter=matter):
                 side = matter.raised_by
             case PositionStated(stated_by=side) | OpinionReserved(unit=side):
                 pass
-            case _ if type(r.facts) in COURSE and r.whose:
-                side = r.whose
+            case _ if type(event.facts) in COURSE and event.whose:
+                side = event.whose
             case _:
                 continue
-        yield SideHeard(position=r.position, topic=r.topic, side=side, commitment=r.commitment)
+        yield SideHeard(
+            position=event.position, topic=event.topic, side=side, commitment=event.commitment
+        )
 
 
 def _attributions(
     file: HearingFile, events: Mapping[int, AnyRecorded], objections: Sequence[AnyRecorded]
 ) -> Iterator[AttributionHeard]:
-    def is_against(objection: AnyRecorded, r: AnyRecorded) -> bool:
+    """Yield who entered each event that was entered for another, corrected or objected to."""
+
+    def is_against(objection: AnyRecorded, event: AnyRecorded) -> bool:
         entry, body = objection.facts.entry, objection.by.body
         if entry in events:
-            return is_objected_with(r, events[entry], body)
-        return (r.act_from or r.position) <= entry <= r.position and r.entered_for in {body, None}
+            return is_objected_with(event, events[entry], body)
+        return (
+            event.act_from or event.position
+        ) <= entry <= event.position and event.entered_for in {body, None}
 
-    for r in (events[position] for position in sorted(file.positions)):
-        replaced = (
-            events[at] for at in (r.corrects.replaced if r.corrects else ()) if at in events
+    for event in (events[position] for position in sorted(file.positions)):
+        originals = (
+            events[position]
+            for position in (event.corrects.replaced if event.corrects else ())
+            if position in events
         )
-        typed = [one for one in (*replaced, r) if not carried_from(one)]
-        against = sorted({o.position for o in objections for one in typed if is_against(o, one)})
-        corrected = any(one.corrects and not one.makes_room for one in typed)
-        if r.on_behalf_of or corrected or against:
+        entries = [copy for copy in (*originals, event) if not carried_from(copy)]
+        against = sorted(
+            {o.position for o in objections for copy in entries if is_against(o, copy)}
+        )
+        is_corrected = any(copy.corrects and not copy.makes_room for copy in entries)
+        if event.on_behalf_of or is_corrected or against:
             yield AttributionHeard(
-                position=r.position, body=r.by.body, on_behalf_of=r.on_behalf_of,
-                corrected=corrected, objections=(*against,),
+                position=event.position, body=event.by.body, on_behalf_of=event.on_behalf_of,
+                corrected=is_corrected, objections=(*against,),
             )  # fmt: skip
 
 
-def _session(held: AnyRecorded) -> SessionHeard:
-    facts: MeetingHeld = held.facts
+def _session(event: AnyRecorded) -> SessionHeard:
+    facts: MeetingHeld = event.facts
     return SessionHeard(
-        stream=held.stream,
-        position=held.position,
+        stream=event.stream,
+        position=event.position,
         held_on=facts.held_on,
         members=facts.members,
         present=facts.present,
@@ -418,30 +455,39 @@ def _session(held: AnyRecorded) -> SessionHeard:
     )
 
 
-def _open(
+def _open_matters(
     stream: str,
     card: Sequence[AnyRecorded],
     award: Sequence[AnyRecorded],
     criterion: str | None,
 ) -> Iterator[OpenHeard]:
-    for position, asked in Scorecard.folded(stream, card).open_requests.items():
-        if asked == criterion:
+    """Yield the requests for explanation, and the flags on the line or award, still open."""
+    for position, asked_line in Scorecard.folded(stream, card).open_requests.items():
+        if asked_line == criterion:
             yield OpenHeard(position=position, topic=ExplanationRequested.topic)
-    if flag := _waiting(stream, card, criterion):
+    if flag := _pending_recomputation(stream, card, criterion):
         yield OpenHeard(position=flag.position, topic=flag.topic)
-    reviews = (r for r in award if isinstance(r.facts, AwardReviewClosed) and not r.facts.complaint)
-    closed = {r.facts.level: r.position for r in reviews}
-    for r in award:
-        if isinstance(r.facts, AwardReviewFlagged) and r.position > closed.get(r.facts.level, 0):
-            yield OpenHeard(position=r.position, topic=r.topic)
+    reviews = (
+        event
+        for event in award
+        if isinstance(event.facts, AwardReviewClosed) and not event.facts.complaint
+    )
+    closed_at = {event.facts.level: event.position for event in reviews}
+    for event in award:
+        if isinstance(event.facts, AwardReviewFlagged) and event.position > closed_at.get(
+            event.facts.level, 0
+        ):
+            yield OpenHeard(position=event.position, topic=event.topic)
 
 
-def _waiting(stream: str, card: Sequence[AnyRecorded], criterion: str | None) -> AnyRecorded | None:
+def _pending_recomputation(
+    stream: str, card: Sequence[AnyRecorded], criterion: str | None
+) -> AnyRecorded | None:
     """Return the flag that the locked line would be computed otherwise, while it still waits."""
     flags = [
-        r
-        for r in card
-        if isinstance(r.facts, RecomputationFlagged) and r.facts.criterion == criterion
+        event
+        for event in card
+        if isinstance(event.facts, RecomputationFlagged) and event.facts.criterion == criterion
     ]
     if not flags or flags[-1].facts.computed.points == flags[-1].facts.standing:
         return None
