@@ -236,29 +236,31 @@ class AwardTold:
     @property
     def verdict_moved(self) -> bool:
         """Whether the rules say something else today than at the step, apart from the points."""
-        then, now = self.verdict_then, self.verdict_now
-        return bool(then and now and (then.headline, then.allowed) != (now.headline, now.allowed))
+        earlier, now = self.verdict_then, self.verdict_now
+        return bool(
+            earlier and now and (earlier.headline, earlier.allowed) != (now.headline, now.allowed)
+        )
 
     @property
     def faults(self) -> tuple[ContradictionTold, ...]:
         """All that pages hold against the award: `lapsed`, then its contradictions, dated."""
-        dated = (self.dated(one) for one in self.contradictions if one.serious)
-        return (self.lapsed, *dated) if self.lapsed else (*dated,)
+        serious_faults = (self.dated(fault) for fault in self.contradictions if fault.serious)
+        return (self.lapsed, *serious_faults) if self.lapsed else (*serious_faults,)
 
     @property
     def unrecorded(self) -> tuple[str, ...]:
         """The codes of the steps that are only not recorded."""
-        return tuple(one.code for one in self.contradictions if not one.serious)
+        return tuple(fault.code for fault in self.contradictions if not fault.serious)
 
     def dated(self, unmet: ContradictionTold) -> ContradictionTold:
         """Return a contradiction; one about unmet conditions says when, and how they stand now."""
-        then, now = self.verdict_then, self.verdict_now
-        if not (unmet.code == "AGAINST_RULES" and then and then.on and now):
+        earlier, now = self.verdict_then, self.verdict_now
+        if not (unmet.code == "AGAINST_RULES" and earlier and earlier.on and now):
             return unmet
         today = "còn thiếu thông tin" if now.headline == "PENDING" else "đã đủ"
         says = (
-            f"Khi {then.step} ngày {viet_day(then.on)} chưa đủ điều kiện, "
-            f"nay {'cũng chưa đủ' if now.against_rules else today}{void_grounds(then.void_at)}"
+            f"Khi {earlier.step} ngày {viet_day(earlier.on)} chưa đủ điều kiện, "
+            f"nay {'cũng chưa đủ' if now.against_rules else today}{void_grounds(earlier.void_at)}"
         )
         is_mended = not now.against_rules and now.headline != "PENDING"
         return replace(unmet, code=MENDED if is_mended else unmet.code, says=says)
@@ -335,19 +337,19 @@ def award_register(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> AwardRegister:
     """Return the award register. Unknown: there was no such season by then."""
-    cut, at = ledger.cut(as_of, valid_on)
-    return register_in(ledger, ledger.reckoning(cut), at, season)
+    cut, point = ledger.cut(as_of, valid_on)
+    return register_in(ledger, ledger.reckoning(cut), point, season)
 
 
-def register_in(ledger: Ledger, reckoning: Reckoning, at: AsOf, season: str) -> AwardRegister:
-    """Return the same from a reckoning, which may suppose events after `at`."""
+def register_in(ledger: Ledger, reckoning: Reckoning, point: AsOf, season: str) -> AwardRegister:
+    """Return the award register from a reckoning, which may include hypothetical events."""
     day = reckoning.valid_on or ledger.today()
     if not (year := reckoning.state(Season, season)).version:
         raise unknown_season(ledger, season)
     rules = ledger.regulations.of(year, day)
     structure, awards = quotas_and_awards(reckoning, season, rules.id)
     return AwardRegister(
-        as_of=cut_view(at),
+        as_of=cut_view(point),
         valid_on=reckoning.valid_on,
         season=season,
         regulation=rules.id,
@@ -361,19 +363,19 @@ def register_in(ledger: Ledger, reckoning: Reckoning, at: AsOf, season: str) -> 
 def asks_for_files(register: AwardRegister, rules: Regulation) -> bool:
     """Return whether the regulation or the annual guidance asks for award files."""
     guidance = register.guidance
-    guided = guidance and (guidance.dossier_items or guidance.dossier_deadline)
-    return bool(guided) or asks_for_award_files(rules)
+    guidance_asks = guidance and (guidance.dossier_items or guidance.dossier_deadline)
+    return bool(guidance_asks) or asks_for_award_files(rules)
 
 
 @reckoned
 def quotas_and_awards(reckoning: Reckoning, season: str, regulation: str) -> QuotasAndAwards:
     """Return the rows of the register: the quotas by cluster, and the awards by unit."""
-    guided = (cluster for cluster, _ in reckoning.state(Guidance, season).quotas)
+    quota_clusters = (cluster for cluster, _ in reckoning.state(Guidance, season).quotas)
     clusters = sorted(
-        {*guided, *homes(reckoning, season).values(), *listed_units(reckoning, season)}
+        {*quota_clusters, *homes(reckoning, season).values(), *listed_units(reckoning, season)}
     )
-    parts = [_of_cluster(reckoning, season, cluster, regulation) for cluster in clusters]
-    awards = sorted((award for _, some in parts for award in some), key=attrgetter("unit"))
+    parts = [_cluster_rows(reckoning, season, cluster, regulation) for cluster in clusters]
+    awards = sorted((award for _, rows in parts for award in rows), key=attrgetter("unit"))
     return tuple(quota for quotas, _ in parts for quota in quotas), tuple(awards)
 
 
@@ -382,23 +384,25 @@ def homes(reckoning: Reckoning, season: str) -> Mapping[str, str]:
     """Return the cluster under which each unit is listed: where it stays, or which it left last."""
     year = reckoning.state(Season, season)
     clusters = reckoning.states(Cluster).items()
-    return last_clusters({c: places(of, year) for c, of in clusters if of.council == year.council})
+    return last_clusters(
+        {c: places(state, year) for c, state in clusters if state.council == year.council}
+    )
 
 
 @reckoned
 def listed_units(reckoning: Reckoning, season: str) -> Mapping[str, list[str]]:
     """Return the units that have events on awards, by cluster or under `NO_CLUSTER`."""
-    of_unit = homes(reckoning, season)
+    cluster_by_unit = homes(reckoning, season)
     units: dict[str, list[str]] = {}
     for stream in sorted(reckoning.streams(Award.stream_prefix(season))):
         unit = Award.part(stream, "unit")
-        units.setdefault(of_unit.get(unit, NO_CLUSTER), []).append(unit)
+        units.setdefault(cluster_by_unit.get(unit, NO_CLUSTER), []).append(unit)
     return units
 
 
 @reckoned
 def _listed_in(reckoning: Reckoning, season: str, cluster: str) -> tuple[MemberPlace, ...]:
-    """Return those of one cluster, so that a first step elsewhere changes nothing for it."""
+    """Return one cluster's listed units; cached apart, so other clusters do not invalidate it."""
     return tuple(
         MemberPlace(unit, None) for unit in listed_units(reckoning, season).get(cluster, ())
     )
@@ -414,20 +418,23 @@ def listed_result(
 
 
 @reckoned
-def _of_cluster(
+def _cluster_rows(
     reckoning: Reckoning, season: str, cluster: str, regulation: str
 ) -> QuotasAndAwards:
-    listed, placing = listed_result(reckoning, season, cluster, regulation), None
-    rules = listed.rules
+    """Return the quota rows and the award rows of one cluster."""
+    result, placing = listed_result(reckoning, season, cluster, regulation), None
+    rules = result.rules
     if cluster:
-        units = {unit: _lowered_once(reckoning, cluster, one) for unit, one in listed.units.items()}
-        listed = replace(listed, units=units)
+        units = {
+            unit: _lowered_once(reckoning, cluster, member) for unit, member in result.units.items()
+        }
+        result = replace(result, units=units)
     if rules.awards and depends_on_cluster(rules) and cluster in homes(reckoning, season).values():
         placing = cluster_result(reckoning, season, cluster, rules).placing
-    register = _ClusterRegister(reckoning, listed, placing)
+    register = _ClusterRegister(reckoning, result, placing)
     return tuple(quota for quota, _ in register.structure.values()), tuple(
         register.award(member, level)
-        for member in listed.staying
+        for member in result.staying
         for level in rules.in_order(member.award.levels)
     )
 
@@ -470,7 +477,7 @@ def register_row(
     reckoning: Reckoning, season: str, unit: str, level: str, regulation: str
 ) -> AwardTold | None:
     """Return one row of the register; only the unit's cluster is worked out."""
-    _, awards = _of_cluster(
+    _, awards = _cluster_rows(
         reckoning, season, homes(reckoning, season).get(unit, NO_CLUSTER), regulation
     )
     return next((row for row in awards if (row.unit, row.level) == (unit, level)), None)
@@ -480,52 +487,59 @@ class _ClusterRegister:
     """Makes the rows of one cluster; it has a placing where awards may depend on other units."""
 
     def __init__(
-        self, reckoning: Reckoning, listed: ClusterResult, placing: Placing | None
+        self, reckoning: Reckoning, result: ClusterResult, placing: Placing | None
     ) -> None:
-        self._read, self._listed, self._placing = reckoning, listed, placing
-        self._rules = rules = listed.rules
-        awards = [member.award for member in listed.staying]
+        self._read, self._listed, self._placing = reckoning, result, placing
+        self._rules = rules = result.rules
+        awards = [member.award for member in result.staying]
         self._steps = steps_in(r for award in awards for r in award.past)
         self._stored = reckoning.histories([award.stream for award in awards])
-        self._dropped = dropped_among(listed, placing)
-        self._names = recorded_names(r for one in (listed.guidance, *awards) for r in one.past)
+        self._dropped = dropped_among(result, placing)
+        self._names = recorded_names(r for state in (result.guidance, *awards) for r in state.past)
         self._names |= {level: rules.award_label(level) for level in rules.rank}
-        levels = {*listed.quotas, *(lv for one in awards for lv in one.levels if one.stages(lv))}
+        levels = {
+            *result.quotas,
+            *(lv for award in awards for lv in award.levels if award.stages(lv)),
+        }
         if placing:
-            levels |= {level for level, of in placing.awards.items() if of.limit is not None}
+            levels |= {level for level, slots in placing.awards.items() if slots.limit is not None}
         self.structure: Structure = {
-            level: self._quota(level) for level in rules.in_order(levels) if listed.cluster
+            level: self._quota(level) for level in rules.in_order(levels) if result.cluster
         }
 
     def _quota(self, level: Level) -> tuple[QuotaTold, frozenset[str]]:
-        listed, award = self._listed, self._rules.award(level)
-        count = Counter(stage for one in listed.staying for stage in one.award.stages(level))
-        placed = self._placing.awards.get(level) if self._placing else None
-        quota = placed.limit if placed else listed.quotas.get(level)
-        taking = {one.unit: self._taking(one, level) for one in listed.staying}
-        taken = Counter(stage for stages in taking.values() for stage in stages)
-        within = listed.within(level, quota, without={unit for unit in taking if not taking[unit]})
-        tie = placed if award and placed and award.by_place and within.state == "NONE" else within
-        order = listed.guidance.ties.get((listed.cluster, level), ())
+        result, award = self._listed, self._rules.award(level)
+        count = Counter(stage for member in result.staying for stage in member.award.stages(level))
+        slots = self._placing.awards.get(level) if self._placing else None
+        quota = slots.limit if slots else result.quotas.get(level)
+        stages_by_unit = {
+            member.unit: self._stages_in_quota(member, level) for member in result.staying
+        }
+        stage_counts = Counter(stage for stages in stages_by_unit.values() for stage in stages)
+        in_quota = result.within(
+            level, quota, without={unit for unit in stages_by_unit if not stages_by_unit[unit]}
+        )
+        tie = slots if award and slots and award.by_place and in_quota.state == "NONE" else in_quota
+        order = result.guidance.ties.get((result.cluster, level), ())
         row = QuotaTold(
-            cluster=listed.cluster,
-            name=self._read.state(Cluster, listed.cluster).names.last,
+            cluster=result.cluster,
+            name=self._read.state(Cluster, result.cluster).names.last,
             level=level,
             level_name=self._names.get(level, level),
             quota=quota,
             nominated=count["NOMINATED"],
             proposed=count["PROPOSED"],
             granted=count["GRANTED"],
-            over=over(max(taken.values(), default=0), quota),
+            over=over(max(stage_counts.values(), default=0), quota),
             tie=tie.state,
             tie_says=TIES[tie.state],
             tied=tie.tied,
             order=tuple(unit for unit in order if unit in tie.tied and tie.state == "DECIDED"),
             told_apart_by=tie.source,
         )
-        return row, frozenset(within.inside)
+        return row, frozenset(in_quota.inside)
 
-    def _taking(self, member: MemberResult, level: Level) -> frozenset[str]:
+    def _stages_in_quota(self, member: MemberResult, level: Level) -> frozenset[str]:
         is_dropped = (member.unit, level) in self._dropped
         return frozenset() if is_dropped else member.award.stages_in_quota(level)
 
@@ -533,23 +547,23 @@ class _ClusterRegister:
         """Return the row of an award: its procedure, then its grounds, then its decision."""
         award, rules = member.award, self._rules
         quota, inside = self.structure.get(level, (None, frozenset()))
-        dropped = self._dropped.get((member.unit, level))
-        excess = quota.over if quota and self._taking(member, level) else 0
+        drop_reason = self._dropped.get((member.unit, level))
+        excess = quota.over if quota and self._stages_in_quota(member, level) else 0
         # A dropped nomination is over the quota only if no place was left when it was made.
-        if dropped and quota and quota.quota is not None:
+        if drop_reason and quota and quota.quota is not None:
             excess = int(came_too_late(award, level, self._listed, quota.quota))
         case = case_of_award(award, level, self._listed.guidance, over=excess)
         unknown = unrecorded(self._steps, self._stored[award.stream], level)
-        case = case._replace(void=self._void(award, level), unrecorded=unknown)
+        case = case._replace(void=self._void_grounds(award, level), unrecorded=unknown)
         if not case.nominated:
             case = case._replace(was_nominated=was_nominated(award.past, level, rules))
         passed_over = is_passed_over(award, level, self._listed, self._placing)
-        if self._placing and not dropped:
+        if self._placing and not drop_reason:
             case = case._replace(outside=outside_places(self._placing, rules, member.unit, level))
         if (cluster := self._listed.cluster) and not case.outside:
             home = partial(cluster_result, self._read, member.season, cluster, rules)
             case = case._replace(outside=lost_place(award, level, rules, home))
-        cited = (d for r in award.past if r.facts.level == level for d in documents_of(r.facts))
+        documents = (d for r in award.past if r.facts.level == level for d in documents_of(r.facts))
         row = AwardTold(
             unit=member.unit,
             cluster=self._listed.cluster or None,
@@ -561,17 +575,17 @@ class _ClusterRegister:
             steps=steps_asked(rules, level),
             beside=level in rules.titles,
             passed_over=passed_over,
-            dropped=dropped,
+            dropped=drop_reason,
             ended=ended_by_event(award, level),
             remarks=(*award_remarks(self._listed, award, level, self._placing),),
             within_quota=member.unit in inside if quota and quota.quota is not None else None,
-            papers=fates(cited, noted_in(self._read)),
+            papers=fates(documents, noted_in(self._read)),
             contradictions=tuple(
-                ContradictionTold(**c._asdict()) for c in contradictions(case, rules)
+                ContradictionTold(**fault._asdict()) for fault in contradictions(case, rules)
             ),
         )
-        if scored := member.scored:
-            row = replace(row, points_on=scored.on, points_at=scored.position)
+        if scoring_event := member.scored:
+            row = replace(row, points_on=scoring_event.on, points_at=scoring_event.position)
         row = self._with_ballots(_with_procedure(row, award, case), award)
         row = _with_grounds(row, member, case)
         return _with_decision(row, award)
@@ -579,23 +593,23 @@ class _ClusterRegister:
     def _with_ballots(self, row: AwardTold, award: Award) -> AwardTold:
         """Return a row with the council's ballots, and what is wrong with the last one."""
         ballots, faults = [], []
-        for r in award.past:
-            if r.facts.level != row.level or not head_count(r):
+        for event in award.past:
+            if event.facts.level != row.level or not head_count(event):
                 continue
-            e = r.facts
-            faults = [ContradictionTold(**f._asdict()) for f in faults_of_count(self._read, r)]
-            passed = "đủ phiếu nhưng chưa đúng quy định" if faults else "đạt"
-            says = f"{passed if e.met else 'không đạt'} ({e.in_favour}/{e.members})"
-            ballots.append(AwardReason(position=r.position, on=r.on, says=says))
+            facts = event.facts
+            faults = [ContradictionTold(**f._asdict()) for f in faults_of_count(self._read, event)]
+            pass_text = "đủ phiếu nhưng chưa đúng quy định" if faults else "đạt"
+            says = f"{pass_text if facts.met else 'không đạt'} ({facts.in_favour}/{facts.members})"
+            ballots.append(AwardReason(position=event.position, on=event.on, says=says))
         return replace(row, ballots=(*ballots,), contradictions=(*row.contradictions, *faults))
 
-    def _void(self, award: Award, level: Level) -> tuple[int, ...]:
+    def _void_grounds(self, award: Award, level: Level) -> tuple[int, ...]:
         """Return which grounds of the steps against the rules are void by now."""
         verdicts = {r.position: r.facts.verdict for r in award.judged(level)}
         grounds = [p for step in award.against_rules(level) for p in verdicts[step].positions]
         streams = sorted({r.stream for r in self._read.chosen(grounds)})
-        gone = set[int]().union(*map(mistaken, self._read.histories(streams).values()))
-        return tuple(position for position in grounds if position in gone)
+        void_positions = set[int]().union(*map(mistaken, self._read.histories(streams).values()))
+        return tuple(position for position in grounds if position in void_positions)
 
 
 def _with_procedure(row: AwardTold, award: Award, case: AwardCase) -> AwardTold:
@@ -604,7 +618,12 @@ def _with_procedure(row: AwardTold, award: Award, case: AwardCase) -> AwardTold:
     first, last, published_at = steps.published or (None, None, 0)
     filed_on, filed_at = (steps.file.on, steps.file.position) if steps.file else (None, 0)
     _, standards_at = steps.standards or (None, 0)
-    positions = {published_at, filed_at, standards_at, *(at for _, at in steps.ballots.values())}
+    positions = {
+        published_at,
+        filed_at,
+        standards_at,
+        *(position for _, position in steps.ballots.values()),
+    }
     return replace(
         row,
         nominated=case.nominated or case.lowered,
@@ -627,9 +646,11 @@ def _with_grounds(row: AwardTold, member: MemberResult, case: AwardCase) -> Awar
         return row
     last, rules = steps[-1], member.rules
     grounds = AwardGrounds(member, last)
-    shown = next((r for r in reversed(steps) if r.position in case.against_rules), last)
-    then = _verdict(shown.facts.verdict, shown.facts.said, against=shown.facts.against_rules)
-    step = _STEPS[type(shown.facts)]
+    shown_step = next((r for r in reversed(steps) if r.position in case.against_rules), last)
+    step_verdict = _verdict(
+        shown_step.facts.verdict, shown_step.facts.said, against=shown_step.facts.against_rules
+    )
+    step = _STEPS[type(shown_step.facts)]
     return replace(
         row,
         status_at=last.position,
@@ -639,12 +660,16 @@ def _with_grounds(row: AwardTold, member: MemberResult, case: AwardCase) -> Awar
         moved_by=grounds.moved_by,
         corrected=grounds.corrected,
         verdict_then=replace(
-            then, step=step, on=shown.on, position=shown.position, void_at=case.void
+            step_verdict,
+            step=step,
+            on=shown_step.on,
+            position=shown_step.position,
+            void_at=case.void,
         ),
         verdict_now=_verdict(grounds.now, Wording.of(rules), against=grounds.is_unmet)
         if grounds.now
         else None,
-        lapsed=_lapsed(last, rules) if grounds.has_lapsed and not row.dropped else None,
+        lapsed=_lapse_fault(last, rules) if grounds.has_lapsed and not row.dropped else None,
     )
 
 
@@ -675,7 +700,7 @@ def _verdict(verdict: Verdict, wording: Wording, *, against: bool) -> AwardVerdi
     return AwardVerdict(says=says, headline=headline, allowed=verdict.award, against_rules=against)
 
 
-def _lapsed(last: AnyRecorded, rules: Regulation) -> ContradictionTold:
+def _lapse_fault(last: AnyRecorded, rules: Regulation) -> ContradictionTold:
     step = _STEPS[type(last.facts)]
     return ContradictionTold(
         code=LAPSED,
@@ -685,27 +710,27 @@ def _lapsed(last: AnyRecorded, rules: Regulation) -> ContradictionTold:
     )
 
 
-def case_of_award(award: Award, level: Level, guided: Guidance, *, over: int = 0) -> AwardCase:
+def case_of_award(award: Award, level: Level, guidance: Guidance, *, over: int = 0) -> AwardCase:
     """Return the facts about one award of a unit that the rules on awarding need."""
     steps = award.procedure.of(level)
     council, cluster = steps.ballots.get("COUNCIL"), steps.ballots.get("CLUSTER")
-    lowered = award.lowered_to == level
+    is_lowered = award.lowered_to == level
     return AwardCase(
         level,
         nominated=award.is_nominated(level),
-        proposed=any(proposed == level for _, proposed in award.proposals),
+        proposed=any(code == level for _, code in award.proposals),
         granted=award.granted(level),
         against_rules=award.against_rules(level),
         standards_met=steps.standards[0] if steps.standards else None,
         ballot_met=council[0] if council else None,
         published=steps.published is not None,
-        asks_for_file=bool(guided.items) or guided.deadline is not None,
+        asks_for_file=bool(guidance.items) or guidance.deadline is not None,
         file=steps.file.state if steps.file else None,
         file_late=steps.file is not None and steps.file.late,
         over=over,
-        lowered=lowered,
-        proposed_higher=lowered and any(p == award.nominated_for for _, p in award.proposals),
-        proposed_too=frozenset(proposed for _, proposed in award.proposals),
+        lowered=is_lowered,
+        proposed_higher=is_lowered and any(p == award.nominated_for for _, p in award.proposals),
+        proposed_too=frozenset(code for _, code in award.proposals),
         granted_too=frozenset(filter(award.granted, award.decisions)),
         cluster_ballot_met=cluster[0] if cluster else None,
     )

@@ -76,24 +76,24 @@ def award_state(result: ClusterResult, unit: str) -> AwardState:
         return replace(recorded, left=True, places=() if has_numbers else None)
 
     contender = Contender(result, unit)
-    given = allotment(placing, unit)
-    meets, waits = _highest_met(contender) if given.rank else (None, False)
+    share = allotment(placing, unit)
+    meets, waits = _highest_met(contender) if share.rank else (None, False)
     titles = result.rules.in_order(result.rules.titles - contender.ladder.keys())
-    wanted = contender.above(contender.sure) if given.rank else None
+    next_level = contender.above(contender.sure) if share.rank else None
     return replace(
         recorded,
         is_partly_scored=bool(result.units[unit].score.lacking),
         provisional=placing.is_provisional,
-        rank=given.rank,
+        rank=share.rank,
         meets=meets,
         waits=waits,
-        titles=tuple(filter(placing.grounds[unit].admits, titles)) if given.rank else (),
-        places=given.awards if has_numbers else None,
-        tied=given.tied,
-        grade=given.grade,
+        titles=tuple(filter(placing.grounds[unit].admits, titles)) if share.rank else (),
+        places=share.awards if has_numbers else None,
+        tied=share.tied,
+        grade=share.grade,
         unfounded=tuple(code for code in recorded.granted if not _is_founded(contender, code)),
-        wanted=wanted,
-        misses=tuple(contender.misses(wanted)) if wanted else (),
+        wanted=next_level,
+        misses=tuple(contender.misses(next_level)) if next_level else (),
     )
 
 
@@ -105,13 +105,13 @@ def state_outside_clusters(member: MemberResult) -> AwardState:
 def _recorded_state(member: MemberResult) -> AwardState:
     """Return the part of a unit's state that does not depend on its cluster."""
     award, facts, in_order = member.award, member.entrant.facts, member.rules.in_order
-    cancelled = (code for code, decision in award.decisions.items() if decision.cancelled)
+    cancelled_awards = (code for code, decision in award.decisions.items() if decision.cancelled)
     return AwardState(
         total=member.score.figure,
         graded=facts.grade,
         nominated=tuple(in_order(filter(award.is_nominated, award.levels))),
         granted=tuple(in_order(facts.holds)),
-        cancelled=tuple(in_order(cancelled)),
+        cancelled=tuple(in_order(cancelled_awards)),
     )
 
 
@@ -119,10 +119,10 @@ def state_pairs(
     before: ClusterResult, after: ClusterResult, subjects: Iterable[str] = ()
 ) -> tuple[StatePair, ...]:
     """Return the pairs of the `subjects`, then of the units whose award or grade differs."""
-    moved = (shift.unit for shift in shifts(before.placing, after.placing) if shift.at_stake)
+    moved_units = (shift.unit for shift in shifts(before.placing, after.placing) if shift.at_stake)
     return tuple(
         StatePair(unit, award_state(before, unit), award_state(after, unit))
-        for unit in dict.fromkeys((*subjects, *moved))
+        for unit in dict.fromkeys((*subjects, *moved_units))
     )
 
 
@@ -142,13 +142,13 @@ def _is_founded(contender: Contender, code: str) -> bool:
     """Return whether the rules give a unit an award, a higher one, or leave it to discretion."""
     result, unit = contender.result, contender.unit
     placing, award = result.placing, result.rules.award(code)
-    reached = (*placing.gives(unit), *placing.may_give(unit))
-    if award is None or code in reached:  # another regulation's award cannot be judged
+    reached_awards = (*placing.gives(unit), *placing.may_give(unit))
+    if award is None or code in reached_awards:  # another regulation's award cannot be judged
         return True
-    if code in contender.ladder and any(contender.covers(other, code) for other in reached):
+    if code in contender.ladder and any(contender.covers(other, code) for other in reached_awards):
         return True
     grounds = placing.grounds[unit]
     if code in result.numbered or not grounds.admits(code):
         return False
-    lowered = (grounds.at_best(c)[1] for c in result.rules.requestable if grounds.admits(c))
-    return award.at_discretion or code in lowered
+    lowered_awards = (grounds.at_best(c)[1] for c in result.rules.requestable if grounds.admits(c))
+    return award.at_discretion or code in lowered_awards

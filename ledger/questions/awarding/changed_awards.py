@@ -37,11 +37,11 @@ def changed_awards(
     """
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
     position = register.as_of.position
-    found = []
+    rows = []
     for award in (award for award in register.awards if award.points_moved and not award.dropped):
         state = ledger.state(Award, season, award.unit, until=Cut(position, valid_on))
         act = ledger.journal.at(state.judged(award.level)[-1].position)
-        changed = whole_list(
+        changes = whole_list(
             ledger,
             season,
             Wanted(unit=award.unit, change="ANY"),
@@ -49,12 +49,10 @@ def changed_awards(
             as_of=position,
             valid_on=valid_on,
         )
-        known = FactVersions(
-            ledger.journal.chosen([e.position for e in changed.events]), ledger.journal
+        versions = FactVersions(
+            ledger.journal.chosen([e.position for e in changes.events]), ledger.journal
         )
-        typed = {at: known.typed(r).position for at, r in known.events.items()}
-        since = tuple(e for e in changed.events if typed[e.position] > act.stands_at)
-        found.append(ChangedAward(award=award, act=event_view(act), changes=since))
-    return ChangedAwards(
-        as_of=register.as_of, valid_on=valid_on, season=season, awards=tuple(found)
-    )
+        entered_at = {current: versions.typed(r).position for current, r in versions.events.items()}
+        since = tuple(e for e in changes.events if entered_at[e.position] > act.stands_at)
+        rows.append(ChangedAward(award=award, act=event_view(act), changes=since))
+    return ChangedAwards(as_of=register.as_of, valid_on=valid_on, season=season, awards=tuple(rows))

@@ -1,9 +1,10 @@
-"""What counts as a change of a unit's outcome, and the papers that caused it.
+"""What counts as a change of a unit's outcome, and which documents (papers) caused it.
 
-A paper is a cause if, without it, the weightiest changed part of the outcome moves back. For
-example, a unit falls from 905 to 896 points by cuts of 8 and 1: only the cut of 8 is a cause. From
-900 points, neither is a cause alone, and both are named together. `effect` works out each case.
-That holds on one criterion too, where the later cut's figure must be left out with the earlier cut.
+A document is a cause if, without it, the most important changed part of the outcome moves back. For
+example, a unit falls from 905 to 896 points by deductions of 8 and 1: only the 8 is a cause. From
+900 points, neither is a cause alone, and both are named together. `effect` computes each case. The
+same holds for two deductions on one criterion, where leaving out the earlier one also means leaving
+out the points that the later one set.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -109,20 +110,20 @@ def cause_claim(
     `later` are the positions of later changes on their lines that are left out with them.
     """
     others = len(papers) - 1
-    what = (
+    subject = (
         phrase("cả việc này và {count} việc khác nêu ở đây", count=others)
         if others
         else both("việc này", "this")
     )
     if later:
-        what = phrase(
+        subject = phrase(
             "{what} và các lần đổi điểm sau đó ở cùng tiêu chí"
             if len(later) > 1
             else "{what} và lần đổi điểm sau đó ở cùng tiêu chí",
-            what=what,
+            what=subject,
         )
     table = effect_table([states], *rules)
-    says = phrase("Nếu không có {what} – {effect}", what=what, effect=table.line(table.rows[0]))
+    says = phrase("Nếu không có {what} – {effect}", what=subject, effect=table.line(table.rows[0]))
     return CauseClaim(
         without=tuple(sorted({*chain(*papers, later)})), total=states.after.total,
         together=bool(others), says=says,
@@ -144,17 +145,17 @@ def causes_among[P](
     singles: list[Sequence[P]] = [[paper] for paper in papers if suffice([paper])]
     if singles or only_singly or not (papers[1:] and suffice(papers)):
         return singles
-    needed, size = papers, 0
-    while size != len(needed):  # Sparing one paper can make an earlier one needless.
-        size = len(needed)
-        for paper in needed:
-            if (rest := [other for other in needed if other is not paper]) and suffice(rest):
-                needed = rest
-    return [needed]
+    needed_papers, size = papers, 0
+    while size != len(needed_papers):  # Sparing one paper can make an earlier one needless.
+        size = len(needed_papers)
+        for paper in needed_papers:
+            if (rest := [other for other in needed_papers if other is not paper]) and suffice(rest):
+                needed_papers = rest
+    return [needed_papers]
 
 
 def traits_of(outcome: AwardOutcome) -> Traits:
-    """Return all that an outcome has."""
+    """Flatten an outcome into pairs of a field's name and an award or grade in it."""
     return {
         (part, code)
         for part, value in outcome._asdict().items()
@@ -163,30 +164,30 @@ def traits_of(outcome: AwardOutcome) -> Traits:
     }
 
 
-def changed_traits(then: AwardOutcome, now: AwardOutcome) -> Traits:
+def changed_traits(before: AwardOutcome, now: AwardOutcome) -> Traits:
     """Return what a unit gained or lost.
 
     Getting what it stood to get is no change, nor is the place that comes or goes with its right
     to compete for an award. A place for Giấy khen needs no such right.
     """
-    competes = {*then.open} & {*now.open} if then.left == now.left else set()
-    placed = {code for o in (then, now) for code in (*o.inside, *o.tied, *o.outside)}
-    free = placed - {*then.open, *now.open} if then.left == now.left else set()
-    is_unlimited = then.open and not (then.inside or then.tied or then.outside)
-    unlimited = (*then.open, *free) if is_unlimited else ()
+    competes = {*before.open} & {*now.open} if before.left == now.left else set()
+    ranked_for = {code for o in (before, now) for code in (*o.inside, *o.tied, *o.outside)}
+    free = ranked_for - {*before.open, *now.open} if before.left == now.left else set()
+    is_unlimited = before.open and not (before.inside or before.tied or before.outside)
+    uncapped_awards = (*before.open, *free) if is_unlimited else ()
     expected = {
-        "inside": unlimited,
-        "tied": unlimited,
+        "inside": uncapped_awards,
+        "tied": uncapped_awards,
         "nominated": now.nominated,
-        "granted": [a for o in (then, now) for a in (*o.open, *o.inside) if a not in o.outside],
-        "graded": (then.grade, now.grade),
+        "granted": [a for o in (before, now) for a in (*o.open, *o.inside) if a not in o.outside],
+        "graded": (before.grade, now.grade),
     }
-    had, has = traits_of(then), traits_of(now)
-    lost = {(part, code) for part, code in had - has if part != "waiting"}
-    gained = {(part, code) for part, code in has - had if code not in expected.get(part, ())}
+    had, has = traits_of(before), traits_of(now)
+    losses = {(part, code) for part, code in had - has if part != "waiting"}
+    gains = {(part, code) for part, code in has - had if code not in expected.get(part, ())}
     counts = dict.fromkeys(("inside", "tied"), competes | free)
     counts |= {"outside": competes | free if is_unlimited else competes, "waiting": competes}
-    return {(part, code) for part, code in lost | gained if code in counts.get(part, (code,))}
+    return {(part, code) for part, code in losses | gains if code in counts.get(part, (code,))}
 
 
 @reckoned
@@ -204,8 +205,10 @@ def deciding_acts(
         undone = tuple(present.get(event.position, event) for event in undone)
         # Without a move between clusters, a unit would be in a neighbouring one.
         results = [
-            effect(reckoning, season, r.cluster, positions, _amounts_back(undone, r.units)).after
-            for r in year.now.results
+            effect(
+                reckoning, season, result.cluster, positions, _amounts_back(undone, result.units)
+            ).after
+            for result in year.now.results
         ]
         units = {unit: member for result in results for unit, member in result.units.items()}
         return replace(year.now, units={**year.now.units, **units}, results=results)
@@ -241,31 +244,33 @@ def _reaches(
     may_compete = any(kind.owns(s) for s in streams for kind in (Season, Cluster, Guidance))
     if may_compete or len(year_state.results) != 1 or year_state.results[0].is_placed:
         return [year_state.units] * len(candidates)
-    unneeded = cluster_events(reckoning, year_state.season, year_state.results[0].cluster).unneeded
+    leaf_positions = cluster_events(
+        reckoning, year_state.season, year_state.results[0].cluster
+    ).unneeded
     reaches: list[Collection[str]] = []
     for act in candidates:
-        if all(event.position in unneeded for event in act.changes):
+        if all(event.position in leaf_positions for event in act.changes):
             reaches.append({unit for event in act.changes for unit in units_of(event)})
         else:
             reaches.append(year_state.units)
     return reaches
 
 
-def weightiest_part(then: AwardOutcome, now: AwardOutcome) -> tuple[str, ...]:
+def weightiest_part(before: AwardOutcome, now: AwardOutcome) -> tuple[str, ...]:
     """Return the fields by which the causes of a change of outcome are judged.
 
     A place and a tie for it are one part, in which the place is the higher.
     """
-    part = min((part for part, _ in changed_traits(then, now)), key=_WEIGHTIEST_FIRST.index)
+    part = min((part for part, _ in changed_traits(before, now)), key=_WEIGHTIEST_FIRST.index)
     return _PLACE if part in _PLACE else (part,)
 
 
-def has_gained(then: AwardOutcome, now: AwardOutcome, rules: Sequence[Regulation]) -> bool:
+def has_gained(before: AwardOutcome, now: AwardOutcome, rules: Sequence[Regulation]) -> bool:
     """Return whether a change is a gain, judged by the part by which its causes are found."""
-    part = weightiest_part(then, now)
-    if part == ("graded",) and not then.graded:
-        then = then._replace(graded=now.grade)
-    has_risen = height_of(now, part, rules) > height_of(then, part, rules)
+    part = weightiest_part(before, now)
+    if part == ("graded",) and not before.graded:
+        before = before._replace(graded=now.grade)
+    has_risen = height_of(now, part, rules) > height_of(before, part, rules)
     return has_risen != (part[0] in {"left", "outside", "waiting"})
 
 
@@ -273,9 +278,13 @@ def height_of(
     outcome: AwardOutcome, part: Collection[str], rules: Sequence[Regulation]
 ) -> list[tuple[int, bool, str]]:
     """Return a key that is greater for an outcome with higher awards or grades in `part`."""
-    ranks = {code: n for one in rules for code, n in {**one.rank, **one.grade_rank}.items()}
-    traits = ((of, code) for of, code in traits_of(outcome) if of in part)
-    return sorted(((-ranks.get(c, 0), of != "tied", c) for of, c in traits), reverse=True)
+    ranks = {
+        code: rank
+        for edition in rules
+        for code, rank in {**edition.rank, **edition.grade_rank}.items()
+    }
+    traits = ((field, code) for field, code in traits_of(outcome) if field in part)
+    return sorted(((-ranks.get(c, 0), field != "tied", c) for field, c in traits), reverse=True)
 
 
 def _candidates(year: ReplayedYear, present: Mapping[int, AnyRecorded]) -> list[_Candidate]:
@@ -288,20 +297,20 @@ def _candidates(year: ReplayedYear, present: Mapping[int, AnyRecorded]) -> list[
     ratings = {r.position for r in first_ratings(year.events)}
 
     def valid(events: ActEvents) -> ActEvents:
-        kept = (r for r in events if not (r.makes_room or r.position in ratings))
-        today = (present.get(r.position) if r.position in wrong else r for r in kept)
+        own_events = (r for r in events if not (r.makes_room or r.position in ratings))
+        today = (present.get(r.position) if r.position in wrong else r for r in own_events)
         return tuple({r.position: r for r in today if r}.values())
 
     candidates = []
     for act in year.acts:
-        shown = telling_events(act)
+        shown_events = telling_events(act)
         if declarations := {r.stream: r for r in reversed(act) if is_correction(r)}:
-            candidates.append(_Candidate(act, shown, (*declarations.values(),)))
+            candidates.append(_Candidate(act, shown_events, (*declarations.values(),)))
         elif changes := tuple(filter(is_change, valid(act))):
             # Without a self-score that was typed again, the unit would have the one before it.
             voids = [d for r in changes for d in _voided_self_score(r, year.events[r.stream])]
-            shown = valid(shown) or changes
-            candidates.append(_Candidate(act, (*shown, *voids), (*voids, *changes)))
+            shown_events = valid(shown_events) or changes
+            candidates.append(_Candidate(act, (*shown_events, *voids), (*voids, *changes)))
     return sorted(candidates, key=lambda act: (_day(act.changes[-1]), act.changes[-1].order))
 
 
@@ -310,9 +319,9 @@ def _voided_self_score(event: AnyRecorded, history: Sequence[AnyRecorded]) -> Ac
     if type(event.facts) is not SelfScoreSubmitted:
         return ()
     earlier = [r for r in history if r.position < event.stands_at]
-    sent = [r.position for r in earlier if type(r.facts) is SelfScoreSubmitted]
+    submissions = [r.position for r in earlier if type(r.facts) is SelfScoreSubmitted]
     declarations = (r for r in earlier if type(r.facts) is EnteredInError and not r.corrects)
-    return tuple(r for r in declarations if r.facts.position in sent[-1:])
+    return tuple(r for r in declarations if r.facts.position in submissions[-1:])
 
 
 def _causes(
@@ -330,8 +339,8 @@ def _causes(
 
     def is_back(year_state: KnownYear) -> bool:
         # Only the direction counts: without a cut, a unit may rise above the place that it had.
-        supposed = height(year_state.outcome(unit))
-        return supposed > now if was_higher else supposed < now
+        new_height = height(year_state.outcome(unit))
+        return new_height > now if was_higher else new_height < now
 
     def moves_back(*papers: Iterable[AnyRecorded]) -> bool:
         return is_back(without(frozenset(r.position for r in chain(*papers)), ()))
@@ -343,51 +352,56 @@ def _causes(
         tables = [whole_papers[paper[0].position] for paper in papers]
         return all(is_back(without(frozenset(), (*chain(*side),))) for side in (papers, tables))
 
-    def suffice(some: Sequence[_Candidate]) -> bool:
-        return moves_back(*(act.changes for act in some))
+    def suffice(subset: Sequence[_Candidate]) -> bool:
+        return moves_back(*(act.changes for act in subset))
 
     # The first baseline counts the rivals' first scores, and with them their admission.
-    admitted = max(history.counted, default=0)
+    admitted_at = max(history.counted, default=0)
     acts = []
     for act in candidates:
         first_event = act.typed[0]
         if first_event.position <= baseline.position or first_event.position in history.counted:
             continue
-        if not (Cluster.owns(first_event.stream) and first_event.position < admitted):
+        if not (Cluster.owns(first_event.stream) and first_event.position < admitted_at):
             acts.append(act)
     last = _tried_last(history, baseline)
     ordinary = [act for act in acts if telling_events(act.typed)[-1].position not in last]
     causes = causes_among(ordinary, suffice)
-    for named in causes or (causes_among(acts, suffice) if len(acts) > len(ordinary) else ()):
-        rows = [act.changes for act in named]
-        for n, paper in enumerate(rows):
-            rows[n] = _narrowed(paper, unit, partial(moves_back, *rows[:n], *rows[n + 1 :]))
-        needed = _needed_by_size(rows, suffice_by_size)
-        later = [r.position for paper in rows if paper not in needed for r in paper]
-        blamed = [act for act, paper in zip(named, rows, strict=True) if paper in needed]
-        gone = [[r.position for r in paper] for paper in needed]
-        gone[-1] += later
-        supposed = without(frozenset(chain(*gone)), ()).state(unit)
-        for (_, events, changes), positions in zip(blamed, gone, strict=True):
+    for cause in causes or (causes_among(acts, suffice) if len(acts) > len(ordinary) else ()):
+        rows = [act.changes for act in cause]
+        for index, paper in enumerate(rows):
+            rows[index] = _narrow_to_one_unit(
+                paper, unit, partial(moves_back, *rows[:index], *rows[index + 1 :])
+            )
+        needed_papers = _needed_by_size(rows, suffice_by_size)
+        later = [r.position for paper in rows if paper not in needed_papers for r in paper]
+        blamed_acts = [
+            act for act, paper in zip(cause, rows, strict=True) if paper in needed_papers
+        ]
+        omissions = [[r.position for r in paper] for paper in needed_papers]
+        omissions[-1] += later
+        supposed_state = without(frozenset(chain(*omissions)), ()).state(unit)
+        for (_, events, changes), positions in zip(blamed_acts, omissions, strict=True):
             decisive = [r.position for r in events if r.position in positions]
             decisive = decisive or [r.position for r in events]
             yield DecidingPaper(
-                events, (*decisive,), gone, supposed, is_correction(changes[0]), later
+                events, (*decisive,), omissions, supposed_state, is_correction(changes[0]), later
             )
 
 
 def _needed_by_size(
     papers: Sequence[ActEvents], suffice: Callable[[Sequence[ActEvents]], bool]
 ) -> Sequence[ActEvents]:
-    """Return those of joint causes whose amounts did it.
+    """Return the joint causes whose amounts really made the difference.
 
-    A later figure stands in a what-if, so any change after a cut on its criterion looks necessary.
+    A what-if keeps the points that a later event set, so any change after a deduction on the same
+    criterion looks necessary.
     """
     events = [*chain(*papers)]
-    lines = [(r.stream, line) for r in events for line in lines_set(r.facts)]
+    lines = [(event.stream, line) for event in events for line in lines_set(event.facts)]
     shares_line = len({(stream, line.criterion) for stream, line in lines}) < len(lines)
     has_amounts = all(
-        lines_set(r.facts) and type(r.facts) is not SelfScoreSubmitted for r in events
+        lines_set(event.facts) and type(event.facts) is not SelfScoreSubmitted for event in events
     ) and all(line.before is not None for _, line in lines)
     if not (papers[1:] and shares_line and has_amounts):
         return papers
@@ -427,7 +441,9 @@ def _day(event: AnyRecorded) -> date:
     return event.recorded_at.astimezone(VIETNAM).date() if is_correction(event) else event.on
 
 
-def _narrowed(paper: ActEvents, unit: str, suffice: Callable[[ActEvents], bool]) -> ActEvents:
+def _narrow_to_one_unit(
+    paper: ActEvents, unit: str, suffice: Callable[[ActEvents], bool]
+) -> ActEvents:
     """Return the rows of a table that suffice, if they are about one unit; its own come first."""
     streams = dict.fromkeys(r.stream for r in sorted(paper, key=lambda r: not is_about(unit, r)))
     # A correction goes as a whole, and so does an act that moves units between clusters.

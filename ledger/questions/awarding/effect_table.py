@@ -66,8 +66,8 @@ def effect_table(
         EffectRow(
             pair.unit,
             tuple(
-                tuple(dict.fromkeys(side[c] or _EMPTY.get(c, _NONE) for side in states))
-                for c in columns
+                tuple(dict.fromkeys(side[column] or _EMPTY.get(column, _NONE) for side in states))
+                for column in columns
             ),
         )
         for pair, states in zip(pairs, sides, strict=True)
@@ -77,9 +77,9 @@ def effect_table(
 
 def changed_cells(before: AwardState, after: AwardState, *rules: Regulation) -> list[str]:
     """Return only the cells that differ between two states, as the parts of a line."""
-    was, now = _cells(before, rules), _cells(after, rules)
-    changed = (column for column in was if was[column] != now[column])
-    return [_cell_text(c, (was[c] or _NONE, now[c] or _NONE)) for c in changed]
+    old, new = _cells(before, rules), _cells(after, rules)
+    columns = (column for column in old if old[column] != new[column])
+    return [_cell_text(c, (old[c] or _NONE, new[c] or _NONE)) for c in columns]
 
 
 def _cell_text(column: str, cell: Sequence[str]) -> str:
@@ -89,8 +89,12 @@ def _cell_text(column: str, cell: Sequence[str]) -> str:
 
 def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
     """Return a state's text for each column; empty where it has nothing to show."""
-    names = {grade.code: grade.name for one in reversed(rules) for grade in one.grades}
-    names |= {a.code: award_label(one, a.code) for one in reversed(rules) for a in one.awards}
+    names = {grade.code: grade.name for edition in reversed(rules) for grade in edition.grades}
+    names |= {
+        award.code: award_label(edition, award.code)
+        for edition in reversed(rules)
+        for award in edition.awards
+    }
 
     def name(code: str | None, note: str = "") -> str:
         label = names.get(code) or award_label(rules[0], code) if code else ""
@@ -98,10 +102,12 @@ def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
 
     highest = name(state.meets, phrase("chờ thông tin") if state.waits else "")
     meets = joined(", ", filter(None, (highest, *map(name, state.titles))))
-    tied, unfounded = phrase("ngang điểm"), phrase("ngoài kết quả xét")
-    places = [*map(name, state.places or ()), *(name(code, tied) for code in state.tied)]
-    granted = [name(code, unfounded if code in state.unfounded else "") for code in state.granted]
-    granted += (name(code, phrase("đã hủy")) for code in state.cancelled)
+    tie_note, unfounded_note = phrase("ngang điểm"), phrase("ngoài kết quả xét")
+    places = [*map(name, state.places or ()), *(name(code, tie_note) for code in state.tied)]
+    grants = [
+        name(code, unfounded_note if code in state.unfounded else "") for code in state.granted
+    ]
+    grants += (name(code, phrase("đã hủy")) for code in state.cancelled)
     total = phrase("{total} (tạm tính)" if state.is_partly_scored else "{total}", total=state.total)
     rank = str(state.rank) if state.rank else phrase("chưa xếp")
     gists = dict.fromkeys(obstacle.gist for obstacle in state.misses)
@@ -109,11 +115,12 @@ def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
     return {
         phrase("Điểm"): both("chưa có", "none yet") if state.total is None else total,
         phrase("Hạng"): phrase("không ở cụm, khối") if state.left else rank,
-        phrase("Đủ điều kiện đến"): meets or (_NONE if any(one.awards for one in rules) else ""),
+        phrase("Đủ điều kiện đến"): meets
+        or (_NONE if any(edition.awards for edition in rules) else ""),
         _PLACES: joined(", ", places) or ("" if state.places is None else _NONE),
         phrase("Xếp loại"): name(state.grade),
         phrase("Đã xếp loại"): name(state.graded),
         _NOMINATED: joined(", ", map(name, state.nominated)),
-        phrase("Đã được tặng"): joined(", ", granted),
+        phrase("Đã được tặng"): joined(", ", grants),
         _MISSES: misses and joined(": ", (name(state.wanted), misses)),
     }
