@@ -283,19 +283,20 @@ def sheet_in(
                 f"There is no disagreement {code} in the season {season}.",
             )
         ).among(Dispute.stream_prefix(season), code)
-    row, cut, valid_on = rows[0], reckoning.cut, reckoning.valid_on
+    row = rows[0]
+    cut, valid_on = reckoning.cut, reckoning.valid_on
     unit = row.unit or row.raised_by
     of_season = Season.stream_id(season)
-    card, award = Scorecard.stream_id(season, unit), Award.stream_id(season, unit)
+    card = Scorecard.stream_id(season, unit)
+    award = Award.stream_id(season, unit)
     stream = Dispute.stream_id(season, code)
     histories = reckoning.histories([stream, card, award, of_season], whole=True)
-    state, events = Dispute.folded(stream, histories[stream]), standing(histories[stream])
+    state = Dispute.folded(stream, histories[stream])
+    events = standing(histories[stream])
     scored = with_group(reckoning, Scorecard.folded(card, histories[card]), row.criterion)
     on_card = row.criterion is not None and scored.has(row.criterion)
-    cluster, versions = (
-        SupposedCluster(reckoning, season, unit),
-        FactVersions(histories[stream], reckoning),
-    )
+    cluster = SupposedCluster(reckoning, season, unit)
+    versions = FactVersions(histories[stream], reckoning)
     peers = {u: cluster.figure(u, row.criterion) for u in cluster.result.units}
     year = Season.folded(of_season, histories[of_season])
     head = _head(ledger, year, row, cut)
@@ -304,10 +305,8 @@ def sheet_in(
     sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
     result = cluster.result
     ranked = in_order(result.placing) if row.kind in {"RANKING", "NOMINATION"} else ()
-    stake, ruling = (
-        stake_of(reckoning, state, tried, cluster),
-        ruling_of(ledger, reckoning, state, cluster),
-    )
+    stake = stake_of(reckoning, state, tried, cluster)
+    ruling = ruling_of(ledger, reckoning, state, cluster)
     moved = (shift.unit for shift in (ruling.shifts if ruling else ()) if shift.at_stake)
     touched = [u for u in (*stake.units, *moved) if u in result.units]
     steps = {u: _award(result.units[u].award, rules) for u in touched}
@@ -344,19 +343,9 @@ def sheet_in(
         course=tuple(sorted((*course, *map(event_view, ties)), key=lambda e: e.order)),
         fact=event_view(reckoning.chosen([row.fact_at])[0]) if row.fact_at else None,
         effects=state.decision.effects if state.decision else (),
-        orders={
-            r.facts.level: r.facts.units
-            for r in ties
-            if isinstance(r.facts, QuotaTieDecided)
-            and state.decision
-            and r.causation == state.result
-        },
+        orders=_tie_orders(ties, state),
         standings=tuple(
-            PeerPoints(
-                unit=peer,
-                points=total,
-                rank=result.placing.ranks[peer],
-            )
+            PeerPoints(unit=peer, points=total, rank=result.placing.ranks[peer])
             for peer in ranked
             if (total := result.units[peer].score.figure) is not None
         ),
@@ -364,16 +353,38 @@ def sheet_in(
         open_tie=next(iter(open_levels(result, state.matter)), None),
         owed=tuple(
             debt
-            for debt in debts_around(reckoning, season, ledger.today(), row.unit or row.raised_by)
-            if debt.dispute == row.dispute
-            or (state.is_closed and debt.level and debt.unit == row.unit and not debt.dispute)
-            or (row.fact_at and (debt.code, debt.unit) == ("WITHDRAWAL_UNANSWERED", row.unit))
+            for debt in debts_around(reckoning, season, ledger.today(), unit)
+            if _belongs_on_sheet(debt, row, state)
         ),
-        peers=tuple(
-            PeerPoints(unit=peer, points=points)
-            for peer, points in sorted(peers.items(), key=lambda one: (-(one[1] or 0), one[0]))
-            if points is not None
-        ),
+        peers=_highest_first(peers),
+    )
+
+
+def _tie_orders(ties: Sequence[AnyRecorded], state: Dispute) -> dict[str, tuple[str, ...]]:
+    """Return by award the order in which the current decision put the tied units."""
+    return {
+        tie.facts.level: tie.facts.units
+        for tie in ties
+        if isinstance(tie.facts, QuotaTieDecided)
+        and state.decision
+        and tie.causation == state.result
+    }
+
+
+def _belongs_on_sheet(debt: Debt, row: DisputeRow, state: Dispute) -> bool:
+    """Return whether a debt is the disagreement's own, or one of its unit that bears on it."""
+    if debt.dispute == row.dispute:
+        return True
+    if state.is_closed and debt.level and debt.unit == row.unit and not debt.dispute:
+        return True
+    return bool(row.fact_at) and (debt.code, debt.unit) == ("WITHDRAWAL_UNANSWERED", row.unit)
+
+
+def _highest_first(points_by_unit: Mapping[str, Decimal | None]) -> tuple[PeerPoints, ...]:
+    """Return the units that have points, from the highest down, then by code."""
+    pairs = sorted(points_by_unit.items(), key=lambda pair: (-(pair[1] or 0), pair[0]))
+    return tuple(
+        PeerPoints(unit=unit, points=points) for unit, points in pairs if points is not None
     )
 
 
@@ -396,7 +407,8 @@ def line_or_group(ledger: Ledger, card: Scorecard, code: str, cut: Cut) -> LineT
     sums: dict[str, Any] = {
         n: card.figure(code, layer) for layer, n in layers if getattr(first, n) is not None
     }
-    leaf, line = card.leaf_or_group(code), line or LineTold(criterion=code, name="Tổng điểm")
+    leaf = card.leaf_or_group(code)
+    line = line or LineTold(criterion=code, name="Tổng điểm")
     return replace(line, type=leaf.type, max=leaf.max, **sums)
 
 
@@ -483,7 +495,9 @@ def _figures_set(
             (r, move.after) for r, moves in moved for move in moves if move.criterion == code
         )
         return
-    lines, then, last = {code, *codes_below(card.groups, code)}, Scorecard(stream=card.stream), {}
+    lines = {code, *codes_below(card.groups, code)}
+    then = Scorecard(stream=card.stream)
+    last = {}
     entry_of = first_acts(history)
     for recorded, moves in moved:
         then = then.after(recorded).knowing(code, card.groups[code])
@@ -545,18 +559,18 @@ def _award(award: Award, rules: Regulation) -> AwardStep | None:
 def _sessions(ledger: Ledger, season: str, cut: Cut | None) -> list[SessionView]:
     """Return the council's sessions in the season that name their members, in order."""
     streams = ledger.journal.streams(Meeting.stream_prefix(season), cut)
-    held = [
-        SessionView(
-            code=recorded.stream.rpartition("/")[2],
-            held_on=recorded.facts.held_on,
-            members=recorded.facts.members,
-            absent_in_writing=recorded.facts.absent_in_writing,
-            workplaces=recorded.facts.workplaces or (),
-        )
-        for history in ledger.journal.histories(streams, cut).values()
-        for recorded in standing(history)
-        if isinstance(recorded.facts, MeetingHeld)
-        and recorded.facts.kind is MeetingKind.COUNCIL
-        and recorded.facts.members
-    ]
+    held = []
+    for history in ledger.journal.histories(streams, cut).values():
+        for recorded in standing(history):
+            facts = recorded.facts
+            is_council = isinstance(facts, MeetingHeld) and facts.kind is MeetingKind.COUNCIL
+            if is_council and facts.members:
+                session = SessionView(
+                    code=recorded.stream.rpartition("/")[2],
+                    held_on=facts.held_on,
+                    members=facts.members,
+                    absent_in_writing=facts.absent_in_writing,
+                    workplaces=facts.workplaces or (),
+                )
+                held.append(session)
     return sorted(held, key=lambda session: (session.held_on, session.code))

@@ -51,7 +51,8 @@ class Leaders:
             council = self.read.state(Council, self._season.council)
             code = council.standing_body(self.on)
         elif role is Role.HEAD:
-            day, season = self._season.within(self.on), self._season.code(1)
+            day = self._season.within(self.on)
+            season = self._season.code(1)
             code = self._known[cluster].holder("HEAD", day, season) if cluster else None
         return OwedTold(role=role.value, role_name=self.title(role, cluster), code=code)
 
@@ -76,7 +77,8 @@ class Leaders:
         if cluster is None or stage not in {DisputeStage.RAISED, DisputeStage.ESCALATED}:
             return None
         of = meeting_days(self.read, self._season.code(1), cluster, self.on)
-        day, met = of.day_of("YEAREND", of.conference), of.sitting(MeetingKind.PREPARATORY)
+        day = of.day_of("YEAREND", of.conference)
+        met = of.sitting(MeetingKind.PREPARATORY)
         before = due_before("PREPARATORY", conference=day, regulation=of.rules) if day else None
         if (
             stage is DisputeStage.RAISED

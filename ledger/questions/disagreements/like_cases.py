@@ -50,7 +50,8 @@ def like_cases(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
     if mine.matter is None or mine.matter.criterion is None:
         return ()
     name = _criterion(ledger, stream, mine.matter, cut)
-    found, reckoning = [], ledger.reckoning(cut)
+    reckoning = ledger.reckoning(cut)
+    found = []
     for other, history in histories.items():
         state = Dispute.folded(other, history)
         matter = state.matter

@@ -98,16 +98,19 @@ def answers_referral(reckoning: Reckoning, season: str, step: AnyRecorded) -> bo
     """Tell whether a step is the first by which a body changes the very fact that was referred."""
     if kind_of(step.stream) not in OUTSIDE or step.corrects:
         return False
-    then, own = reckoning.at((step.act_from or step.position) - 1), vars(step.facts).get("code")
-    return any(
-        fact.stream == step.stream
-        and vars(fact.facts).get("code") in {None, own}
-        and is_referred(then, state, fact)
-        for state in then.states(dispute.Dispute, season).values()
-        if state.awaits in {step.whose, step.author.body, step.by.body} - {None}
-        if state.matter and state.matter.unit in units_of(step)
-        if (fact := outside_fact(state, then.below))
-    )
+    then = reckoning.at((step.act_from or step.position) - 1)
+    own = vars(step.facts).get("code")
+    for state in then.states(dispute.Dispute, season).values():
+        if state.awaits not in {step.whose, step.author.body, step.by.body} - {None}:
+            continue
+        if not (state.matter and state.matter.unit in units_of(step)):
+            continue
+        fact = outside_fact(state, then.below)
+        if not fact or fact.stream != step.stream:
+            continue
+        if vars(fact.facts).get("code") in {None, own} and is_referred(then, state, fact):
+            return True
+    return False
 
 
 @reckoned
@@ -170,7 +173,8 @@ def lost_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[Los
     if not any(member.award.past for member in whole.staying):
         return ()
     result = whole.as_asked
-    dropped, lost = dropped_in(result), []
+    dropped = dropped_in(result)
+    lost = []
     for member in result.staying:
         own = member.award
         for level in result.rules.in_order(filter(own.stages_in_quota, own.levels)):
@@ -200,7 +204,8 @@ def _losses(
     reckoning: Reckoning, result: ClusterResult, own: award.Award, level: str
 ) -> Iterator[tuple[int, LostPlace]]:
     """Yield each time that an award lost its place or its nomination, with the position."""
-    (season, unit), steps = (own.code(1), own.code(2)), own.judged(level)
+    season, unit = own.code(1), own.code(2)
+    steps = own.judged(level)
     if by_rank := _loss_by_rank(reckoning, result, own, level):
         yield by_rank
     for ended in () if own.is_nominated(level) else own.past:
@@ -218,7 +223,8 @@ def _loss_by_rank(
     places = result.placing.awards.get(level) if result.has_places else None
     if not places or unit in places.inside:
         return None
-    is_overtaken, steps = _is_overtaken(result, unit, level), own.judged(level)
+    is_overtaken = _is_overtaken(result, unit, level)
+    steps = own.judged(level)
     is_unfit = not is_overtaken and _is_unfit(result, unit, level)
     if not (is_overtaken or is_unfit or decisions_in(reckoning, season, cluster)):
         return None
@@ -272,7 +278,8 @@ def _places_at(
     They have today's members and ceilings, so that only points and facts differ.
     """
     today = cluster_result(reckoning, season, cluster).as_asked
-    histories, earlier = histories_of(reckoning, season, cluster, today.members), {}
+    histories = histories_of(reckoning, season, cluster, today.members)
+    earlier = {}
     for stream, history in histories.items():
         if isinstance(moment, int):
             kept = [r for r in history if r.position <= moment]

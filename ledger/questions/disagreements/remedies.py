@@ -198,12 +198,12 @@ class DisputeRemedy:
         A group or the total also moves with its parts, unless they only itemise its figure.
         """
         code = self.matter.criterion
-        changes = {
-            effect.criterion: (effect.before, effect.after)
-            for effect in effects
-            if effect.unit == self.unit and effect.before is not None
-            if effect.criterion == code or not effect.itemises
-        }
+        changes: dict[str, tuple[Decimal, Decimal]] = {}
+        for effect in effects:
+            if effect.unit != self.unit or effect.before is None:
+                continue
+            if effect.criterion == code or not effect.itemises:
+                changes[effect.criterion] = (effect.before, effect.after)
         if code is None or code in changes:
             return changes.get(code or "")
         card = self.read.state(Scorecard, self.season, self.unit)
@@ -541,7 +541,8 @@ class ReferralRemedy(DisputeRemedy):
             past = self.read.state(Conduct, self.season, self.unit).past
             case = [r for r in past if vars(r.facts).get("code") == facts["code"]]
             return Upheld("nếu được bỏ", without=case)
-        name, levels = next(name for name in RATED if name in facts), [*PARTY_LEVELS]
+        name = next(name for name in RATED if name in facts)
+        levels = [*PARTY_LEVELS]
         level, label = levels[0], "nếu được xếp loại cao nhất"
         if self.unit != self.matter.raised_by:
             level, label = levels[: levels.index(facts[name]) + 2][-1], "nếu bị hạ một mức xếp loại"
@@ -567,7 +568,8 @@ class ReferralRemedy(DisputeRemedy):
 
     def _revising(self) -> OwedAct:
         fact, facts = self.fact, vars(self.fact.facts)
-        (act, name), own = _REVISED_BY[fact.topic.rpartition(".")[0]], fact.stream.split("/")[-1]
+        act, name = _REVISED_BY[fact.topic.rpartition(".")[0]]
+        own = fact.stream.split("/")[-1]
         if code := facts.get("code"):
             stead = {"on_behalf_of": fact.on_behalf_of or ""} if self._is_clerks else {}
             return OwedAct(act, {"unit": own, name: code} | stead)
@@ -651,7 +653,8 @@ class RivalRemedy(ReferralRemedy):
         if not is_applied(self.state):
             yield from super().debts(debt, body)
             return
-        step, says = self._contested(self.ruled), f"Hội đồng đề nghị {self.request(self.ruled)}"
+        step = self._contested(self.ruled)
+        says = f"Hội đồng đề nghị {self.request(self.ruled)}"
         if not (step and self._award.granted(level := step.facts.level)):
             yield debt(says=says, step="thực hiện xong mới trả lời Hội đồng", ways=(self.answer,))
             return
@@ -785,19 +788,20 @@ class LeaderRemedy(ChoiceRemedy):
         unit, role, season = _wanted(self.matter, ruling), self.matter.role, self.matter.for_season
         if not (unit and role and season and self.cluster):
             return []
-        coming, this = self.read.state(Season, season), self.read.state(Season, self.season)
+        coming = self.read.state(Season, season)
+        this = self.read.state(Season, self.season)
         first, last = days_after(this)
         first, last = max(coming.starts_on or first, self.leaders.on), coming.ends_on or last
         known = self.read.state(Cluster, self.cluster, undated=True)
         is_assigned = any(t.what == (unit, role, season) for t in known.leadership.of(unit, first))
         if is_assigned or unit not in known.roster(first):
             return []
-        terms = [
+        concurrent = (
             term
             for term in known.leadership.terms
             if term.what.season in {season, None} and term.overlaps(first, last)
-            if role == term.what.role or unit == term.what.unit
-        ]
+        )
+        terms = [term for term in concurrent if role == term.what.role or unit == term.what.unit]
         # A term cannot be ended before its first day.
         first = max([first, *(term.from_day + ONE_DAY for term in terms)])
         paper, eve = ruling.document, first - ONE_DAY
