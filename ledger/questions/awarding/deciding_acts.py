@@ -355,15 +355,7 @@ def _causes(
     def suffice(subset: Sequence[_Candidate]) -> bool:
         return moves_back(*(act.changes for act in subset))
 
-    # The first baseline counts the rivals' first scores, and with them their admission.
-    admitted_at = max(history.counted, default=0)
-    acts = []
-    for act in candidates:
-        first_event = act.typed[0]
-        if first_event.position <= baseline.position or first_event.position in history.counted:
-            continue
-        if not (Cluster.owns(first_event.stream) and first_event.position < admitted_at):
-            acts.append(act)
+    acts = _candidates_since(baseline, history, candidates)
     last = _tried_last(history, baseline)
     ordinary = [act for act in acts if telling_events(act.typed)[-1].position not in last]
     causes = causes_among(ordinary, suffice)
@@ -387,6 +379,22 @@ def _causes(
             yield DecidingPaper(
                 events, (*decisive,), omissions, supposed_state, is_correction(changes[0]), later
             )
+
+
+def _candidates_since(
+    baseline: Baseline, history: OutcomeHistory, candidates: Sequence[_Candidate]
+) -> list[_Candidate]:
+    """Return the candidates that came after a baseline, and that it does not already count."""
+    # The first baseline counts the rivals' first scores, and with them their admission.
+    admitted_at = max(history.counted, default=0)
+    acts = []
+    for act in candidates:
+        first_event = act.typed[0]
+        if first_event.position <= baseline.position or first_event.position in history.counted:
+            continue
+        if not (Cluster.owns(first_event.stream) and first_event.position < admitted_at):
+            acts.append(act)
+    return acts
 
 
 def _needed_by_size(

@@ -394,7 +394,8 @@ def _judged(
             result := result_around(around.read(), season, unit, rules)
         ):
             placing = result.placing
-        successor, confirmations = around.successors.get(rules.id), _confirmations(of.facts, rules)
+        successor = around.successors.get(rules.id)
+        confirmations = _confirmations(of.facts, rules)
     unrated = rules.party_levels and not of.facts.party_rating
     grade = grade_findings = None
     if rules.grades:
@@ -502,7 +503,8 @@ def verdict_views(
         return tuple([verdict_view(code, v, cost, rules) for code, v in found])
     grounds, views = placing.grounds[unit], []
     for code, verdict in found:
-        view, award = verdict_view(code, verdict, cost, rules, grounds), rules.award(code)
+        view = verdict_view(code, verdict, cost, rules, grounds)
+        award = rules.award(code)
         if award and grounds.admits(code) and outside_places(placing, rules, unit, code):
             hint = EligibilityFinding(
                 rule=None,
@@ -533,7 +535,8 @@ def verdict_view(
     """
     findings, name, says = verdict.findings, None, None
     if rules is not None and not rules.is_shipped:
-        name, says = rules.award_name(requested), _words(requested, verdict, rules)
+        name = rules.award_name(requested)
+        says = _words(requested, verdict, rules)
         limited = in_cluster.verdict(requested) if in_cluster else verdict
         if verdict.award and limited.award != verdict.award:
             says = f"Tính trong cả cụm, khối: {_words(requested, limited, rules)}"

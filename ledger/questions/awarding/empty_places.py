@@ -92,12 +92,13 @@ def unclaimed_places(
         is_left = not any(award.decisions for award in awards.values()) and any(
             of == level and unit not in places.inside for unit, of in diverted
         )
-        due = [
-            unit
-            for unit in places.inside
-            if is_freed or is_left or (unit in places.order and not is_decided)
-            if awards[unit].status(level) == "PREPARED" and level not in awards[unit].ended
-        ]
+        due = []
+        for unit in places.inside:
+            has_claim = is_freed or is_left or (unit in places.order and not is_decided)
+            if not has_claim:
+                continue
+            if awards[unit].status(level) == "PREPARED" and level not in awards[unit].ended:
+                due.append(unit)
         dropped = dropped_in(result) if due else {}
         taken = [
             u for u in awards if awards[u].stages_in_quota(level) and (u, level) not in dropped
@@ -116,7 +117,8 @@ def places_left(
     """
     if not (streams := [r.stream for r in events if isinstance(r.facts, AwardProposed)]):
         return
-    season, (_, after) = Award.part(streams[0], "season"), before_and_after(ledger, events)
+    season = Award.part(streams[0], "season")
+    _, after = before_and_after(ledger, events)
     rules = after.regulations.of(after.state(Season, season), ledger.today())
     quotas, _ = quotas_and_awards(after, season, rules.id)
     clusters = {homes(after, season).get(Award.part(stream, "unit")) for stream in streams}

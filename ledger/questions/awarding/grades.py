@@ -74,7 +74,9 @@ def cluster_grades(
     names = {grade.code: grade.name for grade in rules.grades}
     graded = {}
     for row in ranked.rows:
-        by_rules, why, tied_for = GradeByRules(pending=True), tuple[str, ...](), None
+        by_rules = GradeByRules(pending=True)
+        why: tuple[str, ...] = ()
+        tied_for = None
         if verdict := placing.grades.get(row.unit):
             facts = placing.grounds[row.unit].facts
             grade = verdict.highest if verdict.pending else verdict.grade

@@ -152,7 +152,8 @@ def _shared(
 
 def _rows(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> dict[str, KnownFacts]:
     """Return by unit the facts and marks that the read models have of some streams."""
-    facts, marks = facts_by_unit(histories, season), defaultdict[str, list[tuple[str, str]]](list)
+    facts = facts_by_unit(histories, season)
+    marks = defaultdict[str, list[tuple[str, str]]](list)
     for stream, history in histories.items():
         if history and (draft := MARKING.get(kind_of(stream))):
             for (unit, of, _), (periods, _) in in_memory(draft, stream, history)[MARK.name].items():
@@ -212,7 +213,8 @@ def on_other_criteria(
         r for r in _valid(reckoning, sent.facts.criteria) if type(r.facts) is CriteriaSetIssued
     ]
     own = next((r for r in issues if r.facts.version == sent.facts.criteria_version), None)
-    due = [r for r in issues if r.dated and (r.on < sent.on or (r is own and r.on == sent.on))]
+    dated_issues = [r for r in issues if r.dated]
+    due = [r for r in dated_issues if r.on < sent.on or (r is own and r.on == sent.on)]
     if own and own.dated and due and due[-1].facts.criteria != own.facts.criteria:
         says = phrase(
             "{unit} chấm ngày {day} theo bộ tiêu chí ngày {used}, nhưng khi đó áp dụng bộ tiêu chí "
@@ -328,10 +330,8 @@ def _left_out(
     """Yield that a rating lacks a unit whose coverage was entered after it."""
     if (rating := reckoning.state(PartyRating, season, organisation).rating) is None:
         return
-    home, [rated] = (
-        reckoning.state(PartyOrganisation, organisation),
-        reckoning.chosen(rating.positions[:1]),
-    )
+    home = reckoning.state(PartyOrganisation, organisation)
+    [rated] = reckoning.chosen(rating.positions[:1])
     then = PartyOrganisation.folded(home.stream, [r for r in home.past if r.order < rated.order])
     if unit in home.units(rating.as_of) and unit not in then.units(rating.as_of):
         says = phrase(
@@ -448,13 +448,17 @@ def _recalled_reprimands(
     reckoning: Reckoning, season: str
 ) -> list[tuple[Noted, ReprimandBatch, str]]:
     year = reckoning.state(Season, season, undated=True)
-    return [
-        (noted, batch, code)
-        for batch in reckoning.states(ReprimandBatch).values()
-        for code, paper in batch.documents.items()
-        if paper.issued_by_district and (day := paper.document.date) and year.within(day) == day
-        if (noted := fate_of(paper.document, noted_in(reckoning), season))
-    ]
+    recalls = []
+    for batch in reckoning.states(ReprimandBatch).values():
+        for code, paper in batch.documents.items():
+            counts_in_season = (
+                paper.issued_by_district
+                and (day := paper.document.date)
+                and year.within(day) == day
+            )
+            if counts_in_season and (noted := fate_of(paper.document, noted_in(reckoning), season)):
+                recalls.append((noted, batch, code))
+    return recalls
 
 
 def _in_force(

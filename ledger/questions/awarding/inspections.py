@@ -35,14 +35,12 @@ def inspections(ledger: Ledger, season: str) -> list[InspectionView]:
     """Return the inspections of a season as they are now: those that need something first."""
     records = ledger.states(Conduct, season).values()
     units = [record.code(2) for record in records if record.inspections]
-    deferring = {
-        position
-        for one in eligibilities(ledger, season, units)
-        for findings in (one.grade_findings, *(verdict.findings for verdict in one.verdicts))
-        for finding in findings
-        if finding.effect == "DEFERS"
-        for position in finding.positions
-    }
+    deferring: set[int] = set()
+    for result in eligibilities(ledger, season, units):
+        verdict_findings = (finding for verdict in result.verdicts for finding in verdict.findings)
+        for finding in (*result.grade_findings, *verdict_findings):
+            if finding.effect == "DEFERS":
+                deferring.update(finding.positions)
     found = [
         InspectionView(
             unit=record.code(2),

@@ -50,11 +50,10 @@ def lowering(
     With a `day`, scores and facts that happened later are left out.
     """
     season, unit = award.code(1), award.code(2)
-    known = {
-        stream: [r for r in standing(history) if not happened_after(r, day)]
-        for stream, history in histories.items()
-        if day and STREAMS[kind_of(stream)].review_cause
-    }
+    known = {}
+    for stream, history in histories.items():
+        if day and STREAMS[kind_of(stream)].review_cause:
+            known[stream] = [r for r in standing(history) if not happened_after(r, day)]
     year = Season.folded(Season.stream_id(season), histories[Season.stream_id(season)])
     members = places(cluster, year, day)
     result = result_of(season, cluster.code(1), members, rules, {**histories, **known})
@@ -116,6 +115,24 @@ def lost_place(
     )
 
 
+def _histories_by_day(
+    histories: Histories, award: Award, day: date
+) -> dict[str, list[AnyRecorded]]:
+    """Return the events dated up to `day`, and all of other units' award events.
+
+    The streams of `award` and of seasons are left out, so that the caller keeps its own.
+    """
+    by_day = {}
+    for stream, history in histories.items():
+        if stream == award.stream or Season.owns(stream):
+            continue
+        events = [r for r in history if Award.owns(stream) or min(days_of(r), default=r.on) <= day]
+        # A quota paper that was known counts, even if it is dated later.
+        if events or not Guidance.owns(stream):
+            by_day[stream] = events
+    return by_day
+
+
 def lowered_once(
     award: Award,
     cluster: Cluster,
@@ -135,13 +152,7 @@ def lowered_once(
         rules, day = rules_of(e.verdict.regulation or DEFAULT), step.on if step.dated else None
         valid = {stream: standing(history) for stream, history in read().items()}
         before = {s: [r for r in h if r.order < step.order] for s, h in valid.items()}
-        by_day = {
-            s: [r for r in h if Award.owns(s) or min(days_of(r), default=r.on) <= step.on]
-            for s, h in valid.items()
-            if s != award.stream and not Season.owns(s)
-        }
-        # A quota paper that was known counts, even if it is dated later.
-        by_day = {s: h for s, h in by_day.items() if h or not Guidance.owns(s)}
+        by_day = _histories_by_day(valid, award, step.on)
         found = lowering(before, cluster, award, e.level, rules, day)
         if found := found or lowering(before | by_day, cluster, award, e.level, rules, step.on):
             right = {"requested": found.higher, "merit": found.higher, "award": found.lower}

@@ -123,7 +123,8 @@ def _gets_more(now: Contender, supposed: Contender) -> bool:
 @reckoned
 def _papers(reckoning: Reckoning, season: str, cluster: str) -> Sequence[CostlyPaper]:
     """Return by day the valid papers that changed a member's points, or revised a fact."""
-    result, papers = cluster_result(reckoning, season, cluster), list[CostlyPaper]()
+    result = cluster_result(reckoning, season, cluster)
+    papers: list[CostlyPaper] = []
     for member in result.staying:
         papers += _changes_of_points(member.unit, member.card_events)
     for stream, history in histories_of(reckoning, season, cluster, result.members).items():

@@ -181,16 +181,13 @@ def came_too_late(award: Award, level: Level, units: ClusterResult, number: int)
     """
     nomination = award.judged(level)[-1]
     chosen = (one.award for one in units.staying if one.award.stages_in_quota(level))
-    return number <= sum(
-        any(
-            type(r.facts) is not AwardNominated
-            and r.on <= nomination.on
-            and r.order < nomination.order
-            for r in one.judged(level)
-        )
-        for one in chosen
-        if one.stream != award.stream
-    )
+
+    def is_earlier_choice(step: AnyRecorded) -> bool:
+        is_nomination = type(step.facts) is AwardNominated
+        return not is_nomination and step.on <= nomination.on and step.order < nomination.order
+
+    rivals = (rival for rival in chosen if rival.stream != award.stream)
+    return number <= sum(any(map(is_earlier_choice, rival.judged(level))) for rival in rivals)
 
 
 def _number(level: Level, units: ClusterResult, placing: Placing | None) -> int | None:
