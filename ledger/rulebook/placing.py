@@ -115,9 +115,11 @@ class Placing:
     @cached_property
     def ties_are_overtaken(self) -> bool:
         """Whether there are open ties, and all slots for which they contend are granted."""
-        contested = {code: slots.number for code, slots in self.awards.items() if slots.contending}
-        return bool(contested) and all(
-            len(self.granted(code)) >= (number or 0) for code, number in contested.items()
+        contested_slots = {
+            code: slots.number for code, slots in self.awards.items() if slots.contending
+        }
+        return bool(contested_slots) and all(
+            len(self.granted(code)) >= (number or 0) for code, number in contested_slots.items()
         )
 
     @cached_property
@@ -176,8 +178,14 @@ def omitted_awards(rules: Regulation, quotas: Collection[str]) -> frozenset[str]
 def awards_on_request(rules: Regulation, quotas: Collection[str]) -> frozenset[str]:
     """Return the omitted awards, and those without a number that stand above one with a number."""
     ladder = _by_rank(rules, quotas)
-    numbered = [n for n, a in enumerate(ladder) if a.is_limited or a.code in quotas]
-    above = (a.code for n, a in enumerate(ladder[: max(numbered, default=0)]) if n not in numbered)
+    limited_ranks = [
+        rank for rank, award in enumerate(ladder) if award.is_limited or award.code in quotas
+    ]
+    above = (
+        award.code
+        for rank, award in enumerate(ladder[: max(limited_ranks, default=0)])
+        if rank not in limited_ranks
+    )
     return omitted_awards(rules, quotas).union(above)
 
 
@@ -203,9 +211,14 @@ def comparable(
     >>> comparable({"A": (Decimal(108), Decimal(120)), "B": (Decimal(108), Decimal(150))})
     ({'A': Decimal('90'), 'B': Decimal('72')}, True)
     """
-    known = {unit: (points, of) for unit, (points, of) in figures.items() if points is not None}
-    differ = len({of for _, of in known.values() if of}) > 1
-    return {u: p * 100 / of if differ and of else p for u, (p, of) in known.items()}, differ
+    scored_units = {
+        unit: (points, scale) for unit, (points, scale) in figures.items() if points is not None
+    }
+    scales_differ = len({scale for _, scale in scored_units.values() if scale}) > 1
+    return {
+        unit: points * 100 / scale if scales_differ and scale else points
+        for unit, (points, scale) in scored_units.items()
+    }, scales_differ
 
 
 def ranks_of(figures: Mapping[str, Decimal]) -> dict[str, int]:
@@ -242,22 +255,26 @@ def fill_places(
         awards |= cluster.fill([title], {})
     ladder = [award for award in rules.awards if not award.beside]
     on_merit = cluster.fill(ladder, {})
-    kept = next((award.code for award in cluster.by_rank if award.at_discretion), None)
-    lowered, falls_to = {}, {}
-    reached: dict[str, str] = {}
+    discretionary_award = next(
+        (award.code for award in cluster.by_rank if award.at_discretion), None
+    )
+    lowered_from, falls_to = {}, {}
+    award_reached: dict[str, str] = {}
     for code, places in reversed(on_merit.items()):
-        reached |= dict.fromkeys((*places.inside, *places.contending), code)
+        award_reached |= dict.fromkeys((*places.inside, *places.contending), code)
     for unit, grounds in cluster.grounds.items():
-        if (best := reached.get(unit)) and (after := grounds.at_best(best)[1]) != best:
-            lowered[unit], falls_to[unit] = best, after
-        elif best in {None, kept} and grounds.lowers:
-            falls_to[unit] = kept  # so it does not move up into a place that another vacates
+        if (best := award_reached.get(unit)) and (after := grounds.at_best(best)[1]) != best:
+            lowered_from[unit], falls_to[unit] = best, after
+        elif best in {None, discretionary_award} and grounds.lowers:
+            falls_to[unit] = (
+                discretionary_award  # so it does not move up into a place that another vacates
+            )
     for code, places in (cluster.fill(ladder, falls_to) if falls_to else on_merit).items():
         # A tie that is open before lowering may decide how far a unit falls.
         awards[code] = places._replace(settled=places.settled and on_merit[code].settled)
     in_order = {award.code: awards[award.code] for award in rules.awards}
     return Placing(
-        cluster.ranks, grades, in_order, cluster.grounds, lowered, cluster.in_per_cent,
+        cluster.ranks, grades, in_order, cluster.grounds, lowered_from, cluster.in_per_cent,
         has_places=has_places(rules, cluster.quotas),
     )  # fmt: skip
 
@@ -282,16 +299,19 @@ class _Cluster:
         entrants: Sequence[Entrant],
         rules: Regulation,
         quotas: Mapping[str, int],
-        decided: Mapping[str, Sequence[str]],
+        council_orders: Mapping[str, Sequence[str]],
     ) -> None:
-        self.rules, self.quotas, self.decided = rules, quotas, decided
+        self.rules, self.quotas, self.decided = rules, quotas, council_orders
         self.by_rank = _by_rank(rules, quotas)
         self.entrants = {entrant.unit: entrant for entrant in entrants}
         self.grounds = {entrant.unit: UnitGrounds(entrant.facts, rules) for entrant in entrants}
         self.figures, self.in_per_cent = comparable(
             {
-                e.unit: (e.facts.points if e.ranks_by is None else e.ranks_by, e.facts.scale)
-                for e in entrants
+                entrant.unit: (
+                    entrant.facts.points if entrant.ranks_by is None else entrant.ranks_by,
+                    entrant.facts.scale,
+                )
+                for entrant in entrants
             }
         )
         self.ranks = ranks_of(self.figures)
@@ -305,31 +325,33 @@ class _Cluster:
         rules = self.rules
         grades = {unit: grounds.grade() for unit, grounds in self.grounds.items()}
         self.graded = {unit: grades[unit].highest for unit in self.ranks}
-        higher = 0
+        higher_count = 0
         for rule in rules.grades:
             holders = [unit for unit in self.ranks if grades[unit].highest == rule.code]
             if rule.at_most is None:
-                higher += len(holders)
+                higher_count += len(holders)
                 continue
-            number = self._allowed(rule.at_most, higher)
-            within, contending = contest(self.candidates(holders, rule.code), number, (), rules)
-            higher += min(number, len(holders))
-            for unit in {*holders} - {*within.inside}:
+            number = self._allowed_number(rule.at_most, higher_count)
+            slots, contending = contest(self.candidates(holders, rule.code), number, (), rules)
+            higher_count += min(number, len(holders))
+            for unit in {*holders} - {*slots.inside}:
                 beyond = Beyond(rule.code, number, tied=unit in contending)
                 self._suppose(unit, beyond=(*self.grounds[unit].facts.beyond, beyond))
                 grades[unit] = self.grounds[unit].grade()
         for unit in self.ranks:
-            decided = self.grounds[unit].facts.grade
-            self.graded[unit] = decided if decided in rules.grade_rank else grades[unit].highest
+            decided_grade = self.grounds[unit].facts.grade
+            self.graded[unit] = (
+                decided_grade if decided_grade in rules.grade_rank else grades[unit].highest
+            )
         return grades
 
     def fill_titles(self) -> dict[str, AwardPlaces]:
         """Return who gets each title; the lowest first, since a higher one may need it."""
         for title in reversed([award for award in self.rules.awards if award.beside]):
             self.titles |= self.fill([title], {})
-            found = self.titles[title.code]
-            for unit in self.ranks.keys() - {*found.inside, *found.contending}:
-                if not found.unnumbered:
+            slots = self.titles[title.code]
+            for unit in self.ranks.keys() - {*slots.inside, *slots.contending}:
+                if not slots.unnumbered:
                     self._suppose(unit, lacks=(*self.grounds[unit].facts.lacks, title.code))
         return dict(self.titles)
 
@@ -340,59 +362,73 @@ class _Cluster:
 
         `falls_to` has the highest award that is left to each lowered unit.
         """
-        filled: dict[str, AwardPlaces] = {}
-        placed: set[str] = set()
-        given, settled = 0, True
-        undecided: tuple[str, ...] = ()
+        slots_by_award: dict[str, AwardPlaces] = {}
+        placed_units: set[str] = set()
+        seats_given, is_settled = 0, True
+        open_tie: tuple[str, ...] = ()
         losers = 0
         for award in awards:
-            units = [u for u in self.ranks if u not in placed and self._open(u, award, falls_to)]
-            quota = self._number(award, given)
+            units = [
+                unit
+                for unit in self.ranks
+                if unit not in placed_units and self._open(unit, award, falls_to)
+            ]
+            quota = self._number(award, seats_given)
             number = quota and min(quota, self.ceilings.get(award.code, quota))
             on_request = award.code in self.requests
             if number is None and award.by_place and not on_request:
                 break
-            unnumbered = number is None and award.by_place and not self.quotas
+            lacks_number = number is None and award.by_place and not self.quotas
             # The losers of an open tie above keep seats here, after any unit with a better rank.
-            waiting = tuple(unit for unit in undecided if unit in units)
-            used_by = tuple(self._using(award, number, filled)) if number else ()
-            free = len(units) if number is None else max(number - len(used_by), 0)
+            waiting = tuple(unit for unit in open_tie if unit in units)
+            used_by = (
+                tuple(self._holders_with_higher_slot(award, number, slots_by_award))
+                if number
+                else ()
+            )
+            free_seats = len(units) if number is None else max(number - len(used_by), 0)
             tied_at = min((self.ranks[unit] for unit in waiting), default=0)
-            ahead = sum(self.ranks[u] < tied_at for u in units) if waiting else 0
-            equal = [u for u in units if self.ranks[u] == tied_at and u not in undecided]
-            if 0 < free - ahead < min(losers, len(waiting)) + len(equal):  # they tie with those
-                waiting, undecided = (*waiting, *equal), (*undecided, *equal)
+            ahead = sum(self.ranks[unit] < tied_at for unit in units) if waiting else 0
+            equal = [unit for unit in units if self.ranks[unit] == tied_at and unit not in open_tie]
+            if (
+                0 < free_seats - ahead < min(losers, len(waiting)) + len(equal)
+            ):  # they tie with those
+                waiting, open_tie = (*waiting, *equal), (*open_tie, *equal)
                 losers += len(equal)
-            held = min(losers, len(waiting), max(free - ahead, 0))
-            others = self.candidates([u for u in units if u not in undecided], award.code)
+            reserved_seats = min(losers, len(waiting), max(free_seats - ahead, 0))
+            others = self.candidates([unit for unit in units if unit not in open_tie], award.code)
             order = self.decided.get(award.code, ())
-            within, contending = contest(others, free - held, order, self.rules)
-            seats = given + free
-            placed |= {*within.inside}
-            given += held + (free - held if contending else len(within.inside))
-            losers -= held
+            slots, contending = contest(others, free_seats - reserved_seats, order, self.rules)
+            seats = seats_given + free_seats
+            placed_units |= {*slots.inside}
+            seats_given += reserved_seats + (
+                free_seats - reserved_seats if contending else len(slots.inside)
+            )
+            losers -= reserved_seats
             if contending:
-                losers += len(contending) - (free - held - len(within.inside))
-            waiting = waiting if held else ()
-            undecided = (*(undecided if losers else ()), *contending)
-            placed |= {*waiting} - {*undecided}
-            settled = settled and not (contending or unnumbered)
-            out = [unit for unit in self.ranks if unit not in placed and unit not in undecided]
-            moved_up = {} if number is None else self._moved_up(within.inside, out, seats)
-            filled[award.code] = AwardPlaces(
-                number, *within, (*waiting, *contending), moved_up, unnumbered, settled,
-                order=tuple(u for u in order if u in within.tied and within.state == "DECIDED"),
+                losers += len(contending) - (free_seats - reserved_seats - len(slots.inside))
+            waiting = waiting if reserved_seats else ()
+            open_tie = (*(open_tie if losers else ()), *contending)
+            placed_units |= {*waiting} - {*open_tie}
+            is_settled = is_settled and not (contending or lacks_number)
+            left_out = [
+                unit for unit in self.ranks if unit not in placed_units and unit not in open_tie
+            ]
+            moved_up = {} if number is None else self._moved_up(slots.inside, left_out, seats)
+            slots_by_award[award.code] = AwardPlaces(
+                number, *slots, (*waiting, *contending), moved_up, lacks_number, is_settled,
+                order=tuple(unit for unit in order if unit in slots.tied and slots.state == "DECIDED"),
                 unasked=(quota or 0) - (number or 0), on_request=on_request, used_by=used_by,
                 rounded_away=self._is_rounded_away(award),
             )  # fmt: skip
-        for award in awards[len(filled) :]:
-            number = self._number(award, given)
-            unnumbered = number is None and award.by_place
-            filled[award.code] = AwardPlaces(
-                number, (), unnumbered=unnumbered, settled=False,
+        for award in awards[len(slots_by_award) :]:
+            number = self._number(award, seats_given)
+            lacks_number = number is None and award.by_place
+            slots_by_award[award.code] = AwardPlaces(
+                number, (), unnumbered=lacks_number, settled=False,
                 rounded_away=self._is_rounded_away(award),
             )  # fmt: skip
-        return filled
+        return slots_by_award
 
     def _moved_up(
         self, inside: Sequence[str], left_out: Sequence[str], seats: int
@@ -404,7 +440,7 @@ class _Cluster:
             if self.ranks[unit] > seats
         }
 
-    def _using(
+    def _holders_with_higher_slot(
         self, award: AwardRule, number: int, higher: Mapping[str, AwardPlaces]
     ) -> Iterator[str]:
         """Yield the holders of the office's award who also have a higher place.
@@ -413,14 +449,14 @@ class _Cluster:
         If more were granted than its number, none is yielded: the excess is no single unit's.
         """
         holds = {unit: entrant.facts.holds for unit, entrant in self.entrants.items()}
-        if sum(award.code in held for held in holds.values()) > number:
+        if sum(award.code in codes for codes in holds.values()) > number:
             return
         for code, places in higher.items():
             if award.may_precede(self.rules.awards[self.rules.rank[code]]):
-                granted = [unit for unit in holds if code in holds[unit]]
-                is_full = places.number is not None and len(granted) >= places.number
+                grantees = [unit for unit in holds if code in holds[unit]]
+                is_full = places.number is not None and len(grantees) >= places.number
                 holders = (unit for unit in places.inside if award.code in holds[unit])
-                yield from (unit for unit in holders if unit in granted or not is_full)
+                yield from (unit for unit in holders if unit in grantees or not is_full)
 
     def _open(self, unit: str, award: AwardRule, falls_to: Mapping[str, str | None]) -> bool:
         """Return whether a unit takes part in the filling of an award."""
@@ -443,7 +479,7 @@ class _Cluster:
         numbers = [self.quotas.get(award.code, award.places)]
         # A quota paper confirms what a share of less than one unit leaves open.
         if award.at_most and not (award.code in self.quotas and self._is_tiny(award.at_most)):
-            numbers.append(self._allowed(award.at_most, higher))
+            numbers.append(self._allowed_number(award.at_most, higher))
         return min((number for number in numbers if number is not None), default=None)
 
     def _is_rounded_away(self, award: AwardRule) -> bool:
@@ -451,24 +487,27 @@ class _Cluster:
         return award.at_most is not None and not is_set and self._is_tiny(award.at_most)
 
     def _is_tiny(self, limit: ShareLimit) -> bool:
-        whole = self._whole(limit)
-        return whole > 0 and not share_of(limit, whole)
+        """Return whether a share of a non-empty group rounds down to no unit."""
+        base = self._whole(limit)
+        return base > 0 and not share_of(limit, base)
 
-    def _allowed(self, limit: ShareLimit, higher: int) -> int:
+    def _allowed_number(self, limit: ShareLimit, higher: int) -> int:
         """Return the number that a share allows."""
         return max(share_of(limit, self._whole(limit)) - (higher if limit.with_higher else 0), 0)
 
     def _whole(self, limit: ShareLimit) -> int:
         """Return of how many units a share is; a share of a grade is of that grade and above."""
         ranks = self.rules.grade_rank
-        among: Collection[str] = self.entrants
+        units: Collection[str] = self.entrants
         if limit.of in ranks:
-            among = [
-                u for u, grade in self.graded.items() if grade and ranks[grade] <= ranks[limit.of]
+            units = [
+                unit
+                for unit, grade in self.graded.items()
+                if grade and ranks[grade] <= ranks[limit.of]
             ]
         elif limit.of in self.rules.rank:
-            among = [unit for unit in self.ranks if self.grounds[unit].admits(limit.of)]
-        count = len(among)
+            units = [unit for unit in self.ranks if self.grounds[unit].admits(limit.of)]
+        count = len(units)
         if (title := self.titles.get(limit.of)) and title.number is not None:
             count = min(count, title.number)
         return count
@@ -478,9 +517,14 @@ class _Cluster:
         entrants = (self.entrants[unit] for unit in units)
         return [
             Candidate(
-                e.unit, self.figures.get(e.unit), e.women, e.people, e.votes.get(code), e.criteria
+                entrant.unit,
+                self.figures.get(entrant.unit),
+                entrant.women,
+                entrant.people,
+                entrant.votes.get(code),
+                entrant.criteria,
             )
-            for e in entrants
+            for entrant in entrants
         ]
 
     def _suppose(self, unit: str, **facts: Any) -> None:  # noqa: ANN401 — any fields of Facts

@@ -50,8 +50,8 @@ def quorum(*, present: int, members: int, regulation: Regulation, council: bool 
     """
     if not 0 <= present <= members:
         raise ValueError(f"{present} present of {members} members")
-    part, whole = share_needed(regulation, council=council)
-    return Quorum(members, present, -(-members * part // whole))
+    numerator, denominator = share_needed(regulation, council=council)
+    return Quorum(members, present, -(-members * numerator // denominator))
 
 
 def share_needed(regulation: Regulation, *, council: bool = False) -> tuple[int, int]:
@@ -67,8 +67,8 @@ def share_missed(
     present: int, members: int, rules: Regulation, *, council: bool
 ) -> tuple[int, int] | None:
     """Return the share that had to come, if fewer did. Who votes in writing has not come."""
-    part, whole = share_needed(rules, council=council)
-    return (part, whole) if present * whole < members * part else None
+    numerator, denominator = share_needed(rules, council=council)
+    return (numerator, denominator) if present * denominator < members * numerator else None
 
 
 def too_few(share: tuple[int, int] | None) -> str:
@@ -77,5 +77,5 @@ def too_few(share: tuple[int, int] | None) -> str:
     >>> too_few((3, 4))
     'không đủ 3/4 thành viên'
     """
-    part, whole = share or share_needed(regulation())
-    return phrase("không đủ {part}/{whole} thành viên", part=part, whole=whole)
+    numerator, denominator = share or share_needed(regulation())
+    return phrase("không đủ {part}/{whole} thành viên", part=numerator, whole=denominator)

@@ -102,60 +102,62 @@ def over(count: int, quota: int | None) -> int:
     return 0 if quota is None else max(count - quota, 0)
 
 
-def share_of(limit: ShareLimit, among: int) -> int:
+def share_of(limit: ShareLimit, unit_count: int) -> int:
     """Return how many units a share allows: never more than the share, but at least its `least`.
 
     >>> share_of(ShareLimit(share="1/3"), 8), share_of(ShareLimit(share="20%", least=1), 4)
     (2, 1)
     """
-    written = limit.share.replace(" ", "")
-    share = Fraction(written.removesuffix("%")) / (100 if written.endswith("%") else 1)
-    return max(floor(share * among), limit.least)
+    share_text = limit.share.replace(" ", "")
+    share = Fraction(share_text.removesuffix("%")) / (100 if share_text.endswith("%") else 1)
+    return max(floor(share * unit_count), limit.least)
 
 
 def places(
     candidates: Sequence[Candidate],
     quota: int,
-    decided: Sequence[str] = (),
+    council_order: Sequence[str] = (),
     rules: Regulation | None = None,
 ) -> Places:
-    """Return who is within a quota (B.III.2, R-25); `decided` is the council's order, if any.
+    """Return who is within a quota (B.III.2, R-25); `council_order` is the council's order, if any.
 
     >>> tied = [Candidate("A", Decimal("905")), Candidate("B", Decimal("905"))]
     >>> places(tied, 1).state, places(tied, 1, ["B", "A"]).inside
     ('OPEN', ('B',))
     """
-    return contest(candidates, quota, decided, rules)[0]
+    return contest(candidates, quota, council_order, rules)[0]
 
 
 def contest(
     candidates: Sequence[Candidate], quota: int, decided: Sequence[str], rules: Regulation | None
 ) -> tuple[Places, tuple[str, ...]]:
     """Return who is within a quota, and the tied units that may still get a place."""
-    ranked = sorted(candidates, key=lambda c: (c.points is None, -(c.points or 0), c.unit))
-    if quota <= 0 or len(ranked) <= quota or ranked[quota - 1].points != ranked[quota].points:
-        return Places(tuple(c.unit for c in ranked[: max(quota, 0)])), ()
-    alike = [c for c in ranked if c.points == ranked[quota - 1].points]
-    inside = [c.unit for c in ranked[: ranked.index(alike[0])]]
-    tied = tuple(c.unit for c in alike)
-    awaited = False
+    ranking = sorted(candidates, key=lambda c: (c.points is None, -(c.points or 0), c.unit))
+    if quota <= 0 or len(ranking) <= quota or ranking[quota - 1].points != ranking[quota].points:
+        return Places(tuple(c.unit for c in ranking[: max(quota, 0)])), ()
+    equals = [c for c in ranking if c.points == ranking[quota - 1].points]
+    inside = [c.unit for c in ranking[: ranking.index(equals[0])]]
+    tied_units = tuple(c.unit for c in equals)
+    awaits_step = False
     for step in tie_steps(rules)[1:]:
-        merits = {c.unit: m for c in alike if (m := _merit(c, step, decided)) is not None}
+        merits = {c.unit: m for c in equals if (m := _merit(c, step, decided)) is not None}
         # While a step has not been taken, only the council's order can come before it.
-        awaited = len(merits) < len(alike) or (awaited and step.code != "COUNCIL")
-        if awaited:
+        awaits_step = len(merits) < len(equals) or (awaits_step and step.code != "COUNCIL")
+        if awaits_step:
             continue
-        alike.sort(key=lambda c: -merits[c.unit])
-        last = merits[alike[quota - len(inside) - 1].unit]
-        inside += [c.unit for c in alike if merits[c.unit] > last]
-        alike = [c for c in alike if merits[c.unit] == last]
-        if len(inside) + len(alike) == quota:
+        equals.sort(key=lambda c: -merits[c.unit])
+        last = merits[equals[quota - len(inside) - 1].unit]
+        inside += [c.unit for c in equals if merits[c.unit] > last]
+        equals = [c for c in equals if merits[c.unit] == last]
+        if len(inside) + len(equals) == quota:
             state: TieState = "DECIDED" if step.code == "COUNCIL" else "BY_RULE"
-            return Places((*inside, *(c.unit for c in alike)), tied, state, step.source), ()
-    return Places(tuple(inside), tied, "OPEN"), tuple(c.unit for c in alike)
+            return Places((*inside, *(c.unit for c in equals)), tied_units, state, step.source), ()
+    return Places(tuple(inside), tied_units, "OPEN"), tuple(c.unit for c in equals)
 
 
-def _merit(candidate: Candidate, step: TieStep, decided: Sequence[str]) -> Fraction | int | None:
+def _merit(
+    candidate: Candidate, step: TieStep, council_order: Sequence[str]
+) -> Fraction | int | None:
     """Return what a step orders by, the greater first; None: the step has not been taken."""
     if step.criterion:
         points = candidate.criteria.get(step.criterion)
@@ -163,6 +165,6 @@ def _merit(candidate: Candidate, step: TieStep, decided: Sequence[str]) -> Fract
     if step.code == "BALLOT":
         return candidate.votes
     if step.code == "COUNCIL":
-        return -decided.index(candidate.unit) if candidate.unit in decided else None
+        return -council_order.index(candidate.unit) if candidate.unit in council_order else None
     share = Fraction(candidate.women or 0, candidate.people) if candidate.people else 0
     return share if step.per_cent is None else share * 100 >= step.per_cent

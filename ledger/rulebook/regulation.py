@@ -371,7 +371,7 @@ class AwardRule(Parameter):
         return self.lowered_only and free and self.granted_by == "DISTRICT"
 
     def may_precede(self, higher: AwardRule) -> bool:
-        """Tell whether the office may grant it while another grantor decides on a higher award."""
+        """Return whether the office may grant it while another grantor decides a higher award."""
         return self.granted_by == "DISTRICT" and higher.granted_by != "DISTRICT"
 
     @cached_property
@@ -593,21 +593,27 @@ class Regulation(Value):
         if clause is None or self.is_shipped:
             return clause and str(clause)
         if isinstance(clause, ClauseAbout):
-            own = self._about.get(clause.topic) or self._about.get(clause.topic.partition(".")[0])
-            if own is None and clause.topic == "reprimand.batch":
-                priced = (t for t in self.tariffs if t.on in {"REPRIMAND", "REMINDER"})
-                return next((tariff.clause for tariff in priced), None)
-            return own
+            clause_id = self._about.get(clause.topic) or self._about.get(
+                clause.topic.partition(".")[0]
+            )
+            if clause_id is None and clause.topic == "reprimand.batch":
+                tariffs = (t for t in self.tariffs if t.on in {"REPRIMAND", "REMINDER"})
+                return next((tariff.clause for tariff in tariffs), None)
+            return clause_id
         return clause if clause in self._clauses else None
 
     def cite_for(self, award: str | None, clause: str | None) -> str | None:
         """Return what `cite` does, but an award's own clause in place of another award's."""
-        cited = self.cite(clause)
-        own = self.award(award or "")
+        clause_id = self.cite(clause)
+        award_rule = self.award(award or "")
         is_on_awards = isinstance(clause, ClauseAbout) and clause.topic.startswith("award.")
-        if own and is_on_awards and not self.is_shipped:
-            return own.clause if any(other.clause == cited for other in self.awards) else cited
-        return cited
+        if award_rule and is_on_awards and not self.is_shipped:
+            return (
+                award_rule.clause
+                if any(other.clause == clause_id for other in self.awards)
+                else clause_id
+            )
+        return clause_id
 
     def cited(self, clause: str | None) -> str:
         """Return what people call a clause, given by its id or by `clause_about`.
@@ -615,10 +621,14 @@ class Regulation(Value):
         >>> regulation().cited("B.III.1.2-3"), regulation().cited(None)
         ('mục B.III.1.2, gạch đầu dòng thứ 3', 'Quy định không nói về việc này')
         """
-        own = self.cite(clause)
-        if own is None:
+        clause_id = self.cite(clause)
+        if clause_id is None:
             return SILENT
-        return viet_clause(own) if self.is_shipped else self._clauses[own].cited or f"mục {own}"
+        return (
+            viet_clause(clause_id)
+            if self.is_shipped
+            else self._clauses[clause_id].cited or f"mục {clause_id}"
+        )
 
     def name_of(self, body: NamedBody) -> str:
         """Return what a body is called here.
@@ -656,9 +666,9 @@ class Regulation(Value):
         try:
             return self._clauses[clause]
         except KeyError:
-            which = f"quy định {self.id}" if self.is_shipped else self.known_as
+            name = f"quy định {self.id}" if self.is_shipped else self.known_as
             english = f"The regulation {self.id} has no clause «{clause[:40]}»."
-            raise Unknown(both(f"{which} không có điều khoản «{clause[:40]}»", english)) from None
+            raise Unknown(both(f"{name} không có điều khoản «{clause[:40]}»", english)) from None
 
     def parameters(self) -> Iterator[tuple[str, Parameter]]:
         """Yield every table of parameters with its name in the file, lists entry by entry."""
@@ -853,30 +863,40 @@ def coverage(id: str = DEFAULT) -> Coverage:  # noqa: A002 — the word that fit
     """
     rules = regulation(id)
     raw = files(__package__).joinpath(f"{SHIPPED[id]}_coverage.toml").read_text(encoding="utf-8")
-    own = Coverage(**tomllib.loads(raw))
+    own_coverage = Coverage(**tomllib.loads(raw))
     if rules.construction is None:
-        return own
-    followed = coverage(rules.construction.follows)
-    carried = {c.id for c in rules.clauses}
-    apart = {*own.needs_no_code, *own.not_yet, *own.carried_out}
+        return own_coverage
+    base_coverage = coverage(rules.construction.follows)
+    clause_ids = {clause.id for clause in rules.clauses}
+    overridden_ids = {*own_coverage.needs_no_code, *own_coverage.not_yet, *own_coverage.carried_out}
     return Coverage(
         **{
             name: {
-                **{c: why for c, why in getattr(followed, name).items() if c in carried - apart},
-                **getattr(own, name),
+                **{
+                    clause_id: entry
+                    for clause_id, entry in getattr(base_coverage, name).items()
+                    if clause_id in clause_ids - overridden_ids
+                },
+                **getattr(own_coverage, name),
             }
             for name in ("needs_no_code", "not_yet", "carried_out")
         },
         readings=(
-            *(r for r in followed.readings if not any(_replaces(o, r) for o in own.readings)),
-            *own.readings,
+            *(
+                reading
+                for reading in base_coverage.readings
+                if not any(_replaces(newer, reading) for newer in own_coverage.readings)
+            ),
+            *own_coverage.readings,
         ),
     )
 
 
-def _replaces(own: Reading, followed: Reading) -> bool:
+def _replaces(reading: Reading, base_reading: Reading) -> bool:
     """Return whether a construction's own reading replaces one of the regulation it follows."""
-    return own.rule == followed.rule and not {*own.clauses}.isdisjoint(followed.clauses)
+    return reading.rule == base_reading.rule and not {*reading.clauses}.isdisjoint(
+        base_reading.clauses
+    )
 
 
 def readings_of(rules: Regulation, clause: str, also: str = "") -> tuple[Reading, ...]:
@@ -890,7 +910,7 @@ def readings_of(rules: Regulation, clause: str, also: str = "") -> tuple[Reading
     """
     if not rules.is_shipped:
         return ()
-    known = (*rules.readings, *coverage(rules.id).readings)
+    readings = (*rules.readings, *coverage(rules.id).readings)
     return tuple(
-        sorted((r for r in known if clause in r.clauses or r.rule == also), key=lambda r: r.rule)
+        sorted((r for r in readings if clause in r.clauses or r.rule == also), key=lambda r: r.rule)
     )
