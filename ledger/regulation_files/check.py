@@ -60,7 +60,8 @@ def check(raw: bytes | str) -> CheckedRegulation:
     dòng 1 («id = "a b"»): mã «a b» không dùng được; chỉ dùng chữ không dấu, số và dấu gạch, tối đa 64 ký tự
     """  # noqa: E501 — one line of output
     raw = raw.encode(errors="surrogatepass") if isinstance(raw, str) else raw
-    faults, file = FaultList(), ReadFile({}, {})
+    faults = FaultList()
+    file = ReadFile({}, {})
     rules, outcomes, last = None, [], []
     text = _decoded(raw, faults)
     try:
@@ -115,7 +116,8 @@ def _decoded(raw: bytes, faults: FaultList) -> str:
 
 def _cut_to_limits(tables: dict[str, Any], faults: FaultList) -> None:
     for name in _LISTS:
-        rows, most = tables.get(name), _MOST_ROWS.get(name, _MOST_OTHER_ROWS)
+        rows = tables.get(name)
+        most = _MOST_ROWS.get(name, _MOST_OTHER_ROWS)
         if isinstance(rows, list) and len(rows) > most:
             faults.add(f"bảng «{name}» có {len(rows)} mục; chấp nhận tối đa {most}", name)
             tables[name] = []

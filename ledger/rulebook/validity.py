@@ -136,11 +136,14 @@ def newer_law(rules: Regulation) -> list[str]:
     source = rules.paper or rules.construction
     bases = fold_marks(" ".join(source.legal_bases if source else ()))
     raw = files(__package__).joinpath("newer_law.toml").read_text(encoding="utf-8")
-    return [
-        f"Sau văn bản {', '.join(older)} đã có {law['name']}, áp dụng từ ngày "
-        f"{viet_day(law['since'])}: hãy đối chiếu lại căn cứ."
-        for law in tomllib.loads(raw)["laws"]
-        if (older := [number for number in law["older"] if fold_marks(number) in bases])
-        and fold_marks(law["number"]) not in bases
-        and (rules.valid_to is None or law["since"] <= rules.valid_to)
-    ]
+    sentences = []
+    for law in tomllib.loads(raw)["laws"]:
+        older = [number for number in law["older"] if fold_marks(number) in bases]
+        if not older or fold_marks(law["number"]) in bases:
+            continue
+        if rules.valid_to is None or law["since"] <= rules.valid_to:
+            sentences.append(
+                f"Sau văn bản {', '.join(older)} đã có {law['name']}, áp dụng từ ngày "
+                f"{viet_day(law['since'])}: hãy đối chiếu lại căn cứ."
+            )
+    return sentences
