@@ -176,7 +176,8 @@ class BatchRunner:
         self.succeeded_at = time.monotonic()
         """When the thread's last try succeeded, or else when the runner was made."""
         self._size, self._every, self._failed = size, every, failed
-        self._stopping, self._one_at_a_time = Event(), Lock()
+        self._stopping = Event()
+        self._one_at_a_time = Lock()
         self._thread: Thread | None = None
         self._writing: Connection[Any] | None = None
 

@@ -399,7 +399,8 @@ def resting_on[T](document: T | None, reason: str | None, act: str, under: str) 
     clause `under`.
     """
     faults = Faults(under)
-    paper, why = faults.paper(document, act), faults.reason(reason, act)
+    paper = faults.paper(document, act)
+    why = faults.reason(reason, act)
     faults.refuse()
     return paper, why
 

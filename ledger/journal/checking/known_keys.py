@@ -79,7 +79,8 @@ def signer(
     by hand, without an act. Such a ledger accepts the new key if the old public key is stored next
     to it.
     """
-    found, now = list(keys), due(connection)
+    found = list(keys)
+    now = due(connection)
     for key in found:
         if now.k in {None, key.k} or (
             now.only and now.k in kept and not has_signed(connection, key.k)
